@@ -1,0 +1,64 @@
+"""The labs of all notebook sources, made without running checks, experiments, searches or real processes."""
+
+from __future__ import annotations
+
+import ast
+import contextlib
+import io
+import linecache
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from dslab import Lab
+from dslab.authoring.cells import SourceCell
+from dslab.authoring.folders import sources_in
+from dslab.authoring.source import read_source
+from dslab.grading.cells import names_in
+
+MAKES_A_LAB = re.compile(r"\bLab\(")
+ASKS = re.compile(r"\bpredict\s*=")
+NOT_SHOWN = {"check", "hidden", "mutant"}
+
+
+def course_labs(*only: str) -> Iterator[tuple[str, Lab]]:
+    """(name of the cell, its lab) for each cell that shows a `Lab(...)`, or only for the cells with these names."""
+    return ((name, shown) for name, shown in _shown_by(MAKES_A_LAB, only) if isinstance(shown, Lab))
+
+
+def course_questions(*only: str) -> Iterator[tuple[str, Any]]:
+    """(name of the cell, its widget) for each cell that asks for a prediction, or only for those with these names."""
+    return _shown_by(ASKS, only)
+
+
+def _shown_by(pattern: re.Pattern[str], only: tuple[str, ...]) -> Iterator[tuple[str, Any]]:
+    for part in (part for path in sources_in() for part in read_source(path).parts):
+        cells = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
+        wanted = [cell for cell in cells if pattern.search(cell.text) and (not only or cell.name in only)]
+        names: dict[str, Any] = {"__name__": "__main__"}
+        for cell in _with_what_they_need(wanted, cells):
+            shown = _run(cell, names)
+            if cell in wanted:
+                yield cell.name, shown
+
+
+def _with_what_they_need(wanted: list[SourceCell], cells: list[SourceCell]) -> list[SourceCell]:
+    kept: list[SourceCell] = []
+    missing: set[str] = set()
+    for cell in reversed(cells if wanted else []):
+        defined, needed = names_in(cell.text)
+        if cell in wanted or defined & missing:
+            kept.insert(0, cell)
+            missing = missing - defined | needed
+    return kept
+
+
+def _run(cell: SourceCell, names: dict[str, Any]) -> Any:
+    """The value of the cell's last line. As in a notebook, `inspect` finds the code of its functions."""
+    file = f"<cell {cell.name}>"
+    linecache.cache[file] = (len(cell.text), None, f"{cell.text}\n".splitlines(keepends=True), file)
+    tree = ast.parse(cell.text)
+    last = tree.body.pop() if isinstance(tree.body[-1], ast.Expr) else None
+    with contextlib.redirect_stdout(io.StringIO()):
+        exec(compile(tree, file, "exec", dont_inherit=True), names)
+        return last and eval(compile(ast.Expression(last.value), file, "eval"), names)
