@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 import traitlets
 
@@ -28,6 +28,8 @@ from .spec import check_number, chips, lab_spec
 
 SIMULATED = "the recorded actions, in the simulator"
 
+Speed = float | Literal["auto"]
+
 
 def _check_system(system: Any) -> None:
     if not isinstance(system, System):
@@ -47,7 +49,7 @@ class Lab(Served):
         schedule: actions that belong to the scenario.
         until: end of the run at first, simulated ms; it goes on as one watches.
         start: where the cursor stands at first, ms.
-        speed: simulated seconds per second, 0.001 to 100.
+        speed: simulated seconds per second, 0.001 to 100; with "auto", messages fly slowly and quiet time is short.
         verbs: the actions that are allowed; None for all.
         properties: safety properties beyond the system's own.
         hide_properties: show none of them.
@@ -70,7 +72,7 @@ class Lab(Served):
         schedule: Sequence[Action] = (),
         until: float = AHEAD_MS,
         start: float = 0,
-        speed: float = 0.02,
+        speed: Speed = "auto",
         verbs: Sequence[str] | None = None,
         properties: Sequence[Callable[..., Any]] = (),
         hide_properties: bool = False,
@@ -94,7 +96,7 @@ class Lab(Served):
         system: System,
         title: str | None = None,
         start: float = 0,
-        speed: float = 0.02,
+        speed: Speed = "auto",
     ) -> Lab:
         """A Lab over a trace that exists: it plays and can be asked about, but nothing else can happen in it.
 
@@ -103,7 +105,7 @@ class Lab(Served):
             system: what ran; its properties are judged on the trace.
             title: a name for the run.
             start: where the cursor stands at first, ms.
-            speed: recorded seconds per second, 0.001 to 100.
+            speed: recorded seconds per second, 0.001 to 100, or "auto".
 
         Raises:
             DslabError: an input is not what it must be, or the trace has other nodes than the system.
@@ -125,14 +127,15 @@ class Lab(Served):
         runs: Runs,
         start: float,
         until: float,
-        speed: float,
+        speed: Speed,
         verbs: Sequence[str] | None,
         *,
         title: str | None,
         recorded: str | None = None,
     ) -> None:
         check_number("start", start, 0, until, "ms")
-        check_number("speed", speed, 0.001, 100, "simulated seconds per second")
+        if speed != "auto":
+            check_number("speed", speed, 0.001, 100, 'simulated seconds per second, or "auto"')
         more = {"title": title, "predict": self._predict.spec() if self._predict else None, "recorded": recorded}
         spec = lab_spec(runs, runs.of(tree[MAIN]).trace, verbs, start_us=to_us(start), speed=speed, **more)
         self._answered: dict[str, Any] | None = None

@@ -1,5 +1,6 @@
 // The transport bar and the timeline: what each control does, and why it may be unavailable. Keys use the same controls.
 
+import { speedState } from "../time/pace.js";
 import { createTimeline } from "../time/timeline.js";
 import { createTransport, nextSpeed } from "../time/transport.js";
 import { lockReason } from "./playback.js";
@@ -55,7 +56,7 @@ export function createControls(ctx, { playback, commands, headline, layout, comp
   }
 
   function setSpeed(speed) {
-    store.speed = speed;
+    Object.assign(store, speedState(speed));
     transport.update();
   }
 

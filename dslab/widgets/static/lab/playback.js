@@ -2,6 +2,7 @@
 
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
+import { autoSpeed } from "../time/pace.js";
 import { createPlayer, interestingEvents, INTERESTING } from "../time/transport.js";
 /** @import { Refresh, Settings } from "../shared/context.js" */
 /** @import { Session } from "../shared/session.js" */
@@ -27,7 +28,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   const { store, spec } = session;
   const { say, notice, narrate } = narration;
   const player = createPlayer(root.ownerDocument.defaultView, {
-    advance, stepOnce: stepPlaying, speed: () => store.speed, reduced: () => settings.reducedMotion,
+    advance, stepOnce: stepPlaying, reduced: () => settings.reducedMotion,
+    speed: (ms) => (store.autoSpeed ? autoSpeed(store.trace, store.cursor.time_us, store.playing, ms) : store.speed),
     visible: () => visible?.seen() ?? true, paced,
   });
   const only = onePlays(root, pause);
@@ -81,7 +83,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const from = store.cursor;
     session.placeCursor({ us: from.time_us + us });
     const { cursor } = store;
-    if (stopAtReveal(from, cursor)) return false;
+    if (stopOnTheWay(from)) return false;
     if (cursor.event !== from.event) {
       narrate(from.event, cursor.event);
       refresh("play");
@@ -97,21 +99,23 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function stepPlaying(way) {
-    const next = store.cursor.event + way;
+    const from = store.cursor;
+    const next = from.event + way;
     if (next < 0 || next >= store.trace.n) {
       pause();
       return false;
     }
     session.placeCursor({ event: next });
+    if (stopOnTheWay(from)) return false;
     refresh("play");
     session.lookAhead();
     return true;
   }
 
-  // A prediction is about what comes next: play stops where it is decided.
-  function stopAtReveal(from, to) {
-    const reveal = spec.predict?.reveal_us;
-    if (!reveal || !(from.time_us < reveal && to.time_us >= reveal)) return false;
+  function stopOnTheWay(from) {
+    const stop = store.playing > 0 && stopSince(from, store, spec);
+    if (!stop) return false;
+    session.placeCursor(stop);
     pause();
     return true;
   }
@@ -143,6 +147,18 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       only.destroy();
     },
   };
+}
+
+/** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, or all has come to rest. */
+function stopSince(from, { cursor, branch, trace, autoSpeed: auto }, spec) {
+  const reveal = spec.predict?.reveal_us;
+  if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
+  const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && from.event < event && event <= cursor.event);
+  if (broken.length) return { event: Math.min(...broken.map(({ event }) => event)) };
+  if (!auto || cursor.event < trace.n - 1) return null;
+  const { flying, nodes } = trace.frameAt(cursor.event);
+  const due = flying.some((k) => trace.messages.dueUs(k) > cursor.time_us) || [...nodes.values()].some(({ timers }) => Object.keys(timers).length);
+  return !due && { us: Math.max(from.time_us, trace.endUs) };
 }
 
 /** @param {Session} session */

@@ -36,6 +36,7 @@
  * @property {Selected | null} selection
  * @property {number} playing 1 forwards, -1 backwards, 0 paused
  * @property {number} speed simulated time per real time
+ * @property {boolean} autoSpeed `speed` holds only while messages fly; see time/pace.js
  * @property {string} layout "wide", "one" or "small"
  * @property {number} cutCount how many links are cut at the cursor
  * @property {boolean} causalOnly only the causal past of the selection is shown

@@ -1,5 +1,6 @@
 // The browser's side of the conversation with Python: traits in, commands out, one cursor.
 
+import { speedState } from "../time/pace.js";
 import { createRequests } from "./requests.js";
 import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
 /** @import { Store } from "./context.js" */
@@ -55,7 +56,7 @@ function firstStore(model, spec) {
   return {
     branches: model.get("branches") ?? [], branch: null, trace: null, selection: model.get("selection") ?? null,
     cursor: { branch: cursor.branch ?? "A", time_us: cursor.time_us ?? spec.start_us ?? 0, event: cursor.event ?? null },
-    playing: 0, speed: spec.speed ?? 0.05, layout: "wide", cutCount: 0, causalOnly: false, locked: false,
+    playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false,
   };
 }
 

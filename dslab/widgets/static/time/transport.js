@@ -45,7 +45,7 @@ export function createPlayer(win, { advance, stepOnce, speed, reduced, visible, 
         owed -= REDUCED_STEP_MS;
         if (!stepOnce(direction)) return;
       }
-    } else if (advance(elapsed * 1000 * speed() * direction) === false) {
+    } else if (advance(elapsed * 1000 * speed(elapsed) * direction) === false) {
       return;
     }
     paced?.(now - (before ?? now));
@@ -119,11 +119,7 @@ export function createTransport(ctx, go, reason) {
   const unit = h(doc, "small", {}, "s");
   const count = h(doc, "span", { class: "ds-hide-small" });
   const value = h(doc, "span", { class: "ds-speed-value" });
-  const slider = h(doc, "input", {
-    type: "range", min: "0", max: String(SPEEDS.length - 1), step: "1", "aria-label": "Speed",
-    oninput: (event) => go.speed(SPEEDS[Number(event.target.value)]),
-  });
-  const speed = h(doc, "div", { class: "ds-speed ds-hide-small" }, icon(doc, "speed"), slider, value);
+  const speed = h(doc, "div", { class: "ds-speed ds-hide-small", title: "Set the speed under More controls" }, icon(doc, "speed"), value);
   const more = h(doc, "button", {
     type: "button", class: "ds-btn", "aria-label": "More controls", "aria-expanded": "false", "data-control": "more", onclick: () => openMore(panel.hidden),
   }, icon(doc, "more"));
@@ -168,9 +164,7 @@ export function createTransport(ctx, go, reason) {
       });
     }
     heal.hidden = store.cutCount === 0;
-    slider.value = String(speedIndex(store.speed));
-    setAttrs(slider, { "aria-valuetext": `${speedText(store.speed)} of real time` });
-    setText(value, speedText(store.speed));
+    setText(value, store.autoSpeed ? "auto" : speedText(store.speed));
     panel.sync();
     const of = store.layout === "wide" && !store.locked ? ` of ${store.trace.n}` : "";
     const branch = store.branches.length > 1 && store.layout === "wide" ? `, branch ${store.branch.id}` : "";
@@ -180,12 +174,30 @@ export function createTransport(ctx, go, reason) {
   return { el, panel, update, openUntil, tick: (us) => setText(time, clockText(us)) };
 }
 
-// What is used now and then: run until, redo, switches; on a small widget also what its bar has no room for.
+function createSpeedControl({ doc, store }, go) {
+  const auto = h(doc, "input", { type: "checkbox", "aria-label": "Speed auto", onchange: () => go.speed(auto.checked ? "auto" : store.speed) });
+  const slider = h(doc, "input", {
+    type: "range", min: "0", max: String(SPEEDS.length - 1), step: "1", "aria-label": "Speed", oninput: () => go.speed(SPEEDS[Number(slider.value)]),
+  });
+  const value = h(doc, "span", {});
+  return {
+    el: h(doc, "div", { class: "ds-until" }, "Speed", h(doc, "label", { class: "ds-switch" }, auto, "auto"), h(doc, "span", { class: "ds-speed" }, slider), value),
+    sync() {
+      auto.checked = store.autoSpeed;
+      slider.value = String(speedIndex(store.speed));
+      setAttrs(slider, { "aria-valuetext": `${speedText(store.speed)} of real time` });
+      setText(value, store.autoSpeed ? "Quiet time passes quickly." : speedText(store.speed));
+    },
+  };
+}
+
+// What is used now and then: speed, run until, redo, switches; on a small widget also what its bar has no room for.
 function createMorePanel(ctx, go, reason, button) {
   const { doc, store } = ctx;
   const select = (label, options) => h(doc, "select", { "aria-label": label },
     options.map(([value, text]) => h(doc, "option", { value }, text)));
   const until = createUntilForm(ctx, go);
+  const speed = createSpeedControl(ctx, go);
   const stops = h(doc, "div", { class: "ds-until", role: "group", "aria-label": "Next interesting stops at" }, "Next stops at",
     Object.entries(INTERESTING).map(([kind, text]) => h(doc, "label", { class: "ds-switch" }, h(doc, "input", {
       type: "checkbox", checked: true, onchange: (event) => (event.target.checked ? store.interesting.add(kind) : store.interesting.delete(kind)),
@@ -208,14 +220,14 @@ function createMorePanel(ctx, go, reason, button) {
     h(doc, "div", { class: "ds-only-small ds-more-row" },
       button("start2", "start", "To start", "Home"), button("prev2", "prev", "Previous interesting event", "<"),
       button("reverse2", "reverse", "Play in reverse"), button("end2", "end", "To end", "End"),
-      button("slower", "stepback", "Slower", "["), button("faster", "step", "Faster", "]"),
       button("fork2", "fork", "Fork here", "Shift+B"), button("bookmark2", "bookmark", "Bookmark this event")),
-    until.el, stops, branch, h(doc, "div", { class: "ds-until" }, "Layout", !ctx.spec.places && shape, reset), button("redo", "redo", "Redo", "Control+Shift+Z"));
+    speed.el, until.el, stops, branch, h(doc, "div", { class: "ds-until" }, "Layout", !ctx.spec.places && shape, reset), button("redo", "redo", "Redo", "Control+Shift+Z"));
   let named = "";
   shape.value = go.layout.get();
   panel.focusUntil = until.focus;
   panel.sync = () => {
     if (!panel.hidden) until.sync();
+    speed.sync();
     const now = `${store.branch.id} ${store.branch.label}`;
     if (now !== named) label.value = store.branch.label;
     named = now;
