@@ -59,6 +59,7 @@ export function createLab(model, doc) {
     get noKernel() { return commands.noKernel(); },
     say: narration.say, notice: narration.notice, icon: (name) => icon(doc, name), uid: idMaker(),
     showTab: (id) => arrangement.showTab(id), hasTab: (id) => tabs.has(id), select: (chosen) => selection.select(chosen),
+    addPanel: (id, panel) => arrangement.addPanel(id, panel), removePanel: (id) => arrangement.removePanel(id),
     openNode: (id) => selection.openPopover("node", id), openMessage: (k) => selection.openPopover("message", k), close: closePopover,
   };
 

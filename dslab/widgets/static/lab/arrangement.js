@@ -36,12 +36,32 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   let tableMode = false;
   let room = { mode: "wide", width: 1198 };
   let measured = false;
+  let drawn = null;              // the frame on show
   table.el.hidden = true;
 
   function showTab(id) {
     tabs.choose(id);
     arrange();
     refresh("layout");
+  }
+
+  /** @type {Context["addPanel"]} */
+  function addPanel(id, panel) {
+    tabs.add(id, panel);
+    panelsChanged();
+  }
+
+  function removePanel(id) {
+    if (!tabs.has(id)) return;
+    tabs.remove(id);
+    panelsChanged();
+  }
+
+  // No refresh: a panel may come or go in the middle of one.
+  function panelsChanged() {
+    arrange();
+    if (measured) relayout();
+    if (drawn) tabs.shownView()?.update(drawn, "layout");
   }
 
   function arrange() {
@@ -97,6 +117,7 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
 
   /** Draws the views that are on show. */
   function update(frame, why) {
+    drawn = frame;
     root.classList.toggle("is-tight", store.layout === "wide" && frame.cut.size > 0 && stageWidth(room.width) < TIGHT_STAGE_PX);
     // First, because it measures itself: whatever is drawn before would have to be laid out for that.
     tabs.shownView()?.update(frame, why);
@@ -111,5 +132,5 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     tabs.shownView()?.tick?.(us);
   }
 
-  return { stageArea, tableButton, tabs, showTab, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
+  return { stageArea, tableButton, tabs, showTab, addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
 }

@@ -1,65 +1,88 @@
-// The views beside the stage, and the tabs that choose among them.
+// The views beside the stage, the panels that stand in front of them for a while, and the tabs that choose among both.
 
 import { createEventsView } from "../panels/events.js";
 import { createLinksView } from "../panels/links.js";
-import { h, markMore } from "../shared/format.js";
+import { h, setAttrs, setText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { createSpacetimeView } from "../spacetime/spacetime.js";
-/** @import { Context, View } from "../shared/context.js" */
+/** @import { Context, Panel, View } from "../shared/context.js" */
 
-const TABS = [["cluster", "Cluster"], ["spacetime", "Space-time"], ["links", "Links"], ["events", "Events"]];
+const TABS = [["spacetime", "Space-time"], ["links", "Links"], ["events", "Events"]];
 
 /**
  * @param {Context} ctx
- * @param {HTMLElement} stageArea what the first tab shows
+ * @param {HTMLElement} stageArea what the tab of the stage shows
  * @param {string} [stageTitle]
  */
-export function createTabs(ctx, stageArea, stageTitle) {
+export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
   const { doc, store, spec, showTab } = ctx;
   const partTabs = Object.values(parts).flatMap((part) => part.tabs(spec));
   const spacetime = createSpacetimeView(ctx);
   /** @type {Record<string, View>} */
   const views = { spacetime, links: createLinksView(ctx), events: createEventsView(ctx) };
   for (const part of Object.values(parts)) Object.assign(views, part.views(ctx));
+  /** @type {Map<string, Panel>} */
+  const panels = new Map();
   const idle = (id) => Boolean(views[id]?.idle?.());       // it has nothing to show, and no tab, yet
-  let tab = "cluster";
-  let sideTab = partTabs.find(([id]) => !idle(id))?.[0] ?? "spacetime";
-  const side = h(doc, "div", { class: "ds-side", role: "tabpanel", id: ctx.uid("side") }, Object.values(views).map((view) => view.el));
-  const allTabs = TABS.toSpliced(1, 0, ...partTabs).map(([id, text]) => [id, id === "cluster" ? stageTitle ?? text : text]);
-  const tabButtons = new Map(allTabs.map(([id, text]) => [id, h(doc, "button", {
-    type: "button", class: "ds-tab", role: "tab", id: ctx.uid("tab"), "data-tab": id, "aria-controls": id === "cluster" ? stageArea.id : side.id,
-    onclick: () => showTab(id),
-  }, text)]));
-  const tabRow = h(doc, "div", { class: "ds-tabs" },
-    h(doc, "div", { class: "ds-tablist", role: "tablist", "aria-label": "Views", onkeydown: tabKey }, [...tabButtons.values()]));
-  const moreTabs = markMore(tabRow);
+  let visited = ["cluster", partTabs.find(([id]) => !idle(id))?.[0] ?? "spacetime"];       // the latest first
+  const sideTab = () => visited.find((id) => id !== "cluster");
+  const shownTab = () => (store.layout === "wide" ? sideTab() : visited[0]);
 
-  function choose(id) {
-    tab = id;
-    if (id !== "cluster") sideTab = id;
+  const side = h(doc, "div", { class: "ds-side", role: "tabpanel", id: ctx.uid("side") }, Object.values(views).map((view) => view.el));
+  const tabButtons = new Map([["cluster", stageTitle], ...partTabs, ...TABS].map(([id, text]) => [id, tabButton(id, text)]));
+  const list = h(doc, "div", { class: "ds-tablist", role: "tablist", "aria-label": "Views", onkeydown: tabKey }, [...tabButtons.values()]);
+  const closer = h(doc, "button", { type: "button", class: "ds-btn ds-close", "aria-label": "Close", onclick: () => panels.get(shownTab()).close() }, ctx.icon("cross"));
+  const row = h(doc, "div", { class: "ds-tabs" }, list, closer);
+
+  function tabButton(id, text) {
+    return h(doc, "button", {
+      type: "button", class: "ds-tab", role: "tab", id: ctx.uid("tab"), "data-tab": id, "aria-controls": id === "cluster" ? stageArea.id : side.id,
+      onclick: () => showTab(id),
+    }, text);
   }
 
-  // Wide: stage and side beside each other. Else one view at a time, chosen by the tabs.
+  function choose(id) {
+    if (id !== visited[0]) side.scrollTo?.(0, 0);
+    visited = [...new Set([id, ...visited])];
+  }
+
+  /** @type {Context["addPanel"]} */
+  function add(id, panel) {
+    if (!panels.has(id)) {
+      tabButtons.set(id, list.insertBefore(tabButton(id), tabButtons.get("cluster")));
+      side.append(panel.view.el);
+    }
+    panels.set(id, panel);
+    views[id] = panel.view;
+    setText(tabButtons.get(id), panel.title);
+    choose(id);
+  }
+
+  function remove(id) {
+    if (!panels.delete(id)) return;
+    views[id].el.hidden = true;
+    delete views[id];
+    tabButtons.get(id).remove();
+    tabButtons.delete(id);
+    visited = visited.filter((other) => other !== id);
+  }
+
+  // Wide: the stage is always on show. Else a view takes its place, and a panel stands next to it.
   function arrange() {
     const wide = store.layout === "wide";
-    const shown = wide ? sideTab : tab;
-    stageArea.hidden = !wide && shown !== "cluster";
-    side.hidden = !wide && shown === "cluster";
-    for (const [name, view] of Object.entries(views)) view.el.hidden = name !== sideTab;
+    const shown = shownTab();
+    const panel = panels.get(shown);
+    side.hidden = shown === "cluster";
+    stageArea.hidden = !wide && !side.hidden && !panel;
+    closer.hidden = !panel?.close;
+    for (const [name, view] of Object.entries(views)) view.el.hidden = name !== sideTab();
     for (const [name, button] of tabButtons) {
       button.hidden = name === "cluster" ? wide : idle(name);
       button.setAttribute("aria-selected", String(name === shown));
       button.tabIndex = name === shown ? 0 : -1;
     }
-    side.setAttribute("aria-labelledby", tabButtons.get(sideTab).id);
-    moreTabs();
-    if (wide) {
-      stageArea.removeAttribute("role");
-      stageArea.removeAttribute("aria-labelledby");
-    } else {
-      stageArea.setAttribute("role", "tabpanel");
-      stageArea.setAttribute("aria-labelledby", tabButtons.get("cluster").id);
-    }
+    setAttrs(side, { "aria-labelledby": tabButtons.get(sideTab()).id, "data-panel": panel ? (panel.asks ? "asks" : "tells") : null });
+    setAttrs(stageArea, { role: wide ? null : "tabpanel", "aria-labelledby": wide ? null : tabButtons.get("cluster").id });
   }
 
   function tabKey(event) {
@@ -67,14 +90,15 @@ export function createTabs(ctx, stageArea, stageTitle) {
     if (!step) return;
     event.preventDefault();
     event.stopPropagation();
-    const ids = [...tabButtons].filter(([, button]) => !button.hidden).map(([id]) => id);
-    const next = ids[(ids.indexOf(store.layout === "wide" ? sideTab : tab) + step + ids.length) % ids.length];
+    const ids = [...list.children].filter((button) => !button.hidden).map((button) => button.dataset.tab);
+    const next = ids.at((ids.indexOf(shownTab()) + step) % ids.length);
     showTab(next);
     tabButtons.get(next).focus();
   }
 
   return {
-    row: tabRow, side, views, spacetime, idle, choose, arrange, has: (id) => tabButtons.has(id),
-    shownView: () => (side.hidden ? null : views[sideTab]), focus: () => tabButtons.get(tab)?.focus(),
+    row, side, views, spacetime, idle, choose, add, remove, arrange, has: (id) => tabButtons.has(id),
+    asks: () => [...panels.values()].some((panel) => panel.asks),
+    shownView: () => (side.hidden ? null : views[sideTab()]), focus: () => tabButtons.get(shownTab()).focus(),
   };
 }

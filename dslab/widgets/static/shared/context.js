@@ -18,6 +18,8 @@
  * @property {(branch: string) => any} traceOf the trace of a branch, or null while it may not be known
  * @property {(id: string) => void} showTab
  * @property {(id: string) => boolean} hasTab
+ * @property {(id: string, panel: Panel) => void} addPanel puts a tab in front of the others and shows it
+ * @property {(id: string) => void} removePanel
  * @property {(id: string) => void} openNode opens the popover of a node
  * @property {(k: number) => void} openMessage opens the popover of a message
  * @property {() => void} close closes the popover
@@ -58,6 +60,14 @@
  * @property {() => boolean} [idle] true while it has nothing to show; then it has no tab
  * @property {() => void} [focus]
  * @property {() => void} [destroy]
+ */
+
+/**
+ * @typedef {object} Panel a view that is there for a while, and is always shown together with the stage
+ * @property {string} title
+ * @property {View} view
+ * @property {boolean} [asks] it gets half of the width; on a phone it stands above the stage
+ * @property {() => void} [close] what its button "Close" does
  */
 
 /** @typedef {{kind: string, id: any, [more: string]: any}} Selected */
