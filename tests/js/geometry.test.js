@@ -6,7 +6,7 @@ const five = ["n1", "n2", "n3", "n4", "n5"];
 const near = (a, b, by = 0.06) => assert.ok(Math.abs(a - b) <= by, `${a} is not ${b}`);
 
 test("five nodes stand on the ring of the guide, first at the top, clockwise", () => {
-  const { nodes } = g.stageLayout(five, 640, "wide");
+  const { nodes } = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
   near(nodes.get("n1").x, 320);
   near(nodes.get("n1").y, 48);
   near(nodes.get("n2").x, 437.9);
@@ -15,18 +15,10 @@ test("five nodes stand on the ring of the guide, first at the top, clockwise", (
   near(nodes.get("n4").y, 272.3);
 });
 
-test("beside a popover the ring moves left and keeps names only", () => {
-  const wide = g.stageLayout(five, 640, "wide", true);
-  assert.deepEqual([wide.cx, wide.cy, wide.radius, wide.labels], [172, 198, 106, "name"]);
-  const one = g.stageLayout(five, 694, "one", true);
-  assert.deepEqual([one.cx, one.cy, one.radius], [200, 184, 106]);
-  assert.deepEqual(g.stageLayout(five, 318, "small", true).radius, 94);
-});
-
 test("no two nodes overlap, up to 60, and all stay on the stage", () => {
   for (let n = 1; n <= 60; n++) {
     const ids = Array.from({ length: n }, (_, i) => `n${i}`);
-    const layout = g.stageLayout(ids, 640, "wide");
+    const layout = g.stageLayout({ servers: ids }, { width: 640, mode: "wide" });
     const places = [...layout.nodes.values()];
     places.forEach((a, i) => {
       assert.ok(a.x > 0 && a.x < 640 && a.y > 0 && a.y < layout.height, `${n}: ${i} outside`);
@@ -55,13 +47,13 @@ test("flight fractions are half-open and linear", () => {
 });
 
 test("a line through the stage parts the servers; one beside it parts nothing", () => {
-  const layout = g.stageLayout(five, 640, "wide");
+  const layout = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
   assert.deepEqual(g.groupsByLine({ x1: 214, y1: 57, x2: 469, y2: 242 }, layout), [["n1", "n2"], ["n3", "n4", "n5"]]);
   assert.equal(g.groupsByLine({ x1: 600, y1: 0, x2: 600, y2: 300 }, layout), null);
 });
 
 test("the band runs through the middles of the outermost cut links, 60 px beyond", () => {
-  const layout = g.stageLayout(five, 640, "wide");
+  const layout = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
   const [band] = g.cutBands([["n1", "n2"], ["n3", "n4", "n5"]], layout);
   const ends = [[band.x1, band.y1], [band.x2, band.y2]].sort((a, b) => a[0] - b[0]);
   near(ends[0][0], 212, 3);
@@ -71,7 +63,7 @@ test("the band runs through the middles of the outermost cut links, 60 px beyond
 });
 
 test("arrow keys go to the nearest node that way", () => {
-  const { nodes } = g.stageLayout(five, 640, "wide");
+  const { nodes } = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
   assert.equal(g.neighbour(nodes, "n1", 1, 0), "n2");
   assert.equal(g.neighbour(nodes, "n1", -1, 0), "n5");
   assert.equal(g.neighbour(nodes, "n1", 0, -1), "n1");
@@ -85,7 +77,7 @@ test("arcs start at 12 o'clock and run clockwise", () => {
 });
 
 test("in rows servers stand side by side on a bow, so that no link lies on another", () => {
-  const { nodes, inRow } = g.stageLayout(["n1", "n2", "n3", "n4", "n5"], 640, "wide", false, "rows");
+  const { nodes, inRow } = g.stageLayout({ servers: five }, { width: 640, mode: "wide", shape: "rows" });
   const places = [...nodes.values()];
   assert.ok(inRow && places.every((place, i) => !i || place.x - places[i - 1].x >= 80));
   const bend = ([a, b, c]) => Math.abs((b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x));

@@ -6,18 +6,22 @@ export const NODE = { body: 24, ring: 29.5, timer: 36, focus: 44, pips: 48, pips
 export const SVG_NODES = 28;
 export const SVG_MESSAGES = 60;
 const LANE = 5;
-const POPOVER_WIDTH = 294;
+export const LEAST_STAGE_HEIGHT = 262;
 
 /**
  * Positions and scale for `ids`, in a stage `width` px wide of layout wide | one | small: a ring (from 13 nodes on an
  * ellipse, from 29 a grid), or with shape "rows" servers in one row and clients in the row below. The `spots`
  * of a topology, {id: [x, y]} from 0 to 1, take the place of any shape.
  */
-export function stageLayout(ids, width, mode, popover = false, shape = "ring", spots = null) {
-  const frame = stageFrame(width, mode, popover && mode !== "small");
+export function stageLayout({ servers: ids, places: spots = null }, { width, mode, height = null, shape = "ring", guided = false }) {
+  const frame = guided ? stageFrame(320, "small", LEAST_STAGE_HEIGHT) : stageFrame(width, mode, height);
+  if (guided && ids.length === 3) {
+    const nodes = new Map([[160, 60], [252, 178], [68, 178]].map(([x, y], i) => [ids[i], { x, y, angle: 0 }]));
+    return { ...frame, nodes, inRow: true, scale: 1.25, order: [...ids], labels: "full" };
+  }
   if (spots) return graphLayout(ids, frame, spots);
   const n = ids.length;
-  const scale = n <= 6 ? 1 : n <= 7 ? 0.85 : n <= 12 ? 0.75 : 0.6;
+  const scale = n <= 6 ? Math.min(1, frame.radius / 99) : n <= 7 ? 0.85 : n <= 12 ? 0.75 : 0.6;
   const wider = n === 7 ? 12 : 0;
   const inRow = shape === "rows" && n <= 12;
   const places = inRow ? bowedRow(frame, n) : n <= 12 ? ellipse(frame, n, frame.radius + wider, frame.radius + wider)
@@ -56,17 +60,11 @@ export function freeAngle(place, others) {
   return widest < 0 ? Math.PI / 2 : angles[widest] + gaps[widest] / 2;
 }
 
-function stageFrame(width, mode, popover) {
-  const room = Math.max(200, width - POPOVER_WIDTH);
-  if (mode === "small") return { width, height: 316, cx: width / 2, cy: 160, radius: 94, nameOnly: true };
-  if (popover) {
-    const height = mode === "wide" ? 374 : 340;
-    const cy = mode === "wide" ? 198 : 184;
-    return { width, height, cx: Math.min(mode === "wide" ? 172 : 200, room / 2), cy, radius: Math.min(106, room / 2 - 60),
-      nameOnly: true, rightTaken: true };
-  }
-  if (mode === "wide") return { width, height: 374, cx: width / 2, cy: 172, radius: 124, nameOnly: false };
-  return { width, height: 352, cx: width / 2, cy: 158, radius: 112, nameOnly: false };
+function stageFrame(width, mode, most) {
+  const [full, widest] = { wide: [374, 124], one: [352, 112], small: [316, 94] }[mode];
+  const height = Math.max(LEAST_STAGE_HEIGHT, Math.min(full, most ?? full));
+  const radius = Math.min(widest, 84 + (height - LEAST_STAGE_HEIGHT) / 2.6);
+  return { width, height, cx: width / 2, cy: radius + (mode === "small" ? 62 : 48), radius, nameOnly: width < 520 };
 }
 
 // Equal steps along the curve: on a flat ellipse equal angles would crowd the ends.
@@ -117,8 +115,8 @@ function rows(frame, n) {
 /** Clients stand at the lower corners, outside the ring: left first, then right. */
 export function clientPlaces(ids, layout) {
   return new Map(ids.map((id, i) => {
-    const left = i % 2 === 0 || layout.rightTaken;
-    const x = left ? 34 + 52 * Math.floor(i / (layout.rightTaken ? 1 : 2)) : layout.width - 34;
+    const left = i % 2 === 0;
+    const x = left ? 34 + 52 * Math.floor(i / 2) : layout.width - 34;
     return [id, { x, y: layout.height - 58, angle: Math.PI / 2 }];
   }));
 }

@@ -7,6 +7,12 @@ import { plainValues, valueSummary } from "./values.js";
 const KNOWN_LETTERS = { leader: "L", follower: "F", candidate: "C", primary: "P", backup: "B", proposer: "P" };
 const BADGE_ICONS = { paused: "pausenode", skew: "clock", disk: "disk" };
 const PROPOSING = ["prepare", "accept"];        // phases of a ballot that is under way
+// A declared protocol has rings only for the timeouts that its lesson is about, not for routine such as heartbeats.
+const TIMER_WORDS = new Map(Object.entries({
+  election: "waits for a leader", leader: "waits for a leader", coordinator: "waits for a leader", answer: "waits for an answer",
+  decide: "waits to decide", propose: "waits to propose", round: "waits for the round to end", view_change: "waits for the primary",
+  abort: "waits to abort",
+}));
 const HALO_PX = 4;
 const EDGE_PX = 14;            // half a name
 
@@ -47,6 +53,11 @@ export function eraOf(fields) {
 export function groupLetter(groups, id) {
   const index = groups ? groups.findIndex((group) => group.includes(id)) : -1;
   return index < 0 ? null : String.fromCharCode(65 + index);
+}
+
+/** The side of a partition that a node is on, from 1; null if it is on none. */
+export function sideOf(groups, id) {
+  return (groups ?? []).findIndex((group) => group.includes(id)) + 1 || null;
 }
 
 /** Votes of a candidate by server: granted, denied, pending or lost; null for anyone else. */
@@ -103,9 +114,10 @@ export function tally(votes) {
   return { granted: count("granted"), lost: count("lost"), denied: count("denied"), total: states.length };
 }
 
-/** The timer a node's ring shows: a random one (with a range) before a fixed one, then the soonest. */
+/** The timer a node's ring shows, and what it `means`: a random one (with a range) before a fixed one, then the soonest. */
 export function shownTimer(node) {
-  const timers = Object.entries(node.timers).map(([name, timer]) => ({ name, ...timer }));
+  const timers = Object.entries(node.timers)
+    .map(([name, timer]) => ({ name, ...timer, means: node.plain ? `timer ${name}` : TIMER_WORDS.get(name) })).filter(({ means }) => means);
   timers.sort((a, b) => Number(b.max > b.min) - Number(a.max > a.min) || a.due - b.due);
   return timers[0] ?? null;
 }
@@ -176,7 +188,7 @@ export function nodeView(node, frame, trace, spec) {
   const [era, term] = eraOf(node.fields) ?? ["term", null];
   const votes = votesOf(node, frame, trace);
   const up = node.status === "up" || node.status === "paused";
-  const text = node.kind === "client" ? node.id : roleLetter(spec, role) + (term ?? "");
+  const text = node.kind === "client" ? node.id : roleLetter(spec, role) + (term || (era === "view" ? term : ""));
   const line = nodeLine(node, frame, votes, spec);
   const values = plainValues(node);
   return {
@@ -314,7 +326,7 @@ export function buildNode(doc, node, scale) {
     "aria-haspopup": "dialog",
   }, sized(Object.values(shapes)));
   // Letters stand beside the button, not in it: its name says the same in words.
-  const caption = s(doc, "g", { class: "ds-caption", "aria-hidden": "true" }, sized([text, group]));
+  const caption = s(doc, "g", { class: "ds-caption", "data-of": node.id, "aria-hidden": "true" }, sized([text, group]));
   return { g, caption, parts };
 }
 
@@ -346,12 +358,21 @@ export function paintNode(doc, built, view, places, selected, live) {
   built.ring = view.ring;
   const timed = Boolean(view.timer);
   for (const part of [parts.track, parts.arc, parts.ticks]) show(part, timed);
+  const marks = { track: timed && "timer", arc: timed && "timer", ticks: timed && "timer", pips: view.votes && "vote", badge: view.badge, group: view.group && "side" };
+  for (const [part, mark] of Object.entries(marks)) setAttrs(parts[part], { "data-mark": mark || null });
+  for (const part of [g, built.caption]) part.setAttribute("data-mark", nodeMarks(view));
   if (timed) parts.ticks.setAttribute("d", timerTicks(view.timer));
   parts.focus.setAttribute("r", view.votes ? NODE.pipsFocus : NODE.focus);
   show(parts.halo, selected);
   parts.pips.replaceChildren(...(view.votes ? votePips(doc, view.votes, places) : []));
   parts.badge.replaceChildren(...(view.badge ? badgeMark(doc, BADGE_ICONS[view.badge], 10, 13) : []));
   parts.group.replaceChildren(...(view.group ? groupTag(doc, view.group) : []));
+}
+
+/** The words of the glossary that a node stands for. */
+export function nodeMarks({ kind, status, ring, role, term, traitor }) {
+  const marks = status === "crashed" || status === "absent" ? [status] : [ring ?? (role === "follower" && role), term && "term", traitor && "faulty"];
+  return [kind, ...marks].filter(Boolean).join(" ");
 }
 
 function timerTicks(timer) {
@@ -403,7 +424,7 @@ export function quorumMeter(doc, votes, x, y) {
   }));
   const mark = fix(x + need * pitch - 1.5);
   const reached = granted >= need;
-  return s(doc, "g", { class: "ds-meter" }, segments,
+  return s(doc, "g", { class: "ds-meter", "data-mark": "quorum" }, segments,
     s(doc, "path", { d: `M${mark} ${y - 5}v19`, class: "ds-thr" }),
     s(doc, "text", {
       x: mark, y: y + 26, "text-anchor": "middle", class: `ds-t12 ds-halo ${reached ? "ds-b" : "ds-s"}`,

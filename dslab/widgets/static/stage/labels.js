@@ -18,7 +18,7 @@ export function createLabelLayer({ doc, store, spec }) {
 
   // The field that is pinned beside a node's name, with its value.
   function watchedWords(id, frame) {
-    const field = store.watch?.get(id);
+    const field = store.beside ?? store.watch?.get(id);
     return field ? ` ${field.replace(/_/g, " ")} ${valueText(frame.nodes.get(id).state[field])}` : "";
   }
 

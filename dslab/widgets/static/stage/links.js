@@ -68,20 +68,20 @@ function topologyShapes(doc, scene, spec) {
   const pairs = serverPairs(layout).filter(([a, b]) => hasLink(spec, a, b) || hasLink(spec, b, a));
   const links = pairs.map(([a, b]) => (open(a, b) === open(b, a) ? linkLine(doc, between(a, b), !open(a, b))
     : oneWayArrow(doc, open(a, b) ? between(a, b) : between(b, a))));
-  const tree = parentLinks(frame, spec).filter(([a, b]) => open(a, b)).map(([a, b]) => oneWayArrow(doc, between(a, b)));
+  const tree = parentLinks(frame, spec).filter(([a, b]) => open(a, b)).map(([a, b]) => oneWayArrow(doc, between(a, b), "parent"));
   const cuts = pairs.filter(([a, b]) => cut(a, b) || cut(b, a)).map(([a, b]) => scissors(doc, along(between(a, b), 0.5)));
   return [s(doc, "g", { class: "ds-topology" }, links), s(doc, "g", { class: "ds-tree" }, tree), ...cuts];
 }
 
 function linkLine(doc, way, cut) {
   return s(doc, "path", {
-    d: `M${fix(way.x1)} ${fix(way.y1)}L${fix(way.x2)} ${fix(way.y2)}`, class: cut ? "ds-link is-cut" : "ds-link",
+    d: `M${fix(way.x1)} ${fix(way.y1)}L${fix(way.x2)} ${fix(way.y2)}`, class: cut ? "ds-link is-cut" : "ds-link", "data-mark": cut ? "cut" : "link",
   });
 }
 
-function oneWayArrow(doc, way) {
+function oneWayArrow(doc, way, mark = "one-way") {
   const at = along(way, 0.93);
-  return s(doc, "g", { class: "ds-one-way" }, linkLine(doc, way, false),
+  return s(doc, "g", { class: "ds-one-way", "data-mark": mark }, linkLine(doc, way, false),
     s(doc, "path", { d: "M-4 -4.2l8 4.2-8 4.2z", transform: `translate(${fix(at.x)} ${fix(at.y)}) rotate(${fix(way.degrees)})` }));
 }
 
@@ -89,7 +89,7 @@ function oneWayArrow(doc, way) {
 function partitionShapes(doc, scene, hatchId) {
   const { frame, layout } = scene;
   const bands = frame.groups ? cutBands(frame.groups, layout) : [];
-  const shapes = bands.flatMap((band) => bandShapes(doc, band, hatchId));
+  const shapes = bands.map((band) => bandShapes(doc, band, hatchId));
   for (const [a, b] of serverPairs(layout)) {
     if (!frame.cut.has(`${a}>${b}`) || !frame.cut.has(`${b}>${a}`)) continue;
     const way = linkRoute(layout, a, b);
@@ -105,14 +105,13 @@ function bandShapes(doc, band, hatchId) {
   const offY = ((band.x2 - band.x1) / length) * 8;
   const path = (sign) => `M${fix(band.x1 + sign * offX)} ${fix(band.y1 + sign * offY)}`
     + `L${fix(band.x2 + sign * offX)} ${fix(band.y2 + sign * offY)}`;
-  return [
+  return s(doc, "g", { "data-mark": "partition" },
     s(doc, "path", { d: path(0), class: "ds-band-paper" }),
     s(doc, "path", { d: path(0), class: "ds-band-fill", style: `stroke:url(#${hatchId})` }),
-    s(doc, "path", { d: path(1) + path(-1), class: "ds-band-edge" }),
-  ];
+    s(doc, "path", { d: path(1) + path(-1), class: "ds-band-edge" }));
 }
 
 function scissors(doc, at) {
-  return s(doc, "g", { transform: `translate(${fix(at.x)} ${fix(at.y)})` },
+  return s(doc, "g", { "data-mark": "cut", transform: `translate(${fix(at.x)} ${fix(at.y)})` },
     s(doc, "circle", { r: 9, class: "ds-scis" }), iconGroup(doc, "partition", -6.5, -6.5, 13, "is-danger"));
 }

@@ -71,7 +71,7 @@ export function createMessageLayer(ctx, handlers, nodes) {
       nodes.drawTimers(timers);
       svg.draw(scene, known, dropped, us);
     }
-    return { flying: known, hiddenCount: frame.flying.length - flying.length, givenUp: bulk ? ECONOMIES[economy] : "" };
+    return { flying: known, dropped: dropped.length, hiddenCount: frame.flying.length - flying.length, givenUp: bulk ? ECONOMIES[economy] : "" };
   }
 
   /**

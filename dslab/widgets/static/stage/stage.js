@@ -21,6 +21,7 @@ import { createValueList } from "./values.js";
  */
 export function createStage(ctx, handlers) {
   const { doc, store, spec } = ctx;
+  store.beside ??= spec.beside;
   const links = createLinkLayer(ctx);
   const partition = createPartitionTool(ctx, handlers, draftChanged);
   const nodes = createNodeLayer(ctx, {
@@ -36,7 +37,7 @@ export function createStage(ctx, handlers) {
     links.defs, links.lines, links.bands, nodes.el, labels.el, messages.el, partition.el);
   const el = h(doc, "div", { class: "ds-stage" }, svg, messages.canvas, values.el, legend.el);
 
-  let size = { width: 640, mode: "wide", popover: false, shape: "ring" };
+  let size = { width: 640, mode: "wide", shape: "ring" };
   /** @type {Frame | null} */
   let frame = null;
   /** @type {Layout | null} */
@@ -47,7 +48,7 @@ export function createStage(ctx, handlers) {
 
   function relayout(next) {
     size = { ...size, ...next };
-    const servers = stageLayout(spec.servers, size.width, size.mode, size.popover, size.shape, spec.places);
+    const servers = stageLayout(spec, size);
     const places = new Map([...servers.nodes, ...clientPlaces(spec.clients ?? [], servers)]);
     layout = { ...servers, places, mode: size.mode };
     fitSvg(svg, layout);

@@ -89,6 +89,7 @@ function buildMessage(ctx, flight, handlers) {
   const line = routeLine(doc, way, klass, reducedMotion);
   const g = s(doc, "g", {
     class: `dslab-message is-${klass}`, role: "button", tabindex: "-1", "data-message": k, "data-class": klass,
+    "data-mark": [klass, klass === "entry" && flight.term && "term", mark.held ? "held" : mark.delayUs && "delayed", flight.twin && "duplicate"].filter(Boolean).join(" "),
     onclick: () => handlers.openMessage(k),
     onkeydown: (event) => {
       if (event.key !== "Enter") return;
@@ -131,10 +132,8 @@ function twinMark(doc, { klass, term }) {
 
 function lostMessage(doc, k, { way, x, y }, handlers) {
   const cross = `M${x - 5} ${y - 5}l10 10m0-10l-10 10`;
-  const wordY = y < way.y2 ? y - 12 : y + 25;      // on the side away from the node it did not reach
-  return s(doc, "g", { class: "dslab-message is-lost", "data-message": k, "data-fate": "dropped", onclick: () => handlers.openMessage(k) },
+  return s(doc, "g", { class: "dslab-message is-lost", "data-message": k, "data-fate": "dropped", "data-mark": "dropped", onclick: () => handlers.openMessage(k) },
     s(doc, "path", { d: `M${fix(way.x1)} ${fix(way.y1)}L${x} ${y}`, class: "ds-route-flown" }),
     s(doc, "path", { d: `M${x} ${y}L${fix(way.x2)} ${fix(way.y2)}`, class: "ds-route-lost" }),
-    s(doc, "path", { d: cross, class: "ds-x-halo" }), s(doc, "path", { d: cross, class: "ds-x-drop" }),
-    s(doc, "text", { x: x - 4, y: wordY, "text-anchor": "middle", class: "ds-t12 ds-halo ds-danger" }, "dropped"));
+    s(doc, "path", { d: cross, class: "ds-x-halo" }), s(doc, "path", { d: cross, class: "ds-x-drop" }));
 }

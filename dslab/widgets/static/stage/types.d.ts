@@ -47,7 +47,11 @@ export interface StageSize {
   width: number;
   /** wide, one or small */
   mode: string;
-  popover: boolean;
+  popover?: boolean;
+  /** At most so high, with its legend; null for no limit. */
+  height?: number | null;
+  /** The small stage of a guide. */
+  guided?: boolean;
   /** ring or rows */
   shape?: string;
 }
@@ -107,6 +111,7 @@ export interface Flight extends Point {
 /** The messages that were drawn, how many heartbeats were left out, and in words what was given up for speed. */
 export interface Traffic {
   flying: number[];
+  dropped: number;
   hiddenCount: number;
   givenUp: string;
 }

@@ -10,7 +10,7 @@ import { fix, stageLayout } from "../stage/geometry.js";
  */
 export function clusterThumbnail({ doc, store, spec }, us) {
   const past = store.trace.frameAt(store.trace.eventAt(us), us);
-  const layout = stageLayout(spec.servers, 318, "small", false, "ring", spec.places);
+  const layout = stageLayout(spec, { width: 318, mode: "small" });
   const dots = [...past.nodes.values()].filter((node) => layout.nodes.has(node.id)).map((node) => {
     const at = layout.nodes.get(node.id);
     const down = node.status === "crashed";
