@@ -198,7 +198,7 @@ test("a later seen time travels with the action, so that Python forks", () => {
 test("a prediction locks time and verbs, and says so in the controls' names", () => {
   const predict = { question: "Who wins?", options: [{ id: "a", text: "n2" }, { id: "b", text: "n3" }], reveal_us: 1_420_000 };
   const it = lab({ spec: { predict, start_us: 1_300_000, speed: 1 } });
-  assert.equal(it.control("play").getAttribute("aria-label"), "Play unavailable: answer the prediction first");
+  assert.equal(it.control("play").getAttribute("aria-label"), "Play unavailable: answer first");
   it.control("play").click();
   it.key(it.root, ".");
   it.key(it.root, "k");
@@ -339,6 +339,11 @@ test("an open prediction shows nothing of what comes later, in no view", () => {
   it.find("[aria-label='Help and legend']").click();
   assert.doesNotMatch(it.find(".ds-help").textContent, /event \d+ of/);
   it.model.set("prediction", { choice: "b", confidence: 2 });
+  it.model.set("feedback", { right: true, text: "" });
+  it.control("step").click();
+  assert.deepEqual([count(), it.root.querySelectorAll("[data-fault]").length, it.root.matches(".is-asking")], [0, 1, true], "nor after the answer");
+  it.key(it.root, "End");
+  assert.deepEqual([it.us(), it.root.matches(".is-asking")], [1_420_000, false]);
   assert.equal(it.root.querySelectorAll(".ds-station[data-term='4']").length, 1);
   assert.equal(it.root.querySelectorAll("[data-fault]").length, 2);
   assert.ok(count() > 0);

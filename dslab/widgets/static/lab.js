@@ -10,6 +10,7 @@ import { createPanels } from "./lab/panels.js";
 import { createPlayback } from "./lab/playback.js";
 import { createSelection } from "./lab/selection.js";
 import { createPrintTable } from "./panels/events.js";
+import { withoutFuture } from "./shared/asking.js";
 import { h, icon, setAttrs } from "./shared/format.js";
 import { rememberedLayout, watchRoom, watchTheme } from "./shared/host.js";
 import { parts } from "./shared/parts.js";
@@ -55,7 +56,7 @@ export function createLab(model, doc) {
 
   /** @type {Context} */
   const ctx = {
-    doc, store, spec, settings, setting, seek, send, reason, command, work, query: session.command, traceOf: session.traceOf,
+    doc, store: spec.predict ? withoutFuture(store) : store, spec, settings, setting, seek, send, reason, command, work, query: session.command, traceOf: session.traceOf,
     get noKernel() { return commands.noKernel(); },
     say: narration.say, notice: narration.notice, icon: (name) => icon(doc, name), uid: idMaker(),
     showTab: (id) => arrangement.showTab(id), hasTab: (id) => tabs.has(id), select: (chosen) => selection.select(chosen),
@@ -85,6 +86,7 @@ export function createLab(model, doc) {
   function refresh(why) {
     if (!store.trace) return;
     const { cursor } = store;
+    if (root.classList.contains("is-asking") !== root.classList.toggle("is-asking", store.asking) && why !== "layout") why = "branch";
     store.answer = session.answer();
     store.feedback = session.feedback();
     frame = store.trace.frameAt(cursor.event, cursor.time_us);

@@ -1,6 +1,7 @@
 // The transport bar and the timeline: what each control does, and why it may be unavailable. Keys use the same controls.
 
 import { speedState } from "../time/pace.js";
+import { decisiveUs } from "../shared/asking.js";
 import { createTimeline } from "../time/timeline.js";
 import { createTransport, nextSpeed } from "../time/transport.js";
 import { lockReason } from "./playback.js";
@@ -8,7 +9,8 @@ import { lockReason } from "./playback.js";
 /** @import { Commands } from "./commands.js" */
 /** @import { Playback } from "./playback.js" */
 
-const MOVES = new Set(["play", "reverse", "step", "stepback", "start", "end", "next", "prev", "until"]);
+const RUNS_ON = new Set(["play", "next", "until"]);
+const STEPS_ON = new Set(["step", "end"]);
 const CHANGES = new Set(["fork", "bookmark", "undo", "redo", "heal", "rename", "pin", "delete"]);
 
 /** @typedef {Readonly<ReturnType<typeof createControls>>} Controls */
@@ -29,7 +31,7 @@ export function createControls(ctx, { playback, commands, headline, layout, comp
   const go = {
     play: () => (store.playing ? pause() : play(1)), reverse: () => play(-1),
     step: () => seek({ event: store.cursor.event + 1 }), stepback: () => seek({ event: store.cursor.event - 1 }),
-    start: () => seek({ us: 0 }), end: () => seek({ us: store.trace.endUs }),
+    start: () => seek({ us: 0 }), end: () => seek({ us: store.asking ? decisiveUs(ctx.spec, store.feedback) : store.trace.endUs }),
     next: () => interesting(1), prev: () => interesting(-1),
     speed: setSpeed, faster: () => setSpeed(nextSpeed(store.speed, 1)), slower: () => setSpeed(nextSpeed(store.speed, -1)),
     undo: () => ask("undo"), redo: () => ask("redo"), heal: () => send("heal", {}),
@@ -42,14 +44,15 @@ export function createControls(ctx, { playback, commands, headline, layout, comp
   for (const name of ["start", "prev", "reverse", "end", "fork", "bookmark"]) go[`${name}2`] = () => go[name]();
   const transport = createTransport(ctx, go, controlReason);
   const timeline = createTimeline(ctx, {
-    seek, branch: openBranch, locked: () => lockReason(store),
+    seek, branch: openBranch,
     move: (times) => ask("move", { branch: store.branch.id, times_us: times }),
   });
 
   function controlReason(name) {
     const control = name.replace("2", "");
-    if (store.locked && MOVES.has(control)) return lockReason(store);
+    if (store.locked && (RUNS_ON.has(control) || (STEPS_ON.has(control) && store.cursor.event === store.trace.n - 1))) return lockReason(store);
     if (ctx.noKernel && CHANGES.has(control)) return ctx.noKernel;
+    if (store.asking && CHANGES.has(control)) return lockReason(store);
     if (control === "undo" && !acted() && !store.branches.some((branch) => branch.actions?.length)) return "nothing to undo yet";
     if (control === "redo" && !acted()) return "nothing to redo yet";
     return null;

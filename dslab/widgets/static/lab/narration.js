@@ -8,7 +8,7 @@ import { createSpeaker } from "../shared/keys.js";
 /** @typedef {Readonly<ReturnType<typeof createNarration>>} Narration */
 
 function lastSentence(store, spec) {
-  const stopped = !store.locked && store.cursor.event === store.trace.n - 1 && store.branch.truncated;
+  const stopped = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.truncated;
   if (stopped) return ["The run stops here", `${stopped}.`];
   const at = store.trace.saidAt(store.cursor.event);
   return at < 0 ? [`${spec.servers.length} servers, nothing said yet`, "Press play, or step through the events."] : store.trace.says(at);
@@ -32,7 +32,7 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
 
   function update() {
     const [head, said] = sentence();
-    const tail = over || said;
+    const tail = over || (store.asking ? "" : said);
     const key = `${head}\n${tail}`;
     if (key !== drawn) {
       drawn = key;

@@ -10,8 +10,8 @@ import { createPlayer, interestingEvents, INTERESTING } from "../time/transport.
 
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
 
-/** Why the cursor cannot move, or null. */
-export const lockReason = (store) => (store.locked ? "answer the prediction first" : null);
+/** Why a prediction keeps the run as it is, or null. */
+export const lockReason = (store) => (store.locked ? "answer first" : store.asking ? "play on until you see the outcome" : null);
 
 /**
  * @param {HTMLElement} root
@@ -38,11 +38,6 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   store.interesting = new Set(Object.keys(INTERESTING));
 
   function seek(target) {
-    const why = lockReason(store);
-    if (why) {
-      say(`Time is locked: ${why}.`);
-      return;
-    }
     pause();
     search.cancel();
     notice("");
@@ -53,7 +48,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function play(way) {
-    const why = lockReason(store);
+    const why = way > 0 && store.locked && lockReason(store);
     if (why) {
       say(`Play unavailable: ${why}.`);
       return;
@@ -168,7 +163,7 @@ function createUntilSearch(session, { seek, pause, notice }) {
 
   /** Goes to where a condition becomes true, computing more of the run where it must; returns what is wrong with its text. */
   function runUntil(text) {
-    const why = lockReason(store);
+    const why = store.locked && lockReason(store);
     if (why) return `Run until unavailable: ${why}.`;
     try {
       lookFor(text, readCondition(text, spec));

@@ -19,7 +19,7 @@ export function describeFrame(frame, store) {
   const { trace, branch } = store;
   const spec = trace.spec;
   const nodes = [...frame.nodes.values()].filter((node) => node.kind === "server");
-  const said = [`${clockText(frame.time_us)} seconds, event ${frame.event + 1}${store.locked ? "" : ` of ${trace.n}`}${branch ? `, branch ${branch.id}` : ""}.`];
+  const said = [`${clockText(frame.time_us)} seconds, event ${frame.event + 1}${store.asking ? "" : ` of ${trace.n}`}${branch ? `, branch ${branch.id}` : ""}.`];
   said.push(...nodes.map((node) => {
     const view = nodeView(node, frame, trace, spec);
     const commit = node.fields.commit_index;

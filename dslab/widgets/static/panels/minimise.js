@@ -23,7 +23,7 @@ export function createMinimiser(ctx, bar, draw) {
       class: "ds-btn ds-lab ds-out", type: "button", "data-control": "minimise", "aria-disabled": why ? "true" : null, "aria-label": why ? `${text} unavailable: ${why}` : null, title: why, onclick,
     }, text);
     if (job?.running) return [h(doc, "span", { class: "ds-quiet", "data-progress": job.left ?? "" }, jobWords()), button("Stop", stopJob)];
-    const why = ctx.noKernel ?? (store.locked ? "answer the prediction first" : null);
+    const why = ctx.noKernel ?? (store.asking ? "the prediction comes first" : null);
     return [button("Minimise", () => (why ? ctx.notice(`Minimise unavailable: ${why}.`) : minimise(name)), why),
       ...(job?.text && job.branch === store.branch.id ? outcome(job) : [])];
   }

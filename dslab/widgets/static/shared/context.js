@@ -43,6 +43,8 @@
  * @property {number} cutCount how many links are cut at the cursor
  * @property {boolean} causalOnly only the causal past of the selection is shown
  * @property {boolean} locked a prediction is still open
+ * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
+ * @property {number} [knownUs] how far the cursor has come in a lab with a prediction
  * @property {Set<string>} [interesting] where "next" and "previous" stop
  * @property {any} [answer] the prediction that was made
  * @property {any} [feedback] what Python says about it

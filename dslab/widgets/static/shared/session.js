@@ -1,6 +1,7 @@
 // The browser's side of the conversation with Python: traits in, commands out, one cursor.
 
 import { speedState } from "../time/pace.js";
+import { branchUntil, followQuestion } from "./asking.js";
 import { createRequests } from "./requests.js";
 import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
 /** @import { Store } from "./context.js" */
@@ -8,20 +9,6 @@ import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
 const CURSOR_EVERY_MS = 250;
 const MAX_RUN_US = 120_000_000;
 const LOOK_AHEAD = 0.25;
-
-const NOT_YET = { violated: { status: "held", nodes: [], index: null }, reached: { status: "not yet" } };
-
-/** A branch as it was known at `us`, for a prediction that is still open. */
-export function branchUntil(branch, us) {
-  const begun = (list) => (list ?? []).filter((item) => (item.us ?? item.from_us) <= us);
-  const open = (list) => begun(list).map((item) => (item.to_us > us ? { ...item, to_us: null } : item));
-  return {
-    ...branch, until_us: Math.min(branch.until_us ?? us, us), actions: (branch.actions ?? []).filter(({ at }) => at * 1000 <= us),
-    faults: open(branch.faults), leaders: open(branch.leaders), stations: begun(branch.stations), commits: begun(branch.commits), decisions: begun(branch.decisions),
-    bookmarks: begun(branch.bookmarks), interesting: [],
-    verdicts: (branch.verdicts ?? []).map((verdict) => (verdict.time_us > us ? { ...verdict, ...NOT_YET[verdict.status], event: null, time_us: null } : verdict)),
-  };
-}
 
 /** The chunks of a branch and its ancestors, each decoded once. */
 function chunkReader(model) {
@@ -56,7 +43,7 @@ function firstStore(model, spec) {
   return {
     branches: model.get("branches") ?? [], branch: null, trace: null, selection: model.get("selection") ?? null,
     cursor: { branch: cursor.branch ?? "A", time_us: cursor.time_us ?? spec.start_us ?? 0, event: cursor.event ?? null },
-    playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false,
+    playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false, asking: false,
   };
 }
 
@@ -93,7 +80,7 @@ export function createSession(model, win, on) {
   /** The trace of another branch, or null where it may not be known yet. */
   function traceOf(id) {
     if (id === store.branch.id) return store.trace;
-    if (store.locked || !ready(id)) return null;
+    if (store.asking || !ready(id)) return null;
     const chunks = chunksOf(store.branches, id);
     const known = assembled.get(id);
     if (known && Object.entries(chunks).every(([name, chunk]) => known.chunks[name] === chunk)) return known.trace;
@@ -112,6 +99,7 @@ export function createSession(model, win, on) {
       const time = Math.max(0, Math.min(last, us));
       store.cursor = { branch: store.branch.id, event: trace.eventAt(time), time_us: time };
     }
+    followQuestion(store, spec, model.get("feedback"));
     seen.set(store.branch.id, Math.max(seen.get(store.branch.id) ?? 0, Math.floor(store.cursor.time_us)));
   }
 

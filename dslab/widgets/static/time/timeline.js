@@ -53,7 +53,6 @@ function createBranchTags({ doc, store }, open) {
  * @param {Context["seek"]} handlers.seek
  * @param {(id: string) => void} handlers.branch opens a branch
  * @param {Parameters<typeof createFaultBars>[1]} handlers.move gives a fault other times
- * @param {() => string | null} handlers.locked why the cursor may not be moved
  */
 export function createTimeline(ctx, handlers) {
   const { doc, store, spec } = ctx;
@@ -111,11 +110,9 @@ export function createTimeline(ctx, handlers) {
   /** Slider words; called for events, not for frames. */
   function describe(cursor) {
     const { trace, branch } = store;
-    const reason = handlers.locked();
     setAttrs(track, {
       "aria-valuemin": "0", "aria-valuemax": String(trace.n), "aria-valuenow": String(cursor.event + 1),
-      "aria-valuetext": cursorText(cursor.time_us, cursor.event, store.locked ? null : trace.n, branch.id), "aria-disabled": String(Boolean(reason)),
-      "aria-label": reason ? `Time, unavailable: ${reason}` : "Time",
+      "aria-valuetext": cursorText(cursor.time_us, cursor.event, store.asking ? null : trace.n, branch.id),
     });
   }
 
@@ -174,7 +171,7 @@ export function createTimeline(ctx, handlers) {
   function showThumb(event) {
     const { px, py } = pointer(event);
     const { plot } = scale;
-    thumb.hidden = store.playing || event.buttons > 0 || px < plot.left || px > plot.right || py > plot.axis || Boolean(handlers.locked());
+    thumb.hidden = store.playing || event.buttons > 0 || px < plot.left || px > plot.right || py > plot.axis || scale.timeAt(px) > endUs();
     if (thumb.hidden) return;
     const us = Math.max(0, scale.timeAt(px));
     thumb.replaceChildren(clusterThumbnail(ctx, us), h(doc, "span", {}, `${clockText(us)} s`));

@@ -166,7 +166,7 @@ export function createTransport(ctx, go, reason) {
     heal.hidden = store.cutCount === 0;
     setText(value, store.autoSpeed ? "auto" : speedText(store.speed));
     panel.sync();
-    const of = store.layout === "wide" && !store.locked ? ` of ${store.trace.n}` : "";
+    const of = store.layout === "wide" && !store.asking ? ` of ${store.trace.n}` : "";
     const branch = store.branches.length > 1 && store.layout === "wide" ? `, branch ${store.branch.id}` : "";
     setText(count, `event ${store.cursor.event + 1}${of}${branch}`);
   }
