@@ -17,6 +17,7 @@ from dslab.authoring.execute import ExecutionError, execute
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place, sources_in
 from dslab.authoring.names import first_breach
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
+from dslab.authoring.outline import OUTLINE, outline_of
 from dslab.authoring.proofs import judged_mutants, prove
 from dslab.authoring.source import read_source
 from dslab.grading.arguments import Parser
@@ -165,6 +166,22 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
     return True
 
 
+def _outline(folder: Path, check: bool) -> bool:
+    """Writes or compares the outline, which the notebooks read when they run; True if all is well."""
+    try:
+        text, target = outline_of(folder), folder / OUTLINE
+    except BuildError:
+        return True  # the mistake is reported when its source is built, and must not stop the others
+    if text is None or (target.is_file() and target.read_text("utf-8", "replace") == text):
+        return True
+    if check:
+        print(f'{target} is out of date: run "python -m dslab build" and commit what it writes', file=sys.stderr)
+        return False
+    target.parent.mkdir(exist_ok=True)
+    target.write_text(text, encoding="utf-8", newline="\n")
+    return True
+
+
 def main(argv: list[str] | None = None) -> int:
     """Builds or checks; returns 0, or 1 after a mistake in a source, or 2 after one in the arguments.
 
@@ -180,7 +197,7 @@ def main(argv: list[str] | None = None) -> int:
     except ValueError as error:
         print(error, file=sys.stderr)
         return 2
-    good = True
+    good = options.instructor is not None or _outline(options.notebooks, options.check)
     for path in paths:
         try:
             good &= _do(path, options)

@@ -14,7 +14,7 @@ from dslab.grading import regions
 
 FLOW_TAGS = ("why", "predict", "play", "explain", "exercise", "check", "experiment", "reflect", "reading")
 BUILD_TAGS = ("solution", "mutant", "hidden")
-KEYS = ("name", "tags", "points", "property", "catalogue", "title", "service")
+KEYS = ("name", "tags", "points", "property", "catalogue", "title", "service", "learned")
 
 _NAME = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 _SKIP = re.compile(r"skip-[a-z0-9]+(?:-[a-z0-9]+)*")

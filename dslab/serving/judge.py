@@ -11,6 +11,7 @@ from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, folded
 from dslab.check.grading_mode import is_grading
 from dslab.sim import DslabError
+from dslab.widgets.progress.show import show_outcome
 
 from .clients import ALL_PATIENCE, Clients, TooSlowError
 from .launch import LaunchError, launch
@@ -55,7 +56,7 @@ def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int =
     if log.printed and not is_grading():
         print(printed(log))
     if isinstance(outcome, str):
-        print(folded(f"{name}: right. {outcome}"))
+        show_outcome(name, folded(f"{name}: right. {outcome}"))
     elif log.error == "NotImplementedError":
         print(not_answered(name, minutes, "" if log.code.startswith("raise") or not log.code else log.function))
     else:

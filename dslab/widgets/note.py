@@ -7,7 +7,7 @@ import html
 from IPython.display import display
 from ipywidgets import HTML
 
-from .report import notebook_shell
+from .shell import notebook_shell
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 

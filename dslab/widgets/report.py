@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any
+from functools import wraps
+from typing import Any, ParamSpec
 
 from dslab.check.exercises import (
     answers,
@@ -23,89 +24,45 @@ from dslab.check.exercises import (
 )
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.printed import captured
-from dslab.check.grading_mode import failed_run_file, is_grading
+from dslab.check.grading_mode import failed_run_file
 
 from .lab import Lab
+from .progress.show import show_outcome
+from .shell import notebook_shell
+
+Arguments = ParamSpec("Arguments")
 
 
-def verify(*arguments: Any, **options: Any) -> None:
-    """Checks a function; see `dslab.check.exercises.answers.verify`."""
-    _report(answers.verify, arguments, options)
+def _reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
+    """A check that shows its text in place of returning it; `help` shows the check's own arguments."""
+
+    @wraps(check, assigned=("__name__", "__qualname__", "__doc__"))
+    def report(*arguments: Arguments.args, **options: Arguments.kwargs) -> None:
+        try:
+            text = check(*arguments, **options)
+        except CheckFailed as failed:
+            _keep(failed)
+            _open(failed)
+            raise
+        show_outcome(str(arguments[0] if arguments else options.get("name")), text)
+
+    return report
 
 
-def judge_schedule(*arguments: Any, **options: Any) -> None:
-    """Checks a schedule that is to break a protocol; see `dslab.check.exercises.break_it.judge_schedule`."""
-    _report(break_it.judge_schedule, arguments, options)
-
-
-def judge_calls(*arguments: Any, **options: Any) -> None:
-    """Checks a plain function by single calls; see `dslab.check.exercises.calls.judge_calls`."""
-    _report(calls.judge_calls, arguments, options)
-
-
-def judge_framing(*arguments: Any, **options: Any) -> None:
-    """Checks a function that cuts a stream into messages; see `dslab.check.exercises.framing.judge_framing`."""
-    _report(framing.judge_framing, arguments, options)
-
-
-def judge_runs(*arguments: Any, **options: Any) -> None:
-    """Checks a node class by short runs; see `dslab.check.exercises.runs.judge_runs`."""
-    _report(runs.judge_runs, arguments, options)
-
-
-def judge_threads(*arguments: Any, **options: Any) -> None:
-    """Checks functions that run as threads; see `dslab.check.exercises.threads.judge_threads`."""
-    _report(threads.judge_threads, arguments, options)
-
-
-def judge_numbers(*arguments: Any, **options: Any) -> None:
-    """Checks the two rules of a logical clock; see `dslab.check.exercises.logical_clock.judge_numbers`."""
-    _report(logical_clock.judge_numbers, arguments, options)
-
-
-def judge_search(*arguments: Any, **options: Any) -> None:
-    """Checks a class by a search for a run that goes wrong; see `dslab.check.exercises.searched.judge_search`."""
-    _report(searched.judge_search, arguments, options)
-
-
-def judge_tree(*arguments: Any, **options: Any) -> None:
-    """Checks servers that build a spanning tree; see `dslab.check.exercises.spanning_tree.judge_tree`."""
-    _report(spanning_tree.judge_tree, arguments, options)
-
-
-def judge_split(*arguments: Any, **options: Any) -> None:
-    """Checks crashes that are to split a network; see `dslab.check.exercises.splits.judge_split`."""
-    _report(splits.judge_split, arguments, options)
-
-
-def judge_order(*arguments: Any, **options: Any) -> None:
-    """Checks a rule of a linearizability checker; see `dslab.check.exercises.own_checker.judge_order`."""
-    _report(own_checker.judge_order, arguments, options)
-
-
-def judge_shortcut(*arguments: Any, **options: Any) -> None:
-    """Checks a shortcut of a linearizability checker; see `dslab.check.exercises.own_checker.judge_shortcut`."""
-    _report(own_checker.judge_shortcut, arguments, options)
-
-
-def judge_puzzles(*arguments: Any, **options: Any) -> None:
-    """Checks answers to puzzles; see `dslab.check.exercises.puzzle_series.judge_puzzles`."""
-    _report(puzzle_series.judge_puzzles, arguments, options)
-
-
-def judge_laws(*arguments: Any, **options: Any) -> None:
-    """Checks whether the states of a replicated data type can be merged in any order; see
-    dslab.check.exercises.laws."""
-    _report(laws.judge_laws, arguments, options)
-
-
-def _report(check: Callable[..., str], arguments: tuple[Any, ...], options: dict[str, Any]) -> None:
-    try:
-        print(check(*arguments, **options))
-    except CheckFailed as failed:
-        _keep(failed)
-        _open(failed)
-        raise
+verify = _reporting(answers.verify)
+judge_schedule = _reporting(break_it.judge_schedule)
+judge_calls = _reporting(calls.judge_calls)
+judge_framing = _reporting(framing.judge_framing)
+judge_runs = _reporting(runs.judge_runs)
+judge_threads = _reporting(threads.judge_threads)
+judge_numbers = _reporting(logical_clock.judge_numbers)
+judge_search = _reporting(searched.judge_search)
+judge_tree = _reporting(spanning_tree.judge_tree)
+judge_split = _reporting(splits.judge_split)
+judge_order = _reporting(own_checker.judge_order)
+judge_shortcut = _reporting(own_checker.judge_shortcut)
+judge_puzzles = _reporting(puzzle_series.judge_puzzles)
+judge_laws = _reporting(laws.judge_laws)
 
 
 def _keep(failed: CheckFailed) -> None:
@@ -147,15 +104,3 @@ def _failing_run(failed: CheckFailed) -> Lab:
             start=failed.start,
             title=f"{case.name}: the run that fails",
         )
-
-
-def notebook_shell() -> Any:
-    """IPython's shell if it has a kernel, so that somebody may look; None while grading and in a terminal."""
-    if is_grading():
-        return None
-    try:
-        from IPython.core.getipython import get_ipython
-    except ImportError:
-        return None
-    shell = get_ipython()
-    return shell if shell is not None and hasattr(shell, "kernel") else None

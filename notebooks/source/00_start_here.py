@@ -5,7 +5,7 @@
 # <kbd>Shift</kbd>+<kbd>Enter</kbd> to run a cell and go to the next.
 
 # %% [markdown] name="start-play-task" tags=["play"]
-# ## A lab
+# ## Your first lab
 #
 # Five servers run Raft and choose a leader. Every run is made from three things: a system, a seed and a
 # list of actions. The same three give the same run, always, so you can try anything here.
@@ -27,7 +27,7 @@ from dslab.protocols import raft
 Lab(raft.cluster(5), seed=7, title="Five servers choose a leader")
 
 # %% [markdown] name="start-echo-statement" tags=["exercise"]
-# ## An exercise (1 minute)
+# ### Exercise: answer a message (1 minute)
 #
 # **Given** a `command` that a client sends. **Goal**: `echo_back` returns what the server is to answer: the
 # same command.
@@ -35,7 +35,7 @@ Lab(raft.cluster(5), seed=7, title="Five servers choose a leader")
 # Replace the line that says `raise`, run the cell, and run the check below it. Run the check once *before*
 # that, too, and once with a wrong answer: it does not count attempts.
 
-# %% name="start-echo-exercise" tags=["exercise"] points=1
+# %% name="start-echo-exercise" tags=["exercise"] points=1 learned="Your function ran inside a server and answered every message."
 def echo_back(command):
     """What an echo answers."""
     ### BEGIN SOLUTION
@@ -92,18 +92,10 @@ ready()
 # %% [markdown] name="start-next" tags=["reading"]
 # ## Where to go
 #
-# Begin with [01 Introduction](01-introduction.ipynb). You will write a server for many clients, and find out what a
-# program can rely on in a network.
-#
-# [02 Consensus](02-consensus.ipynb): make three elections fail, write a Paxos acceptor, find out why
-# consensus may never end, build Raft in four steps, count quorums that liars cannot split, and kill a leader
-# for real.
-#
-# [03 Storage](03-storage.ipynb): judge what a store may answer, place keys on a ring, build a replicated register,
-# and merge data that cannot conflict.
-#
-# The workshops are optional, and you can take them in any order after the introduction:
-#
-# - [Threads](workshops/threads.ipynb): write a lock, and help threads that wait for each other.
-# - [Clocks](workshops/clocks.ipynb): keep an answer after its question, and count money that is on its way.
-# - [Networks](workshops/networks.ipynb): build a tree of servers, and split a network with the fewest crashes.
+# This card shows the whole course, with one square for each exercise. Work through the notebooks from top to bottom,
+# and begin with the [introduction](01-introduction.ipynb). Each of them has a card of its own at the top.
+
+# %% name="start-progress" tags=["reading"]
+from dslab import progress
+
+progress()

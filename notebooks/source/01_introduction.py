@@ -11,6 +11,11 @@
 # 4. [A chat without a server](#chat): three friends put their messages in the same order.
 # 5. [What can you rely on?](#rely): five computers share news, although some of them fail.
 
+# %% name="introduction-progress" tags=["explain"]
+from dslab import progress
+
+progress("01-introduction")
+
 # %% [markdown] name="bytes-why" tags=["why"]
 # <a id="bytes"></a>
 # ## Bytes, not messages
@@ -110,7 +115,7 @@ show_reads([b"add 100", b"add 250"], cuts=[7])
 #
 # For example, `cut_messages(b"add 1", b"00\nadd")` returns `[b"add 100"], b"add"`.
 
-# %% name="cut-messages-exercise" tags=["exercise"] points=5
+# %% name="cut-messages-exercise" tags=["exercise"] points=5 learned="A program has to find the end of each message itself."
 def cut_messages(kept, arrived):
     """Returns the complete messages and the bytes to keep."""
     ### BEGIN SOLUTION
@@ -300,7 +305,7 @@ show_source(lost_requests.Server.on_request)
 # Keep the replies in the dictionary `self.replies`. When a retry arrives, send the reply that you stored. You can
 # start from the code of `on_request` above.
 
-# %% name="remember-replies-exercise" tags=["exercise"] points=5
+# %% name="remember-replies-exercise" tags=["exercise"] points=5 learned="It is safe to ask again if the server remembers its replies."
 class RememberingServer(lost_requests.Server):
     """Runs each request once, and gives a retry the same reply."""
 
@@ -546,7 +551,7 @@ show_note(f"Shared memory: {shared}\nMessages: {sent}")
 #   For any other line, it raises `ValueError`.
 # - `threading.Lock()` makes a lock for a `with` block. The counter has no lock of its own.
 
-# %% name="serve-clients-exercise" tags=["exercise"] points=10 service="sockets"
+# %% name="serve-clients-exercise" tags=["exercise"] points=10 service="sockets" learned="Your server counts correctly for many clients at once."
 def serve(server_socket):
     """Serves all clients, and never returns."""
     counter = SharedCounter()
@@ -1198,7 +1203,7 @@ print("Hello before Lunch?", nx.has_path(graph, hello, lunch))
 #
 # Return the number of the new event, using only these arguments. The peer stores it as its new `clock`.
 
-# %% name="number-messages-exercise" tags=["exercise"] points=4
+# %% name="number-messages-exercise" tags=["exercise"] points=4 learned="Numbers can keep an answer after its question without any real clock."
 def number_for_writing(clock):
     ### BEGIN SOLUTION
     return clock + 1
@@ -1396,7 +1401,7 @@ show_finding(two_generals.search(acknowledgements=2))
 # - `self.peers` has the names of the other servers.
 # - `self.send(peer, News(m.text))` sends one message.
 
-# %% name="pass-it-on-exercise" tags=["exercise"] points=4
+# %% name="pass-it-on-exercise" tags=["exercise"] points=4 learned="If one surviving server knows the news, all the others learn it too."
 class Relay(broadcast.Server):
     def on_news(self, sender, m):
         ### BEGIN SOLUTION

@@ -16,6 +16,11 @@
 #
 # The first exercise takes two minutes.
 
+# %% name="consensus-progress" tags=["explain"]
+from dslab import progress
+
+progress("02-consensus")
+
 # %% [markdown] name="raft-majority-statement" tags=["exercise"]
 # ## Exercise *raft-majority* (2 minutes)
 #
@@ -23,7 +28,7 @@
 # servers, `n`. **Goal**: `majority(n)` is the smallest number of servers such that two groups of that size
 # always share a server. Write it, run the cell, run the check; a wrong answer costs nothing.
 
-# %% name="raft-majority-exercise" tags=["exercise"] points=2
+# %% name="raft-majority-exercise" tags=["exercise"] points=2 learned="Two such groups always share a server."
 def majority(n):
     """How many of n servers must agree."""
     ### BEGIN SOLUTION
@@ -124,7 +129,7 @@ show_source(ring.Server.on_election, ring.Server.win)
 # `pass_on` returns which number goes on to the next server, or None for nothing. All numbers differ, and a
 # message that helps nobody must not be sent.
 
-# %% name="ring-pass-exercise" tags=["exercise"] points=4
+# %% name="ring-pass-exercise" tags=["exercise"] points=4 learned="Only the highest number travels all the way round the ring."
 def pass_on(own, received, marked):
     """What goes on to the successor."""
     ### BEGIN SOLUTION
@@ -262,7 +267,7 @@ Lab(paxos.cases.stage(5, proposer=paxos.variants.CommonestValueProposer), seed=c
 # A ballot is a list such as `[2, "p1"]`, and ballots compare as they stand. And `wish`, the value that this
 # proposer would like. **Goal**: `value_to_propose` returns the value to put into the `Accept`.
 
-# %% name="paxos-value-exercise" tags=["exercise"] points=5
+# %% name="paxos-value-exercise" tags=["exercise"] points=5 learned="Once a value is chosen, every later ballot proposes it again."
 def value_to_propose(promises, wish):
     """The value of a proposal (P2c, section 2.2 of the paper)."""
     ### BEGIN SOLUTION
@@ -337,7 +342,7 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 # both with the ballot that was asked for. An acceptor that cannot say yes says nothing. Ballots are lists
 # such as `[2, "p1"]` and compare as they stand. What must an acceptor still know after a restart?
 
-# %% name="paxos-acceptor-exercise" tags=["exercise"] points=10
+# %% name="paxos-acceptor-exercise" tags=["exercise"] points=10 learned="An acceptor keeps its word, even after a restart."
 class MyAcceptor(paxos.steps.Voter):
     """An acceptor (section 2.2 of the paper)."""
 
@@ -644,7 +649,7 @@ show_source(paxos.variants.HastyAcceptor)
 Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=paxos.cases.TWO_BALLOTS, until=200,
     title="Break it")
 
-# %% name="paxos-break-it-exercise" tags=["exercise"] points=10
+# %% name="paxos-break-it-exercise" tags=["exercise"] points=10 learned="One missing rule in the acceptor lets Paxos choose two values."
 my_actions = [
     ### BEGIN SOLUTION
     {"at": 35, "do": "partition", "groups": [["p1", "a1"]], "in_flight": "held"},
@@ -942,7 +947,7 @@ show_source(raft.Server.adopt)
 # `term`, `voted_for` (None or a name), `last_index`, `term_at(index)`, `adopt(term)` and
 # `reset_election_timer()`, which makes it wait for a whole time-out again. Decide when that is deserved.
 
-# %% name="raft-vote-exercise" tags=["exercise"] points=10
+# %% name="raft-vote-exercise" tags=["exercise"] points=10 learned="With these votes, every new leader has all committed entries."
 def grant_vote(server, candidate, request):
     """True if this server votes for the candidate."""
     ### BEGIN SOLUTION
@@ -1170,7 +1175,7 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # `term`, `commit_index` (what is committed so far), `last_index`, `term_at(index)`, `match_index`,
 # `next_index` (dictionaries by name) and `quorum`, the size of a majority.
 
-# %% name="raft-commit-exercise" tags=["exercise"] points=10
+# %% name="raft-commit-exercise" tags=["exercise"] points=10 learned="No later leader can remove an entry that your rule commits."
 def new_commit_index(server):
     """The highest index that is safe for ever."""
     ### BEGIN SOLUTION
@@ -1321,7 +1326,7 @@ show_source(raft.Server.append, Truncating)
 lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=400, title="Break it")
 lab
 
-# %% name="raft-break-it-exercise" tags=["exercise"] points=10
+# %% name="raft-break-it-exercise" tags=["exercise"] points=10 learned="A follower that deletes too much can lose a committed entry."
 my_schedule = [
     ### BEGIN SOLUTION
     {"at": 400, "do": "cut", "source": "n1", "target": "n3"},
@@ -1527,7 +1532,7 @@ show_source(raft.steps.Skeleton.become_leader, raft.steps.Skeleton.on_append_ent
 # Your servers cannot replicate entries yet, but their votes must already depend on their logs (§5.4.1). So the
 # check hands some servers a log: the request `log 1 1 2` gives a server three entries, of the terms 1, 1 and 2.
 
-# %% name="steps-election-exercise" tags=["exercise"] points=8
+# %% name="steps-election-exercise" tags=["exercise"] points=8 learned="Your servers elect at most one leader in each term."
 class Electing(raft.steps.Skeleton):
     """A server that elects and is elected (§5.2)."""
 
@@ -1857,7 +1862,7 @@ dslab.verify("steps-election", Electing, dslab.raft.steps.electing, like=dslab.r
 # you play: what a leader counts must be there. A reply can arrive late or twice, and `match_index` must never
 # decrease (Figure 2).
 
-# %% name="steps-replication-exercise" tags=["exercise"] points=10
+# %% name="steps-replication-exercise" tags=["exercise"] points=10 learned="Your leader brings every follower's log into line with its own."
 class Replicating(Electing):
     """A server that keeps its log equal to the leader's (§5.3)."""
 
@@ -2201,7 +2206,7 @@ dslab.verify("steps-replication", Replicating, dslab.raft.steps.replicating, lik
 # `answer(index, entry, result)`, called for each entry that any server has just applied: who tells which
 # client what? A client gets `ClientReply(number, True, result)`.
 
-# %% name="steps-commitment-exercise" tags=["exercise"] points=8
+# %% name="steps-commitment-exercise" tags=["exercise"] points=8 learned="Your servers apply the same commands in the same order."
 class Committing(Replicating):
     """A server that applies what is safe for ever (§5.3, §5.4.2)."""
 
@@ -2377,7 +2382,7 @@ dslab.verify("steps-commitment", Committing, dslab.raft.steps.committing, like=d
 # timer and resets the skeleton's attributes, except those that `durable` names. `execute(entry)` runs a command
 # on the state machine and returns its result.
 
-# %% name="steps-restart-exercise" tags=["exercise"] points=8
+# %% name="steps-restart-exercise" tags=["exercise"] points=8 learned="Your Raft survives restarts and runs each request only once."
 class Restarting(Committing):
     """A server that survives."""
 
@@ -2665,7 +2670,7 @@ show_source(pbft.Replica.is_prepared, pbft.Replica.is_committed, pbft.Replica.ma
 # that is *safe* (two quorums always share a loyal replica) and *live* (it comes even if the liars say
 # nothing). There may be more than one right answer.
 
-# %% name="byzantine-quorum-exercise" tags=["exercise"] points=5
+# %% name="byzantine-quorum-exercise" tags=["exercise"] points=5 learned="Two such groups always share an honest server."
 def quorum(n, f):
     """How many of n replicas must agree if up to f lie."""
     ### BEGIN SOLUTION

@@ -18,6 +18,11 @@
 #
 # The first exercise takes ten minutes.
 
+# %% name="storage-progress" tags=["explain"]
+from dslab import progress
+
+progress("03-storage")
+
 # %% [markdown] name="histories-why" tags=["why"]
 # <a id="histories"></a>
 # ## What may you see?
@@ -70,7 +75,7 @@ HistoryChart(puzzle(4, 3).operations, initial="0", puzzle=True, title="Puzzle c"
 # %% name="history-puzzles-d" tags=["play"]
 HistoryChart(puzzle(1, 4).operations, initial="0", puzzle=True, title="Puzzle d")
 
-# %% name="history-puzzles-exercise" tags=["exercise"] points=6
+# %% name="history-puzzles-exercise" tags=["exercise"] points=6 learned="You can tell whether one order explains all answers, and prove it."
 my_answers = {
     ### BEGIN SOLUTION
     "a": {"B", "E"}, "b": "ABDEFC",
@@ -224,7 +229,7 @@ Markdown(separation_table(BETWEEN_TRANSACTIONS))
 # whether the register would answer so is asked for you. One that is asked in the very moment in which another is
 # answered overlaps it.
 
-# %% name="history-next-exercise" tags=["exercise"] points=5
+# %% name="history-next-exercise" tags=["exercise"] points=5 learned="A checker may only try orders that agree with real time."
 def may_come_next(operation, remaining):
     """Whether time allows this operation to be placed before all the others."""
     ### BEGIN SOLUTION
@@ -281,7 +286,7 @@ dslab.judge_order("history-next", may_come_next, seeds=builtins.range(1000, 1020
 # `need_not_go_back` is True if any other operation in its place would lead nowhere too. It must
 # never change a verdict, and it must save steps: always returning False is safe, but too slow.
 
-# %% name="history-shortcut-exercise" tags=["exercise"] points=3
+# %% name="history-shortcut-exercise" tags=["exercise"] points=3 learned="A checker can skip some orders and still give the same verdict."
 def need_not_go_back(operation, before, after):
     """Whether placing this operation here can have done no harm."""
     ### BEGIN SOLUTION
@@ -424,7 +429,7 @@ Lab(consistent_hashing.cases.stage(8, server=consistent_hashing.variants.OnePoin
 # `position` of a key. Positions are 0 to 255. **Goal**: `owner` returns the name of the node to which the
 # key belongs.
 
-# %% name="ring-owner-exercise" tags=["exercise"] points=4
+# %% name="ring-owner-exercise" tags=["exercise"] points=4 learned="On a ring, a new server changes the owner of only some keys."
 def owner(points, position):
     """The node that holds a position of the ring."""
     ### BEGIN SOLUTION
@@ -500,7 +505,7 @@ Lab(placement_steps.by_point(6), seed=case.seed, schedule=case.schedule, until=c
 # owner first, and then the next ones clockwise, but never two on one host; as many as were asked for, or one on
 # each host if there are fewer.
 
-# %% name="ring-copies-exercise" tags=["exercise"] points=6
+# %% name="ring-copies-exercise" tags=["exercise"] points=6 learned="Copies protect a key only if they don't fail together."
 def holders(points, hosts, position, copies):
     """The nodes that hold the copies of a position."""
     ### BEGIN SOLUTION
@@ -716,7 +721,7 @@ show_source(chord.Server.find_closer)
 # clockwise from low to high, both ends excluded. **Goal**: `closest_preceding_node` returns the name of the
 # last node before the key among all that this server knows, or its own name if it knows none.
 
-# %% name="chord-closest-exercise" tags=["exercise"] points=6
+# %% name="chord-closest-exercise" tags=["exercise"] points=6 learned="With fingers, a lookup needs only a few steps in a large ring."
 def closest_preceding_node(server, key):
     """Whom to ask next (sections IV-D and IV-E.3 of the paper)."""
     ### BEGIN SOLUTION
@@ -804,7 +809,7 @@ Lab(chord.steps.stabilized(8), seed=4, start=200, title="Coming and going")
 # list; `precedes_successor(name)`: whether it stands between this node and its successor; `consider(name)`: asks
 # that node whether it lives, and then it is the successor; `notify_successor()`: says "I stand before you".
 
-# %% name="chord-stabilize-exercise" tags=["exercise"] points=8
+# %% name="chord-stabilize-exercise" tags=["exercise"] points=8 learned="A ring can repair itself although no server sees all of it."
 class Mending(chord.steps.Skeleton):
     """A node that keeps the ring a ring (section IV-E of the paper)."""
 
@@ -1184,7 +1189,7 @@ show_source(quorum.steps.quorum.Coordinator.heard, quorum.steps.quorum.Coordinat
 # is nothing). `answers` is {replica: [version, value]}, `acks` a list of replicas. Versions are lists
 # `[counter, name]` and compare as they stand. **Goal**: three decisions.
 
-# %% name="quorum-write-exercise" tags=["exercise"] points=6
+# %% name="quorum-write-exercise" tags=["exercise"] points=6 learned="A write that is acknowledged is stored on enough replicas."
 class Writing(quorum.steps.Skeleton):
     """A replica that stores, and coordinates writes."""
 
@@ -1371,7 +1376,7 @@ dslab.verify("quorum-write", Writing, dslab.quorum.steps.writing, like=dslab.quo
 # returns the `[version, value]` that a read returns, or None while it is too early to say. A read must see every
 # write that was acknowledged before the read began.
 
-# %% name="quorum-read-exercise" tags=["exercise"] points=4
+# %% name="quorum-read-exercise" tags=["exercise"] points=4 learned="If R + W > N, a read finds the newest finished write."
 class Reading(Writing):
     """A replica that coordinates reads, too."""
 
@@ -1494,7 +1499,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # are asked and not in read["acks"], adds to read["acks"] whoever says that it is stored, and tells the client as
 # soon as `self.is_stored(read["acks"])`. `self.finish(name)` tells it at once. **Goal**: `found`.
 
-# %% name="quorum-repair-exercise" tags=["exercise"] points=8
+# %% name="quorum-repair-exercise" tags=["exercise"] points=8 learned="After one client has read a value, no later read returns an older one."
 class Repairing(Reading):
     """A replica whose reads leave the register as they say it is."""
 
@@ -1594,7 +1599,7 @@ dslab.verify("quorum-repair", Repairing, dslab.quorum.steps.repairing, like=dsla
 # dictionary of attributes and their values on an empty disk, and `on_start`, which runs after every start;
 # durable attributes are there already when it does.
 
-# %% name="quorum-restart-exercise" tags=["exercise"] points=6
+# %% name="quorum-restart-exercise" tags=["exercise"] points=6 learned="Your register stays linearizable when replicas restart."
 class Restarting(Repairing):
     """A replica that keeps its word after a restart."""
 
@@ -1686,7 +1691,7 @@ dslab.verify("quorum-restart", Restarting, dslab.quorum.steps.restarting, like=d
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
     schedule=quorum.cases.X_IS_ZERO, until=600, start=150, title="Break it")
 
-# %% name="quorum-break-it-exercise" tags=["exercise"] points=10
+# %% name="quorum-break-it-exercise" tags=["exercise"] points=10 learned="Quorums that overlap are not enough to make a register linearizable."
 my_actions = [
     ### BEGIN SOLUTION
     {"at": 200, "do": "request", "client": "c1", "command": "x=1", "to": "n1"},
@@ -1764,7 +1769,7 @@ dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS
 Lab(quorum.handoff.stage(quorum.handoff.Sloppy), seed=1, schedule=quorum.cases.B_IS_ZERO, until=1_200, start=150,
     title="Break the sloppy one")
 
-# %% name="sloppy-break-it-exercise" tags=["exercise"] points=10
+# %% name="sloppy-break-it-exercise" tags=["exercise"] points=10 learned="If other servers may stand in, a read can miss a finished write."
 my_partition = [
     ### BEGIN SOLUTION
     {"at": 200, "do": "partition", "groups": [["n1", "n2"], ["n3", "n4"]]},
@@ -1876,7 +1881,7 @@ Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=ca
 # `siblings`, a list of `[vector, value]` that a replica holds, none of which has seen another; and the `vector` and
 # `value` of a write that arrives, perhaps late, perhaps a second time. **Goal**: `keep` returns the list that is left.
 
-# %% name="siblings-exercise" tags=["exercise"] points=5
+# %% name="siblings-exercise" tags=["exercise"] points=5 learned="If two writes did not know of each other, the store keeps both."
 def keep(siblings, vector, value):
     """What a replica holds after this write has arrived."""
     ### BEGIN SOLUTION
@@ -2122,7 +2127,7 @@ Lab(anti_entropy.cluster(3, server=death_certificates.Erasing, contents=both, cy
 # length of a leaf's name. **Goal**: `descend` returns two lists: the nodes to ask for next, and the leaves
 # that are now known to differ. No hash must be asked for in vain.
 
-# %% name="merkle-diff-exercise" tags=["exercise"] points=5
+# %% name="merkle-diff-exercise" tags=["exercise"] points=5 learned="A few hashes are enough to find where two large stores differ."
 def descend(mine, theirs, depth):
     """(nodes to ask for next, leaves that differ)"""
     ### BEGIN SOLUTION
@@ -2395,7 +2400,7 @@ Lab(crdt.cases.stage(crdt="lww-register"), seed=case.seed, schedule=case.schedul
 # state; `value(state)` what a reader is told. A state is plain data: numbers, text, lists, dictionaries; the
 # first one is what `initial` returns.
 
-# %% name="crdt-counter-exercise" tags=["exercise"] points=7
+# %% name="crdt-counter-exercise" tags=["exercise"] points=7 learned="Each addition counts once, however often the replicas merge."
 class MyCounter(crdt.steps.Counter):
     """A counter that grows, on any number of replicas."""
 
@@ -2559,7 +2564,7 @@ Lab(crdt.cases.stage(crdt="2p-set"), seed=case.seed, schedule=case.schedule, unt
 # `remove(state, element)`, `merge(state, other)`, and `value(state)`, a list of the elements. A state is
 # plain data: lists and dictionaries with text as keys.
 
-# %% name="or-set-exercise" tags=["exercise"] points=11
+# %% name="or-set-exercise" tags=["exercise"] points=11 learned="A remove undoes only the adds that it has seen."
 class MySet(crdt.steps.Set):
     """A set in which an add wins over a remove that has not seen it."""
 

@@ -5,6 +5,11 @@
 # minutes: [Vector clocks](#vector-clocks), [Messages that wait](#messages-that-wait) and
 # [Money on its way](#money-on-its-way).
 
+# %% name="clocks-progress" tags=["explain"]
+from dslab import progress
+
+progress("clocks")
+
 # %% [markdown] name="vector-why" tags=["why"]
 # <a id="vector-clocks"></a>
 # ## Vector clocks
@@ -95,7 +100,7 @@ print("Hello happened before Yes!:", nx.has_path(graph, hello, yes))
 # `before` gets `a` and `b`, the clocks of two events. Return `True` if the first event happened before the second, and
 # `False` otherwise. The check compares your answers with the graph of a run, for every pair of events.
 
-# %% name="vector-clock-exercise" tags=["exercise"] points=6
+# %% name="vector-clock-exercise" tags=["exercise"] points=6 learned="Two vector clocks tell you whether one event happened before the other."
 def tick(clock, me, stamp):
     ### BEGIN SOLUTION
     new = [max(mine, theirs) for mine, theirs in zip(clock, stamp)]
@@ -271,7 +276,7 @@ Lab(causal_delivery.cluster(), schedule=SLOW_QUESTION, title="Causal delivery")
 # The message is not in the window yet. If you return `False`, the peer asks again each time it shows another received
 # message. Don't let a message wait longer than necessary.
 
-# %% name="hold-back-exercise" tags=["exercise"] points=4
+# %% name="hold-back-exercise" tags=["exercise"] points=4 learned="No peer sees an answer before its question."
 def may_show(clock, author, stamp):
     ### BEGIN SOLUTION
     is_next = stamp[author] == clock[author] + 1
@@ -436,7 +441,7 @@ Lab(chandy_lamport.cluster(), start=192, title="A message overtakes another")  #
 # - `self.channels[sender]` is 0 at first. Add to it each transfer from `sender` that the snapshot must count as on its
 #   way.
 
-# %% name="take-a-snapshot-exercise" tags=["exercise"] points=6
+# %% name="take-a-snapshot-exercise" tags=["exercise"] points=6 learned="You can count all the money without stopping the banks."
 class MyBank(chandy_lamport.Bank):
     def on_marker(self, sender, m):
         ### BEGIN SOLUTION

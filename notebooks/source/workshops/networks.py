@@ -5,6 +5,11 @@
 # you will bring a message to every server in such a network. Then you will find out which crashes make this impossible.
 # Work through the [introduction](../01-introduction.ipynb) before you start.
 
+# %% name="networks-progress" tags=["explain"]
+from dslab import progress
+
+progress("networks")
+
 # %% [markdown] name="tree-why" tags=["why"]
 # <a id="spanning-tree"></a>
 # ## Reach every server
@@ -89,7 +94,7 @@ Lab(flooding.cluster(office, server=flooding.variants.PassesEveryWave), until=10
 #
 # </details>
 
-# %% name="build-a-tree-exercise" tags=["exercise"] points=5
+# %% name="build-a-tree-exercise" tags=["exercise"] points=5 learned="The root can learn that all servers are reached without knowing the network."
 class EchoServer(flooding.Server):
     def on_start(self):
         super().on_start()  # the root sends the first waves
@@ -343,7 +348,7 @@ crash(["A", "B"])
 #
 # The check crashes the machines in your list, and then floods the network from a running server.
 
-# %% name="split-the-network-exercise" tags=["exercise"] points=5
+# %% name="split-the-network-exercise" tags=["exercise"] points=5 learned="Your function finds the servers on which a connection depends."
 def fewest_crashes(graph, machines):
     ### BEGIN SOLUTION
     for size in range(len(machines)):

@@ -4,6 +4,11 @@
 # This workshop follows the part "Many clients at once" of the [introduction](../01-introduction.ipynb). You will build
 # a lock, and then repair a program that has several locks. Each part takes about 40 minutes.
 
+# %% name="threads-progress" tags=["explain"]
+from dslab import progress
+
+progress("threads")
+
 # %% [markdown] name="lock-why" tags=["why"]
 # ## Write a lock
 #
@@ -107,7 +112,7 @@ explore_threads(second)
 #
 # </details>
 
-# %% name="write-a-lock-exercise" tags=["exercise"] points=5
+# %% name="write-a-lock-exercise" tags=["exercise"] points=5 learned="Plain reads and writes are enough to build a lock for two threads."
 def enter(memory, me):
     other = 1 - me
     memory["wants", me] = True
@@ -298,7 +303,7 @@ explore_threads(four)
 # - A philosopher must eat even if the others never come to the table.
 # - Two philosophers who share no fork must be able to eat at the same time.
 
-# %% name="free-the-philosophers-exercise" tags=["exercise"] points=5
+# %% name="free-the-philosophers-exercise" tags=["exercise"] points=5 learned="Your philosophers can no longer wait for each other in a circle."
 def philosopher(memory, me, left, right):
     ### BEGIN SOLUTION
     with memory.lock("fork", min(left, right)):

@@ -1,5 +1,6 @@
 // JupyterLab's side of a saved widget. Where no kernel has it any more, its output shows the picture that was saved with it
 // and a button that runs the cell, in place of an error. Before such a cell runs, the kernel gets the names that it needs.
+// A saved progress card is brought up to date without its cell being run.
 //
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml";
@@ -45,6 +46,7 @@ const element = (name, properties = {}, ...children) => {
   return made;
 };
 
+const outputsOf = (cell) => Array.from({ length: cell.outputs?.length ?? 0 }, (_, i) => cell.outputs.get(i));
 const plays = (data, metadata) => VIEW in data || metadata?.[SVG]?.plays === true;
 
 /** The saved picture, as an image: whatever stands in an SVG, it cannot do anything there. */
@@ -129,8 +131,7 @@ function prepare(panel, runCell) {
 
 /** Gives the kernel what a cell needs that shows a saved widget; see `dslab/widgets/needed.py`. */
 function supply(notebook, cell, kernel) {
-  const outputs = cell.model.outputs, cells = notebook.model.cells, code = [];
-  const shown = Array.from({ length: outputs?.length ?? 0 }, (_, i) => outputs.get(i));
+  const shown = outputsOf(cell.model), cells = notebook.model.cells, code = [];
   const python = (notebook.model.defaultKernelLanguage || "python") === "python";
   if (!kernel || !python || !shown.some((output) => plays(output.data, output.metadata))) return;
   for (const model of cells) {
@@ -139,6 +140,35 @@ function supply(notebook, cell, kernel) {
   }
   const ask = `__import__("importlib").import_module("dslab.widgets.needed").before(${JSON.stringify(JSON.stringify(code))})`;
   kernel.requestExecute({ code: ask, silent: true, stop_on_error: false }).done.catch(() => {}); // the kernel was ended
+}
+
+/** Asks the kernel for a notebook's progress cards. Until somebody has run a cell, a stranger's notebook gets no import. */
+async function refreshCards(panel, hasRun) {
+  await Promise.all([panel.context.ready, panel.sessionContext.ready]);
+  const kernel = panel.sessionContext.session?.kernel;
+  if (!kernel || panel.isDisposed) return;
+  for (const output of [...panel.content.model.cells].flatMap(outputsOf)) {
+    const notebook = output.metadata.dslab?.progress;
+    if (typeof notebook !== "string" || !(hasRun || output.trusted)) continue;
+    const card = `__import__("importlib").import_module("dslab.widgets.progress.show").Progress(${JSON.stringify(notebook)})`;
+    kernel.requestExecute({ code: "", silent: true, stop_on_error: false, user_expressions: { card } }).done.then(({ content }) => {
+      const data = content.user_expressions?.card?.data;
+      if (data && data["text/html"] !== output.data["text/html"]) output.setData({ data });
+    }, () => {}); // the kernel was ended
+  }
+}
+
+/** A card's link to a cell of its own notebook; the cell may not be on the page yet. */
+function followLink(panel, event) {
+  const link = event.target.closest?.('.dslab-card a[href^="#cell-id="]');
+  if (!link) return;
+  event.preventDefault();
+  event.stopPropagation();
+  const { content } = panel, cell = content.widgets.find(({ model }) => link.hash === `#cell-id=${model.id}`);
+  if (!cell) return;
+  content.deselectAll();
+  content.activeCellIndex = content.widgets.indexOf(cell);
+  content.scrollToCell(cell, "start").then(() => cell.node.focus({ preventScroll: true }));
 }
 
 let shared;
@@ -166,10 +196,16 @@ const plugin = {
       const panel = [...panels].find(({ content }) => content === notebook);
       if (cell.model.type === "code") supply(notebook, cell, panel?.sessionContext.session?.kernel);
     });
+    NotebookActions.executed.connect((_, { notebook, cell }) => {
+      if (!outputsOf(cell.model).some(({ metadata }) => metadata.dslab?.right)) return;
+      for (const panel of panels) refreshCards(panel, panel.content === notebook);
+    });
     app.docRegistry.addWidgetExtension("Notebook", {
       createNew: (panel) => {
         panels.add(panel);
         panel.disposed.connect(() => panels.delete(panel));
+        panel.node.addEventListener("click", (event) => followLink(panel, event), true);
+        refreshCards(panel, false);
         if (prepared.has(panel.content.rendermime)) return; // two views of a notebook share it
         prepared.add(panel.content.rendermime);
         prepare(panel, runCell);

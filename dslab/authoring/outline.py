@@ -1,0 +1,61 @@
+"""The outline of a course, from which `widgets/progress/` makes its cards: notebooks, parts and exercises."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.folders import notebook_place, sources_in
+from dslab.authoring.source import read_source
+
+OUTLINE = Path("data", "outline.json")
+_HEADING = re.compile(r"^#{1,2} +(?:Workshop: )?(.+)", re.MULTILINE)
+_TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
+
+
+def outline_of(folder: Path) -> str | None:
+    """The text of the outline of a folder of notebooks; None if none of them shows a card.
+
+    Raises:
+        BuildError: a source has a mistake.
+    """
+    paths = sources_in(folder)
+    if not any(re.search(rb"\bprogress\(|\blearned=", path.read_bytes()) for path in paths):
+        return None
+    return json.dumps([_notebook(read_source(path)) for path in paths], indent=1, ensure_ascii=False) + "\n"
+
+
+def _notebook(source: Source) -> dict[str, Any]:
+    title = (_title(source.cells[0]) if source.cells else "") or source.name
+    parts = [{"title": _title(cells[0]) or title, "cell": cells[0].name, "exercises": _exercises(source, cells)}
+             for cells in source.parts]
+    return {"name": source.name, "title": title, "place": notebook_place(source.path).as_posix(),
+            "parts": [part for at, part in enumerate(parts) if at or part["exercises"]]}
+
+
+def _title(cell: SourceCell) -> str:
+    found = _HEADING.search(cell.text) if cell.kind == "markdown" else None
+    title = re.sub(r"[*`]| +\(\d+ minutes?\)", "", found[1]).strip() if found else ""
+    return title[:1].upper() + title[1:]
+
+
+def _exercises(source: Source, cells: tuple[SourceCell, ...]) -> list[dict[str, Any]]:
+    found = []
+    task: dict[str, Any] = {}
+    for cell in cells:
+        if cell.kind == "markdown" and (heading := _TASK.search(cell.text)):
+            task = {"title": re.sub("[*`]", "", heading[1]), "minutes": int(heading[2]), "cell": cell.name}
+        elif cell.is_code("exercise"):
+            checks = {check.name: _digest(check.text) for check in source.tagged("check", cell.exercise)}
+            found.append({"id": cell.exercise, "title": cell.exercise, "minutes": 0, "cell": cell.name, **task,
+                          "learned": str(cell.keys.get("learned", "")), "checks": checks})
+            task = {}
+    return found
+
+
+def _digest(code: str) -> str:
+    return hashlib.sha256("".join(code.split()).encode()).hexdigest()[:12]

@@ -1,0 +1,73 @@
+"""The notebooks of the course with their parts and exercises, as `authoring/outline.py` wrote them down."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+OUTLINE = Path("data", "outline.json")
+_PACKAGE = Path(__file__).resolve().parents[2]
+
+
+@dataclass(frozen=True)
+class Exercise:
+    """An exercise; `cell` holds its task, and `checks` has the digest of each visible check by its cell id."""
+
+    id: str
+    title: str
+    minutes: int
+    learned: str
+    cell: str
+    checks: dict[str, str]
+
+
+@dataclass(frozen=True)
+class Part:
+    """A part; `cell` holds its heading."""
+
+    title: str
+    cell: str
+    exercises: list[Exercise]
+
+
+@dataclass(frozen=True)
+class Notebook:
+    """A notebook; `place` is its path below the folder of notebooks."""
+
+    name: str
+    title: str
+    place: str
+    parts: list[Part]
+
+    @property
+    def exercises(self) -> list[Exercise]:
+        return [exercise for part in self.parts for exercise in part.exercises]
+
+    @property
+    def is_workshop(self) -> bool:
+        return "/" in self.place
+
+
+def course_folder(here: Path) -> Path:
+    """The folder of notebooks around a kernel's working directory; for a notebook that lies alone, its own."""
+    return next((folder for folder in (here, here.parent) if _read(folder)), here)
+
+
+def read_outline(folder: Path) -> list[Notebook]:
+    """The outline in this folder, or else that of the notebooks that came with the package."""
+    return _read(folder) or _read(_PACKAGE / "notebooks") or _read(_PACKAGE.parent / "notebooks")
+
+
+def _read(folder: Path) -> list[Notebook]:
+    try:
+        return [_notebook(one) for one in json.loads((folder / OUTLINE).read_bytes())]
+    except (OSError, ValueError, TypeError, KeyError):
+        return []
+
+
+def _notebook(data: dict[str, Any]) -> Notebook:
+    parts = [Part(part["title"], part["cell"], [Exercise(**one) for one in part["exercises"]])
+             for part in data["parts"]]
+    return Notebook(data["name"], data["title"], data["place"], parts)
