@@ -76,7 +76,7 @@ export function createLogView(ctx) {
   // Most events change a timer or a message, and no log: identity tells, because the trace never changes a state in place.
   function changedSince(next) {
     const nodes = servers.map((id) => next.nodes.get(id));
-    const now = [store.branch, store.selection, next.groups, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
+    const now = [store.branch, store.asking, store.selection, next.groups, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
     const same = now.every((item, i) => item === known[i]) && store.selection?.kind !== "property" && nodes.every((node) => node.fields.role !== "candidate");
     known = now;
     return !same;

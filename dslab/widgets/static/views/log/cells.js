@@ -10,14 +10,14 @@ export function frontierPath(commits, first, column, row, top, right) {
   return commits.map((commit, i) => `${i ? "H" : `M${x(commit)} ${top - 5}V${top}H`}${x(commit)}V${top + (i + 1) * row}`).join("");
 }
 
-/** A triangle under a cell: the leader's match or next index of that server. */
+/** A triangle on a cell: the leader's match or next index of that server. */
 export function indexMarker(doc, name) {
-  return s(doc, "svg", { class: `ds-marker ds-${name}`, viewBox: "0 0 10 9", "aria-hidden": "true" },
+  return s(doc, "svg", { class: `ds-marker ds-${name}`, "data-mark": name, viewBox: "0 0 10 9", "aria-hidden": "true" },
     s(doc, "path", { d: "M1 8l4-6.5 4 6.5z" }));
 }
 
 function termTab(doc, term) {
-  return h(doc, "span", { class: `ds-entry-term ${termClass(term)}` }, String(term));
+  return h(doc, "span", { class: `ds-entry-term ${termClass(term)}`, "data-mark": "term" }, String(term));
 }
 
 /** One block over all columns in view that the snapshot stands for; cells have .154em at each side. */
@@ -68,7 +68,7 @@ export function cellLabel(node, index, { kind, entry, applied, conflicting, ghos
 }
 
 const KEY_WORDS = {
-  bar: "committed up to here", match: "match", next: "next", hatch: "conflict", ghost: "removed now", applied: "applied",
+  bar: "committed up to here", match: "match: confirmed to the leader", next: "next: to be sent", hatch: "conflict", ghost: "removed now", applied: "applied",
 };
 
 /** The key under the grid, for the marks that are in it. */
@@ -91,7 +91,7 @@ export function noteParts(ctx, index, words, moments) {
     onclick: () => ctx.seek({ event: moments[name] }),
   }, name));
   return [
-    words.k > 0 && s(doc, "svg", { viewBox: "0 0 112 34", class: "ds-note-meter", "aria-hidden": "true" }, quorumMeter(doc, held, 2, 6)),
+    words.k > 0 && !ctx.store.asking && s(doc, "svg", { viewBox: "0 0 112 34", class: "ds-note-meter", "aria-hidden": "true" }, quorumMeter(doc, held, 2, 6)),
     h(doc, "p", {}, h(doc, "b", {}, words.title), " ", markup(doc, words.text), " ",
       buttons.length > 0 && h(doc, "span", { class: "ds-gos" }, "Go to ", buttons)),
   ].filter(Boolean);

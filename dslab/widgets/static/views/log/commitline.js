@@ -7,7 +7,7 @@ import { LOG_GEOMETRY, em } from "./viewport.js";
 export function createCommitLine(doc) {
   const under = s(doc, "svg", { class: "ds-log-layer", "aria-hidden": "true" });
   const over = s(doc, "svg", { class: "ds-log-layer ds-log-over", "aria-hidden": "true" });
-  const frontier = over.appendChild(s(doc, "path", { class: "ds-frontier" }));
+  const frontier = over.appendChild(s(doc, "path", { class: "ds-frontier", "data-mark": "committed" }));
 
   /**
    * @param {LogScene} scene
@@ -22,7 +22,7 @@ export function createCommitLine(doc) {
       setAttrs(layer, { viewBox: `0 0 ${width} ${height}` });
       layer.style.cssText = `left:${em(view.head + (first - 1) * view.column)};width:${em(width)};height:${em(height)}`;
     }
-    const known = nodes.some((node) => node.fields.commit_index !== undefined);
+    const known = nodes.some((node) => node.fields.commit_index > 0);
     const commits = nodes.map((node) => node.fields.commit_index ?? 0);
     const line = known ? frontierPath(commits, first, view.column, row, y, width) : "";
     const look = `${line}|${width}|${mark?.index}|${first}`;

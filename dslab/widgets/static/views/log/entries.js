@@ -81,7 +81,7 @@ export function logMoments(trace, id, index, term) {
 }
 
 /** Why the entry is, or is not, committed: how many hold it and the rule in words. */
-export function commitNote(nodes, id, index, { stations = [], commitTerm = null } = {}) {
+export function commitNote(nodes, id, index, { stations = [], commitTerm = null, asking = false } = {}) {
   const node = nodes.find((item) => item.id === id);
   const authority = authorityAt(nodes, index);
   const own = entryAt(node, index);
@@ -97,6 +97,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null 
   function noteWords() {
     if (!entry) return { title: `${id} has no entry ${index}.`, text: "" };
     if (!own) return { title: `${id} has no entry ${index}.`, text: `It is on ${k} of ${n}.` };
+    if (asking) return { title: `Entry ${index} is on ${k} of ${n}.`, text: "" };
     if (authority?.entry && !sameEntry(own, authority.entry)) return conflictWords();
     if (authority?.committed && authority.entry) return committedWords();
     return waitingWords();

@@ -1,10 +1,10 @@
 // The rows, heads and cells of the logs that are in view.
 import { h, setAttrs, setText } from "../../shared/format.js";
 import { nodeBadge, nodeView } from "../../stage/glyphs.js";
-import { currentLeader, entryText } from "../../shared/entries.js";
+import { currentLeader, entryText, isUp } from "../../shared/entries.js";
 import { cellLabel, cellParts, refillCell } from "./cells.js";
 import { createCommitLine } from "./commitline.js";
-import { authorityAt, classifyCell, commitNote, truncatedEntries } from "./entries.js";
+import { authorityAt, classifyCell, commitNote, lastLogIndex, truncatedEntries } from "./entries.js";
 import { LOG_GEOMETRY, em } from "./viewport.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { LogScene, LogWindow } from "./types.js" */
@@ -44,14 +44,16 @@ export function createLogGrid(ctx, servers) {
     const authority = new Map(indexes.map((index) => [index, authorityAt(nodes, index)]));
     const holders = mark ? new Set(commitNote(nodes, mark.id, mark.index).holders) : null;
     const leader = currentLeader(nodes);
+    const quorum = quorumCells(scene, leader);
     const inView = nodes.map((node, row) => ({ node, row })).filter(({ row }) => row >= firstRow && row <= lastRow);
     const spare = takeSpare(new Set(inView.flatMap(({ node }) => indexes.map((index) => `${node.id}:${index}`))));
     inView.forEach(({ node, row }) => {
       const line = rowFor(node, row);
+      setAttrs(line, { "data-mark": node.fields.role === "leader" && isUp(node) ? "log leader" : "log" });
       drawHead(line.firstChild, node, scene, view);
       const ghosts = new Map(truncatedEntries(node));
       for (const index of indexes) {
-        const cell = classifyCell(node, index, authority.get(index));
+        const cell = classifyCell(node, index, store.asking ? null : authority.get(index));
         cell.ghost = ghosts.get(index) ?? null;
         cell.match = leader && leader.fields.match_index?.[node.id] === index;
         cell.next = leader && leader.id !== node.id && leader.fields.next_index?.[node.id] === index;
@@ -60,7 +62,8 @@ export function createLogGrid(ctx, servers) {
         cell.first = index === first;
         cell.last = last;
         const box = boxFor(line, `${node.id}:${index}`, spare.get(node.id));
-        setAttrs(box, { tabindex: stop.row === row && stop.index === index ? 0 : -1 });
+        const marks = [cell.entry && "entry", cell.kind === "committed" && "committed", !store.asking && quorum.has(`${node.id}:${index}`) && "quorum"];
+        setAttrs(box, { tabindex: stop.row === row && stop.index === index ? 0 : -1, "data-mark": marks.filter(Boolean).join(" ") || null });
         paintLogCell(ctx, box, node, index, cell, view);
       }
     });
@@ -127,7 +130,7 @@ export function createLogGrid(ctx, servers) {
     head.dataset.look = look;
     head.style.width = em(view.head);
     head.classList.toggle("ds-chosen", chosen);
-    const said = commit === undefined ? "" : `commit ${commit}`;
+    const said = commit ? `commit ${commit}` : "";
     head.replaceChildren(h(doc, "span", { class: "ds-vh" }, [seen.name, said].filter(Boolean).join(", ")), nodeBadge(doc, seen),
       h(doc, "span", { "aria-hidden": "true" }, h(doc, "b", {}, node.id), said && h(doc, "small", {}, said)));
   }
@@ -138,6 +141,15 @@ export function createLogGrid(ctx, servers) {
     focus: () => grid.querySelector("[tabindex='0']")?.focus(),
     focusCell: (id, index) => cells.get(`${id}:${index}`)?.focus({ preventScroll: true }),
   };
+}
+
+/**
+ * The cells that hold the chosen entry, or else the leader's newest one.
+ * @param {LogScene} scene
+ */
+function quorumCells({ nodes, mark }, leader) {
+  const place = mark ?? (leader && { id: leader.id, index: lastLogIndex(leader) });
+  return new Set(place?.index ? commitNote(nodes, place.id, place.index).holders.map((id) => `${id}:${place.index}`) : []);
 }
 
 /** @param {LogWindow} view */

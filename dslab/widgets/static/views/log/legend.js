@@ -1,6 +1,5 @@
 // The legend under the logs: only the marks that are in view.
 import { h } from "../../shared/format.js";
-import { currentLeader } from "../../shared/entries.js";
 import { keyItems } from "./cells.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { LogScene } from "./types.js" */
@@ -14,11 +13,10 @@ export function createLogLegend(ctx, root) {
 
   /** @param {LogScene} scene */
   function draw({ nodes }) {
-    const leader = currentLeader(nodes);
     const has = (name) => Boolean(root.querySelector(name));
     const names = Object.entries({
-      bar: nodes.some((node) => node.fields.commit_index !== undefined), match: leader?.fields.match_index,
-      next: leader?.fields.next_index, hatch: has(".ds-conflicting"), ghost: has(".ds-ghost"), applied: has(".ds-cell .ds-applied"),
+      bar: nodes.some((node) => node.fields.commit_index > 0), match: has(".ds-cell .ds-match"),
+      next: has(".ds-cell .ds-next"), hatch: has(".ds-conflicting"), ghost: has(".ds-ghost"), applied: has(".ds-cell .ds-applied"),
     }).filter(([, shown]) => shown).map(([name]) => name);
     if (el.dataset.look === names.join()) return;
     el.dataset.look = names.join();

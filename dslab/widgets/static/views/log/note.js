@@ -26,7 +26,7 @@ export function createCommitNote(ctx) {
   function wordsFor({ frame, nodes }, { id, index }) {
     const entry = entryAt(frame.nodes.get(id), index) ?? authorityAt(nodes, index)?.entry;
     const found = entry ? momentsOf(id, index, entry.term) : null;
-    return commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null });
+    return commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking });
   }
 
   /** @param {LogScene} scene */
@@ -36,10 +36,10 @@ export function createCommitNote(ctx) {
     if (!mark) return;
     const entry = entryAt(frame.nodes.get(mark.id), mark.index);
     const words = wordsFor(scene, mark);
-    const look = JSON.stringify([mark, words, store.branch?.id]);
+    const look = JSON.stringify([mark, words, store.branch?.id, store.asking]);
     if (note.dataset.look === look) return;
     note.dataset.look = look;
-    note.replaceChildren(...noteParts(ctx, mark.index, words, entry ? momentsOf(mark.id, mark.index, entry.term) : {}));
+    note.replaceChildren(...noteParts(ctx, mark.index, words, entry && !store.asking ? momentsOf(mark.id, mark.index, entry.term) : {}));
   }
 
   return { el: note, draw, wordsFor };
