@@ -15,7 +15,6 @@ DECIDED = ("chosen", "decided", "decision")   # fields that are None until a val
 DONE = ("committed", "executed")              # states of a slot
 MOMENTS = ("join", "leave", "lose_disk", "skew", "timeout", "load_dice", "hold", "delay", "duplicate", "deliver_now",
            "delay_next")
-ALTERED = ("latency", "loss", "duplicate", "fifo")
 
 
 def survey(reading: Reading) -> dict[str, Any]:
@@ -92,6 +91,16 @@ def _span(spans: list[dict[str, Any]], event: Event, scene: Scene) -> None:
         spans.append({"from_us": event.time_us, "to_us": None, "node": leader.id, "term": leader.era})
 
 
+def _quality(link: dict[str, Any]) -> str:
+    """What a link was changed to: "40 to 80 ms, 20 % lost"."""
+    latency = link.get("latency")
+    bounds = dict.fromkeys(latency if isinstance(latency, list | tuple) else [latency])
+    words = [" to ".join(f"{ms:g}" for ms in bounds) + " ms"] if latency else []
+    words += [f"{100 * link[name]:g} % {word}" for name, word in (("loss", "lost"), ("duplicate", "twice"))
+              if link.get(name)]
+    return ", ".join([*words, *(["in order"] if link.get("fifo") else [])])
+
+
 class Faults:
     """Spans of what is broken, each with the position of its action in the schedule."""
 
@@ -144,8 +153,8 @@ class Faults:
         elif kind == "link":
             key = ("link", detail["source"], detail["target"])
             self._end(event, key)
-            if any(detail.get(name) for name in ALTERED):
-                self._begin(event, key, f"{detail['source']} → {detail['target']} changed")
+            if quality := _quality(detail):
+                self._begin(event, key, f"{detail['source']} → {detail['target']}: {quality}")
         else:
             return kind in MOMENTS or (kind == "drop" and event.detail == "action")
         return True

@@ -249,4 +249,6 @@ def _label(action: Action | None) -> str:
         subject = str(action["command"])
     if "message" in action:
         subject = "message"
+    if action["do"] in ("turn_traitor", "turn_loyal"):
+        return f"{subject} {'faulty' if action['do'] == 'turn_traitor' else 'correct'}"
     return f"{action['do'].replace('_', ' ')} {subject}".strip()[:40]

@@ -32,7 +32,7 @@ def test_faults_are_spans_that_name_their_action() -> None:
         ("pause", "n2 paused", 2_000_000, 2_600_000, 3),
         ("partition", "n1 n2 | n3 n4 n5", 3_000_000, 3_500_000, 6),
         ("cut", "n3 → n4 cut", 3_200_000, 3_500_000, 7),
-        ("link", "n1 → n2 changed", 3_600_000, None, 9),
+        ("link", "n1 → n2: 20 % lost", 3_600_000, None, 9),
     ]
 
 

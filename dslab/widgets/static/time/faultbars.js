@@ -5,6 +5,7 @@ import { fix } from "../stage/geometry.js";
 
 const ENDS = { down: ["restart"], pause: ["resume"], partition: ["heal", "partition"], cut: ["mend", "heal"], link: ["link"], traitor: ["turn_loyal", "turn_traitor"] };
 const BUTTON_PX = 24;
+const EARLY_PX = 200;            // a name that ended here could leave the lab on the left
 const SHARED = ["node", "source", "target"];
 
 /** Position of the action that ended a fault, or -1: the one of its kind, on the same node or link, at that very time. */
@@ -76,15 +77,15 @@ export function createFaultBars(ctx, move) {
     return Object.keys(times).length ? move(times) : ctx.say("It stays where it is.");
   }
 
-  /** Lay the buttons over `bars` [{fault, a, b, top}] of the branch on show, in px. */
-  function place(next) {
+  /** Lay the buttons over `bars` [{fault, a, b, top}] of the branch on show, in px; they begin below its line at `y`. */
+  function place(next, y) {
     const focused = [...el.children].indexOf(doc.activeElement);
     bars = next;
     chosen = Math.min(chosen, Math.max(0, bars.length - 1));
     el.replaceChildren(...bars.map(({ fault, a, b, top }, i) => h(doc, "button", {
-      type: "button", class: "ds-fault-button", "data-fault-button": fault.label, tabindex: i === chosen ? 0 : -1, "aria-haspopup": "dialog",
+      type: "button", class: `ds-fault-button ${b < EARLY_PX ? "is-early" : ""}`, "data-fault-button": fault.label, tabindex: i === chosen ? 0 : -1, "aria-haspopup": "dialog",
       "aria-label": `${fault.label}, from ${clockText(fault.from_us)} ${fault.to_us === null ? "on" : `to ${clockText(fault.to_us)}`} s: move`,
-      style: `left:${fix(a / 13 * 10) / 10}em;top:${fix((top + 4 - BUTTON_PX / 2) / 13 * 10) / 10}em;width:${fix(Math.max(BUTTON_PX, b - a) / 13 * 10) / 10}em`,
+      style: `left:${fix(Math.min(a, b - BUTTON_PX) / 13 * 10) / 10}em;top:${fix(Math.max(y + 5, top + 4 - BUTTON_PX / 2) / 13 * 10) / 10}em;width:${fix(Math.max(BUTTON_PX, b - a) / 13 * 10) / 10}em`,
       onclick: () => edit(i), onfocus: () => stopAt(i),
     })));
     if (focused >= 0) el.children[Math.min(focused, bars.length - 1)]?.focus();

@@ -1,35 +1,39 @@
 // The shapes of one branch on the timeline: its faults, its line and the marks on it.
 import { s, iconGroup, termClass } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
-import { LABEL_CHAR, placeLabels } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { TimelineScale } from "./timescale.js" */
 
 const leaderSpans = (branch) => branch.leaders ?? [];
 
 /**
- * Three functions from a lane to its shapes, one for each layer.
+ * Three functions from a lane to its shapes, one for each layer, and one to its stretches without a leader.
  * @param {Context} ctx
  * @param {TimelineScale} scale
  * @param {{hatch: string, past: string, future: string}} ids of the pattern and the two clip paths
  */
-export function timelineLayers({ doc, store }, { size, view, plot, lanes, x, clipped, barsOf }, ids) {
-  // Leader colours on this lane, and a dotted line wherever nobody leads.
-  function lineShapes({ branch, y }) {
-    const current = branch.id === store.branch.id;
+export function timelineLayers({ doc, store, spec }, { view, plot, lanes, bar, named, x, clipped, barsOf }, ids) {
+  const hasLeaders = Boolean(spec.words?.election) || store.branches.some((branch) => leaderSpans(branch).length);
+
+  function stretches(branch) {
     const begin = branch.parent ? branch.fork_us : 0;
-    const end = Math.max(branch.until_us ?? 0, current ? store.trace.endUs : 0);
-    const shapes = forkShapes(branch, y);
-    const groups = current ? [[8, ids.past], [4, ids.future]] : [[5, null]];
+    const end = Math.max(branch.until_us ?? 0, branch.id === store.branch.id ? store.trace.endUs : 0);
     const spans = leaderSpans(branch).map((span) => ({ ...span, from_us: Math.max(begin, span.from_us), to_us: span.to_us ?? end }))
       .filter((span) => span.to_us > span.from_us);
-    let last = begin;
-    for (const span of [...spans, { from_us: end, to_us: end }]) {
-      const gap = clipped(last, span.from_us);
-      const indent = branch.parent && last === begin ? 12 : 2;
-      if (gap && gap[1] - gap[0] > indent) shapes.push(s(doc, "path", { d: `M${fix(gap[0] + indent)} ${y}H${fix(gap[1])}`, class: "ds-gap" }));
-      last = span.to_us;
-    }
+    const gaps = [...spans, { from_us: end }].flatMap((span, i) => {
+      const gap = clipped(spans[i - 1]?.to_us ?? begin, span.from_us);
+      const indent = branch.parent && !i ? 12 : 2;
+      return gap && gap[1] - gap[0] > indent ? [{ a: fix(gap[0] + indent), b: fix(gap[1]) }] : [];
+    });
+    return { spans, gaps };
+  }
+
+  // Leader colours on this lane, and a dashed line wherever nobody leads. A protocol without leaders has a plain line.
+  function lineShapes({ branch, y }) {
+    const current = branch.id === store.branch.id;
+    const groups = current ? [[8, ids.past], [4, ids.future]] : [[5, null]];
+    const { spans, gaps } = stretches(branch);
+    const shapes = [...forkShapes(branch, y), ...gaps.map(({ a, b }) => s(doc, "path", { d: `M${a} ${y}H${b}`, class: hasLeaders ? "ds-gap" : "ds-plain-line" }))];
     for (const [thick, clip] of groups) {
       shapes.push(s(doc, "g", { "clip-path": clip ? `url(#${clip})` : null }, spans.map((span) => segment(span, y, thick, current))));
     }
@@ -55,27 +59,19 @@ export function timelineLayers({ doc, store }, { size, view, plot, lanes, x, cli
   }
 
   function faultBars(lane) {
-    const bars = barsOf(lane);
-    const labels = size.mode === "small" ? [] : placeLabels(bars, plot.left, plot.right + 20);
-    return bars.flatMap(({ fault, top, a, b }, i) => {
+    return barsOf(lane).flatMap(({ fault, top, a, b }) => {
       const shapes = [
-        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: 8, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
-        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: 8, class: "ds-fault-edge" }),
+        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
+        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault-edge" }),
       ];
-      if (fault.from_us >= view.from) shapes.push(cap(a, top));
-      if (fault.to_us && fault.to_us <= view.to) shapes.push(cap(b, top));
-      return labels[i] ? [...shapes, faultLabel(labels[i], top)] : shapes;
+      if (named && fault.from_us >= view.from) shapes.push(cap(a, top));
+      if (named && fault.to_us && fault.to_us <= view.to) shapes.push(cap(b, top));
+      return shapes;
     });
   }
 
   function cap(at, top) {
     return s(doc, "rect", { x: at - 1.5, y: top - 2, width: 3, height: 12, class: "ds-fault-cap" });
-  }
-
-  function faultLabel({ x: at, anchor, text }, top) {
-    const width = text.length * LABEL_CHAR + 6;
-    const paper = anchor === "middle" && s(doc, "rect", { x: at - width / 2, y: top - 3, width, height: 14, class: "ds-scis" });
-    return s(doc, "g", {}, paper, s(doc, "text", { x: at, y: top + 8.3, "text-anchor": anchor, class: "ds-t12 ds-s ds-halo" }, text));
   }
 
   // Ticks, stations and flags stand on the line and over the playhead.
@@ -92,6 +88,10 @@ export function timelineLayers({ doc, store }, { size, view, plot, lanes, x, cli
     for (const verdict of (branch.verdicts ?? []).filter((v) => v.status === "violated" && v.time_us != null && inside(v.time_us))) {
       shapes.push(s(doc, "g", { transform: `translate(${fix(x(verdict.time_us))} ${y})`, class: "ds-flag" },
         s(doc, "circle", { r: 8 }), iconGroup(doc, "cross", -6, -6, 12, "is-on-danger")));
+    }
+    if (spec.predict && !store.asking && !branch.parent && inside(spec.start_us)) {
+      shapes.push(s(doc, "g", { transform: `translate(${fix(x(spec.start_us))} ${y})`, class: "ds-asked" },
+        s(doc, "circle", { r: 9 }), s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b" }, "?")));
     }
     return shapes;
   }
@@ -124,5 +124,5 @@ export function timelineLayers({ doc, store }, { size, view, plot, lanes, x, cli
       s(doc, "text", { y: 4.3, "text-anchor": "middle", class: `ds-t12 ds-b ds-on ${termClass(station.term)}` }, String(station.term))));
   }
 
-  return { faultBars, lineShapes, markShapes };
+  return { faultBars, lineShapes, markShapes, leaderless: ({ branch }) => (hasLeaders ? stretches(branch).gaps : []) };
 }

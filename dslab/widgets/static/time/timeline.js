@@ -5,12 +5,13 @@ import { fix } from "../stage/geometry.js";
 import { createFaultBars } from "./faultbars.js";
 import { clusterThumbnail } from "./thumbnail.js";
 import { timelinePicture } from "./timepicture.js";
-import { followWindow, timelineScale } from "./timescale.js";
+import { followWindow, growingWindow, timelineScale } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { TimelineScale } from "./timescale.js" */
 
 const DEFAULT_WINDOW_US = 1_000_000;
 const SNAP_PX = 6;
+const TIME_PADDING = 5;          // px below the picture
 
 /** Slider words: "1.250 seconds, event 214 of 900, branch B"; without a count, where the run's length is a secret. */
 export function cursorText(us, event, count, branch) {
@@ -22,16 +23,26 @@ function createBranchTags({ doc, store }, open) {
   const tags = h(doc, "div", { class: "ds-tags", role: "group", "aria-label": "Branches" });
 
   /** @param {TimelineScale} scale */
-  function draw({ lanes, height }) {
+  function draw({ lanes, height, tag: width }) {
     const focused = tags.contains(doc.activeElement) && doc.activeElement.dataset.branch;
     tags.style.height = `${fix(height / 13)}em`;
+    tags.style.setProperty("--ds-tag", `${fix(width / 13)}em`);
     tags.replaceChildren(...lanes.map(({ branch, y }) => h(doc, "button", {
       class: "ds-tag dslab-lane", type: "button", "data-branch": branch.id, "aria-pressed": String(branch.id === store.branch.id),
-      style: `top:${fix((y - 12.5) / 13)}em`, onclick: () => open(branch.id), onkeydown: tagKey,
+      title: branch.label, style: `top:${fix((y - 12) / 13)}em`, onclick: () => open(branch.id), onkeydown: tagKey,
     }, h(doc, "i", { class: "ds-vh" }, "Branch "), h(doc, "b", {}, branch.id), " ", h(doc, "span", {}, branch.label),
     branch.parent && h(doc, "i", { class: "ds-vh" }, `, from ${clockText(branch.fork_us)} s of ${branch.parent}`))));
-    if (focused) [...tags.children].find((tag) => tag.dataset.branch === focused)?.focus();
+    const left = store.branches.length - lanes.length;
+    const next = store.branches[store.branches.indexOf(lanes.at(-1).branch) + 1] ?? store.branches[0];
+    if (left) {
+      tags.append(h(doc, "button", {
+        class: "ds-tag ds-more-lanes", type: "button", "data-branch": "more", "aria-label": `${left} more: show branch ${next.id}`, onclick: () => open(next.id),
+      }, `${left} more`));
+    }
+    if (focused) focusTag(focused);
   }
+
+  const focusTag = (id) => [...tags.children].find((tag) => tag.dataset.branch === id)?.focus();
 
   function tagKey(event) {
     const step = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key];
@@ -40,8 +51,8 @@ function createBranchTags({ doc, store }, open) {
     const index = store.branches.findIndex((branch) => branch.id === event.currentTarget.dataset.branch);
     const next = store.branches[index + step];
     if (!next) return;
-    tags.children[index + step].focus();
     open(next.id);
+    focusTag(next.id);
   }
 
   return { el: tags, draw };
@@ -63,8 +74,9 @@ export function createTimeline(ctx, handlers) {
   const thumb = h(doc, "div", { class: "ds-thumb", hidden: true, "aria-hidden": "true" });
   const faults = createFaultBars(ctx, handlers.move);
   const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
-  let size = { width: 1168, mode: "wide" };
+  let size = { width: 1168, height: Infinity, mode: "wide" };
   let view = null;
+  let growing = false;
   /** @type {TimelineScale} */
   let scale = null;
   /** @type {ReturnType<typeof timelinePicture>} */
@@ -74,6 +86,7 @@ export function createTimeline(ctx, handlers) {
 
   function firstWindow() {
     const end = endUs();
+    if (spec.predict) return { from: 0, to: Math.min(end, Math.max(2 * spec.predict.reveal_us, 1.25 * store.cursor.time_us, DEFAULT_WINDOW_US * 1.5)) };
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
     const start = Math.max(0, Math.min(Math.floor((spec.start_us ?? 0) / 100_000) * 100_000, end - DEFAULT_WINDOW_US));
     return { from: start, to: start + DEFAULT_WINDOW_US };
@@ -83,23 +96,31 @@ export function createTimeline(ctx, handlers) {
   function rebuild(next = {}) {
     size = { ...size, ...next };
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
-    if (!view || (scale.whole && endUs() > view.to)) view = firstWindow();
-    view = followWindow(view, store.cursor.time_us, endUs());
-    scale = timelineScale(store.branches, size, view, endUs());
+    if (!view || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
+    growing = store.asking;
+    view = growing ? growingWindow(spec.start_us, store.knownUs) : followWindow(view, store.cursor.time_us, endUs());
+    scale = timelineScale(store, size, view, endUs());
     picture = timelinePicture(ctx, scale, ids);
     svg.setAttribute("viewBox", `0 0 ${fix(size.width)} ${scale.height}`);
     svg.style.width = `${fix(size.width / 13 * 100) / 100}em`;
     svg.replaceChildren(...picture.shapes);
     tags.draw(scale);
-    faults.place(scale.barsOf(scale.lanes.find((lane) => lane.branch.id === store.branch.id)));
-    tick(store.cursor.time_us);
+    const lane = scale.lanes.find(({ branch }) => branch.id === store.branch.id);
+    faults.place(scale.barsOf(lane), lane.y);
+    picture.movePlayhead(store.cursor.time_us);
+  }
+
+  /** From now on it takes at most `height` px, if it can; returns what it takes. */
+  function fit(height) {
+    if (!scale || size.height !== height - TIME_PADDING) rebuild({ height: height - TIME_PADDING });
+    return scale.height + TIME_PADDING;
   }
 
   /** Move the playhead; turns the page when it leaves the window. */
   function tick(us) {
     if (!view) return;
     const next = followWindow(view, us, endUs());
-    if (next !== view) {
+    if (next !== view || (growing && scale.x(endUs()) - scale.x(scale.endUs) > (store.playing ? 1 : 0))) {
       view = next;
       rebuild();
       return;
@@ -127,19 +148,20 @@ export function createTimeline(ctx, handlers) {
     const { px, py } = pointer(event);
     const { plot } = scale;
     const run = endUs();
-    if (!scale.whole && py > plot.axis + 18 && view.to - view.from < run) {
+    if (scale.overview && py > plot.axis + 18 && view.to - view.from < run) {
       handlers.seek({ us: Math.max(0, Math.min(run, ((px - plot.left) / (plot.right - plot.left)) * run)) });
       return;
     }
     handlers.seek(snapped(px) ?? { us: Math.max(0, Math.min(run, scale.timeAt(Math.max(plot.left, Math.min(plot.right, px))))) });
   }
 
-  // A click on a station, commit, flag or bookmark means that event.
+  // A click on a station, commit, flag or bookmark means that event; one on the question means its moment.
   function snapped(px) {
     const { branch } = store;
     const points = [...(branch.stations ?? []), ...(branch.bookmarks ?? []),
       ...(branch.verdicts ?? []).filter((v) => v.status === "violated").map((v) => ({ us: v.time_us, event: v.event }))];
     const near = points.find(({ us, event }) => event != null && Math.abs(scale.x(us) - px) < SNAP_PX);
+    if (spec.predict && Math.abs(scale.x(spec.start_us) - px) < SNAP_PX) return { us: spec.start_us };
     return near ? { event: near.event } : null;
   }
 
@@ -178,5 +200,5 @@ export function createTimeline(ctx, handlers) {
     thumb.style.left = `${fix(px / 13)}em`;
   }
 
-  return { el, track, rebuild, tick, describe };
+  return { el, track, rebuild, fit, tick, describe };
 }

@@ -1,6 +1,7 @@
 // The picture of the timeline: axis, lanes, bookmarks and overview, with a playhead that moves without a new drawing.
 import { s, iconGroup, setText, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
+import { timelineLabels } from "./timelabels.js";
 import { timelineLayers } from "./timelanes.js";
 import { axisTicks } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
@@ -14,26 +15,28 @@ import { axisTicks } from "./timescale.js";
  */
 export function timelinePicture(ctx, scale, ids) {
   const { doc, store } = ctx;
-  const { size, view, endUs, plot, lanes, marks, whole, x } = scale;
-  const { faultBars, lineShapes, markShapes } = timelineLayers(ctx, scale, ids);
+  const { size, view, endUs, plot, lanes, marks, x } = scale;
+  const { faultBars, lineShapes, markShapes, leaderless } = timelineLayers(ctx, scale, ids);
+  const words = timelineLabels(ctx, scale, leaderless);
   const overX = (us) => plot.left + (Math.min(us, endUs) / endUs) * (plot.right - plot.left);
   const grid = axis();
   const moving = {
     past: s(doc, "rect", { x: 0, y: 0, height: 999 }), future: s(doc, "rect", { y: 0, width: 9999, height: 999 }),
-    line: s(doc, "path", { class: "ds-ph-line" }), pill: pill(), over: whole ? null : s(doc, "path", { class: "ds-over-head" }),
+    line: s(doc, "path", { class: "ds-ph-line" }), pill: pill(), over: scale.overview ? s(doc, "path", { class: "ds-over-head" }) : null,
   };
   const shapes = [
     s(doc, "defs", {},
       s(doc, "pattern", { id: ids.hatch, width: 5, height: 5, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" },
         s(doc, "path", { d: "M0 0V5", class: "ds-hatch-mark" })),
       s(doc, "clipPath", { id: ids.past }, moving.past), s(doc, "clipPath", { id: ids.future }, moving.future)),
-    grid.lines, lanes.flatMap(faultBars), lanes.flatMap(lineShapes), moving.line, lanes.flatMap(markShapes),
-    marks ? bookmarks() : null, grid.texts, moving.pill.g, whole ? null : overview(),
+    grid.lines, lanes.flatMap(faultBars), lanes.flatMap(lineShapes), words.el, moving.line, lanes.flatMap(markShapes),
+    marks ? bookmarks() : null, grid.texts, moving.pill.g, scale.overview ? overview() : null,
   ].flat().filter(Boolean);
 
   function axis() {
     const count = size.mode === "small" ? 3 : 5;
-    const { ticks, decimals } = axisTicks(view.from, view.to, count);
+    const { ticks: all, decimals } = axisTicks(view.from, view.to, count);
+    const ticks = all.filter((us) => us <= endUs);
     const lines = ticks.map((us) => s(doc, "path", { d: `M${fix(x(us))} ${lanes[0].y - 14}V${plot.axis}`, class: "ds-grid" }));
     const labels = ticks.map((us) => ({
       us, el: s(doc, "text", { x: fix(x(us)), y: plot.axis + 12, "text-anchor": "middle", class: "ds-t12 ds-s" },
@@ -73,12 +76,13 @@ export function timelinePicture(ctx, scale, ids) {
 
   function movePlayhead(us) {
     const at = fix(x(us));
+    words.avoid(at);
     moving.past.setAttribute("width", Math.max(0, at));
     moving.future.setAttribute("x", at);
     moving.line.setAttribute("d", `M${at} ${lanes[0].y - 18}V${plot.axis}`);
     moving.pill.g.setAttribute("transform", `translate(${at} ${plot.axis + 8})`);
     setText(moving.pill.text, clockText(us));
-    for (const label of grid.labels) label.el.style.display = Math.abs(x(label.us) - at) < 46 ? "none" : "";
+    for (const label of grid.labels) label.el.style.display = Math.abs(x(label.us) - at) < 52 ? "none" : "";
     moving.over?.setAttribute("d", `M${fix(overX(us))} ${plot.axis + 19}v14`);
   }
 

@@ -2,10 +2,13 @@
 import { fix } from "../stage/geometry.js";
 /** @import { Store } from "../shared/context.js" */
 
-const LANE_PITCH = 36;
-const FAULT_ROW = 14;
-const TAG = { wide: 94, one: 94, small: 44 };
-export const LABEL_CHAR = 6.2;
+export const LABEL_CHAR = 7;
+const TAG_PX = 102, TAG_LETTERS = 9;
+const LABEL_GAP = 8;
+const ASKED_AT = 0.7;            // of the width
+const FEW_LANES = 3, THIN_ROWS = 3;
+// What the timeline gives up to fit, in this order.
+const SAVINGS = ["overview", "pitch", "names", "lanes"];
 
 /** Round ticks for a window: about `count` of 1, 2 or 5 times a power of ten. */
 export function axisTicks(from, to, count = 5) {
@@ -26,6 +29,13 @@ export function followWindow(view, cursorUs, endUs) {
   return { from, to: from + length };
 }
 
+/** The stretch on show until the outcome of a prediction: it doubles whenever the cursor reaches its end. */
+export function growingWindow(startUs, knownUs) {
+  let to = startUs / ASKED_AT || 10_000;
+  while (to < knownUs) to *= 2;
+  return { from: 0, to };
+}
+
 /** Rows for overlapping faults of one lane: each fault gets the first row that is free. */
 export function faultRows(faults) {
   const ends = [];
@@ -37,48 +47,77 @@ export function faultRows(faults) {
   });
 }
 
+/** What is left of the stretch from `a` to `b` on either side of the playhead. */
+const besideHead = (a, b, head) => [[a, Math.min(b, head)], [Math.max(a, head), b]];
+
+/** A label in a gap of its own bar, or null; it is shortened to `least` letters if it must be. */
+export function labelOnBar({ a, b, text }, head, least = text.length) {
+  const pieces = besideHead(a, b, head);
+  const room = pieces.map(([from, to]) => Math.min(text.length, Math.floor((to - from - 3 * LABEL_GAP) / LABEL_CHAR)));
+  const letters = Math.max(...room);
+  if (letters < Math.min(least, text.length)) return null;
+  const inset = (letters * LABEL_CHAR + 3 * LABEL_GAP) / 2;
+  return { x: room[0] === letters ? a + inset : b - inset, anchor: "middle", text: letters < text.length ? `${text.slice(0, letters - 1)}…` : text };
+}
+
 /**
- * Where the labels of fault bars {a, b, row, text} stand: behind the bar, before it, on it (shortened), or nowhere; never
- * on one another. Returns {x, anchor, text} or null for each.
+ * Where the labels of fault bars {a, b, row, text} stand: behind the bar, before it, in a gap of it (shortened), or nowhere;
+ * never on one another, on another bar or under the playhead at `head`. Returns {x, anchor, text} or null for each.
  */
-export function placeLabels(bars, left, right) {
+export function placeLabels(bars, left, right, head = Infinity) {
   const placed = bars.map(() => null);
   for (const row of new Set(bars.map((bar) => bar.row))) {
     const line = bars.map((bar, i) => ({ ...bar, i })).filter((bar) => bar.row === row).sort((p, q) => p.a - q.a);
     let busy = left;
-    line.forEach(({ a, b, text, i }, at) => {
+    line.forEach((bar, at) => {
+      const { a, b, text, i } = bar;
       const width = text.length * LABEL_CHAR;
-      const letters = Math.floor((b - a - 12) / LABEL_CHAR);
-      const behind = (line[at + 1]?.a ?? right) - b - 14;
-      if (width <= behind) placed[i] = { x: b + 7, anchor: "start", text };
-      else if (width <= a - busy - 11) placed[i] = { x: a - 7, anchor: "end", text };
-      else if (letters >= Math.min(4, text.length)) placed[i] = { x: (a + b) / 2, anchor: "middle", text: letters < text.length ? `${text.slice(0, letters - 1)}…` : text };
-      busy = placed[i]?.anchor === "start" ? b + 7 + width : b;
+      const fits = ([from, to]) => to - from >= width + 3 * LABEL_GAP;      // so it is nearer to its own bar than to the next
+      const behind = besideHead(b, line[at + 1]?.a ?? right, head).find(fits);
+      const before = besideHead(busy, a, head).findLast(fits);
+      const start = behind && { x: behind[0] + LABEL_GAP, anchor: "start", text };
+      const end = before && { x: before[1] - LABEL_GAP, anchor: "end", text };
+      placed[i] = (behind?.[0] === b && start) || (before?.[1] === a && end) || labelOnBar(bar, head) || start || end || labelOnBar(bar, head, 4);
+      busy = placed[i]?.anchor === "start" ? placed[i].x + width : b;
     });
   }
   return placed;
 }
 
+/** The lanes from top to bottom, without what is `given` up. */
+function stackLanes({ branches, branch: open }, whole, given) {
+  const first = Math.max(0, branches.findIndex(({ id }) => id === open.id) - FEW_LANES + 1);
+  const shown = given.includes("lanes") ? branches.slice(first, first + FEW_LANES) : branches;
+  const named = !given.includes("names");
+  const bar = named ? { below: 13, pitch: 15, thick: 8 } : { below: 7, pitch: 6, thick: 4 };
+  const marks = shown.some((branch) => branch.bookmarks?.length);
+  let y = marks ? 36 : 20;
+  const lanes = shown.map((branch) => {
+    const rows = faultRows(branch.faults ?? []).map((row) => (named ? row : row % THIN_ROWS));
+    const lane = { branch, y, rows };
+    y += Math.max(given.includes("pitch") ? 24 : 36, bar.below + bar.thick + bar.pitch * (Math.max(-1, ...rows) + 1));
+    return lane;
+  });
+  const overview = !whole && !given.includes("overview");
+  return { lanes, marks, named, bar, overview, axis: y + 1, height: y + (overview ? 35 : 20) };
+}
+
 /** @typedef {Readonly<ReturnType<typeof timelineScale>>} TimelineScale */
 
 /**
- * @param {Store["branches"]} branches
- * @param {{width: number, mode: string}} size
+ * @param {Store} store
+ * @param {{width: number, height: number, mode: string}} size the height is the most that it should take
  * @param {{from: number, to: number}} view the stretch on show, in µs
  * @param {number} endUs where the run ends
  */
-export function timelineScale(branches, size, view, endUs) {
-  const marks = branches.some((branch) => branch.bookmarks?.length);
-  let y = marks ? 36 : 22;
-  const lanes = branches.map((branch) => {
-    const rows = faultRows(branch.faults ?? []);
-    const lane = { branch, y, rows };
-    y += LANE_PITCH + FAULT_ROW * Math.max(0, ...rows);
-    return lane;
-  });
-  const plot = { left: TAG[size.mode], right: size.width - (size.mode === "small" ? 18 : 30), axis: y + 1 };
+export function timelineScale(store, size, view, endUs) {
   const whole = view.from <= 0 && view.to >= endUs;
-  const height = plot.axis + (whole ? 18 : 34);
+  let stack = stackLanes(store, whole, []);
+  for (let n = 1; n <= SAVINGS.length && stack.height > size.height; n++) stack = stackLanes(store, whole, SAVINGS.slice(0, n));
+  const { bar, axis } = stack;
+  const letters = Math.max(TAG_LETTERS, ...store.branches.map(({ label }) => label.length));
+  const tag = Math.max(TAG_PX, Math.min(TAG_PX + (letters - TAG_LETTERS) * LABEL_CHAR, size.width / 3));
+  const plot = { left: size.mode === "small" ? 56 : tag + 20, right: size.width - 26, axis };
   const x = (us) => plot.left + ((us - view.from) / (view.to - view.from)) * (plot.right - plot.left);
   const timeAt = (px) => view.from + ((px - plot.left) / (plot.right - plot.left)) * (view.to - view.from);
 
@@ -93,9 +132,9 @@ export function timelineScale(branches, size, view, endUs) {
     const begin = branch.parent ? branch.fork_us : 0;
     return (branch.faults ?? []).flatMap((fault, i) => {
       const piece = clipped(Math.max(fault.from_us, begin), fault.to_us ?? endUs);
-      return piece ? [{ fault, row: rows[i], top: y + 13 + FAULT_ROW * rows[i], a: fix(piece[0]), b: fix(piece[1]), text: fault.label }] : [];
+      return piece ? [{ fault, row: rows[i], top: y + bar.below + bar.pitch * rows[i], a: fix(piece[0]), b: fix(piece[1]), text: fault.label }] : [];
     });
   }
 
-  return { size, view, endUs, plot, lanes, marks, whole, height, x, timeAt, clipped, barsOf };
+  return { ...stack, size, view, endUs, plot, tag, whole, x, timeAt, clipped, barsOf };
 }
