@@ -47,6 +47,13 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
         def _page(self) -> str:
             return str(page or self._default_browser_open_file())
 
+        def init_webapp(self) -> None:
+            """For the menu's export to PDF; the command `nbconvert` has this from `widgets/nbconvert.cfg`."""
+            steps = self.config.LatexExporter.default_preprocessors
+            if not isinstance(steps, list):  # a list is the user's own setting
+                steps.prepend(["dslab.widgets.png.prefer_png"])
+            super().init_webapp()
+
         def _find_http_port(self) -> None:
             pass
 

@@ -9,10 +9,12 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import os
 import re
 from collections.abc import Mapping
 from functools import cache
 from html import escape
+from pathlib import Path
 from typing import Any
 
 from dslab.view.colours import DARK, LIGHT
@@ -106,6 +108,13 @@ def _seen(text: str) -> str:
     return _UNSEEN.sub("\N{REPLACEMENT CHARACTER}", text)
 
 
+def picture(svg: str, path: str | os.PathLike[str] | None) -> str:
+    """An SVG that any program can open, also written to `path` if there is one."""
+    if path is not None:
+        Path(path).write_text(_seen(svg), encoding="utf-8", newline="\n")
+    return _seen(svg)
+
+
 def page(
     state: Mapping[str, Any], chunks: Mapping[str, bytes], title: str, board: Storyboard, parts: tuple[str, ...]
 ) -> str:
@@ -121,7 +130,8 @@ def page(
     Returns:
         HTML; equal arguments give equal text.
     """
-    blocks = [_block('id="dslab-state"', json.dumps(dict(state), separators=(",", ":"), ensure_ascii=False))]
+    state = {**state, "spec": {**state["spec"], "definitions": ""}}     # they may be the solution of an exercise
+    blocks = [_block('id="dslab-state"', json.dumps(state, separators=(",", ":"), ensure_ascii=False))]
     blocks += [_block(f'data-chunk="{escape(name)}"', chunk.decode()) for name, chunk in chunks.items()]
     return _PAGE.format(
         policy=_policy(parts),

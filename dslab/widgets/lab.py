@@ -282,14 +282,14 @@ class Lab(Served):
 
     def code(self, branch: str | None = None) -> str:
         """A cell that makes a branch again; of a recorded run, one that does the same in the simulator."""
-        chosen, system = self._tree[branch or self.branch], self._runs.system
+        chosen, defined = self._tree[branch or self.branch], self.spec["definitions"]
         until = "" if chosen.until == AHEAD_MS else f", until={literal(chosen.until)}"
         lines = ["# " + SIMULATED] if self.spec["recorded"] else []
         own = [prop for prop in self.spec["properties"] if "code" in prop]
         judged = f", properties=[{', '.join(prop['code'] for prop in own)}]" if own else ""
-        imports = [*system.import_lines.splitlines(), *(prop["imports"] for prop in own)]
-        lines += ["from dslab import Lab", *dict.fromkeys(imports), ""]
-        lines += [f"lab = Lab({system.code}, seed={self._runs.seed}{until}{judged})"]
+        imports = [*self.spec["imports"].splitlines(), *(prop["imports"] for prop in own)]
+        lines += ["from dslab import Lab", *dict.fromkeys(imports), "", *([defined, ""] if defined else [])]
+        lines += [f"lab = Lab({self.spec['code']}, seed={self._runs.seed}{until}{judged})"]
         return "\n".join([*lines, *(f"lab.{call(action)}" for action in chosen.actions), "lab"])
 
     def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
@@ -314,6 +314,18 @@ class Lab(Served):
         if path is not None:
             Path(path).write_text(page, encoding="utf-8", newline="\n")
         return page
+
+    def export_svg(self, path: str | os.PathLike[str] | None = None) -> str:
+        """The main moments of the current branch as one picture, for a paper or a slide.
+
+        Args:
+            path: a file that gets the picture, too.
+
+        Raises:
+            OSError: the file cannot be written.
+        """
+        with self._lock:
+            return export.picture(self._storyboard().svg, path)
 
     # ---- how it is done
 

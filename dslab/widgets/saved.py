@@ -5,7 +5,10 @@ In JupyterLab, `labextensions/dslab/saved.js` shows the picture when no kernel h
 
 from __future__ import annotations
 
+import base64
 from typing import Any
+
+from .png import PNG, png_of
 
 SVG = "image/svg+xml"
 Bundle = tuple[dict[str, Any], dict[str, Any]]
@@ -25,4 +28,6 @@ def saved(view: Any, words: str, picture: str, locked: bool = False) -> Bundle:
     """
     data, metadata = view if isinstance(view, tuple) else (view or {}, {})
     about = {"plays": True, **({"locked": True} if locked else {})}
-    return {**data, "text/plain": words, SVG: picture}, {**metadata, SVG: about}
+    png = png_of(picture)
+    pictures = {SVG: picture, **({PNG: base64.b64encode(png).decode()} if png else {})}
+    return {**data, "text/plain": words, **pictures}, {**metadata, SVG: about}

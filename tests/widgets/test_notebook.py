@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import io
+from pathlib import Path
 from typing import Any
 
 import nbclient
 import nbformat
 import pytest
 from nbconvert import HTMLExporter, LatexExporter
+from PIL import Image
+from traitlets.config import PyFileConfigLoader
+
+import dslab
 
 CELLS = [
     "from dslab import Lab\nfrom dslab.protocols import raft",
@@ -62,15 +68,17 @@ def test_a_wrong_call_is_one_line_in_the_notebook(notebook: Any) -> None:
 def test_a_published_notebook_exports_to_html_with_the_picture_and_to_latex_without_svg_tools(
     notebook: Any,
 ) -> None:
-    """Without live views HTML shows the picture; LaTeX, which cannot draw SVG, has the paragraph."""
+    """Without live views HTML shows the picture; LaTeX, which cannot draw SVG, has the PNG."""
     published = nbformat.from_dict(notebook)
     for cell in published.cells:
         for output in cell.outputs:
             output.get("data", {}).pop(VIEW, None)
     html, _ = HTMLExporter().from_notebook_node(published)
     assert "data:image/svg+xml" in html or "<svg" in html
-    for cell in published.cells:
-        for output in cell.outputs:
-            output.get("data", {}).pop("image/svg+xml", None)
-    latex, _ = LatexExporter().from_notebook_node(published)
-    assert "seed 7" in latex
+    config = PyFileConfigLoader("nbconvert.cfg", str(Path(dslab.__file__).parent / "widgets")).load_config()
+    config.SVG2PDFPreprocessor.inkscape = "no-such-program"
+    latex, made = LatexExporter(config).from_notebook_node(published)
+    assert made["outputs"]
+    for name, content in made["outputs"].items():
+        picture = Image.open(io.BytesIO(content)).convert("L")
+        assert name in latex and picture.width > 300 and picture.getextrema()[0] < 60

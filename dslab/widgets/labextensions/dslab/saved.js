@@ -118,7 +118,7 @@ function prepare(panel, runCell) {
   const { rendermime } = panel.content, create = rendermime.createRenderer, prefer = rendermime.preferredMimeType;
   rendermime.preferredMimeType = function (data, safe) {
     const chosen = prefer.call(this, data, safe);
-    if (safe === "any" || !(VIEW in data || (SVG in data && chosen === "text/plain"))) return chosen;
+    if (safe === "any" || !(VIEW in data || (SVG in data && ["text/plain", "image/png"].includes(chosen)))) return chosen;
     return VIEW in data ? VIEW : SVG;
   };
   rendermime.createRenderer = function (type) {

@@ -39,6 +39,7 @@ export function scriptText(spec, branch) {
   const imports = [...(spec.imports ?? "").split("\n"), ...own.map((property) => property.imports)];
   return [
     ...(spec.recorded ? ["# the recorded actions, in the simulator"] : []), "from dslab import Lab", ...new Set(imports.filter(Boolean)), "",
+    ...(spec.definitions ? [spec.definitions, ""] : []),
     `lab = Lab(${spec.code}, seed=${pythonLiteral(spec.seed)}${untilText(branch)}${judged})`,
     ...branch.actions.map((action) => `lab.${actionCall(action, spec.verb_table)}`),
     "lab",

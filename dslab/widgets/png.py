@@ -1,0 +1,45 @@
+"""A saved picture as a PNG, for LaTeX and other places that cannot draw an SVG."""
+
+from __future__ import annotations
+
+import importlib.util
+import io
+from pathlib import Path
+from typing import Any
+
+PNG = "image/png"
+FONTS = ("DejaVuSans", "DejaVuSans-Bold", "DejaVuSansMono", "DejaVuSansMono-Bold")
+COLOURS = 64    # a palette makes the file about a third as large
+
+
+def png_of(svg: str) -> bytes | None:
+    """The picture on white, in matplotlib's fonts so that it is the same everywhere; None if it cannot be drawn."""
+    try:
+        import resvg_py
+        from PIL import Image
+    except ImportError:     # as in a Python that runs in a browser
+        return None
+    matplotlib = importlib.util.find_spec("matplotlib")     # importing it would take longer than drawing
+    if matplotlib is None or matplotlib.origin is None:
+        return None
+    folder = Path(matplotlib.origin).parent / "mpl-data" / "fonts" / "ttf"
+    try:
+        drawn = resvg_py.svg_to_bytes(
+            svg, background="white", skip_system_fonts=True, font_files=[str(folder / f"{one}.ttf") for one in FONTS],
+            font_family="DejaVu Sans", sans_serif_family="DejaVu Sans", monospace_family="DejaVu Sans Mono")
+    except ValueError:      # a title with a character that XML forbids must not cost the lab
+        return None
+    image = Image.open(io.BytesIO(drawn)).convert("RGB").quantize(COLOURS, Image.Quantize.FASTOCTREE)
+    image.putpalette([255 if value > 250 else value for value in image.getpalette() or ()])     # white stays white
+    file = io.BytesIO()
+    image.save(file, "png")
+    return file.getvalue()
+
+
+def prefer_png(notebook: Any, resources: Any) -> tuple[Any, Any]:
+    """A step of nbconvert's export to LaTeX, which would ask for Inkscape even where a PNG lies beside an SVG."""
+    for cell in notebook.cells:
+        for output in cell.get("outputs", ()):
+            if PNG in output.get("data", {}):
+                output.data.pop("image/svg+xml", None)
+    return notebook, resources
