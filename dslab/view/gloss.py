@@ -137,6 +137,8 @@ def gloss(record: MessageRecord, template: str = "", plain: bool = False) -> str
 
 
 def _word(name: str, value: Any) -> str:
+    if name.endswith("ballot") and isinstance(value, list):
+        return ".".join(map(str, value))
     if TERM_FIELD.search(name) and isinstance(value, int) and value > 0:
         return f"{{term:{value}}}"
     if isinstance(value, list) and all(isinstance(item, dict) and "@" in item for item in value):

@@ -1,8 +1,11 @@
 """One headline and one reason for every event that changes the picture.
 
-A headline is a subject, a verb and a fact in at most 45 characters; a reason has at most 75. `{term:4}` is
-drawn as the term's roundel, text in backticks as code. The `shown_as` of a node's class chooses the sentences; a
-class that declares nothing is told by its messages, its timers and the values that change.
+A headline says what happened, in at most 45 characters. It never judges and never looks ahead, because a lab shows
+it while a prediction is open. The reason, in at most 75, says why, or what follows. No sentence says how many servers
+are enough unless the run records that number: a student's servers may count differently.
+
+`{term:4}` is drawn as the term's roundel, text in backticks as code. The `shown_as` of a node's class chooses the
+sentences; a class that declares nothing is told by its messages, its timers and the values that change.
 """
 
 from __future__ import annotations
@@ -12,7 +15,7 @@ from collections.abc import Iterator
 from dslab.sim import Event
 
 from .interleaving import interleaving
-from .scene import LEADING, Reading, changed_state, ignored, scenes, term_of
+from .scene import LEADING, NodeScene, Reading, changed_state, ignored, scenes, term_of
 from .sentences.agreement import Agreement
 from .sentences.ballots import Ballots
 from .sentences.chains import Chains
@@ -30,7 +33,7 @@ from .sentences.rounds import Rounds
 from .sentences.snapshots import Snapshots
 from .sentences.threads import tell_step
 from .sentences.vectors import Vectors
-from .words import Said, in_words, number_word, say, shorten
+from .words import Said, in_words, number_word, say
 
 # Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
 ROUTINE = frozenset({
@@ -125,12 +128,16 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
             if timers[name][2] < timers[name][3]
         ]
         leading = [node.id for node in servers if node.role in LEADING]
-        if any("role" in node.fields for node in servers):
-            what += f", {leading[0]} leads" if leading else ", nobody leads yet"
+        if leading:
+            what += f", {leading[0]} leads"
+        elif any("election" in node.shown_as and "role" in node.fields for node in servers):
+            what += ", nobody leads yet"
         if random:
             _, first, name = min(random)
             return say(what, f"{first} drew the shortest {name} timer, so it runs out first.")
-        return say(what, "Nothing has happened yet; step or play to go on.")
+        if self.reading.messages and self.reading.messages[0].sent_event in range(self.first_start + 1):
+            return say(what, "The first messages are already on their way.")
+        return say(what, "This is the beginning of the run.")
 
     # ---- servers
 
@@ -157,25 +164,24 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
             return None if "command" in changed or "number" in changed else self._plain(event, client)
         if "contact" not in changed and event.kind != "timer":
             if event.message is not None and self.reading.messages[event.message].fields.get("ok") is False:
-                return say(
-                    f"{sender} cannot help {me}: it knows no leader",
-                    f"{me} asks somebody else when its timer runs out.",
-                )
+                return say(f"{sender} cannot help {me}", self._why_not(self.scene.nodes[sender or ""], me))
             return None
         contact, previous = self.scene.nodes[me].fields.get("contact"), self.before.get(me, {}).get("contact")
         if event.kind == "timer":
             if contact == previous:
-                return say(f"{me} asks everybody", f"{contact} has not answered in time; the request keeps its number.")
-            return say(
-                f"{me} asks {contact} instead",
-                f"{previous} has not answered in time; the request keeps its number.",
-            )
+                return say(f"{me} sends its request again", "It has no result yet. The request keeps its number.")
+            return say(f"{me} asks {contact} instead", f"It has no result from {previous}, so it tries another server.")
         if self.scene.nodes[me].fields.get("command") is None:
             return None  # the answer itself; `complete` tells it
-        return say(
-            f"{previous} sends {me} on to {contact}",
-            f"{previous} does not lead; it takes {contact} for the leader.",
-        )
+        does = "is the leader" if "leader" in self.scene.nodes[sender or ""].fields else "handles such requests"
+        return say(f"{previous} sends {me} on to {contact}", f"{previous} believes that {contact} {does}.")
+
+    def _why_not(self, server: NodeScene, client: str) -> str:
+        if "quorum" in server.shown_as:
+            return f"Too few replicas answered {server.id} in time."
+        if "leader" in server.fields:
+            return f"{server.id} knew no leader. {client} will try again when its timer runs out."
+        return f"{server.id} could not run the request."
 
     def _complete(self, event: Event) -> Said:
         detail = event.detail
@@ -188,10 +194,6 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
             None,
         )
         took = "" if asked is None else f" after {(event.time_us - asked.time_us) / 1000:.0f} ms"
-        result = shorten(in_words(detail["result"]), 14)
-        why = (
-            "Its entry is committed and applied, so the answer will stay true."
-            if any("commit_index" in self.scene.nodes[n].fields for n in self.scene.servers)
-            else "The operation is over."
-        )
-        return say((f"{event.node} is answered `{result}`{took}", f"{event.node} is answered{took}"), why)
+        result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
+        gets = f"{event.node} gets the reply `{result}`"
+        return say((gets + took, gets, f"{event.node} gets its reply{took}"), "The operation is complete.")

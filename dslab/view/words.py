@@ -72,11 +72,9 @@ def as_written(value: Any) -> str:
 
 
 def in_words(value: Any) -> str:
-    """A value inside a sentence: "x=1, y=2" for a table, "2 of n1" for the stamp [2, "n1"], "nothing" if empty."""
+    """A value inside a sentence: "x=1, y=2" for a table, "nothing" if empty, a version as in code."""
     if isinstance(value, list) and len(value) == 2 and type(value[0]) is int and NODE.fullmatch(str(value[1])):
-        return f"{value[0]} of {value[1]}"
-    if value == [0, ""]:
-        return "none"
+        return repr(value)
     if isinstance(value, list):
         names = value and all(isinstance(item, str) and item for item in value)
         inner = ", ".join(map(_inside, value))
@@ -104,6 +102,11 @@ def shorten(text: str, most: int) -> str:
 def number_word(n: int) -> str:
     """ "three" for 3; digits beyond ten."""
     return NUMBERS[n] if 0 <= n < len(NUMBERS) else str(n)
+
+
+def counted(n: int, one: str, several: str = "") -> str:
+    """ "one answer", "two answers"; `several` is for a plural that does not just add an s."""
+    return f"{number_word(n)} {one if n == 1 else several or one + 's'}"
 
 
 def listed(items: list[str]) -> str:

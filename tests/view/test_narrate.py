@@ -99,7 +99,7 @@ def test_a_leader_that_commits_without_a_majority_is_called_out() -> None:
     system = raft.cluster(5, server=Hasty)
     said = narrate(read(simulate(system, seed=7, schedule=schedule, until=1300))).values()
     assert any(
-        "commits entry 1" in headline and "Only one of five servers hold it" in reason
+        "commits entry 1" in headline and "Only one of five servers holds it" in reason
         for headline, reason in said
     )
 
@@ -122,11 +122,11 @@ def test_a_protocol_without_shared_fields_is_told_by_messages_and_timers() -> No
         ({"x": 1, "y": {"z": True}}, "x=1, y=(z=yes)"),
         ({"": "ab"}, "''=ab"),
         ("", "''"),
-        ([2, "n1"], "2 of n1"),
-        ([0, ""], "none"),
+        ([2, "n1"], "[2, 'n1']"),
+        ([0, ""], "[0, '']"),
         ([2, 1], "[2, 1]"),
         (["n1", "n2"], "n1, n2"),
-        ({"milk": [[1, "n1"], [2, "n2"]]}, "milk=[1 of n1, 2 of n2]"),
+        ({"milk": [[1, "n1"], [2, "n2"]]}, "milk=[[1, 'n1'], [2, 'n2']]"),
         ({"set": ["a", "b"], "rest": []}, "set=[a, b], rest=nothing"),
         ({"@": "Command", "command": "x=1", "client": "c1"}, "x=1"),
         ("x=1", "x=1"),
@@ -162,7 +162,7 @@ def test_of_a_table_or_list_the_sentence_says_what_has_come_or_gone() -> None:
     reasons = [plain_text(reason) for _, reason in said.values()][1:]
     assert reasons == [
         "Now table includes b=2.",
-        "Now table is without a.",
+        "Now table no longer has a.",
         "Now items includes 9.",
         "Now items is nothing.",
     ]
@@ -187,11 +187,11 @@ def test_a_branch_says_what_made_it() -> None:
 
 
 def test_two_leaders_are_both_explained() -> None:
-    """While an old leader is cut off and a new one is known, one sentence says why it is harmless."""
+    """While an old leader is cut off and a new one is known, one sentence says whom the old one still reaches."""
     schedule = [{"at": 1000, "do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5"]]}]
     told = lines(schedule, 2000)
     assert any(
-        "Two leaders, two terms | n1 still leads term {term:1} but reaches only n2, so nothing" in line
+        "and n1 both believe that they lead | n1 still leads term {term:1}, but it reaches only n2." in line
         for line in told
     )
 
@@ -222,7 +222,7 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
     """Who gives which number to what, who contradicts whom, and who executes what."""
     told = told_of_liars("TWO_LIARS")
     wanted = [
-        "Traitor n1 lies to n4 only",
+        "n1 lies to n4 only",
         "n1 gives number 1 to `c1.1 x=1`",
         "n4 accepts `c2.1 y=2` as number 1",
         "n4 contradicts n3 about number 1",

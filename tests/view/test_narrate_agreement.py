@@ -43,8 +43,8 @@ def test_every_sentence_fits_and_names_no_term_that_is_not_there(name: str) -> N
 @pytest.mark.parametrize(
     ("name", "sentences"),
     [
-        ("paxos", ["n1 starts ballot {term:1} of n1", "n3 promises ballot {term:1} of n1", " is chosen, and n"]),
-        ("multi-paxos", ["Slot 1 is chosen: ", "proposes `x=1` for slot 1", "leads with ballot"]),
+        ("paxos", ["n1 starts ballot {term:1}.n1", "n3 promises ballot {term:1}.n1", "n2 marks `y=2` as chosen"]),
+        ("multi-paxos", ["n3 marks slot 1 as chosen", "proposes `x=1` for slot 1", "leads with ballot"]),
         ("ben-or", ["starts: it prefers", "proposes ", "decides: "]),
         ("bully", ["stands for election", "n4 becomes leader", "gives up: n4 leads"]),
         ("ring", ["n5 becomes leader"]),
@@ -68,4 +68,4 @@ def test_a_proposer_says_whose_value_it_takes_over() -> None:
     ]
     trace = simulate(paxos.cluster(3, clients=2, latency=10, disk=0), seed=1, schedule=schedule, until=300)
     told = dict(narrate(read(trace)).values())
-    assert told["n2 proposes `v` under ballot {term:2} of n2"] == "The promises report `v`: it may be chosen already."
+    assert told["n2 proposes `v` under ballot {term:2}.n2"] == "An acceptor reported `v`, so it may be chosen already."

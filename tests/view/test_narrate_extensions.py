@@ -18,8 +18,8 @@ def test_a_snapshot_is_told_as_one():
     lines = told(raft.snapshots, raft.snapshots_cases.LEFT_BEHIND)
     assert not any("throws away" in line for line in lines)
     assert any(line.startswith("n1 puts entries 1 to 4 into a snapshot") for line in lines)
-    assert "n3 takes n1's snapshot up to 4 | Its log now has no entry behind it." in lines
-    assert "n1 appends y=1 at index 6 | It is safe only once two of three servers hold it." in lines
+    assert "n3 takes n1's snapshot up to 4 | Its log has no entries after that." in lines
+    assert "n1 appends y=1 at index 6 | It is safe only once a majority of the three servers hold it." in lines
 
 
 def test_the_picture_has_one_block_for_a_snapshot():
@@ -37,7 +37,7 @@ def test_the_majority_is_that_of_the_configuration():
     assert any(line.startswith("n1 wins term 1 with 2 of 3 votes") for line in lines)
     assert any("majorities of the old and the new servers" in line for line in lines)
     assert "n1 steps down | It is not a member of the new configuration." in lines
-    assert "n2 learns that entry 1 is committed | n1 told it so; it now applies no-op." in lines
+    assert "n2 learns that entry 1 is committed | n1 has sent its commit index. Now it applies no-op." in lines
 
 
 def test_a_pre_vote_is_told_before_the_election():

@@ -36,10 +36,10 @@ def test_a_write_a_read_and_a_repair_in_words():
     said = told(quorum.cluster(3, clients=2), REPAIR)
     headlines = [headline for headline, _ in said]
     story = [
-        "n1 takes on the write x=1",
-        "n1 gives x=1 version 1 of n1",
-        "x=1 is written, n1 knows",
-        "n1 gives x=2 version 2 of n1",
+        "n1 starts the write x=1",
+        "n1 gives x=1 version [1, 'n1']",
+        "n1 completes the write x=1",
+        "n1 gives x=2 version [2, 'n1']",
         "n2 asks three replicas for x",
         "n2 reads 2 for x",
         "n2's read repairs n3: x=2",
@@ -47,9 +47,9 @@ def test_a_write_a_read_and_a_repair_in_words():
     places = [headlines.index(line) for line in story]
     assert places == sorted(places)
     reasons = dict(said)
-    assert reasons["n2 reads 2 for x"] == "The newest of two answers: version 2 of n1; n3 gets it, too."
-    assert reasons["n2's read repairs n3: x=2"] == "Version 2 of n1; before it held 1."
-    assert reasons["n2 asks three replicas for x"] == "It waits for two answers; the newest of them counts."
+    assert reasons["n2 reads 2 for x"] == "After two answers, it takes version [2, 'n1'] and sends it to n3."
+    assert reasons["n2's read repairs n3: x=2"] == "Its version is [2, 'n1']. The old value was 1."
+    assert reasons["n2 asks three replicas for x"] == "It waits for two answers and takes the newest."
 
 
 def test_updates_and_merges_in_words():
@@ -118,11 +118,11 @@ def test_siblings_appear_and_go_and_hints_are_kept_and_no_longer_needed():
             {"hints": {}},
         )
     )
-    assert said["n2 stores a for x"] == "Version n1:1."
-    assert said["n2 keeps two siblings of x"] == "Neither has seen the other: a and b."
+    assert said["n2 stores a for x"] == "Its version is {'n1': 1}."
+    assert said["n2 keeps two siblings of x"] == "The writes of a and b were concurrent."
     assert "n2's siblings of x become c" in said
-    assert said["n2 keeps x for n3"] == "n3 does not answer; it gets this hint when it is back."
-    assert said["n2 needs its hint for n3 no more"] == "n3 has stored what was kept for it."
+    assert said["n2 keeps x for n3"] == "n3 has not answered. It will get this hint when it can be reached."
+    assert said["n2 deletes its hint for n3"] == "n3 has now stored the value itself."
 
 
 def test_a_request_that_fails_says_how_many_were_missing():
@@ -145,8 +145,8 @@ def test_a_request_that_fails_says_how_many_were_missing():
             {"reads": {"r": {**call, "acks": [], "state": "failed"}}},
         )
     )
-    assert said["n2 gives up writing x=1"] == "Only one of two stored it in time; those keep it."
-    assert said["n2 gives up reading x"] == "Only none of two answered in time."
+    assert said["n2 gives up writing x=1"] == "One of two has stored it, and it needs two. The write is not undone."
+    assert said["n2 gives up reading x"] == "None of two have answered, and it needs two."
 
 
 @pytest.mark.parametrize(
@@ -203,11 +203,11 @@ def test_a_primary_its_backup_and_the_view_service_in_words():
     story = [
         "v makes n1 the primary",
         "v makes n2 the backup",
-        "n2 takes all that n1 has",
-        "n1 is at work in view 2",
+        "n2 copies n1's data",
+        "n1 confirms view 2",
         "v makes n2 the primary",
         "n2 is the primary in view 3",
-        "n3 has all that n2 has",
+        "n3 has a copy of n2's data",
         "n3 runs operation 1 as backup",
         "n2 runs operation 1 and answers",
     ]
@@ -231,5 +231,5 @@ def test_a_chain_in_words():
     ]
     places = [headlines.index(line) for line in story]
     assert places == sorted(places)
-    assert ("n2 takes x=1 as middle", "Everybody before it has it; n3 gets it from here.") in said
+    assert ("n2 takes x=1 as middle", "It passes the update on to n3.") in said
     assert all(len(headline) <= HEADLINE and len(reason) <= REASON for headline, reason in said)

@@ -37,13 +37,13 @@ def test_each_hop_is_told_with_what_is_left(reading, says):
     told = 0
     for event, (headline, reason) in says.items():
         asks = re.fullmatch(r"(n\d+) asks (n\d+) for key (\d+)", headline)
-        left = re.search(r"(\d+) are left to the key, (\d+) from (n\d+)\.", reason)
+        left = re.search(r"(?:(n\d+) named it|own table)\. The distance to the key falls from (\d+) to (\d+)\.", reason)
         if not asks or not left:
             continue
         nodes = scene_at(reading, event).nodes
-        for name, number in ((asks[2], left[1]), (left[3], left[2])):
+        for name, number in ((asks[2], left[3]), (left[1] or asks[1], left[2])):
             assert (int(asks[3]) - nodes[name].fields["position"]) % 1024 == int(number)
-        assert int(left[1]) < int(left[2])
+        assert int(left[3]) < int(left[2])
         told += 1
     assert told >= 3
 
@@ -61,7 +61,7 @@ def test_who_is_found_is_the_owner(reading, says):
 
 def test_members_come_and_go_in_words(says):
     headlines = [headline for headline, _ in says.values()]
-    for words in ("n12 joins through n1", "n12 has found its place", "n3 crashes", "n5 leaves"):
+    for words in ("n12 joins through n1", "n12 enters the ring", "n3 crashes", "n5 leaves"):
         assert any(words in headline for headline in headlines), words
     reasons = [reason for headline, reason in says.values() if "'s successor is now" in headline]
     assert any("n3 is down" in reason for reason in reasons)

@@ -26,7 +26,7 @@ class Rumour:
 
 @message
 class Knew:
-    """{source} tells {target} which of that it knew before: {knew}."""
+    """{source} tells {target} which entries it already knew: {knew}."""
 
     knew: dict
 

@@ -26,7 +26,7 @@ class Report:
 
 @message
 class Proposal:
-    """{source} tells {target} that in round {round} a majority prefers {value}; None: it has seen no majority."""
+    """{source} proposes {value} in round {round}. None means that it saw no majority."""
 
     round: int
     value: int | None

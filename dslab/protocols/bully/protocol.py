@@ -22,27 +22,27 @@ EVENTUALLY = (all_agree,)
 
 @message
 class Election:
-    """{source} asks {target}, which is higher, whether it lives."""
+    """{source} asks {target}, which has a higher number, whether it is alive."""
 
 
 @message
 class Answer:
-    """{source} tells {target} that it lives, and takes over."""
+    """{source} tells {target} that it is alive and takes over the election."""
 
 
 @message
 class Coordinator:
-    """{source} tells {target}, which is lower, that it leads now."""
+    """{source} tells {target} that it leads now."""
 
 
 @message
 class AreYouUp:
-    """{source} asks its leader {target} whether it lives."""
+    """{source} asks its leader {target} whether it is alive."""
 
 
 @message
 class Up:
-    """{source} lives, it tells {target}."""
+    """{source} tells {target} that it is alive."""
 
 
 class Server(Node):

@@ -20,7 +20,7 @@ DEAD = 4                         # pings missed until a server counts as failed
 
 @message
 class Ping:
-    """{source} is alive; it knows configuration {number} and has what the chain had when it joined in {since}."""
+    """{source} is alive in configuration {number}. It has caught up with configuration {since}."""
 
     number: int
     since: int
@@ -76,7 +76,7 @@ class AmITail:
 
 @message
 class YouAre:
-    """{source} tells {target} that it is (read {read})."""
+    """{source} tells {target} that its configuration is the newest (read {read})."""
 
     read: int
 

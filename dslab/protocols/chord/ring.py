@@ -31,19 +31,19 @@ class PredecessorIs:
 
 @message
 class Notify:
-    """{source} thinks that it might be the predecessor of {target}, and lacks its keys if {fresh}."""
+    """{source} may be the predecessor of {target} (needs its keys: {fresh})."""
 
     fresh: bool
 
 
 @message
 class Ping:
-    """{source} asks whether {target} lives."""
+    """{source} asks whether {target} is alive."""
 
 
 @message
 class Pong:
-    """{source} lives."""
+    """{source} is alive."""
 
 
 class Ring(Node):

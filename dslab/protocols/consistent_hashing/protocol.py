@@ -43,7 +43,7 @@ class Members:
 
 @message
 class Pass:
-    """{source} passes request {number} on to {target}: the value of {key}, or a write if {is_put}."""
+    """{source} passes request {number} for {key} on to {target} (write: {is_put})."""
 
     number: int
     epoch: int
@@ -62,7 +62,7 @@ class Answer:
 
 @message
 class Keep:
-    """{source} gives {target} what it shall keep (delivery {number})."""
+    """{source} gives {target} keys to store (delivery {number})."""
 
     number: int
     items: dict
@@ -70,7 +70,7 @@ class Keep:
 
 @message
 class Kept:
-    """{source} has delivery {number}."""
+    """{source} has stored the keys of delivery {number}."""
 
     number: int
 

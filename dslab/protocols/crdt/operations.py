@@ -21,7 +21,7 @@ from .sets import ORSet, union
 
 @message
 class Update:
-    """{source} tells {target}: update {number} of {replica} is {effect}, after so many of each replica: {after}."""
+    """{source} tells {target}: update {number} of {replica} is {effect}. It depends on {after}."""
 
     replica: str
     number: int

@@ -26,7 +26,7 @@ BOUNDS = {"requests": ["add a", "remove a"], "timeouts": 3}     # of an explorat
 
 @message
 class State:
-    """{source} tells {target} its state {state}, which includes so many updates of each replica: {seen}."""
+    """{source} tells {target} its state {state} (updates seen: {seen})."""
 
     state: object
     seen: dict

@@ -27,12 +27,12 @@ BOUNDS = {"timeouts": {"patience": 1}}     # of an exploration, which cannot fol
 
 @message
 class Ping:
-    """{source} asks whether {target} lives."""
+    """{source} asks whether {target} is alive."""
 
 
 @message
 class Pong:
-    """{source} lives."""
+    """{source} is alive."""
 
 
 @message

@@ -30,7 +30,7 @@ class Order:
 
 @message
 class Ordered:
-    """{source} tells {target} that {entries} come after place {after}."""
+    """{source} sends {target} the entries after place {after}: {entries}."""
 
     after: int
     entries: list

@@ -29,7 +29,7 @@ class Prepare:
 
 @message
 class Promise:
-    """{source} promises {target} ballot {ballot}, having accepted {accepted_value} (ballot {accepted_ballot})."""
+    """{source} promises {target} ballot {ballot}. Its accepted value is {accepted_value} (ballot {accepted_ballot})."""
 
     ballot: list
     accepted_ballot: list | None

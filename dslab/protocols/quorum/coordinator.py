@@ -17,7 +17,7 @@ RESEND = 200                     # ms until those who have not answered are aske
 
 @message
 class Read:
-    """{source} asks {target} what it holds of {key} (operation {operation})."""
+    """{source} asks {target} for its value of {key} (operation {operation})."""
 
     operation: str
     key: str
@@ -44,7 +44,7 @@ class Write:
 
 @message
 class Stored:
-    """{source} tells {target} that it has stored that version or has a newer one (operation {operation})."""
+    """{source} now has the version from {target} or a newer one (operation {operation})."""
 
     operation: str
 

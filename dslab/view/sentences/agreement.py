@@ -22,14 +22,14 @@ class Agreement(Teller):
             return None
         me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
         if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
-            late = "A request has waited too long, so it gives up its primary."
-            others = "Enough others want to leave that one of them must be loyal."
+            late = "A request has waited too long, so it wants a new primary."
+            others = "So many replicas want a new view that they cannot all be faulty."
             return say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
-                return say(f"{me} begins view {view}", "A quorum asked for it, and told it what was prepared before.")
+                return say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
             sender = self._sender(event)
-            return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for it, and what follows.")
+            return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
         return None
 
     def _slots(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -51,13 +51,13 @@ class Agreement(Teller):
         same = {phase: sum(said == digest for said in slot[phase].values()) for phase in ("prepares", "commits")}
         if state == "executed":
             headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
-            return say(headline, f"{self._of(same['commits'])} have said that it is prepared: a quorum, to {me}.")
+            return say(headline, f"It has `Commit` from {self._of(same['commits'])} and counts that as a quorum.")
         if state == "committed":
-            return say(f"{me} knows that number {number} is committed", "It waits for the numbers before it.")
+            return say(f"{me} marks number {number} as committed", "It has to execute the lower numbers first.")
         if state == "prepared":
             return say(
                 f"{me} has prepared number {number}",
-                f"{self._of(same['prepares'] + 1)} say the same, the primary among them: a quorum, to {me}.",
+                f"It counts {self._of(same['prepares'] + 1)} as a quorum, including the primary.",
             )
         if node.role in LEADING:
             headline = (f"{me} gives number {number} to `{digest}`", f"{me} gives out number {number}")
@@ -74,27 +74,27 @@ class Agreement(Teller):
             return None
         me, digest, said = node.id, slot["digest"], slot[phase][sender]
         if digest is None:
-            return say(f"{me} hears {sender} speak of number {number}", "It has no word of the primary about it yet.")
+            return say(f"{me} hears from {sender} about number {number}", "It still waits for the primary's message.")
         if said != digest:
             return say(
                 f"{sender} contradicts {me} about number {number}",
-                (f"{sender} says `{said}`, {me} has heard `{digest}`: somebody lies.", "So somebody lies."),
+                (f"{sender} says `{said}`, but {me} has heard `{digest}`. A replica has lied.", "A replica has lied."),
             )
         same = sum(other == digest for other in slot[phase].values())
         if phase == "prepares":
-            reason = f"{self._of(same + 1)} say the same, the primary among them."
+            reason = f"{me} has this request from {self._of(same + 1)}, including the primary."
             return say(f"{sender} agrees with {me} about number {number}", reason)
-        return say(f"{sender} tells {me}: number {number} is prepared", f"{self._of(same)} have said so by now.")
+        return say(f"{sender} tells {me}: number {number} is prepared", f"{me} has `Commit` from {self._of(same)}.")
 
     def _of(self, count: int) -> str:
-        return f"{number_word(count).capitalize()} of {number_word(len(self.scene.servers))}"
+        return f"{number_word(count) if count else 'none'} of {number_word(len(self.scene.servers))} replicas"
 
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
         gone = [number for number in before if number not in slots]
         if not gone:
-            return say(f"{node.id} starts over with its numbers", "They need a quorum in the new view, too.")
+            return say(f"{node.id} resets its open requests", "Each needs a quorum again in the new view.")
         what = f"numbers {gone[0]} to {gone[-1]}" if len(gone) > 1 else f"number {gone[0]}"
-        return say(f"{node.id} forgets {what}", "A quorum holds the state after them, so the messages may go.")
+        return say(f"{node.id} forgets {what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
 
 
 def _agreement(slots: Any) -> dict[str, Any]:

@@ -7,8 +7,10 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, changed_state
-from ..words import Said, in_words, number_word, payload, say, shorten
+from ..words import Said, counted, in_words, payload, say, shorten
 from .teller import Teller
+
+FINAL = "From now on, no other value may be chosen."
 
 
 class Ballots(Teller):
@@ -29,16 +31,19 @@ class Ballots(Teller):
             return self._accepted(event, node)
         if "accepted_ballot" in changed:
             value = _short(fields.get("accepted_value"))
+            accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
             return say(
-                f"{node.id} accepts `{value}` under {named(fields['accepted_ballot'])}",
-                "It has promised nothing higher.",
+                (f"{accepts} under {named(ballot)}", accepts),
+                f"It does so although it has promised {named(old['promised'])}."
+                if _below(ballot, old.get("promised"))
+                else "It remembers no promise for a higher ballot.",
             )
         if "promised" in changed:
             return self._promises(event, node)
         if "chosen" in changed and fields["chosen"] is not None:
-            return say(f"{node.id} hears that `{_short(fields['chosen'])}` is chosen", "Nothing else can be, ever.")
+            return say(f"{node.id} hears that `{_short(fields['chosen'])}` is chosen", FINAL)
         if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and self._sender(event):
-            return say(f"{node.id} promises {named(fields['ballot'])}", "It will accept nothing below it.")
+            return say(f"{node.id} promises {named(fields['ballot'])}", "It must now refuse all lower ballots.")
         if not changed_state(event) and "promised" in fields:
             return self._refuses(event, node)
         return None
@@ -54,37 +59,34 @@ class Ballots(Teller):
         slot, what = slots[number], payload(slots[number].get("value"))
         if slot["chosen"]:
             if node.role in LEADING:
-                return say(f"Slot {number} is chosen: `{what}`", f"By {node.id}'s count a majority has accepted it.")
-            return say(f"{node.id} hears that slot {number} is `{what}`", "It runs when all before it are chosen.")
+                return say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
+            return say(f"{node.id} hears that slot {number} is `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
-            return say(f"{node.id} proposes `{what}` for slot {number}", f"Under {under}; a majority must accept it.")
-        return say(f"{node.id} accepts `{what}` for slot {number}", f"Under {under}, the highest that it has promised.")
+            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
+        return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         me, fields, phase = node.id, node.fields, node.fields["phase"]
         under = named(fields.get("ballot"))
         if phase == "prepare":
             wish = fields.get("wish")
-            wants = f"; it wants `{_short(wish)}`" if wish is not None else ""
+            wants = f" Its own value is `{_short(wish)}`." if wish is not None else ""
             if old.get("phase") in ("prepare", "accept"):
-                return say(f"{me} tries again with {under}", "No majority has answered its last ballot in time.")
-            return say(f"{me} starts {under}", (f"It asks the acceptors for promises{wants}.", "It asks for promises."))
+                return say(f"{me} tries again with {under}", "Its timer ran out before its last ballot had succeeded.")
+            return say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
         if phase == "accept":
             value = fields.get("value")
             if value == fields.get("wish"):
-                reason: tuple[str, ...] = ("A majority has promised, and reports nothing else: it is free to choose.",)
+                reason = "It has counted enough promises, and this is its own value."
             else:
-                reason = (
-                    f"`{_short(value)}` has the highest ballot that the promises report, so it may be chosen already.",
-                    f"The promises report `{_short(value)}`: it may be chosen already.",
-                )
+                reason = f"An acceptor reported `{_short(value)}`, so it may be chosen already."
             return say((f"{me} proposes `{_short(value)}` under {under}", f"{me} proposes `{_short(value)}`"), reason)
         if phase == "chosen":
             chosen = _short(fields.get("chosen"))
             if event.message is not None and self.reading.messages[event.message].type == "Accepted":
-                return say(f"`{chosen}` is chosen, and {me} knows it", "By its count a majority has accepted it.")
-            return say(f"{me} hears that `{chosen}` is chosen", "Nothing else can be, ever.")
+                return say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
+            return say(f"{me} hears that `{chosen}` is chosen", FINAL)
         return None
 
     def _promised(self, event: Event, node: NodeScene) -> Said:
@@ -96,15 +98,14 @@ class Ballots(Teller):
             if record.get("accepted_ballot") is not None
             else f"{sender} has accepted nothing yet."
         )
-        promises = f"{number_word(have)} promise{'s' * (have != 1)}"
-        headline = f"{node.id} has {promises} for {named(node.fields.get('ballot'))}"
+        headline = f"{node.id} has {counted(have, 'promise')} for {named(node.fields.get('ballot'))}"
         return say(headline, reason)
 
     def _accepted(self, event: Event, node: NodeScene) -> Said:
         have = len(node.fields["accepts"])
         return say(
-            f"{number_word(have).capitalize()} accepted `{_short(node.fields.get('value'))}`, {node.id} hears",
-            f"Under {named(node.fields.get('ballot'))}; a majority makes it chosen.",
+            f"{node.id} hears that {self._sender(event)} accepted `{_short(node.fields.get('value'))}`",
+            f"So far, it knows of {counted(have, 'acceptor')} for {named(node.fields.get('ballot'))}.",
         )
 
     def _promises(self, event: Event, node: NodeScene) -> Said:
@@ -113,7 +114,7 @@ class Ballots(Teller):
             value = _short(fields["accepted_value"])
             reason = f"It reports `{value}`, which it accepted under {named(fields['accepted_ballot'])}."
         else:
-            reason = "It will accept nothing below it, and has accepted nothing so far."
+            reason = "It must now refuse all lower ballots. It has no accepted value to report."
         return say(f"{node.id} promises {named(fields['promised'])}", reason)
 
     def _refuses(self, event: Event, node: NodeScene) -> Said | None:
@@ -130,9 +131,9 @@ class Ballots(Teller):
 
 
 def named(ballot: Any) -> str:
-    """ "ballot 2 of n1" for [2, "n1"]."""
+    """ "ballot 2.p1" for [2, "p1"], as the course's texts write it."""
     if isinstance(ballot, list) and len(ballot) == 2 and isinstance(ballot[0], int):
-        return f"ballot {{term:{ballot[0]}}} of {ballot[1]}"
+        return f"ballot {{term:{ballot[0]}}}.{ballot[1]}"
     if isinstance(ballot, int) and not isinstance(ballot, bool):
         return f"ballot {{term:{ballot}}}"
     return f"ballot `{_short(ballot)}`"

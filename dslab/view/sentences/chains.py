@@ -15,8 +15,8 @@ CHAIN = ("head", "middle", "tail")
 PAIR = ("primary", "backup", "idle")
 PLACES = {
     "head": "It gives updates their order and passes them on.",
-    "middle": "It passes on what comes from before it.",
-    "tail": "What reaches it is everywhere: it answers.",
+    "middle": "It passes each update on to the next server.",
+    "tail": "It gets each update last, and it replies to the clients.",
 }
 
 
@@ -45,17 +45,17 @@ class Chains(Teller):
         number, primary, backup = view
         before = old.get("view")
         if "view" in changed and number:
-            pair = f"View {number}: primary {primary}, {f'backup {backup}' if backup else 'no backup'}."
+            pair = f"View {number} has primary {primary} and {f'backup {backup}' if backup else 'no backup'}."
             if not isinstance(before, list) or len(before) != 3 or before[1] is None:
                 return say(f"{node.id} makes {primary} the primary", pair)
             if before[1] != primary:
                 return say(
-                    f"{node.id} makes {primary} the primary", f"{before[1]} has been silent for too long. {pair}"
+                    f"{node.id} makes {primary} the primary", f"{before[1]} was silent for too long. {pair}"
                 )
             return say(f"{node.id} makes {backup} the backup" if backup else f"{primary} has no backup now", pair)
         if "at_work" in changed:
             return say(
-                f"{primary} is at work in view {node.fields['at_work']}", "Only now may its backup take its place."
+                f"{primary} confirms view {node.fields['at_work']}", "Only now may its backup take its place."
             )
         return self._silence(event, node, changed)
 
@@ -65,22 +65,22 @@ class Chains(Teller):
         me, fields, number = node.id, node.fields, view[0]
         if "role" in changed and old.get("role") in PAIR and node.role != old["role"]:
             reason = {
-                "primary": f"Its backup is {view[2]}, which first gets all that it has."
+                "primary": f"Its backup is {view[2]}, which needs a copy of its data."
                 if view[2]
                 else "It has no backup.",
-                "backup": f"{view[1]} gives it all that it has, and then every operation.",
-            }.get(str(node.role), f"{view[1]} is primary; it has no part in this view.")
+                "backup": f"{view[1]} sends it a copy of the data, and then every operation.",
+            }.get(str(node.role), f"{view[1]} is the primary, and {me} is not its backup.")
             role = f"the {node.role}" if node.role != "idle" else "idle"
             return say(f"{me} is {role} in view {number}", reason)
         if "view" in changed and number:
-            reason = f"Its backup is {view[2]}, which first gets all that it has." if view[2] else "It has no backup."
+            reason = f"Its backup is {view[2]}, which needs a copy of its data." if view[2] else "It has no backup."
             return say(
                 f"{me} hears of view {number}", reason if node.role == "primary" else f"The primary is {view[1]}."
             )
         if "ready" in changed and fields["ready"] is True:
             return say(
-                f"{view[2] or 'The backup'} has all that {me} has",
-                "So whichever of them fails, nothing acknowledged is lost.",
+                f"{view[2] or 'The backup'} has a copy of {me}'s data",
+                "If one of the two crashes, the other still has the data.",
             )
         run, before = fields.get("run"), old.get("run")
         if "run" in changed and isinstance(run, int) and isinstance(before, int) and run > before:
@@ -92,14 +92,14 @@ class Chains(Teller):
             if "tag" not in changed:
                 return say(f"{me} runs operation {run} as backup", "Only after that may the primary answer.")
         if "tag" in changed and node.role == "backup":
-            return say(f"{me} takes all that {view[1]} has", "From now on it can take over.")
+            return say(f"{me} copies {view[1]}'s data", "From now on it can take over.")
         return None
 
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         chain = _members(node.fields.get("chain"))
         if "chain" in changed and chain:
             first = (
-                f"{chain[0]} is its head, {chain[-1]} its tail." if len(chain) > 1 else f"{chain[0]} is all of it."
+                f"{chain[0]} is its head, {chain[-1]} its tail." if len(chain) > 1 else f"{chain[0]} is alone in it."
             )
             return say((f"{node.id} makes the chain {' → '.join(chain)}", f"{node.id} makes a new chain"), first)
         return self._silence(event, node, changed)
@@ -110,13 +110,13 @@ class Chains(Teller):
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":
-            reason = "Whoever is silent for too long loses its role."
+            reason = "A server that is silent for too long loses its role."
             return say(f"{node.id} hears that {self._sender(event)} is alive", reason)
         longest = max((ticks for ticks in silent.values() if isinstance(ticks, int)), default=0)
         if longest < 2:
-            return say(f"{node.id} counts who is silent", "Nobody has been for long.")
+            return say(f"{node.id} checks for silent servers", "It has heard from all of them recently.")
         who = [server for server, ticks in silent.items() if ticks == longest]
-        return say(f"{node.id} counts who is silent", f"{who[0]} has not been heard for {longest} ticks.")
+        return say(f"{node.id} checks for silent servers", f"{who[0]} has been silent for {longest} checks in a row.")
 
     def _link(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, role, fields = node.id, str(node.role), node.fields
@@ -126,25 +126,25 @@ class Chains(Teller):
         after = dict(pairwise(chain)).get(me)
         if "chain" in changed and chain:
             reason = (
-                f"{after} follows it now, and gets once more what is not yet acknowledged." if after else PLACES[role]
+                f"It sends {after} all updates that the tail has not acknowledged yet." if after else PLACES[role]
             )
             return say(f"{me} stays {role} of a new chain", reason)
         updates, had = _updates(fields), _updates(old)
         if len(updates) > len(had) + 1:
             return say(
                 f"{me} takes over {len(updates)} updates as {role}",
-                "It has joined, and must have all before it can be of use.",
+                "It has to catch up with the servers before it in the chain.",
             )
         if len(updates) > len(had):
             what = payload(updates[-1][2] if isinstance(updates[-1], list) and len(updates[-1]) == 3 else updates[-1])
             reason = {
-                "head": "It gives the update its place; the answer comes from the tail.",
-                "tail": "It is the last one: every server has it now, so it answers.",
-            }.get(role, f"Everybody before it has it; {after or 'the next one'} gets it from here.")
+                "head": "It passes the update down the chain. The tail will reply.",
+                "tail": "The update has now passed the whole chain, so the tail replies.",
+            }.get(role, f"It passes the update on to {after or 'the next server'}.")
             return say((f"{me} takes `{what}` as {role}", f"{me} takes an update as {role}"), reason)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
-            return say(f"{me} hears that update {known} is at the tail", "It need not be sent again, whoever fails.")
+            return say(f"{me} hears that update {known} is at the tail", "It never has to send this update again.")
         return None
 
 

@@ -8,8 +8,9 @@ from dslab.sim import Event
 
 from ..gloss import short_name
 from ..scene import LEADING, STANDING, Reading, Scene, ignored
-from ..words import Said, in_words, listed, number_word, payload, say, shorten
+from ..words import Said, counted, in_words, listed, number_word, payload, say, shorten
 from .chains import CHAIN
+from .teller import is_majority, term_words
 
 
 def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
@@ -41,10 +42,10 @@ def uses_majorities(scene: Scene) -> bool:
 
 def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
-    left, total, needed = len(scene.running()), len(scene.voters), scene.majority
+    left, total = len(scene.running()), len(scene.voters)
     if node.id in scene.clients:
         return say(
-            f"{node.id} crashes", "Its open request is forgotten; nobody knows whether it took effect."
+            f"{node.id} crashes", "If it was waiting for a reply, it will never learn the result."
         )
     if event.detail and "unsent" in event.detail:
         unsent = event.detail["unsent"]
@@ -57,11 +58,11 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
         if node.role in LEADING:
             return say(f"{node.id} crashes while it leads", "Nobody is told. The others only stop hearing from it.")
         return say(f"{node.id} crashes", "Its timers and everything that it has not saved are gone.")
-    term = f" term {{term:{node.term}}}" if node.term else ""
-    if left < needed:
+    term = f" {term_words(node)}" if node.term else ""
+    if not is_majority(left, scene):
         return say(
             f"{node.id} crashes",
-            f"Only {left} of {total} servers run: no majority, so nothing can be committed.",
+            f"That leaves {left} of {total} running, which is not a majority.",
         )
     if scene.nodes[node.id].role in ("leader", "primary"):
         return say(
@@ -71,10 +72,10 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
     if node.role in STANDING:
         return say(
             f"{node.id} crashes during its election",
-            f"{'Its votes are gone with it; another' if 'votes' in node.fields else 'Another'} timer will run out.",
+            "Another server can start an election when its timer runs out.",
         )
     return say(
-        f"{node.id} crashes", f"{left} of {total} servers still run, and {needed} are enough to go on."
+        f"{node.id} crashes", f"{left} of {total} servers still run, and they are a majority."
     )
 
 
@@ -88,53 +89,49 @@ def _restart(event: Event, scene: Scene, reading: Reading) -> Said:
             )
         return say(f"{node.id} restarts with an empty disk", "Everything that it had saved is gone.")
     if node.role and node.term:
-        entries = len(node.log)
-        kept = f" and {entries} {'entry' if entries == 1 else 'entries'}" if "log" in node.fields else ""
-        return say(
-            f"{node.id} restarts",
-            f"It comes back as a {node.role}; its disk kept term {{term:{node.term}}}{kept}.",
-        )
-    return say(f"{node.id} restarts", "What it had saved is there again; everything else starts anew.")
+        kept = f" and {counted(len(node.log), 'entry', 'entries')}" if "log" in node.fields else ""
+        return say(f"{node.id} restarts", f"It comes back with {term_words(node)}{kept} from its disk.")
+    return say(f"{node.id} restarts", "It has the data on its disk, but everything in its memory is gone.")
 
 
 def _join(event: Event, scene: Scene, reading: Reading) -> Said:
     contact = event.detail.get("to") if isinstance(event.detail, dict) else None
     if contact is None:
-        return say(f"{event.node} joins", "There is nobody to ask, so it begins by itself.")
-    return say(f"{event.node} joins through {contact}", "That is the only one it knows; it has to find its place.")
+        return say(f"{event.node} joins", "It knows no other server, so it starts alone.")
+    return say(f"{event.node} joins through {contact}", f"At first, {contact} is the only server that it knows.")
 
 
 def _leave(event: Event, scene: Scene, reading: Reading) -> Said:
-    return say(f"{event.node} leaves", "In order: it can still send what the others need, and then is gone.")
+    return say(f"{event.node} leaves", "Unlike a server that crashes, it can send its last messages first.")
 
 
 def _pause(event: Event, scene: Scene, reading: Reading) -> Said:
-    return say(f"{event.node} pauses", "What reaches it waits; to the others it looks like a crash.")
+    return say(f"{event.node} pauses", "Messages to it have to wait. To the others, this looks like a crash.")
 
 
 def _resume(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
     if node.leads and any(other.term > node.term for other in scene.leaders()):
         return say(
-            f"{node.id} goes on, and still believes it leads",
-            "It has not noticed the pause; the first message of a newer term tells it.",
+            f"{node.id} resumes",
+            "It has not heard of the new leader yet, so it believes that it still leads.",
         )
-    return say(f"{node.id} goes on", "It now handles what arrived in the meantime, late.")
+    return say(f"{node.id} resumes", "It now handles the messages that arrived during the pause.")
 
 
 def _lose_disk(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
     if node.status == "crashed":
-        return say(f"{node.id} loses its disk", "It will restart with nothing of what it had saved.")
+        return say(f"{node.id} loses its disk", "When it restarts, all its saved data will be gone.")
     return say(
-        f"{node.id} loses its disk", "It keeps running from memory; a crash now would forget what was saved."
+        f"{node.id} loses its disk", "It still has its data in memory, but a crash now would lose it."
     )
 
 
 def _skew(event: Event, scene: Scene, reading: Reading) -> Said:
     offset, rate = event.detail["offset"], event.detail["rate"]
     if rate == 1 and not offset:
-        return say(f"{event.node}'s clock is right again", "Its timers run like everybody's.")
+        return say(f"{event.node}'s clock shows the real time again", "Its timers run at normal speed.")
     if rate == 1:
         return say(
             f"{event.node}'s clock is {abs(offset):g} ms {'ahead' if offset > 0 else 'behind'}",
@@ -153,32 +150,30 @@ def _turn_traitor(event: Event, scene: Scene, reading: Reading) -> Said:
     told = detail.get("fields", {}).items()
     lies = listed([f"{field.replace('_', ' ')} `{shorten(in_words(lie), 16)}`" for field, lie in told])
     does, why = {
-        "silent": (f"sends nothing{some}", "It still hears everything; to the others it looks like a crash."),
+        "silent": (f"sends nothing{some}", "It still receives messages, but its silence looks like a crash."),
         "delay": (f"holds back what it sends{some}", f"Every message leaves {detail.get('by', 0):g} ms late."),
         "corrupt": (
             "lies to everybody",
-            (f"It says {lies}, whatever it believes.", "It says what it does not believe."),
+            (f"Its messages now carry {lies}.", "Its messages now carry false values."),
         ),
         "equivocate": (
             f"lies{some} only",
-            (f"They hear {lies}; the others hear the truth.", "They hear one thing, the others another."),
+            (f"It sends {lies}{some}, and the truth to the others.", "It tells the truth to the other servers."),
         ),
     }[detail["behaviour"]]
-    if not scene.nodes[node or ""].shown_as:
-        return say((f"{node} {does}", f"{node} becomes faulty"), why)
-    return say((f"Traitor {node} {does}", f"{node} becomes a traitor"), why)
+    return say((f"{node} {does}", f"{node} becomes faulty"), why)
 
 
 def _load_dice(event: Event, scene: Scene, reading: Reading) -> Said:
     outcomes = listed([str(outcome) for outcome in event.detail["outcomes"]])
     return say(
-        (f"{event.node}'s dice are loaded: {outcomes}", f"{event.node}'s dice are loaded"),
-        "What it draws next is decided; after that chance decides again.",
+        (f"{event.node}'s next random choices are {outcomes}", f"{event.node}'s next random choices are fixed"),
+        "The schedule sets these results. Later choices are random again.",
     )
 
 
 def _turn_loyal(event: Event, scene: Scene, reading: Reading) -> Said:
-    return say(f"{event.node} is loyal again", "From now on it sends what its code says; old lies stay.")
+    return say(f"{event.node} is no longer faulty", "It follows its code again, but its earlier lies may still arrive.")
 
 
 def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -189,28 +184,23 @@ def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
     )
     if len(sides) < 2:
         return say("The partition separates no servers", "All of them are in one group.")
-    needed = scene.majority
-    big = next((side for side in sides if len(side) >= needed), None)
+    big = next((side for side in sides if is_majority(len(set(side) & set(scene.voters)), scene)), None)
     leaders = scene.leaders()
     if not uses_majorities(scene):
         return say(headline, "Messages between the groups do not arrive until it heals.")
     if big is None:
-        return say(
-            headline,
-            f"No side has {number_word(needed)} of {number_word(len(scene.servers))} servers, "
-            "so nothing can be committed.",
-        )
+        return say(headline, "No side has a majority of the servers.")
     if leaders and leaders[0].id not in big:
         return say(
-            headline, (f"{leaders[0].id} leads from the smaller side, so nothing it appends can commit.",)
+            headline, (f"{leaders[0].id} still leads, but it can no longer reach a majority.",)
         )
     if leaders:
-        return say(headline, f"{leaders[0].id} keeps a majority, so it can go on committing.")
+        return say(headline, f"{leaders[0].id} leads, and it can still reach a majority.")
     return say(
         headline,
         (
-            f"Only the side of {listed(big)} can elect a leader.",
-            "Only the side with a majority can elect a leader.",
+            f"Only the side of {listed(big)} has a majority.",
+            "Only one side has a majority.",
         ),
     )
 
@@ -219,7 +209,7 @@ def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
     leaders = scene.leaders()
     if uses_majorities(scene) and len(leaders) > 1 and leaders[0].term > leaders[-1].term:
         return say(
-            "The network heals", f"{leaders[-1].id} will meet term {{term:{leaders[0].term}}} and step down."
+            "The network heals", f"{leaders[-1].id} will hear of term {{term:{leaders[0].term}}} and step down."
         )
     return say("The network heals", "Every server reaches every other again.")
 
@@ -229,7 +219,7 @@ def _cut(event: Event, scene: Scene, reading: Reading) -> Said:
     if scene.is_cut(target, source):
         return say(
             f"{source} no longer reaches {target}",
-            f"Nor does {target} reach {source}: they are cut off from each other.",
+            f"The link from {target} to {source} is cut too.",
         )
     return say(
         f"{source} no longer reaches {target}",
@@ -242,7 +232,7 @@ def _mend(event: Event, scene: Scene, reading: Reading) -> Said:
     if scene.is_cut(source, target):
         return say(f"{source} to {target} stays cut", "The partition between them is still there.")
     return say(
-        f"{source} reaches {target} again", "What is sent from now on arrives; what was lost stays lost."
+        f"{source} reaches {target} again", "New messages get through, but the lost ones do not come back."
     )
 
 
@@ -254,7 +244,7 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
     if detail.get("loss") is not None:
         parts.append(f"loses {100 * detail['loss']:g}%")
     if detail.get("duplicate") is not None:
-        parts.append(f"doubles {100 * detail['duplicate']:g}%")
+        parts.append(f"duplicates {100 * detail['duplicate']:g}%")
     if detail.get("fifo") is not None:
         parts.append("keeps the order" if detail["fifo"] else "may reorder")
     return say(
@@ -268,12 +258,12 @@ def _drop(event: Event, scene: Scene, reading: Reading) -> Said | None:
     if event.detail == "action":
         return say(
             f"{short_name(record)} to {record.target} is dropped",
-            f"It was taken out of the air at {event.time_us / 1e6:.3f} s.",
+            f"It never arrives, and {record.source} is not told.",
         )
     heartbeat = scene.nodes[record.source].shown_as and record.fields.get("entries") == []
     if event.detail == "loss" and not heartbeat:
         return say(
-            f"{short_name(record)} to {record.target} is lost", "The link loses messages; nobody is told."
+            f"{short_name(record)} to {record.target} is lost", "This link loses some messages without warning."
         )
     return None  # at a cut or a crashed node every message ends so: the cross is enough
 
@@ -281,13 +271,13 @@ def _drop(event: Event, scene: Scene, reading: Reading) -> Said | None:
 def _message(event: Event, scene: Scene, reading: Reading) -> Said:
     record = reading.messages[event.detail["message"]]
     done, reason = {
-        "hold": ("is held", "It stays in the air until you release it."),
-        "release": ("flies on", "It needs the time that it still had to go."),
+        "hold": ("is held", "It does not arrive until you release it."),
+        "release": ("is released", "It now travels the rest of its way."),
         "delay": (
             "is delayed",
             f"It arrives {event.detail.get('by', 0):g} ms later; other messages may overtake it.",
         ),
-        "duplicate": ("is duplicated", "The network may deliver twice, and a node must cope with it."),
+        "duplicate": ("is duplicated", "Two copies of the message are now on their way."),
         "deliver_now": ("arrives at once", "It is the next message to arrive."),
     }[event.kind]
     return say(f"{short_name(record)} to {record.target} {done}", reason)
@@ -306,7 +296,7 @@ def _request(event: Event, scene: Scene, reading: Reading) -> Said | None:
         return None
     return say(
         f"{event.node} queues `{payload(event.detail['command'])}`",
-        "It sends one request at a time, and another one is open.",
+        "It sends one request at a time, and it is still waiting for a reply.",
     )
 
 
@@ -315,21 +305,23 @@ def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
     headline = (f"{event.node} asks {to} to run `{command}`", f"{event.node} sends {to} a request")
     server = scene.nodes.get(to)
     if server is None or server.role is None:
-        return say(headline, "The operation is open until an answer comes.")
+        return say(headline, f"Now {event.node} waits for the reply.")
     if server.status == "crashed":
         return say(headline, f"{to} is down, so {event.node} will have to ask somebody else.")
     if server.role in CHAIN:
         return say(headline, f"{to} is {'in' if server.role == 'middle' else 'at'} the {server.role} of the chain.")
     if server.leads:
-        first = "appends the command to its log first" if "log" in server.fields else "gives the command its place"
+        first = "appends the command to its log first" if "log" in server.fields else "handles the request itself"
         return say(headline, f"{to} leads, so it {first}.")
     leader, primary = server.fields.get("leader"), server.fields.get("primary")
     if primary:
         return say(headline, f"{to} does not lead, so it passes the request on to {primary}.")
+    if "leader" not in server.fields:
+        return say(headline, f"Now {event.node} waits for the reply.")
     return say(
         headline,
         f"{to} does not lead and "
-        + (f"will send {event.node} on to {leader}." if leader else "knows no leader."),
+        + (f"believes that {leader} does." if leader else "knows no leader."),
     )
 
 

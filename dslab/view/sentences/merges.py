@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import NodeScene
-from ..words import Said, number_word, plain_value, say, shorten
+from ..words import Said, counted, plain_value, say, shorten
 from .teller import Teller
 
 
@@ -21,12 +21,12 @@ class Merges(Teller):
         value = _short(fields.get("value"))
         sender = self._sender(event)
         if event.kind == "timer" and "state" not in changed:
-            return say(f"{me} tells the others what it holds", f"`{value}`; whoever has seen less merges it.")
+            return say(f"{me} tells the others what it holds", f"Its value is `{value}`.")
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 return say(
                     (f"{me} is updated: `{value}`", f"{me} is updated"),
-                    f"{sender} is answered at once; the other replicas hear of it later.",
+                    f"{sender} gets its reply at once. The other replicas hear of the update later.",
                 )
             return None
         record = self.reading.messages[event.message] if event.message is not None else None
@@ -35,24 +35,26 @@ class Merges(Teller):
         if "state" not in changed and "value" not in changed and "seen" not in changed:
             return say(
                 f"{me} learns nothing new from {sender}",
-                "It has seen every update that is in it, so merging changes nothing.",
+                "Its state is the same as before this message.",
             )
+        if record is not None and "effect" in record.fields:
+            return say(f"{me} applies an update from {sender}", f"Its value is now `{value}`.")
         new = sum(seen.values()) - sum(had.values())
         alone = [name for name, count in had.items() if count > theirs.get(name, 0)]
         if new <= 0:
             return say(
                 (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state"),
-                "It takes the least state that includes both.",
+                "The message has no new update, but the merge changes its state.",
             )
-        updates = f"{number_word(new)} {'update' if new == 1 else 'updates'}"
+        updates = counted(new, "update")
         if alone:
             return say(
                 (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state"),
-                f"Each had updates that the other lacked; {me} now has {updates} more.",
+                f"Each had updates that the other lacked. {me} learns of {updates}.",
             )
         return say(
             (f"{me} catches up with {sender}: `{value}`", f"{me} catches up with {sender}"),
-            f"It lacked {updates} of those that {sender} has seen.",
+            f"{sender} had seen {updates} that {me} did not know about.",
         )
 
 

@@ -54,12 +54,18 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
         come = {key: item for key, item in now.items() if key not in was or was[key] != item}
         gone = [key for key in was if key not in now]
     elif was and isinstance(was, list) and isinstance(now, list):
+        places = [place for place, (old, new) in enumerate(zip(was, now)) if old != new]
+        if len(was) == len(now) and len(places) == 1 and isinstance(now[places[0]], list):
+            return _became(f"{name}[{places[0]}]", was[places[0]], now[places[0]], most, write)
         come, gone = ([item for item in these if item not in others] for these, others in ((now, was), (was, now)))
+    verb, value = "is", now
     if come and not gone:
-        return f"{name} includes `{shorten(write(_items(come)), most)}`"
-    if gone and not come and now:
-        return f"{name} is without `{shorten(write(_items(gone)), most)}`"
-    return f"{name} is `{shorten(write(now), most)}`"
+        verb, value = "includes", _items(come)
+    elif gone and not come and now:
+        verb, value = "no longer has", _items(gone)
+    if len(write(value)) > most and isinstance(now, list) and len(now) > 1:
+        return f"{name} has {len(now)} items"
+    return f"{name} {verb} `{shorten(write(value), most)}`"
 
 
 def _written(value: Any) -> str:

@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import NodeScene
-from ..words import Said, listed, number_word, plain_value, say, shorten
+from ..words import Said, counted, listed, number_word, plain_value, say, shorten
 from .teller import Teller
 
 
@@ -39,10 +39,10 @@ class Quorums(Teller):
             return told
         added = [other for other in _names(call.get("asked")) if other not in _names(was.get("asked"))]
         if was and added:
-            return say(f"{node.id} asks {listed(added)}, too", "Who was asked first has not answered in time.")
+            return say(f"{node.id} asks {listed(added)}, too", "Too few replicas have answered in time.")
         if event.kind == "timer":
             return say(
-                f"{node.id} asks again for {_short(call.get('key'))}", "Whoever has not answered is asked once more."
+                f"{node.id} asks again for {_short(call.get('key'))}", "Some replicas have not answered yet."
             )
         return None
 
@@ -51,29 +51,29 @@ class Quorums(Teller):
         need, value = call.get("need"), _held(call.get("value"))
         repairs = [name for name in _names(call.get("repairs")) if name not in _names(was.get("repairs"))]
         if call.get("state") != was.get("state") and call.get("state") == "done":
-            newest = f"The newest of {_count(answers, 'answer')}: version {version_words(call.get('version'))}"
-            reason = (f"{newest}; {listed(repairs)} gets it, too.", f"{newest}.") if repairs else f"{newest}."
+            takes = f"After {counted(len(answers), 'answer')}, it takes version {version_words(call.get('version'))}"
+            reason = (f"{takes} and sends it to {listed(repairs)}.", f"{takes}.") if repairs else f"{takes}."
             if call.get("value") in (None, []):
                 return say(
-                    f"{me} finds nothing for {key}", f"{_count(answers, 'replica').capitalize()} had nothing to tell."
+                    f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}."
                 )
             if value.endswith("siblings"):
-                reason = "Neither has seen the other: it is for the client to bring them together."
+                reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            return say(f"{me} gives up reading {key}", f"Only {_of(answers, need)} answered in time.")
+            return say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
         if repairs:
             return say(
-                f"{me} repairs {listed(repairs)}", f"It answered with an older version of {key}, and gets {value}."
+                f"{me} repairs {listed(repairs)}", f"It sends {value} to replace an older version of {key}."
             )
         if not was:
-            return say(f"{me} asks {number_word(len(_names(call.get('asked'))))} replicas for {key}", _waits(need))
+            return say(f"{me} asks {counted(len(_names(call.get('asked'))), 'replica')} for {key}", _waits(need))
         heard = [name for name in answers if name not in _table(was.get("answers"))]
         if heard:
             version, held = _pair(answers[heard[-1]])
             return say(
                 (f"{heard[-1]} answers {me}: {_held(held)}", f"{heard[-1]} answers {me}"),
-                f"Version {version_words(version)}. {_have(answers, call, 'answered')}",
+                (f"{_its(version)} {_have(answers, call, 'answered')}", _have(answers, call, "answered")),
             )
         if call.get("acks") != was.get("acks"):
             return say(
@@ -87,41 +87,36 @@ class Quorums(Teller):
         asked = _names(call.get("asked"))
         if call.get("state") != was.get("state") and call.get("state") == "done":
             rest = [name for name in asked if name not in acks]
-            still = f"; {listed(rest)} may have an older one" if rest else ""
-            return say(
-                f"{what} is written, {me} knows",
-                (f"{number_word(len(acks)).capitalize()} have stored it{still}.", "Enough have stored it."),
-            )
+            have = f"{counted(len(acks), 'replica has', 'replicas have').capitalize()} stored it."
+            still = f" {listed(rest)} may still have an older value." if rest else ""
+            return say(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            return say(f"{me} gives up writing {what}", f"Only {_of(acks, need)} stored it in time; those keep it.")
+            return say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
         if call.get("version") is not None and was.get("version") is None:
-            must = f"; {number_word(need)} must store it" if isinstance(need, int) else ""
-            newer = "It has seen all that its client had seen."
-            if not isinstance(call["version"], dict):
-                newer = "Newer than all it has heard of."
+            waits = f" and waits for {number_word(need)}" if isinstance(need, int) else ""
             return say(
                 (f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"),
-                (f"{newer} {number_word(len(asked)).capitalize()} replicas get it{must}.", newer),
+                f"It sends the write to {counted(len(asked), 'replica')}{waits}.",
             )
         if not was:
             return say(
-                f"{me} takes on the write {what}", "It asks first which versions there are: its own must be newer."
+                f"{me} starts the write {what}", "It first asks the replicas for their versions, to choose a newer one."
             )
         stored = [name for name in acks if name not in _names(was.get("acks"))]
         if stored:
-            return say(f"{stored[-1]} has stored {what}, {me} hears", _have(acks, call, "stored it"))
+            return say(f"{me} hears that {stored[-1]} stored {what}", _have(acks, call, "stored it"))
         answers = _table(call.get("answers"))
         heard = [name for name in answers if name not in _table(was.get("answers"))]
         if heard and was.get("version") is None:
             version, _ = _pair(answers[heard[-1]])
             return say(
                 f"{heard[-1]} tells {me} its version of {key}",
-                f"It is {version_words(version)}; the new one must be above all that are told.",
+                f"{_its(version)} The write needs a newer one.",
             )
         if heard:
             return say(
                 f"{heard[-1]} tells {me} its version late",
-                "Enough had told it before, so the write has its version already.",
+                "The write already has its version, so this answer changes nothing.",
             )
         return None
 
@@ -135,8 +130,8 @@ class Quorums(Teller):
         key = new[-1]
         version, value = _pair(now[key])
         what = f"`{_short(key)}={_short(value)}`"
-        held = f"; before it held `{_short(_pair(before[key])[1])}`" if key in before else ""
-        reason = (f"Version {version_words(version)}{held}.", f"Version {version_words(version)}.")
+        held = f" The old value was `{_short(_pair(before[key])[1])}`." if key in before else ""
+        reason = (_its(version) + held, _its(version))
         sender = self._sender(event)
         if sender and self._repairs(sender, node.id, str(key)):
             return say(f"{sender}'s read repairs {node.id}: {what}", reason)
@@ -158,16 +153,16 @@ class Quorums(Teller):
         if len(held) > 1 and len(held) > len(had or []):
             return say(
                 f"{node.id} keeps {number_word(len(held))} siblings of {_short(key)}",
-                (f"Neither has seen the other: {listed(values)}.", "Neither has seen the other."),
+                (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."),
             )
         if len(held) == 1 and len(had or []) > 1:
             return say(
                 (f"{node.id}'s siblings of {_short(key)} become {values[0]}", f"{node.id}'s siblings become one"),
-                "The new value has seen them all, so they can go.",
+                "The new version replaces all of them.",
             )
         return say(
             (f"{node.id} stores {values[-1]} for {_short(key)}", f"{node.id} stores {_short(key)}"),
-            f"Version {version_words(_pair(held[-1])[0])}.",
+            _its(_pair(held[-1])[0]),
         )
 
     def _hints(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -182,23 +177,25 @@ class Quorums(Teller):
             if keys:
                 return say(
                     f"{node.id} keeps {_short(keys[-1])} for {kept[-1]}",
-                    f"{kept[-1]} does not answer; it gets this hint when it is back.",
+                    f"{kept[-1]} has not answered. It will get this hint when it can be reached.",
                 )
         gone = [home for home in before if before[home] and not now.get(home)]
         if gone:
             return say(
-                f"{node.id} needs its hint for {gone[-1]} no more", f"{gone[-1]} has stored what was kept for it."
+                f"{node.id} deletes its hint for {gone[-1]}", f"{gone[-1]} has now stored the value itself."
             )
         return None
 
 
 def version_words(version: Any) -> str:
-    """ "2 of n1" for [2, "n1"], "n1:2 n2:1" for a vector."""
-    if isinstance(version, list) and len(version) == 2 and isinstance(version[0], int):
-        return f"{version[0]} of {version[1]}" if version[1] not in ("", None) else str(version[0])
+    """A version as in code: [2, 'n1'], or {'n1': 2, 'n2': 1} for a vector."""
     if isinstance(version, dict):
-        return " ".join(f"{name}:{count}" for name, count in sorted(version.items()) if name != "@") or "none"
-    return "none" if version is None else _short(version)
+        version = {name: count for name, count in sorted(version.items()) if name != "@"}
+    return f"`{shorten(repr(version), 36)}`"
+
+
+def _its(version: Any) -> str:
+    return f"Its version is {version_words(version)}."
 
 
 def _records(value: Any) -> dict[str, dict[str, Any]]:
@@ -217,22 +214,13 @@ def _pair(item: Any) -> tuple[Any, Any]:
     return (item[0], item[1]) if isinstance(item, list) and len(item) == 2 else (None, item)
 
 
-def _count(items: Any, noun: str) -> str:
-    return f"{number_word(len(items))} {noun}{'s' * (len(items) != 1)}"
-
-
-def _of(items: Any, need: Any) -> str:
-    have = number_word(len(items)) if items else "none"
-    return f"{have} of {number_word(need)}" if isinstance(need, int) else have
-
-
 def _have(items: Any, call: dict[str, Any], done: str) -> str:
-    """ "Two of three have answered; two must." """
+    """ "Two of three have answered, and it needs two." """
     need, asked = call.get("need"), len(_names(call.get("asked")))
     verb = "has" if len(items) == 1 else "have"
     number = number_word(len(items)).capitalize() if items else "None"
     have = f"{number} of {number_word(max(asked, len(items)))} {verb} {done}"
-    return f"{have}; {number_word(need)} must." if isinstance(need, int) else f"{have}."
+    return f"{have}, and it needs {number_word(need)}." if isinstance(need, int) else f"{have}."
 
 
 def _waits(need: Any) -> str:
@@ -241,7 +229,7 @@ def _waits(need: Any) -> str:
     return (
         "The first answer counts."
         if need == 1
-        else f"It waits for {number_word(need)} answers; the newest of them counts."
+        else f"It waits for {number_word(need)} answers and takes the newest."
     )
 
 

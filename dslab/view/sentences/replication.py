@@ -7,8 +7,8 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, index_of, term_of
-from ..words import Said, number_word, payload, say
-from .teller import Teller
+from ..words import Said, counted, number_word, payload, say
+from .teller import Teller, is_majority
 
 
 class Replication(Teller):
@@ -44,22 +44,21 @@ class Replication(Teller):
 
     def _compacts(self, event: Event, node: NodeScene) -> Said:
         """A snapshot takes the place of the beginning of the log: one of its own, or another server's."""
-        kept = len(node.log)
-        left = f"{number_word(kept)} {'entry' if kept == 1 else 'entries'}" if kept else "no entry"
+        left = counted(len(node.log), "entry", "entries")
         self.committed += [None] * (node.base - len(self.committed))
         sender = self._sender(event)
         if sender:
-            return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log now has {left} behind it.")
+            return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
         headline = (f"{node.id} puts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
-        return say(headline, f"They are committed and applied; {left} stays in the log.")
+        return say(headline, f"They are committed and applied. The log keeps {left}.")
 
     def _needs(self) -> str:
-        needed, total = self.scene.majority, len(self.scene.voters)
+        total = len(self.scene.voters)
         if self._changing():
             return "It is safe only once majorities of the old and the new servers hold it."
-        if needed == 1:
-            return "It is the only server, so it holds a majority."
-        return f"It is safe only once {number_word(needed)} of {number_word(total)} servers hold it."
+        if total == 1:
+            return "It is the only server, so it waits for no other copy."
+        return f"It is safe only once a majority of the {number_word(total)} servers hold it."
 
     def _changing(self) -> bool:
         """Whether two majorities count: of the old and of the new servers."""
@@ -69,13 +68,13 @@ class Replication(Teller):
     def _how_safe(self, index: int, entry: Any, term: int) -> str:
         held, total = len(self.scene.holders(index, entry)), len(self.scene.voters)
         if self._changing():
-            return f"{_of(held, total)} servers hold it; old and new each need a majority."
-        if held < self.scene.majority:
-            return f"{_of(held, total)} servers hold it; it needs {number_word(self.scene.majority)}."
+            return "It needs a majority of the old servers and a majority of the new ones."
+        if not is_majority(held, self.scene):
+            return f"{_hold(held, total)}, which is not a majority."
         if 0 < term_of(entry) < term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
-            return f"{_of(held, total)} hold it, but it is of an older term, so it is not safe yet."
-        return f"{_of(held, total)} servers hold it{'' if held == total else ': a majority'}."
+            return "A majority holds it, but it is from an older term, so it is not safe yet."
+        return f"{_hold(held, total)}{'' if held == total else ', which is a majority'}."
 
     def _truncates(self, event: Event, node: NodeScene, before: list[Any], same: int) -> Said:
         several, base = len(before) > same + 1, node.base
@@ -103,23 +102,24 @@ class Replication(Teller):
             return say(headline, self._why_safe(index, entry, node.term))
         source = node.fields.get("leader") or "Another server"
         applied = entry is not None and node.fields.get("last_applied") == index
-        now = f"; it now applies `{payload(entry)}`" if applied else ""
+        now = f" Now it applies `{payload(entry)}`." if applied else ""
         learns = f"{node.id} learns that {what} {'are' if several else 'is'} committed"
-        return say(learns, f"{source} told it so{now}.")
+        return say(learns, f"{source} has sent its commit index.{now}")
 
     def _why_safe(self, index: int, entry: Any, term: int) -> str:
         held, total = len(self.scene.holders(index, entry)), len(self.scene.voters)
         if self._changing():
-            return "A majority of the old servers and one of the new hold it."
-        if held < self.scene.majority:
-            holders = f"Only {number_word(held)} of {number_word(total)} servers hold it"
-            return f"{holders}, so a later leader may lack it."
+            return "A majority of the old servers and a majority of the new ones hold it."
+        if not is_majority(held, self.scene):
+            return f"Only {_hold(held, total).lower()}, so a later leader may lack it."
         if 0 < term_of(entry) < term:
-            return f"It is of term {{term:{term_of(entry)}}}: a later leader may erase it, whoever holds it."
-        return f"{_of(held, total)} servers hold it, so it will survive any later election."
+            return f"It is from the older term {{term:{term_of(entry)}}}, so a later leader may still erase it."
+        return f"{_hold(held, total)}, so it will survive any later election."
 
 
-def _of(held: int, total: int) -> str:
+def _hold(held: int, total: int) -> str:
     if held == total:
-        return f"All {number_word(total)}"
-    return f"{number_word(held).capitalize()} of {number_word(total)}"
+        return {1: "The only server holds it", 2: "Both servers hold it"}.get(
+            total, f"All {number_word(total)} servers hold it")
+    some = number_word(held).capitalize() if held else "None"
+    return f"{some} of {number_word(total)} servers {'holds' if held == 1 else 'hold'} it"

@@ -48,31 +48,31 @@ class Rings(Teller):
         lookup, was = now[number], before.get(number, {})
         key, me, xor = key_text(lookup["key"], node.fields), node.id, node.fields.get("metric") == "xor"
         if lookup.get("state") == "failed":
-            return say(f"{me} gives up on key {key}", "Nobody that it can reach leads on to the owner.")
+            return say(f"{me} gives up on key {key}", "No server that it can reach knows a way to the owner.")
         owner = lookup.get("owner")
         if isinstance(owner, str) and owner != was.get("owner"):
             hops = len(_names(lookup, "path")) - 1 + (owner not in _names(lookup, "path"))
             members = sum(bits_of(self.scene.nodes[n].fields) is not None for n in self.scene.servers)
             if owner == me:
-                why = "Nobody stands nearer to it." if xor else "The key lies between its predecessor and itself."
+                why = "It knows no nearer server." if xor else "The key lies between its predecessor and itself."
                 return say(f"{me} owns key {key} itself", why)
             word = ("query", "queries") if xor else ("hop", "hops")
-            how = f"{hops} {word[hops != 1]}; log2 of {members} nodes is {math.log2(max(1, members)):.1f}."
-            return say(f"Key {key} is found: {owner} owns it", f"{self._named(event, lookup, me)} It took {how}")
+            how = f"{hops} {word[hops != 1]}, and log2({members}) is {math.log2(max(1, members)):.1f}."
+            return say(f"Key {key} is found: {owner} owns it", f"With {members} servers, it took {how}")
         asked = [n for n in _names(lookup, "asking") if n not in _names(was, "asking")]
         waited = [*_names(was, "path"), *_names(was, "asking")]
         asked = asked or [n for n in _names(lookup, "path")[1:] if n not in waited]
         if not asked:
             teller = self._teller(event, lookup, me)
             if teller and xor and lookup.get("state") != "found":
-                return say(f"{teller} answers {me} about key {key}", "It names nobody who is nearer and not asked yet.")
+                return say(f"{teller} answers {me} about key {key}", "It names no new server that is nearer.")
             gone = [n for n in _names(was, "asking") if n not in _names(lookup, "asking")]
-            return say(f"{gone[0]} has not answered {me}", "So it asks others.") if gone and not event.message else None
+            return say(f"{gone[0]} has not answered {me}", "It is left out.") if gone and not event.message else None
         again = asked[0] in _names(was, "path")
         others = f"{asked[0]} and {len(asked) - 1} more" if len(asked) > 2 else " and ".join(asked)
         headline = f"{me} asks {others} for key {key}"
         if again:
-            return say(headline, "It asks again, for another node than the one that keeps silent.")
+            return say(headline, "The last server did not answer, so it asks for a different one.")
         return say(headline, self._left(event, node, lookup, asked))
 
     def _teller(self, event: Event, lookup: dict[str, Any], me: str) -> str | None:
@@ -80,22 +80,18 @@ class Rings(Teller):
         sender = self._sender(event)
         return sender if sender != me and sender in [*_names(lookup, "path"), *_names(lookup, "asking")] else None
 
-    def _named(self, event: Event, lookup: dict[str, Any], me: str) -> str:
-        teller = self._teller(event, lookup, me)
-        return f"{teller} named it." if teller else f"{me} knows it itself."
-
-    def _left(self, event: Event, node: NodeScene, lookup: dict[str, Any], asked: list[str]) -> Any:
+    def _left(self, event: Event, node: NodeScene, lookup: dict[str, Any], asked: list[str]) -> str:
         """How far from the key the nearest of those is that are asked, and how far it was before."""
         sender = self._teller(event, lookup, node.id)
-        named = f"{sender} named {'them' if len(asked) > 1 else 'it'}: " if sender else "By its own table: "
+        named = f"{sender} named {'them' if len(asked) > 1 else 'it'}." if sender else "It uses its own table."
         far = [d for d in (self._far(n, lookup["key"]) for n in asked) if d is not None]
         before = self._far(sender or node.id, lookup["key"])
         if not far or before is None:
-            return "It goes by its own table." if not sender else f"{sender} named it."
+            return named
         left, was = distance_text(min(far)), distance_text(before)
-        if min(far) >= before and sender:
-            return (f"{named}{left} are left to the key, no fewer than before.", f"{left} are left, no fewer.")
-        return (f"{named}{left} are left to the key, {was} from {sender or node.id}.", f"{left} are left, of {was}.")
+        if min(far) >= before:
+            return f"{named} The distance to the key is {left}, which is no less."
+        return f"{named} The distance to the key falls from {was} to {left}."
 
     def _far(self, name: str, key: int) -> int | None:
         scene = self.scene.nodes.get(name)
@@ -113,7 +109,7 @@ class Rings(Teller):
         share = f"{100 * len(new or lost) / max(1, total):.0f} % of all {total}"
         if new:
             what = f"key {key_text(new[0], node.fields)}" if len(new) == 1 else f"{len(new)} keys"
-            fair = f"; 1/n is {100 / max(1, len(self._members())):.0f} %"
+            fair = f". An equal share is {100 / max(1, len(self._members())):.0f} %"
             if source and new[0] in _numbers(self.scene.nodes[source].fields.get("keys")) and (
                     self.scene.nodes[source].status == "up"):
                 return say(f"{me} gets a copy of {what}", f"{source} has {'it' if len(new) == 1 else 'them'} too.")
@@ -124,7 +120,7 @@ class Rings(Teller):
             return say(f"{me} keeps {what}", f"It now has {len(now)} of {total}{fair}.")
         if lost:
             what = f"key {key_text(lost[0], node.fields)}" if len(lost) == 1 else f"{len(lost)} keys"
-            return say(f"{me} no longer owns {what}", f"Now {len(now)} of {total} are left there.")
+            return say(f"{me} no longer owns {what}", f"It now has {len(now)} of {total}.")
         return None
 
     def _holder(self, key: int, me: str) -> str | None:
@@ -142,19 +138,19 @@ class Rings(Teller):
     def _successors(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = _strings(old.get("successors")), _strings(node.fields.get("successors"))
         if not now:
-            return say(f"{node.id} knows no successor any more", "By itself it cannot find back into the ring.")
+            return say(f"{node.id} knows no successor any more", "It cannot return to the ring without help.")
         if was[:1] == now[:1]:
             if was == now:
                 return None
-            return say(f"{node.id} renews its list of successors", f"After {now[0]}: {self._listed(now[1:])}.")
+            return say(f"{node.id} renews its list of successors", f"The list is now {self._listed(now)}.")
         if not was:
-            return say(f"{node.id} has found its place: before {now[0]}", "It has a successor, and so is in the ring.")
+            return say(f"{node.id} enters the ring before {now[0]}", "It now knows a successor.")
         status = self.scene.nodes[was[0]].status if was[0] in self.scene.nodes else "gone"
         why = {
-            "crashed": f"{was[0]} is down; the next one of its list takes its place.",
+            "crashed": f"{was[0]} is down, so it takes the next server in its list.",
             "absent": f"{was[0]} has left.",
-        }.get(status, f"It stands nearer than {was[0]}, its successor so far." if self._nearer(node, now[0], was[0])
-              else f"It takes it for the next one, instead of {was[0]}.")
+        }.get(status, f"{now[0]} is nearer than its old successor {was[0]}." if self._nearer(node, now[0], was[0])
+              else f"Its old successor was {was[0]}.")
         return say(f"{node.id}'s successor is now {now[0]}", why)
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
@@ -165,15 +161,15 @@ class Rings(Teller):
         return distance(here[0], places[0][0], node.fields) < distance(here[0], places[1][0], node.fields)
 
     def _listed(self, names: list[str]) -> str:
-        return ", ".join(names[:4]) + (" and more" if len(names) > 4 else "") if names else "nobody"
+        return ", ".join(names[:4]) + (" and more" if len(names) > 4 else "")
 
     def _predecessor(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = old.get("predecessor"), node.fields.get("predecessor")
         if isinstance(now, str):
-            owns = "It owns the keys after that one's place, up to its own."
+            owns = f"It owns the keys after {now}'s position, up to its own position."
             return say(f"{node.id}'s predecessor is now {now}", owns)
         if isinstance(was, str):
-            return say(f"{node.id} drops its predecessor {was}", "It does not answer; somebody will come in its place.")
+            return say(f"{node.id} drops its predecessor {was}", "It waits until another server takes this place.")
         return None
 
     def _fingers(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -198,7 +194,7 @@ class Rings(Teller):
             new = [n for n in names if n not in was.get(shared, [])]
             if new:
                 alike = f"{shared} leading bit{'s' * (shared != '1')}"
-                return say(f"{node.id} puts {new[0]} into bucket {shared}", f"Their keys share {alike}.")
+                return say(f"{node.id} puts {new[0]} into bucket {shared}", f"Their positions share {alike}.")
             gone = [n for n in was.get(shared, []) if n not in names]
             if gone:
                 return say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")

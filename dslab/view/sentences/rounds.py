@@ -22,19 +22,19 @@ class Rounds(Teller):
         if "round" in changed and "step" in fields:
             value = _short(fields.get("value"))
             if not old.get("round"):
-                return say(f"{me} starts: it prefers `{value}`", "It tells everybody, and waits for the others' word.")
+                return say(f"{me} starts: it prefers `{value}`", "It tells the others and waits for their values.")
             reason = (
-                "Nobody proposed a value, so it tossed a coin."
+                "It heard no proposal with a value, so it tossed a coin."
                 if fields.get("tossed")
-                else f"Somebody has seen a majority for `{value}`, so it takes that over."
+                else f"A server has proposed `{value}`, so it takes this value."
             )
             return say(f"{me} goes to round {fields['round']} with `{value}`", reason)
         if "step" in changed and fields["step"] == "propose" and isinstance(fields.get("proposals"), dict):
             mine = _latest(fields["proposals"]).get(me)
             if mine is None:
-                return say(f"{me} proposes nothing in round {fields.get('round')}", "No value has a majority.")
+                return say(f"{me} proposes nothing in round {fields.get('round')}", "It saw no majority for a value.")
             return say(
-                f"{me} proposes `{_short(mine)}` in round {fields.get('round')}", "More than half of all prefer it."
+                f"{me} proposes `{_short(mine)}` in round {fields.get('round')}", "Most servers prefer this value."
             )
         if ("reports" in changed or "proposals" in changed) and event.message is not None:
             record = self.reading.messages[event.message]
@@ -43,17 +43,17 @@ class Rounds(Teller):
                 what = "proposes nothing" if sent is None else f"proposes `{_short(sent)}`"
             else:
                 what = f"prefers `{_short(sent)}`"
-            return say(f"{record.source} {what}, {me} hears", f"In round {record.fields.get('round')}.")
+            return say(f"{me} hears that {record.source} {what}", f"This is for round {record.fields.get('round')}.")
         if "heard" in changed and isinstance(fields.get("heard"), dict):
             return self._hears_of(event, node, old)
         return None
 
     def _decides(self, event: Event, node: NodeScene, what: str) -> Said:
         if isinstance(node.fields.get("heard"), dict) and node.fields["heard"]:
-            return say(f"{node.id} decides: `{what}`", "That is what most of what it has heard comes to.")
+            return say(f"{node.id} decides: `{what}`", "It works this out from the values that it has heard.")
         if event.message is None:
             return say(f"{node.id} decides: `{what}`", "It tells the others.")
-        return say(f"{node.id} decides: `{what}`", "So many propose it that nobody can decide otherwise.")
+        return say(f"{node.id} decides: `{what}`", "It has heard this value from enough servers.")
 
     def _hears_of(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before = old.get("heard") if isinstance(old.get("heard"), dict) else {}
@@ -66,7 +66,8 @@ class Rounds(Teller):
             others = [key for key in node.fields["heard"] if key != node.id]
             return say(f"{node.id} hears from {sender}: `{said}`", f"It has heard from {listed(others)} so far.")
         return say(
-            f"{sender} tells {node.id}: {path[-2]} said `{said}`", "Whether that is so, only the others' word can tell."
+            f"{sender} tells {node.id}: {path[-2]} said `{said}`",
+            f"{node.id} knows this only from {sender}.",
         )
 
 

@@ -6,7 +6,18 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import Reading, Scene
+from ..scene import NodeScene, Reading, Scene
+
+
+def is_majority(count: int, scene: Scene) -> bool:
+    """Whether so many servers are more than half, whatever number the servers themselves wait for."""
+    return 2 * count > len(scene.voters)
+
+
+def term_words(node: NodeScene) -> str:
+    """ "term 2", "view 2" or "epoch 2", as the node's own code calls it."""
+    word = next((name for name in ("term", "view", "epoch") if name in node.fields), "term")
+    return f"{word} {{term:{node.term}}}"
 
 
 class Teller:
