@@ -139,3 +139,42 @@ def test_labs_survive_the_night(page: Page, course: Path):
         assert "widget-view" in first.read_text("utf-8")
         open_notebook(page, address.format("00-start-here"))
         play_each(page, labs)
+
+
+ANSWER = """async ([exercise, code]) => {
+  const app = window.jupyterapp, { content, sessionContext } = app.shell.currentWidget;
+  await sessionContext.ready; await sessionContext.session.kernel.info;
+  for (const id of [`${exercise}-exercise`, `${exercise}-check`]) {
+    content.activeCellIndex = content.widgets.findIndex(cell => cell.model.id === id);
+    if (id.endsWith('-exercise')) content.activeCell.model.sharedModel.setSource(code);
+    await app.commands.execute('notebook:run-cell');
+  }
+}"""
+SHOW = """async (at) => {
+  const { content } = window.jupyterapp.shell.currentWidget;
+  await content.scrollToCell(content.widgets.at(at), 'start');
+}"""
+
+
+def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(page: Page, course: Path, axe: Path):
+    card, right = (page.locator(f'.dslab-card[aria-label="{name}"]:visible')
+                   for name in ("Your progress", "Result of the check"))
+    with day(course) as address:
+        open_notebook(page, address.format("02-consensus"))
+        expect(card).to_contain_text("First: raft-majority (2 minutes)")
+        page.evaluate(ANSWER, ["raft-majority", "def majority(n):\n    return n // 2 + 1"])
+        expect(right).to_contain_text("Two such groups always share a server")
+        right.get_by_role("link", name="Go on").press("Enter")
+        expect(page.get_by_role("heading", name="Elections")).to_be_in_viewport()
+        page.evaluate(SHOW, 1)
+        expect(card).to_contain_text("1 of 13 exercises done")
+        page.add_script_tag(path=axe)
+        assert page.evaluate("async () => (await axe.run('.dslab-card')).violations") == []
+        card.get_by_role("link", name="byzantine-quorum").click()
+        expect(page.get_by_role("heading", name="byzantine-quorum")).to_be_in_viewport()
+    with day(course) as address:
+        open_notebook(page, address.format("00-start-here"))
+        page.evaluate(SHOW, -1)
+        expect(card).to_contain_text("Next: ring-pass (8 minutes), in the notebook “Consensus”")
+        card.get_by_role("link", name="Go on").click()
+        expect(page.get_by_role("heading", name="Elections")).to_be_in_viewport()
