@@ -151,8 +151,9 @@ ANSWER = """async ([exercise, code]) => {
   }
 }"""
 SHOW = """async (at) => {
-  const { content } = window.jupyterapp.shell.currentWidget;
-  await content.scrollToCell(content.widgets.at(at), 'start');
+  const { content, revealed } = window.jupyterapp.shell.currentWidget;
+  await revealed;
+  await content.scrollToItem(content.widgets.indexOf(content.widgets.at(at)), 'start');
 }"""
 
 
@@ -166,6 +167,7 @@ def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(pa
         expect(right).to_contain_text("Two such groups always share a server")
         right.get_by_role("link", name="Go on").press("Enter")
         expect(page.get_by_role("heading", name="Elections")).to_be_in_viewport()
+        expect(page.locator(".jp-Cell:focus h2")).to_contain_text("Elections")
         page.evaluate(SHOW, 1)
         expect(card).to_contain_text("1 of 13 exercises done")
         page.add_script_tag(path=axe)

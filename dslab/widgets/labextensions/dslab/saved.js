@@ -166,9 +166,10 @@ function followLink(panel, event) {
   event.stopPropagation();
   const { content } = panel, cell = content.widgets.find(({ model }) => link.hash === `#cell-id=${model.id}`);
   if (!cell) return;
+  content.mode = "command"; // else a text cell would open for editing
   content.deselectAll();
   content.activeCellIndex = content.widgets.indexOf(cell);
-  content.scrollToCell(cell, "start").then(() => cell.node.focus({ preventScroll: true }));
+  content.scrollToItem(content.activeCellIndex, "start").then(() => cell.node.focus({ preventScroll: true }), () => {});
 }
 
 let shared;
