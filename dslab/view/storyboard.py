@@ -30,7 +30,7 @@ class Storyboard(NamedTuple):
 
 
 def storyboard(
-    reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = ""
+    reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -39,12 +39,16 @@ def storyboard(
         title: a heading; the system's name and the seed if not given.
         also: events that must be shown, such as violations.
         note: a sentence to add, such as why the run stopped early.
+        asking: a prediction is open, so captions have no reasons and nothing is summed up.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
     """
     if run := interleaving(reading):
         steps = strip(run)
+        if asking:
+            steps["moments"] = [{**now, "says": [now["says"][0], ""]} for now in steps["moments"]]
+            steps["rows"] = [{**row, "should": None} for row in steps["rows"]]
         shapes, height = strip_picture(steps, WIDTH, title, also)
         paragraph = strip_paragraph(steps, also, note)
         return Storyboard(_sheet(WIDTH, height, paragraph, shapes), paragraph)
@@ -52,7 +56,9 @@ def storyboard(
     frames = key_frames(reading, facts, says, also)
     scenes = [scene_at(reading, event) for event in frames]
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
-    paragraph = _paragraph(reading, facts, frames, captions, note)
+    if asking:
+        captions = [(fact, "") for fact, _ in captions]
+    paragraph = _paragraph(reading, frames, captions, "" if asking else _ending(reading, facts), note)
     columns = max(1, min(len(frames), 2 if len(frames) == 4 else 3))
     gap = (WIDTH - 2 * PAD - 3 * FRAME_W) / 2
     width = 2 * PAD + columns * FRAME_W + (columns - 1) * gap
@@ -100,16 +106,14 @@ def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Sc
         committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
         return _leads(leaders[0]), f"Just before the first fault; {_entries(committed)} committed."
     earlier = [e for e in says if e <= event]
-    return says[earlier[-1]] if earlier else ("Nothing has happened yet", "")
+    return says[earlier[-1]] if earlier else ("The run begins", "")
 
 
 def _leads(leader: NodeScene) -> str:
     return f"{leader.id} leads term {{term:{leader.term}}}" if leader.term else f"{leader.id} leads"
 
 
-def _paragraph(
-    reading: Reading, facts: dict[str, Any], frames: list[int], captions: list[Said], note: str
-) -> str:
+def _paragraph(reading: Reading, frames: list[int], captions: list[Said], *more: str) -> str:
     trace = reading.trace
     clients = f" and {_count(len(trace.clients), 'client')}" if trace.clients else ""
     kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
@@ -117,12 +121,16 @@ def _paragraph(
     sentences = [f"{what}, {trace.until_us / 1e6:g} s, {_count(len(trace.schedule), 'action')}."]
     sentences += [f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(headline)}."
                   for event, (headline, _) in zip(frames, captions, strict=True)]
-    if facts["stations"] or facts["commits"]:
-        leaders = scene_at(reading, len(reading.events) - 1).leaders()
-        leads = plain_text(_leads(leaders[0])) if leaders else "nobody leads"
-        committed = facts["commits"][-1]["index"] if facts["commits"] else 0
-        sentences.append(f"At the end {leads} and {_entries(committed)} committed.")
-    return " ".join([*sentences, *([note] if note else [])])
+    return " ".join([*sentences, *filter(None, more)])
+
+
+def _ending(reading: Reading, facts: dict[str, Any]) -> str:
+    if not facts["stations"] and not facts["commits"]:
+        return ""
+    leaders = scene_at(reading, len(reading.events) - 1).leaders()
+    leads = plain_text(_leads(leaders[0])) if leaders else "nobody leads"
+    committed = facts["commits"][-1]["index"] if facts["commits"] else 0
+    return f"At the end {leads} and {_entries(committed)} committed."
 
 
 def _count(number: int, noun: str) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, Literal
@@ -347,18 +348,33 @@ class Lab(Served):
 
     @traitlets.observe("prediction")
     def _predicted(self, change: Any) -> None:
-        """Keeps the first answer, whoever gave it, and adds what may be shown once the moment has come."""
-        choice, confidence = change["new"].get("choice"), change["new"].get("confidence")
-        if self._predict is None or change["new"] == self._answered:
+        """Keeps the first answer, whoever gave it; the button "Change" replaces it until the run has gone on."""
+        given = change["new"]
+        if self._predict is None or given == self._answered:
             return
-        if self._answered is None:
-            try:
-                self._answered = self._predict.record(choice, confidence)
-            except PredictionError:
-                return
-            self.feedback = self._predict.feedback(choice)
-            self._publish()
-        self.prediction = self._answered
+        with self._lock, self.hold_sync():
+            if self.feedback is None or (given.get("change") and not self.feedback["played"]):
+                with suppress(PredictionError):
+                    self._answered = self._predict.record(given.get("choice"), given.get("confidence"))
+                    self._publish()
+                    self._give_feedback(self.spec["start_us"])
+            self.prediction = self._answered or given
+
+    @traitlets.observe("cursor")
+    def _played_on(self, change: Any) -> None:
+        time = change["new"].get("time_us")
+        if self.feedback and not self.feedback["shown"] and isinstance(time, int) and time > self.spec["start_us"]:
+            self._give_feedback(time)
+
+    def _give_feedback(self, cursor_us: int) -> None:
+        """What the browser shows at the decisive moment, and how far the student has come: a reload forgets that."""
+        assert self._predict and self._answered
+        run, start, at = self._run(MAIN), self.spec["start_us"], to_us(self._predict.reveal)
+        last = (run.interleaving.moments if run.interleaving else run.reading.events)[-1].time_us
+        if run.interleaving or run.stopped or (start < last and at <= run.trace.until_us):
+            at = min(at, last)  # single steps end at the last event
+        outcome = self._predict.outcome(self._answered["choice"], self._answered["confidence"], cursor_us >= at)
+        self.feedback = {**outcome, "at_us": at, "played": outcome["shown"] or cursor_us > start}
 
     def __repr__(self) -> str:
         if self.spec["recorded"]:
@@ -378,5 +394,5 @@ class Lab(Served):
         broken = [v.event for v in verdicts if v.status == VIOLATED and v.event is not None]
         note = f"The run stopped early: {run.stopped}." if run.stopped else ""
         if self._predict and not self._answered:
-            note = f"Predict: {self._predict.question}"
+            return storyboard(run.reading, self.spec["title"], note=f"Predict: {self._predict.question}", asking=True)
         return storyboard(run.reading, self.spec["title"], broken, note)

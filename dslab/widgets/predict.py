@@ -9,6 +9,11 @@ from typing import Any
 from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 
+COUNTED_FROM = 3  # answers with the same confidence; fewer say nothing
+
+# For each question whose outcome this kernel has shown: the confidence of the first answer, and whether it was right.
+_first_answers: dict[tuple[str, ...], tuple[int | None, bool]] = {}
+
 
 class PredictionError(DslabError):
     """A prediction, or an answer to one, is not what it must be."""
@@ -69,6 +74,18 @@ class Prediction:
             "text": self.option(choice)[2],
             "answer_text": self.option(self.right)[1],
         }
+
+    def outcome(self, choice: str, confidence: int | None, shown: bool) -> dict[str, Any]:
+        """The feedback, the reason for the right answer, and how often answers with this confidence were right.
+
+        An answer is counted once its outcome is `shown`. Later answers to the same question are not.
+        """
+        answers = _first_answers if shown else dict(_first_answers)
+        key = (self.question, *(option[1] for option in self.options))
+        answers.setdefault(key, (confidence, choice == self.right))
+        alike = [right for sure, right in answers.values() if sure == confidence]
+        count = [sum(alike), len(alike)] if confidence in (1, 2, 3) and len(alike) >= COUNTED_FROM else None
+        return {**self.feedback(choice), "answer_reason": self.option(self.right)[2], "count": count, "shown": shown}
 
     def record(self, choice: str, confidence: int | None) -> dict[str, Any]:
         """What graders read."""

@@ -19,7 +19,7 @@ from .predict import Prediction
 from .saved import Bundle, saved
 from .sockets import UNANSWERED, StreamError, checked_pieces, deliver
 
-MODULES, STYLES = with_imports(["streamwidget"]), ("lab", "panels", "stream")
+MODULES, STYLES = with_imports(["streamwidget"]), ("lab", "panels", "predict", "stream")
 MOST_BYTES, MOST_CUTS = 60, 4
 
 
@@ -58,7 +58,7 @@ class StreamChart(OnPage):
         if self._predict:
             if choice is None:
                 return {**stream_chart(self._messages), **about}
-            about["feedback"] = self._predict.feedback(choice)
+            about["feedback"] = self._predict.outcome(choice, self.prediction.get("confidence"), shown=True)
         reads = deliver(self._messages, cuts)
         steps = [] if self._framing is None else _steps(self._framing, reads)
         if steps is None:

@@ -82,7 +82,7 @@ from dslab.protocols import bully, highest_id, ring
 #
 # *Bully* (Garcia-Molina 1982): who misses the leader asks all servers with higher numbers whether they live.
 # If none answers in time, it leads and tells the others. The lab stays locked until you have chosen an
-# answer, said how sure you are and pressed *Record prediction*; then play it on. Each leader has something
+# answer and said how sure you are; then play it on. Each leader has something
 # written to the *store*, the sixth server: who should have been stopped, and by whom?
 
 # %% name="election-predict-bully" tags=["predict"]

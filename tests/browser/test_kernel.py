@@ -6,6 +6,8 @@ import re
 
 from playwright.sync_api import Locator, Page, expect
 
+from .predictions import answer, see_outcome
+
 SLOWER = 6
 PATIENCE = 120_000     # ms, for what takes JupyterLab itself longest
 # What anywidget gives a widget to begin with, 2000 ms, is over at once.
@@ -61,9 +63,8 @@ def test_every_lab_answers_however_slow_the_page_is(page: Page, write_notebook, 
     for i in range(len(SYSTEMS)):
         lab = cells.nth(i + 1).locator(".dslab-lab")
         if "asked" in SYSTEMS[i]:
-            lab.get_by_role("radio", name="n1").check()
-            lab.get_by_role("radio", name="certain").check()
-            lab.get_by_role("button", name="Record prediction").click()
+            answer(lab, "n1")
+            see_outcome(lab)
         crash(lab, "n2")
         expect(lab).not_to_have_attribute("data-pending", "crash")
         expect(lab.locator("p.ds-notice").first).to_be_hidden()

@@ -1,13 +1,13 @@
 """One lesson of each part of the introduction and its workshops, in the students' own notebooks in JupyterLab."""
 
-import contextlib
-
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from dslab import Prediction
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
+
+from .predictions import answer, see_outcome
 
 SCROLL_TO = """async (id) => {
   const notebook = window.jupyterapp.shell.currentWidget.content;
@@ -35,17 +35,8 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
     key, _, reply, *_ = next(option for option in question.options if option[0] != question.right)
     expect(output).to_contain_text(question.question)
     expect(output).not_to_contain_text(reply)
-    output.locator(f"input[value='{key}']").first.check()
-    output.get_by_label("certain", exact=True).check()
-    output.get_by_role("button", name="Record prediction").click()
-    if not output.locator(".dslab-stream").count():  # the picture of a stream has no time
-        expect(output).to_contain_text("Your prediction")
-        for _ in range(90):  # a lab plays only as far as the run that the kernel has sent by then
-            if output.locator(".dslab-lab").get_attribute("data-playing") == "false":
-                output.locator("[data-control=play]").first.click()
-            with contextlib.suppress(AssertionError):
-                return expect(output).to_contain_text(reply, timeout=1_000)
-    expect(output).to_contain_text(reply)
+    answer(output, key)
+    expect(see_outcome(output, "play")).to_contain_text(reply)
 
 
 @pytest.mark.parametrize("file", ["01_introduction", "workshops/threads", "workshops/clocks", "workshops/networks"])

@@ -7,6 +7,8 @@ from dslab import Prediction, show_reads
 from dslab.protocols.stream_questions import TWO_SENDS
 from dslab.widgets import bundle, stream
 
+from .predictions import answer
+
 MESSAGES = [b"add 100", b"add 250"]
 START = """async ([source, state]) => {
   const heard = {};
@@ -34,9 +36,7 @@ def show(page, widget):
 def test_a_student_predicts_and_then_moves_the_cut(page):
     show(page, show_reads(MESSAGES, cuts=[7], predict=Prediction(**TWO_SENDS)))
     expect(page.get_by_role("slider")).to_have_count(0)
-    page.get_by_label("The first message").check()
-    page.get_by_label("certain").check()
-    page.get_by_role("button", name="Record prediction").click()
+    answer(page, page.get_by_label("The first message").get_attribute("value"))
     expect(page.locator(".ds-outcome")).to_contain_text("where the first message ends")
     page.locator(".ds-stream-cut").hover()
     page.mouse.down()

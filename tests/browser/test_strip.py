@@ -13,6 +13,8 @@ from dslab.sim.threads import in_order
 from dslab.widgets import bundle
 from dslab.widgets.predict import Prediction
 
+from .predictions import answer
+
 ADDERS = shared_memory.two_threads(shared_memory.add)
 IN_TURN = in_order(*["t1", "t2"] * 3)
 MODEL = """
@@ -58,11 +60,9 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
     question = Prediction("What is x?", [("a", "one", "Yes."), ("b", "two", "Both read 0.")], "a", reveal=60)
     show(page, Lab(ADDERS, schedule=IN_TURN, start=20, speed=1, predict=question))
     lab, steps = page.locator(".dslab-lab"), page.locator(".ds-th-step")
-    page.get_by_label("two").check()
-    page.get_by_label("certain").check()
     with_answer = re.compile("Both read 0|should be|Orders tried")
     expect(lab).not_to_contain_text(with_answer)
-    press(page, "Record prediction")
+    answer(page, "b")
     page.evaluate("() => python({}, null)")
     expect(steps).to_have_count(2)
     expect(lab).not_to_contain_text(with_answer)

@@ -14,6 +14,8 @@ from dslab.authoring.cells import Source
 from dslab.authoring.source import read_source
 from dslab.grading import regions
 
+from .predictions import answer, see_outcome
+
 SOURCE = Path(__file__).resolve().parents[2] / "notebooks" / "source" / "02_consensus.py"
 
 # topic: (the cell of the lesson, an answer that many give, a word of the feedback to it)
@@ -59,7 +61,7 @@ def lab(page: Page) -> Locator:
 
 
 def to_the_end(page: Page, wanted: Locator) -> None:
-    """Presses "To end" until something is there: what lies behind a prediction may still be on its way."""
+    """Presses "To end" until something is there; more of the run may still be on its way."""
     end = lab(page).locator("[data-control=end]").first
     expect(end).to_have_attribute("aria-disabled", "false")
     for _ in range(20):
@@ -72,19 +74,17 @@ def to_the_end(page: Page, wanted: Locator) -> None:
 @pytest.mark.parametrize("topic", LESSONS)
 def test_a_lesson_is_predicted_and_played(topic, source, opened, page):
     """The run is locked until an answer is recorded; played on, it shows what became of it, and why."""
-    cell, answer, words = LESSONS[topic]
+    cell, choice, words = LESSONS[topic]
     cells = opened(cell, [*setup_of(source), text_of(source, cell)])
     assert all(errors == 0 for _, _, errors in cells)
     form = lab(page).locator(".ds-predict form")
     expect(form).to_be_visible()
     expect(lab(page).locator("[data-control=play]").first).to_have_attribute("aria-disabled", "true")
-    form.locator(f"input[value={answer}]").check()
-    form.locator("input[value='3']").check()
-    form.get_by_role("button").click()
+    answer(lab(page), choice)
     expect(form).to_be_hidden()
     outcome = lab(page).locator(".ds-outcome")
     expect(outcome).to_contain_text("Play on to see")
-    to_the_end(page, outcome.get_by_text("It went otherwise"))
+    expect(see_outcome(lab(page))).to_contain_text("It went otherwise")
     expect(outcome).to_contain_text(words)
 
 

@@ -346,6 +346,7 @@ test("an open prediction shows nothing of what comes later, in no view", () => {
   assert.deepEqual([it.us(), it.root.matches(".is-asking")], [1_420_000, false]);
   assert.equal(it.root.querySelectorAll(".ds-station[data-term='4']").length, 1);
   assert.equal(it.root.querySelectorAll("[data-fault]").length, 2);
+  it.find("[data-tab=events]").click();
   assert.ok(count() > 0);
 });
 
@@ -434,7 +435,7 @@ test("without a kernel an open prediction cannot be answered, and says so", () =
   const predict = { question: "Who?", options: [{ id: "a", text: "n1" }, { id: "b", text: "n2" }], reveal_us: 2_000_000 };
   const it = lab({ spec: { predict } }, electionRun(), null);
   assert.ok([...it.find(".ds-predict").querySelectorAll("input, button")].every((control) => control.disabled));
-  assert.match(it.find(".ds-predict").textContent, /Locked: this page has no kernel: open the notebook to try it/);
+  assert.match(it.find(".ds-predict").textContent, /You cannot answer here: this page has no kernel: open the notebook to try it/);
 });
 
 const broken = [{ name: "election_safety", status: "violated", event: 3, time_us: 0, text: "n1 and n2 lead", nodes: ["n1", "n2"], index: null, expected: null, found: null }];

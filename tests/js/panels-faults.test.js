@@ -203,18 +203,20 @@ test("a prediction needs a choice and a confidence, and meets its outcome", () =
   const predict = { question: "Who leads?", options: [{ id: "a", text: "n1" }, { id: "b", text: "n3" }], reveal_us: 1_612_000 };
   const ctx = fakeContext(document, { spec: { predict } });
   const panel = createPredict(ctx);
-  const submit = () => panel.el.querySelector("form").dispatchEvent(new document.defaultView.Event("submit", { cancelable: true }));
-  submit();
-  assert.equal(ctx.calls.length, 0);
+  const fairlySure = panel.el.querySelectorAll("button")[1];
+  fairlySure.click();
+  assert.deepEqual([ctx.calls.length, panel.el.querySelector("[role=alert]").textContent], [0, "Choose an answer first."]);
   panel.el.querySelector("[value=a]").checked = true;
-  panel.el.querySelector("[value='2']").checked = true;
-  submit();
+  fairlySure.click();
   assert.deepEqual(ctx.calls[0], ["answer", { choice: "a", confidence: 2 }]);
-  Object.assign(ctx.store, { answer: { choice: "a", confidence: 2 }, feedback: { right: false, text: "Only three can agree.", answer_text: "n3 leads." } });
-  panel.update(frameAt(ctx, 10));
-  assert.doesNotMatch(panel.el.textContent, /Only three/, "nothing is told before the outcome");
-  panel.update(frameAt(ctx, 14));
-  assert.match(panel.el.textContent, /Your prediction: n1.*It went otherwise\. n3 leads\. Only three can agree\./s);
+  const feedback = { right: false, text: "Only *three* can agree.", answer_text: "n3 leads.", answer_reason: "2 * 3 * 4, a*b*c, `*x*`.", count: [3, 5] };
+  Object.assign(ctx.store, { asking: true, answer: { choice: "a", confidence: 2 }, feedback });
+  panel.update();
+  assert.doesNotMatch(panel.el.textContent, /Only|times/, "nothing is told before the outcome");
+  ctx.store.asking = false;
+  panel.update();
+  assert.equal(panel.el.querySelector(".ds-outcome").textContent, "It went otherwise. You said: n1. You were fairly sure. Only three can agree. "
+    + "The right answer: n3 leads. 2 * 3 * 4, a*b*c, *x*. When fairly sure, you were right 3 of 5 times.");
 });
 
 test("the description is a paragraph of the present", () => {

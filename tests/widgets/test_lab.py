@@ -6,6 +6,7 @@ import inspect
 import json
 import threading
 from typing import Any
+from unittest.mock import ANY
 
 import pytest
 from ipywidgets import Widget
@@ -401,7 +402,9 @@ def test_a_prediction_is_recorded_once() -> None:
     with pytest.raises(DslabError, match="there is no answer 'z'; choose one of a, b"):
         lab.answer("z")
     lab.set_state({"prediction": {"choice": "a", "confidence": 2}})
-    assert lab.feedback == {"right": False, "text": "n1 is down.", "answer_text": "n5"}
+    assert lab.feedback == {"right": False, "text": "n1 is down.", "answer_text": "n5", "count": ANY,
+                            "answer_reason": QUESTION.options[1][2], "at_us": 1_400_000,
+                            "played": False, "shown": False}
     assert lab.branches[0]["until_us"] == 10_000_000 and lab.branches[0]["stations"][-1]["term"] == 2
     lab.answer("b")
     assert lab.prediction == {

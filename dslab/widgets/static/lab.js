@@ -8,6 +8,7 @@ import { listenToKeys } from "./lab/keyboard.js";
 import { createNarration } from "./lab/narration.js";
 import { createPanels } from "./lab/panels.js";
 import { createPlayback } from "./lab/playback.js";
+import { addQuestion } from "./lab/question.js";
 import { createSelection } from "./lab/selection.js";
 import { createPrintTable } from "./panels/events.js";
 import { withoutFuture } from "./shared/asking.js";
@@ -78,6 +79,7 @@ export function createLab(model, doc) {
   const paper = createPrintTable(ctx);
   const panels = createPanels(ctx, shownFrame);
   const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, shownFrame, pause });
+  if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame });
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${spec.servers.length} servers`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper }));
@@ -86,7 +88,8 @@ export function createLab(model, doc) {
   function refresh(why) {
     if (!store.trace) return;
     const { cursor } = store;
-    if (root.classList.contains("is-asking") !== root.classList.toggle("is-asking", store.asking) && why !== "layout") why = "branch";
+    const asked = root.classList.contains("is-asking");
+    if (!root.classList.toggle("is-asking", store.asking) && asked) ctx.showTab("question");      // which draws everything anew
     store.answer = session.answer();
     store.feedback = session.feedback();
     frame = store.trace.frameAt(cursor.event, cursor.time_us);
@@ -182,7 +185,7 @@ function labRows(doc, { narration, arrangement, panels, controls, paper }) {
   return [
     h(doc, "div", { class: "ds-head" }, narration.el,
       h(doc, "div", { class: "ds-head-end" }, panels.chips.el, narration.run, tableButton, panels.buttons)),
-    narration.noticeBar, panels.description.el, panels.chips.bar, panels.predict.el,
+    narration.noticeBar, panels.description.el, panels.chips.bar,
     h(doc, "div", { class: "ds-body" }, stageArea, tabs.row, tabs.side, panels.drawer.el),
     controls.transport.el, controls.timeline.el, panels.help.el, paper.el, narration.live,
   ].filter(Boolean);

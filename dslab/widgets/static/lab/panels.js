@@ -2,7 +2,6 @@
 
 import { createChips } from "../panels/chips.js";
 import { createDescription, createHelp } from "../panels/describe.js";
-import { createPredict } from "../panels/predict.js";
 import { createScriptDrawer } from "../panels/script.js";
 import { h, icon } from "../shared/format.js";
 /** @import { Context } from "../shared/context.js" */
@@ -21,7 +20,6 @@ export function createPanels(ctx, shownFrame) {
   const { doc } = ctx;
   const chips = createChips(ctx);
   const drawer = createScriptDrawer(ctx);
-  const predict = createPredict(ctx);
   const help = createHelp(ctx);
   const description = createDescription(ctx);
   const describeButton = headButton(doc, "Describe", icon(doc, "words"), () => toggleDescription());
@@ -64,10 +62,9 @@ export function createPanels(ctx, shownFrame) {
   function update(frame) {
     if (!drawer.el.hidden) drawer.update();
     chips.update();
-    predict.update(frame);
     if (!help.el.hidden) help.update(frame);
     if (!description.el.hidden) description.update(frame);
   }
 
-  return { chips, drawer, predict, help, description, buttons: [describeButton, scriptButton, helpButton], toggleHelp, closeOne, update };
+  return { chips, drawer, help, description, buttons: [describeButton, scriptButton, helpButton], toggleHelp, closeOne, update };
 }

@@ -25,8 +25,8 @@ const EVENT_WORDS = {
   resume: (node) => `${node} resumes`,
   skew: (node, detail) => `${node}’s clock is off by ${valueText(detail?.offset ?? 0)} ms, rate ${valueText(detail?.rate ?? 1)}`,
   load_dice: (node, detail) => `${node}’s next draws come out as ${(detail?.outcomes ?? []).join(", ")}`,
-  turn_traitor: (node, detail) => `${node} becomes a traitor: ${detail?.behaviour}`,
-  turn_loyal: (node) => `${node} is loyal again`,
+  turn_traitor: (node) => `${node} becomes faulty`,
+  turn_loyal: (node) => `${node} is correct again`,
   lose_disk: (node) => `${node} loses its disk`,
   invoke: (node, detail) => `${node} asks ${valueText(detail?.command)}`,
   complete: (node, detail) => `${node} is answered ${valueText(detail?.result)}`,
@@ -40,6 +40,8 @@ const EVENT_WORDS = {
 const MESSAGE_WORDS = {
   deliver: "arrives", drop: "is lost", hold: "is held", release: "is released", delay: "is delayed", duplicate: "is duplicated",
 };
+
+const kindWords = (kind) => ({ turn_traitor: "faulty", turn_loyal: "correct" })[kind] ?? kind.replace("_", " ");
 
 /** One event as a plain sentence without a stop; the narration where there is one. */
 export function eventWords(trace, i) {
@@ -145,7 +147,7 @@ export function createEventsView(ctx) {
     body.replaceChildren(above, below);
     const kinds = [...new Set(trace.events?.kind ?? Array.from({ length: trace.n }, (_, i) => trace.kind(i)))].sort();
     const kept = byKind.value;
-    byKind.replaceChildren(...["", ...kinds].map((kind) => h(doc, "option", { value: kind }, kind ? kind.replace("_", " ") : "any kind")));
+    byKind.replaceChildren(...["", ...kinds].map((kind) => h(doc, "option", { value: kind }, kind ? kindWords(kind) : "any kind")));
     byKind.value = kinds.includes(kept) ? kept : "";
     refilter();
     if (had) body.querySelector("[tabindex='0']")?.focus({ preventScroll: true });
@@ -208,7 +210,7 @@ export function createEventsView(ctx) {
     const go = h(doc, "button", { class: "ds-event-go", type: "button", "data-event": i, "aria-label": `${clockText(trace.time(i))}, event ${i}` },
       clockText(trace.time(i)));
     return h(doc, "tr", { onclick: () => ctx.seek({ event: i }) }, h(doc, "td", {}, go), h(doc, "td", {}, trace.node(i) ?? ""),
-      h(doc, "td", {}, trace.kind(i).replace("_", " ")), h(doc, "td", {}, eventWords(trace, i)));
+      h(doc, "td", {}, kindWords(trace.kind(i))), h(doc, "td", {}, eventWords(trace, i)));
   }
 
   function onKey(event) {
@@ -280,7 +282,7 @@ export function createTableView(ctx) {
   let shown = "";
 
   function update(frame) {
-    const look = `${store.branch.id} ${frame.event} ${store.playing ? "" : frame.time_us}`;
+    const look = `${store.branch.id} ${store.asking} ${frame.event} ${store.playing ? "" : frame.time_us}`;
     if (look === shown) return;
     shown = look;
     const { messages } = store.trace;

@@ -8,6 +8,7 @@ import { createSpeaker } from "../shared/keys.js";
 import { createStreamCuts } from "./streamcuts.js";
 
 const STREAM_MARGINS = 200, LEAST_PITCH = 24;      // px: beside the bytes, and of one byte
+let streamsAsked = 0;
 
 function streamRow(doc, { name, about }, kind, ...content) {
   return h(doc, "div", { class: `ds-stream-row ${kind}` }, h(doc, "p", {}, h(doc, "b", {}, name), " ", h(doc, "span", {}, about)), content);
@@ -31,7 +32,7 @@ function serverRow(doc, server, sizes) {
 function streamQuestion(doc, model, say) {
   /** @type {any} */
   const ctx = {
-    doc, say, spec: model.get("chart"), icon: (name) => icon(doc, name), uid: (name) => name,
+    doc, say, spec: model.get("chart"), uid: (name) => `ds-stream-${name}-${++streamsAsked}`,
     get store() {
       return { answer: model.get("prediction"), feedback: model.get("chart").feedback };
     },
@@ -41,7 +42,7 @@ function streamQuestion(doc, model, say) {
       return false;      // the form stays until Python has answered
     },
   };
-  return createPredict(ctx, "Then you see what the server reads.");
+  return createPredict(ctx);
 }
 
 /** JupyterLab takes the arrow keys from a slider or an option, unless the focused element itself has this attribute. */
@@ -80,7 +81,7 @@ export function renderStream({ model, el }) {
     read.replaceChildren(...(chart.read ? [byteRow(doc, stream, chart.signs, "is-band"), byteRow(doc, chart.read, chart.signs, "is-boxed")] : []));
     servers.replaceChildren(...chart.servers.map((server) => serverRow(doc, server, chart.read.sizes)));
     if (chart.feedback && question.el.contains(doc.activeElement)) root.focus({ preventScroll: true });
-    if (chart.feedback) question.update({ time_us: Infinity });
+    if (chart.feedback) question.update();
     drawCuts();
   }
 

@@ -39,7 +39,6 @@ function createThreadLab(model, root, uid) {
   const { store, spec } = session;
   session.openBranch(store.cursor.branch);
   const { threads } = store.branch.strip;
-  let revealed = !spec.predict;
   let tableWanted = false;
   let timer = 0;
   let stops = [];
@@ -48,12 +47,11 @@ function createThreadLab(model, root, uid) {
   const { say, notice } = narration;
   const noKernel = () => (narration.ended() ? "that needs the kernel" : spec.recorded ?? (session.live ? null : NO_KERNEL));
   const fixed = () => (spec.verbs.includes("timeout") ? null : "this lab shows one order only")
-    ?? noKernel() ?? lockReason(store) ?? (revealed ? null : "play this order first, to see whether your prediction is right");
+    ?? noKernel() ?? lockReason(store);
   const { choose, move } = createOrdering(session, { shown, seek, pause, notice, fixed });
   const go = {
     start: () => seek(0), end: () => seek(Infinity), step: () => seek(shown().step + 1), stepback: () => seek(shown().step - 1),
     play: () => (store.playing ? pause() : play()), earlier: () => move(-1), later: () => move(1),
-    submit: () => doc.activeElement.form.requestSubmit(),      // a notebook loses the browser's own way of sending a form
     escape() {
       doc.activeElement.blur();
       root.parentElement.closest("[tabindex]")?.focus();
@@ -64,7 +62,7 @@ function createThreadLab(model, root, uid) {
     },
   };
   const only = onePlays(root, pause);
-  const predict = createPredict({ doc, store, spec, uid, say, noKernel: noKernel(), icon: (name) => icon(doc, name), command: answer });
+  const predict = createPredict({ doc, store, spec, uid, say, noKernel: noKernel(), command: answer }, { focusPlay: () => foot.focus() });
   const code = createThreadCode(doc, threads, choose);
   const steps = createThreadSteps(doc, { seek, move, pause });
   const results = createOrderResults(doc, session, (id) => {
@@ -91,13 +89,13 @@ function createThreadLab(model, root, uid) {
   /** @returns {Shown} */
   function shown() {
     const { strip } = store.branch;
-    return { strip, step: Math.max(0, strip.moments.findLastIndex(({ us }) => us <= store.cursor.time_us)), secret: !revealed };
+    return { strip, step: Math.max(0, strip.moments.findLastIndex(({ us }) => us <= store.cursor.time_us)), secret: store.asking };
   }
 
   function refresh() {
     const focused = root.contains(doc.activeElement);
     Object.assign(store, { answer: session.answer(), feedback: session.feedback() });
-    revealed ||= predictionDecided(store, spec);
+    root.classList.toggle("is-asking", store.asking);
     const now = shown();
     const asTable = tableWanted || store.layout === "small";
     root.classList.toggle("is-table", asTable);
@@ -107,7 +105,7 @@ function createThreadLab(model, root, uid) {
     const verdicts = threadVerdicts(doc, session, now);
     chips.replaceChildren(...verdicts.chips);
     violations.replaceChildren(...verdicts.sentences);
-    predict.update({ time_us: revealed ? Infinity : -1 });
+    predict.update();
     results.update(now, !fixed());
     code.update(now, store.locked);
     steps.update(now, asTable);
@@ -128,16 +126,17 @@ function createThreadLab(model, root, uid) {
   }
 
   function seek(wanted, playOn = false) {
-    if (store.locked) return notice("Answer the prediction first.");
+    if (store.locked && (playOn || wanted >= store.branch.strip.moments.length)) return notice("Answer first.");
     const { moments } = store.branch.strip;
     const step = Math.max(0, Math.min(moments.length - 1, wanted));
+    const { asking } = store;
     session.placeCursor({ event: moments[step].event });
     win.clearTimeout(timer);
-    store.playing = Number(playOn && step < moments.length - 1 && (revealed || !predictionDecided(store, spec)));
+    store.playing = Number(playOn && step < moments.length - 1 && asking === store.asking);
     if (store.playing) timer = win.setTimeout(() => seek(step + 1, true), STEP_PLAYS_MS / store.speed);
     session.shareCursor();
     notice("");
-    say(plainText(`${step ? `Step ${step}` : "Start"}: ${moments[step].says.slice(0, store.playing ? 1 : 2).join(". ")}`));
+    say(plainText(`${step ? `Step ${step}` : "Start"}: ${moments[step].says.slice(0, store.playing || store.asking ? 1 : 2).join(". ")}`));
     refresh();
   }
 
@@ -164,10 +163,4 @@ function createThreadLab(model, root, uid) {
       root.remove();
     },
   };
-}
-
-// Right after the answer, the page still has only the steps up to the start; the last of those decides nothing.
-function predictionDecided({ locked, branch, cursor }, spec) {
-  const whole = branch.strip.over || branch.until_us > spec.start_us;
-  return !locked && whole && cursor.time_us >= Math.min(spec.predict.reveal_us, branch.strip.moments.at(-1).us);
 }

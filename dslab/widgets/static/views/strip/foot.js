@@ -26,7 +26,7 @@ export function createThreadFoot(doc, go) {
     const label = playing ? "Pause" : "Play";
     if (play.getAttribute("aria-label") !== label) play.replaceChildren(icon(doc, label.toLowerCase()));
     setAttrs(play, { "aria-label": label, title: `${label} (Space)` });
-    for (const each of time) setAttrs(each, { "aria-disabled": String(locked) });
+    for (const each of time.slice(2)) setAttrs(each, { "aria-disabled": String(locked && (each.dataset.control !== "step" || step === strip.moments.length - 1)) });
     for (const each of moves) setAttrs(each, { "aria-disabled": String(!changeable || step === 0) });
   }
 
@@ -36,7 +36,6 @@ export function createThreadFoot(doc, go) {
 /** The name of the control that a key stands for, or null. */
 export function threadKey(event, shortcuts) {
   const { target, key } = event;
-  if (key === "Enter" && target.tagName === "INPUT") return "submit";
   if (keyIsTaken(target, key) || (target.tagName === "OL" && key !== "Escape")) return null;
   const way = !(event.altKey || event.ctrlKey || event.metaKey) && STRIP_ARROWS[key];
   if (!way) return keyAction(event, { shortcuts, grouping: false });

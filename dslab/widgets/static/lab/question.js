@@ -1,0 +1,57 @@
+// A prediction in the lab of servers: the first tab of the side panel, and the ways from its outcome back into the run.
+
+import { causeChain } from "../panels/causes.js";
+import { eventWords } from "../panels/events.js";
+import { createPredict, questionButton } from "../panels/predict.js";
+import { decisiveUs } from "../shared/asking.js";
+import { clockText, h } from "../shared/format.js";
+/** @import { Context } from "../shared/context.js" */
+
+/** The event that shows the answer: the first that broke a property after the question, else the last result, else the last with a caption. */
+function decisiveEvent({ store: { trace, branch, feedback }, spec }) {
+  const last = trace.eventAt(decisiveUs(spec, feedback));
+  const since = (event) => event <= last && trace.time(event) > spec.start_us;
+  const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && since(event)).map(({ event }) => event);
+  if (broken.length) return Math.min(...broken);
+  return branch.interesting?.findLast((event) => since(event) && trace.kind(event) !== "invoke" && trace.cause(event) !== null) ?? Math.max(0, trace.saidAt(last));
+}
+
+/**
+ * @param {Context} ctx
+ * @param {object} needs
+ * @param {HTMLElement} needs.transport
+ * @param {(id: string) => void} needs.openBranch
+ */
+export function addQuestion(ctx, { transport, openBranch }) {
+  const { doc, store, spec } = ctx;
+  const toFirstBranch = () => openBranch(store.branches[0].id);
+  const causes = h(doc, "ol", { class: "ds-causes", hidden: true, "aria-label": "What led to the outcome" });
+  const why = questionButton(doc, "Why?", toggleCauses, { "aria-expanded": "false" });
+  const moment = questionButton(doc, "Show the moment", () => visit({ us: spec.start_us }), { class: "ds-btn ds-solid", title: "Go back to the moment of the question" });
+  const view = createPredict(ctx, {
+    focusPlay() {
+      ctx.notice("");
+      /** @type {HTMLElement} */ (transport.querySelector("[data-control=play]")).focus();
+    },
+    afterwards: h(doc, "div", {}, h(doc, "div", { class: "ds-answers" }, moment, why), causes),
+  });
+  ctx.addPanel("question", { title: "Question", view, asks: true });
+
+  function visit(target) {
+    toFirstBranch();
+    ctx.seek(target);
+  }
+
+  function toggleCauses() {
+    causes.hidden = !causes.hidden;
+    why.setAttribute("aria-expanded", String(!causes.hidden));
+    if (causes.hidden) return;
+    toFirstBranch();
+    const { trace } = store;
+    const chain = causeChain(trace, decisiveEvent(ctx)).reverse();
+    causes.replaceChildren(...chain.map((event) => h(doc, "li", {},
+      questionButton(doc, [h(doc, "span", { class: "ds-quiet" }, `${clockText(trace.time(event))} s `), eventWords(trace, event)], () => visit({ event }), { class: null }))));
+    ctx.seek({ event: chain.at(-1) });
+    causes.scrollIntoView?.({ block: "nearest" });
+  }
+}

@@ -1,0 +1,19 @@
+"""Answering a prediction as a student does, in any of the widgets that ask."""
+
+from playwright.sync_api import Locator, Page, expect
+
+
+def answer(widget: Page | Locator, choice: str, confidence: str = "Certain") -> None:
+    """Chooses the option with this id and says how sure one is, which records it."""
+    form = widget.locator(".ds-predict form")
+    form.locator(f"input[value='{choice}']").check()
+    form.get_by_role("button", name=confidence, exact=True).click()
+    expect(widget.locator(".ds-outcome")).to_contain_text("You said")
+
+
+def see_outcome(widget: Page | Locator, control: str = "end") -> Locator:
+    """Presses "To end" or "Play" once, where the widget has time, and waits for the outcome."""
+    if (button := widget.locator(f"[data-control={control}]")).count():
+        button.first.click()
+    expect(widget.locator(".ds-reply").first).to_be_visible(timeout=90_000)
+    return widget.locator(".ds-outcome")

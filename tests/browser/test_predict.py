@@ -1,0 +1,51 @@
+"""From the question to its outcome, in a lab that talks to a real Lab in this process."""
+
+from playwright.sync_api import Page, expect
+
+from .course_labs import course_questions
+from .predictions import answer
+from .test_strip import press, show
+
+
+def test_answer_change_play_and_look_back(page: Page, axe):
+    ((_, lab),) = course_questions("raft-predict-commit")
+    lab.spec = {**lab.spec, "speed": 1}
+    start, right = str(lab.spec["start_us"]), lab._predict.option(lab._predict.right)
+    show(page, lab)
+    page.add_script_tag(path=axe)
+    root, play = page.locator(".dslab-lab"), page.locator("[data-control=play]")
+
+    def violations():
+        return page.evaluate("async () => (await axe.run('.ds-predict')).violations.map((found) => found.id)")
+
+    expect(page.get_by_role("tab").first).to_have_text("Question")
+    assert violations() == []
+    press(page, "Certain")
+    expect(page.get_by_role("alert")).to_have_text("Choose an answer first.")
+    last = root.get_attribute("data-event")
+    page.locator("[data-control=stepback]").click()
+    expect(root).to_have_attribute("data-event", str(int(last) - 1))
+    for _ in range(3):
+        page.keyboard.press(".")
+    expect(root).to_have_attribute("data-event", last)
+
+    answer(page, right[0], "A guess")
+    expect(play).to_be_focused()
+    expect(root).not_to_contain_text("answer first", use_inner_text=True)
+    press(page, "Change")
+    answer(page, "yes")
+    page.get_by_role("tab", name="Space-time").click()
+    play.click()
+    expect(page.locator(".ds-reply")).to_contain_text(["It went otherwise. You said: Yes", right[1]])
+    expect(page.locator(".ds-outcome")).to_be_visible()
+    expect(root).to_have_attribute("data-playing", "false")
+    expect(root).to_have_attribute("data-time-us", str(lab.spec["predict"]["reveal_us"]))
+    assert (lab.prediction["choice"], lab.prediction["confidence"]) == ("yes", 3)
+
+    press(page, "Why?")
+    expect(page.locator(".ds-causes")).to_contain_text("n5")
+    assert violations() == []
+    press(page, "Show the moment")
+    expect(root).to_have_attribute("data-time-us", start)
+    expect(page.locator(".ds-asked")).to_be_visible()
+    expect(page.locator(".ds-say p").first).not_to_be_empty()
