@@ -94,7 +94,7 @@ Lab(bully.epochs.cluster(5, store=bully.epochs.CarelessStore, clients=2), seed=c
 # ### Play
 #
 # The simplest rule of all: each server calls its number, waits, and the highest it has heard wins. Make two
-# servers lead at once. (A slow link is enough: open *Links*, then *Loss, latency and order of one link*.)
+# servers lead at once. (A slow link is enough: open *Links*, let one link take longer, and press *Apply*.)
 
 # %% name="election-play" tags=["play"]
 Lab(highest_id.cluster(5), seed=3, title="Call your number")

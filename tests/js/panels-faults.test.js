@@ -94,7 +94,7 @@ test("the node popover offers allowed verbs only, and says why one is not possib
   document.body.append(popover.el);
   popover.update(frameAt(ctx, 20));
   const verbs = [...popover.el.querySelectorAll("[data-verb]")].map((button) => button.dataset.verb);
-  assert.deepEqual(verbs, ["crash", "request", "step", "watch", "restart"]);
+  assert.deepEqual(verbs, ["crash", "request", "step", "restart"]);
   assert.equal(popover.el.querySelector("[data-verb=crash]").title, "Does it.");
   assert.match(popover.el.querySelector("[data-verb=restart]").textContent, /Restart unavailable: n3 is running/);
   assert.match(popover.el.textContent, /commit index6was 5/);
@@ -127,7 +127,7 @@ test("the inspector names message, fate, causes and effects", () => {
   const inspector = createMessageInspector(ctx);
   inspector.update(frameAt(ctx, 8));
   const text = inspector.el.textContent;
-  assert.match(text, /Append entriesn1 → n2, arrives in 7 ms/);
+  assert.match(text, /Append entries n1 → n2, arrives in 7 ms/);
   assert.match(text, /c1 asks x=8 \(event 6\)/);
   assert.match(text, /n2’s log is rewritten to index 6 \(event 9\)/);
   click(inspector.el, "[data-verb=drop]");

@@ -73,12 +73,12 @@ export function createLab(model, doc) {
   const cluster = createCluster(ctx, { shownFrame, pause, keepingFocus: (change) => arrangement.keepingFocus(change) });
   const { stage } = cluster;
   const arrangement = createArrangement(ctx, root, {
-    cluster, controls, refresh, shape: layoutMemory.get, hasPopover: () => Boolean(selection.popover()),
+    cluster, controls, refresh, shape: layoutMemory.get,
   });
   const { tabs } = arrangement;
   const paper = createPrintTable(ctx);
   const panels = createPanels(ctx, shownFrame);
-  const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, shownFrame, pause });
+  const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, pause });
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame });
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${spec.servers.length} servers`);
@@ -97,7 +97,6 @@ export function createLab(model, doc) {
     arrangement.keepingFocus(() => {
       arrangement.update(frame, why);
       narration.update();
-      selection.update(frame, why);
       panels.update(frame);
       if (why === "branch" || why === "layout") timeline.rebuild();
       timeline.describe(cursor);
@@ -181,13 +180,13 @@ function labRoot(doc) {
 
 /** The lab from top to bottom. */
 function labRows(doc, { narration, arrangement, panels, controls, paper }) {
-  const { stageArea, tabs, tableButton } = arrangement;
+  const { head, body, remarks, tableButton } = arrangement;
+  head.prepend(narration.el, h(doc, "div", { class: "ds-head-end" }, panels.chips.el, narration.run, tableButton, panels.buttons));
+  body.append(panels.drawer.el);
+  remarks.append(narration.noticeBar, panels.chips.bar);
   return [
-    h(doc, "div", { class: "ds-head" }, narration.el,
-      h(doc, "div", { class: "ds-head-end" }, panels.chips.el, narration.run, tableButton, panels.buttons)),
-    narration.noticeBar, panels.description.el, panels.chips.bar,
-    h(doc, "div", { class: "ds-body" }, stageArea, tabs.row, tabs.side, panels.drawer.el),
-    controls.transport.el, controls.timeline.el, panels.help.el, paper.el, narration.live,
+    head, body, controls.transport.el, controls.timeline.el, remarks,
+    panels.description.el, panels.help.el, paper.el, narration.live,
   ].filter(Boolean);
 }
 

@@ -4,6 +4,7 @@ import { createTableView } from "../panels/events.js";
 import { h, icon } from "../shared/format.js";
 import { stageWidth } from "../shared/host.js";
 import { parts } from "../shared/parts.js";
+import { createFitting, stageHeight } from "./fitting.js";
 import { headButton } from "./panels.js";
 import { createTabs } from "./tabs.js";
 /** @import { Context, Refresh } from "../shared/context.js" */
@@ -11,6 +12,7 @@ import { createTabs } from "./tabs.js";
 /** @import { Controls } from "./controls.js" */
 
 const TIGHT_STAGE_PX = 600;      // below, Heal would stand on the uppermost node: the tools fold to icons
+const STACKED_STAGE_PX = 600;    // from this height on, a view has room under the stage
 
 /** @typedef {Readonly<ReturnType<typeof createArrangement>>} Arrangement */
 
@@ -22,19 +24,24 @@ const TIGHT_STAGE_PX = 600;      // below, Heal would stand on the uppermost nod
  * @param {Controls} needs.controls
  * @param {Refresh} needs.refresh
  * @param {() => string} needs.shape how the nodes stand on the stage
- * @param {() => boolean} needs.hasPopover
  */
-export function createArrangement(ctx, root, { cluster, controls, refresh, shape, hasPopover }) {
+export function createArrangement(ctx, root, { cluster, controls, refresh, shape }) {
   const { doc, store } = ctx;
   const { stage, tools, guard } = cluster;
   const { transport, timeline } = controls;
   const table = createTableView(ctx);
   const tableButton = headButton(doc, "Table view", icon(doc, "table"), () => toggleTable());
   const under = Object.values(parts).map((part) => part.underStage?.(ctx)).find(Boolean);
-  const stageArea = h(doc, "div", { class: "ds-stage-area", id: ctx.uid("stage") }, stage.el, table.el, tools.form, tools.hint, under?.view.el);
+  const stageArea = h(doc, "div", { class: "ds-stage-area", id: ctx.uid("stage") }, stage.el, table.el);
   const tabs = createTabs(ctx, stageArea, stage.title);
+  const spare = h(doc, "div", { class: "ds-spare" }, h(doc, "p", {}, "Click a server or a message to see it here."));
+  const head = h(doc, "div", { class: "ds-head" }, tools.form, tools.hint);
+  const body = h(doc, "div", { class: "ds-body" }, stageArea, tabs.row, tabs.side, spare);
+  const remarks = h(doc, "div", { class: "ds-remarks" });
+  const fitting = createFitting(root, { head, body, tabRow: tabs.row, remarks }, timeline, () => room);
+  let laidOut = "";
   let tableMode = false;
-  let room = { mode: "wide", width: 1198 };
+  let room = { mode: "wide", width: 1198, height: Infinity };
   let measured = false;
   let drawn = null;              // the frame on show
   table.el.hidden = true;
@@ -66,18 +73,28 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
 
   function arrange() {
     tabs.arrange();
-    if (under) under.view.el.hidden = tabs.shownView() === tabs.views[under.tab];
+    spare.hidden = store.layout !== "one" || !tabs.side.hidden;
+    if (under) placeUnder(under.view.el);
     const home = { wide: stageArea, one: tabs.row, small: transport.panel }[store.layout];
     if (tools.el.parentNode !== home) home.append(tools.el);
   }
 
+  const stacked = () => stageHeight(room) >= STACKED_STAGE_PX;
+
+  function placeUnder(el) {
+    const home = stacked() ? stageArea : spare;
+    if (el.parentNode !== home) home.append(el);
+    el.hidden = home.hidden || tabs.shownView() === tabs.views[under.tab];
+  }
+
   function onRoom(next) {
-    if (next.mode === room.mode && Math.abs(next.width - room.width) < 0.5 && measured) return;
+    if (next.mode === room.mode && Math.abs(next.width - room.width) < 0.5 && next.height === room.height && measured) return;
     measured = true;
     room = next;
     store.layout = room.mode;
     root.setAttribute("data-layout", room.mode);
     guard.reset();
+    fitting.reset();
     arrange();
     relayout();
     timeline.rebuild({ width: room.width - (room.mode === "wide" ? 26 : 18), mode: room.mode });
@@ -85,9 +102,12 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   }
 
   function relayout() {
-    const width = room.mode === "wide" ? stageWidth(room.width) : room.width;
-    root.classList.toggle("has-popover", hasPopover());
-    stage.relayout({ width, mode: room.mode, popover: hasPopover(), shape: shape() });
+    const width = stageWidth(room, tabs.asks() || (under && !stacked()));
+    const size = { width, height: stageHeight(room), mode: room.mode, shape: shape() };
+    if (laidOut === JSON.stringify(size)) return;
+    laidOut = JSON.stringify(size);
+    body.style.setProperty("--ds-stage", `${(100 * width) / room.width}%`);
+    stage.relayout(size);
   }
 
   function toggleTable() {
@@ -118,7 +138,8 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   /** Draws the views that are on show. */
   function update(frame, why) {
     drawn = frame;
-    root.classList.toggle("is-tight", store.layout === "wide" && frame.cut.size > 0 && stageWidth(room.width) < TIGHT_STAGE_PX);
+    stageArea.classList.toggle("is-tight", frame.cut.size > 0 && stageWidth(room) < TIGHT_STAGE_PX);
+    if (why === "layout" || why === "branch") fitting.soon();
     // First, because it measures itself: whatever is drawn before would have to be laid out for that.
     tabs.shownView()?.update(frame, why);
     if (tableMode) table.update(frame);
@@ -132,5 +153,5 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     tabs.shownView()?.tick?.(us);
   }
 
-  return { stageArea, tableButton, tabs, showTab, addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
+  return { head, body, remarks, stageArea, tableButton, tabs, showTab, addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
 }

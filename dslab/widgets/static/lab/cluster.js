@@ -29,9 +29,12 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   function startDraft() {
     pause();
     ctx.close();
+    tools.closeForm();
+    if (stage.el.closest("[hidden]")) ctx.showTab("cluster");
     stage.startDraft();
+    stage.focusNode();
     tools.update(shownFrame());
-    ctx.say("Partition tool. Choose servers for group B, then cut.");
+    ctx.say("Choose the servers of one side, then cut the links.");
   }
 
   function stopDraft() {
@@ -49,19 +52,19 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   }
 
   function group(id) {
-    if (reason("partition")) return notice(`partition unavailable: ${reason("partition")}.`);
+    if (reason("partition")) return notice(`Partition unavailable: ${reason("partition")}.`);
     if (!stage.drafting()) startDraft();
     ctx.close();
     stage.focusNode(id);
     grouping = true;
-    return ctx.say(`Type the group of ${id}: 1 for A, 2 for B.`);
+    return ctx.say(`Type the side of ${id}: 1, 2 or 3.`);
   }
 
   function assignGroup(digit) {
     const id = stage.focusedNode();
     grouping = false;
     if (stage.nameGroup(id, digit)) return cutGroups(stage.draftGroups());
-    return ctx.say(`${id} in group ${String.fromCharCode(64 + digit)}. Give a server another group, or press Enter, to cut.`);
+    return ctx.say(`${id} is on side ${digit}. To cut, put a server on another side or press Enter.`);
   }
 
   return { stage, tools, guard, stopDraft, cutGroups, group, assignGroup, grouping: () => grouping };

@@ -1,4 +1,4 @@
-// What is selected, and the popover of a selected node or message.
+// What is selected, and the panel of a selected node or message.
 
 import { createMessageInspector, createNodePopover } from "../panels/popover.js";
 /** @import { Context, Refresh, View } from "../shared/context.js" */
@@ -12,10 +12,9 @@ import { createMessageInspector, createNodePopover } from "../panels/popover.js"
  * @param {Arrangement} needs.arrangement
  * @param {Refresh} needs.refresh
  * @param {(name: string, value: any) => void} needs.share tells Python
- * @param {() => any} needs.shownFrame
  * @param {() => void} needs.pause
  */
-export function createSelection(ctx, { stage, arrangement, refresh, share, shownFrame, pause }) {
+export function createSelection(ctx, { stage, arrangement, refresh, share, pause }) {
   const { doc, store } = ctx;
   /** @type {Record<string, View>} */
   const popovers = { node: createNodePopover(ctx), message: createMessageInspector(ctx) };
@@ -23,35 +22,32 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, shown
 
   function select(selection) {
     applySelection(selection);
+    if (selection?.kind === "link") ctx.showTab("links");
     share("selection", selection);
   }
 
   function applySelection(selection) {
     store.selection = selection ?? null;
     if (popover && store.selection?.kind !== popover) closePopover();
+    if (popover) ctx.addPanel(popover, { title: popover === "node" ? selection.id : "Message", view: popovers[popover], close: closePopover });
     refresh("selection");
   }
 
   function openPopover(kind, id) {
     pause();
+    if (popover !== kind) closePopover();
     popover = kind;
     select({ kind, id });
-    const view = popovers[kind];
-    arrangement.stageArea.append(view.el);
-    view.el.hidden = false;
-    arrangement.relayout();
-    view.update(shownFrame(), "open");
-    view.focus?.();
+    popovers[kind].focus();
   }
 
   function closePopover() {
     if (!popover) return;
     const view = popovers[popover];
-    const hadFocus = view.el.contains(doc.activeElement);
+    const hadFocus = [view.el, arrangement.tabs.row].some((el) => el.contains(doc.activeElement));
     const kind = popover;
     popover = null;
-    view.el.hidden = true;
-    arrangement.relayout();
+    ctx.removePanel(kind);
     if (!hadFocus) return;
     if (kind === "node") stage.focusNode(store.selection?.id);
     else stage.focusMessage(store.selection?.id);
@@ -60,7 +56,6 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, shown
 
   return {
     select, apply: applySelection, openPopover, closePopover, popover: () => popover,
-    update: (frame, why) => popovers[popover]?.update(frame, why),
     destroy: () => Object.values(popovers).forEach((view) => view.destroy?.()),
   };
 }

@@ -77,7 +77,7 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
     closer.hidden = !panel?.close;
     for (const [name, view] of Object.entries(views)) view.el.hidden = name !== sideTab();
     for (const [name, button] of tabButtons) {
-      button.hidden = name === "cluster" ? wide : idle(name);
+      button.hidden = name === "cluster" ? wide || Boolean(panel?.close) : idle(name);
       button.setAttribute("aria-selected", String(name === shown));
       button.tabIndex = name === shown ? 0 : -1;
     }

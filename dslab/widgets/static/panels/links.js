@@ -1,7 +1,8 @@
 // Links between servers: the matrix, ready-made cuts, and the quality of one link.
-import { chooseIn, h, menuOf, setAttrs } from "../shared/format.js";
+import { h, setAttrs } from "../shared/format.js";
 import { currentLeader } from "../shared/entries.js";
 import { hasLink } from "../stage/geometry.js";
+import { createLinkForm } from "./linkform.js";
 /** @import { Context } from "../shared/context.js" */
 
 const PRESETS = [["leader", "Isolate leader"], ["minority", "Majority, minority"], ["bridge", "Bridge node"], ["oneway", "One way"], ["ring", "Ring"]];
@@ -49,6 +50,7 @@ export function createLinksView(ctx) {
   const first = servers.findIndex((id) => spec.topology?.[id].length);
   let active = first < 0 ? [0, Math.min(1, servers.length - 1)] : [first, servers.indexOf(spec.topology[servers[first]][0])];
   let inFlight = "lost";
+  let selected = null;
   const flakyWords = h(doc, "span", { class: "ds-quiet" });
 
   const head = h(doc, "tr", { role: "row" }, h(doc, "th", { role: "columnheader" }, "from ↓ to →"), servers.map((id) => h(doc, "th", { role: "columnheader" }, id)));
@@ -61,22 +63,25 @@ export function createLinksView(ctx) {
   // the ready-made cuts have their shapes only where all links exist
   const presets = (spec.topology ? [] : PRESETS).filter(([name]) => may(["leader", "minority"].includes(name) ? "partition" : "cut"))
     .map(([name, text]) => h(doc, "button", { class: "ds-btn", type: "button", "data-preset": name, onclick: () => apply(name, text) }, text));
-  if (may("link")) presets.push(h(doc, "button", { class: "ds-btn", type: "button", "data-preset": "flaky", onclick: () => form.flaky() }, "Flaky link", flakyWords));
+  if (may("link")) presets.push(h(doc, "button", { class: "ds-btn", type: "button", "data-preset": "flaky", onclick: () => form.apply(FLAKY) }, "Flaky link", flakyWords));
   const heal = h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-verb": "heal", onclick: () => ctx.send("heal", {}) }, ctx.icon("heal"), "Heal");
   const rule = ctx.uid("rule");
   const rules = ["lost", "held"].map((value) => h(doc, "label", {}, h(doc, "input", { type: "radio", name: rule, value, checked: value === inFlight, onchange: () => { inFlight = value; } }), h(doc, "span", {}, value)));
-  const form = linkForm();
-  const el = h(doc, "div", { class: "ds-links" },
+  const form = createLinkForm(ctx, (source, target) => {
+    flakyWords.textContent = ` ${source} → ${target}`;
+    if (hasLink(spec, source, target)) active = [source, target].map((id) => servers.indexOf(id));
+    drawStops();
+  });
+  const el = h(doc, "div", { class: "ds-links" }, may("link") && !ctx.noKernel && form.el,
     matrix ? h(doc, "div", { class: "ds-matrix" }, table)
-      : h(doc, "p", { class: "ds-quiet" }, `${servers.length} servers have too many links for a matrix. Use a preset, or name one link below.`),
+      : h(doc, "p", { class: "ds-quiet" }, `${servers.length} servers have too many links for a table. Use a preset, or name one link above.`),
     ctx.noKernel ? h(doc, "p", { class: "ds-quiet" }, `Links cannot be changed: ${ctx.noKernel}.`) : h(doc, "div", { class: "ds-presets" },
       presets.length > 0 && h(doc, "h4", {}, "Presets"), presets, heal,
-      may("partition") && h(doc, "fieldset", {}, h(doc, "legend", {}, "In flight at a cut"), h(doc, "span", { class: "ds-seg2" }, rules))),
-    may("link") && !ctx.noKernel && form.el);
+      may("partition") && h(doc, "fieldset", {}, h(doc, "legend", {}, "Messages on a cut link are"), h(doc, "span", { class: "ds-seg2" }, rules))));
 
   function linkCell(from, to, r, c) {
     const cell = h(doc, "button", { class: "ds-lk", type: "button", role: "checkbox", "data-link": `${from}>${to}`, "aria-disabled": ctx.noKernel ? "true" : null,
-      onclick: () => toggle(from, to), onfocus: () => { active = [r, c]; form.choose(from, to); drawStops(); } });
+      onclick: () => toggle(from, to), onfocus: () => form.choose(from, to) });
     cells.set(`${r},${c}`, { cell, from, to });
     return cell;
   }
@@ -113,48 +118,6 @@ export function createLinksView(ctx) {
     for (const [place, { cell }] of cells) cell.tabIndex = place === active.join() ? 0 : -1;
   }
 
-  function linkForm() {
-    const number = (label, attrs) => [label, h(doc, "input", { class: "ds-input", type: "number", min: 0, step: "any", ...attrs })];
-    const picker = (label) => menuOf(doc, { class: "ds-input", "aria-label": label, onchange: () => fill() }, servers.map((id) => [id]));
-    const from = picker("From");
-    const to = picker("To");
-    const fields = { loss: number("Loss, %", { max: 100 }), low: number("Latency from, ms", {}), high: number("to, ms", {}), duplicate: number("Duplicate, %", { max: 100 }) };
-    const fifo = h(doc, "input", { type: "checkbox" });
-    const box = h(doc, "form", { class: "ds-linkform", onsubmit: (event) => { event.preventDefault(); submit(); } },
-      h(doc, "div", { class: "ds-row" }, from, "→", to),
-      Object.values(fields).map(([label, input]) => h(doc, "label", {}, h(doc, "span", {}, label), input)),
-      h(doc, "label", { class: "ds-check" }, fifo, h(doc, "span", {}, "in order")),
-      h(doc, "button", { class: "ds-btn ds-lab ds-out" }, "Apply"));
-
-    function write({ loss, latency, duplicate, fifo: ordered = false }) {
-      const range = [].concat(latency ?? []);
-      fields.loss[1].value = Math.round(100 * (loss ?? 0));
-      fields.low[1].value = range[0] ?? "";
-      fields.high[1].value = range.at(-1) ?? "";
-      fields.duplicate[1].value = Math.round(100 * (duplicate ?? 0));
-      fifo.checked = Boolean(ordered);
-    }
-
-    function fill() {
-      flakyWords.textContent = ` ${from.value} → ${to.value}`;
-      if (frame) write(frame.links.get(`${from.value}>${to.value}`) ?? {});
-    }
-
-    function submit() {
-      const value = (name) => (fields[name][1].value === "" ? null : Number(fields[name][1].value));
-      if (from.value === to.value) return ctx.say("A link needs two different servers.");
-      if (!hasLink(spec, from.value, to.value)) return ctx.notice(`${from.value} has no link to ${to.value}.`);
-      const args = { source: from.value, target: to.value };
-      if (value("low") !== null) args.latency = [value("low"), Math.max(value("low"), value("high") ?? value("low"))];
-      if (value("loss")) args.loss = value("loss") / 100;
-      if (value("duplicate")) args.duplicate = value("duplicate") / 100;
-      if (fifo.checked) args.fifo = true;
-      return ctx.send("link", args);
-    }
-
-    return { el: h(doc, "details", { class: "ds-quality" }, h(doc, "summary", {}, "Loss, latency and order of one link"), box), flaky() { write(FLAKY); submit(); }, choose(source, target) { chooseIn(from, source); chooseIn(to, target); fill(); } };
-  }
-
   function update(next) {
     frame = next;
     for (const { cell, from, to } of cells.values()) {
@@ -165,7 +128,12 @@ export function createLinksView(ctx) {
       cell.replaceChildren(...(state.cut ? [ctx.icon("cross")] : state.changed ? [h(doc, "span", { "aria-hidden": "true" }, state.loss ? `${state.loss}%` : "~")] : []));
     }
     heal.hidden = !frame.cut.size || !may("heal");
-    drawStops();
+    form.update(frame);
+    if (store.selection !== selected && store.selection?.kind === "link") {
+      const [source, target] = store.selection.id.split(">");
+      form.choose(source, target);
+    }
+    selected = store.selection;
   }
 
   form.choose(servers[active[0]], servers[active[1]]);

@@ -1,9 +1,11 @@
 // What a node or a message is, why, and what can be done to it.
 import { clockText, countText, durationText, h, markup, s } from "../shared/format.js";
-import { groupLetter, nodeView } from "../stage/glyphs.js";
+import { nodeView, sideOf } from "../stage/glyphs.js";
 import { eventWords, typeWords } from "./events.js";
 import { causeChain, effectChain, effectWords, fieldHistory, fieldName, fieldText, isMap, itemText, messageDiff, sparkPath } from "./causes.js";
 /** @import { Context } from "../shared/context.js" */
+
+const FIRST_VERBS = 4;
 
 // A map changes key by key: only what is new stands out.
 function mapNode(doc, value, old) {
@@ -30,18 +32,17 @@ function plainFieldNode(doc, value) {
     h(doc, "ol", { class: "ds-items" }, items.map(([name, item]) => h(doc, "li", {}, `${name}  ${itemText(item)}`))))];
 }
 
-// The frame both share: title, close button, Escape, focus that returns to where it came from.
+// The frame both share: title, verbs, Escape, focus that returns to where it came from.
 function popoverShell(ctx, name) {
   const { doc } = ctx;
   const id = ctx.uid(name);
   const title = h(doc, "b", { id });
   const line = h(doc, "span", {});
-  const body = h(doc, "div", { class: "ds-pop-body", tabindex: "0", role: "group", "aria-label": "Details" });
+  const body = h(doc, "div", { class: "ds-pop-body", role: "group", "aria-label": "Details" });
   const verbs = h(doc, "div", { class: "ds-pop-verbs" });
-  const el = h(doc, "div", { class: `ds-pop ds-pop-${name}`, role: "dialog", "aria-labelledby": id, hidden: true, onkeydown: onKey },
-    h(doc, "div", { class: "ds-pop-head" }, h(doc, "div", { class: "ds-pop-title" }, title, line),
-      h(doc, "button", { class: "ds-btn", type: "button", "aria-label": "Close", onclick: close }, ctx.icon("cross"))),
-    body, verbs);
+  const el = h(doc, "div", { class: `ds-pop ds-pop-${name}`, role: "group", tabindex: "-1", "aria-labelledby": id, hidden: true, onkeydown: onKey },
+    h(doc, "p", { class: "ds-pop-title" }, title, " ", line), verbs, body);
+  let allVerbs = false;
   let opener = null;
   let closeForm = null;
 
@@ -62,7 +63,7 @@ function popoverShell(ctx, name) {
   function focus() {
     const { activeElement } = el.getRootNode();
     if (activeElement && !el.contains(activeElement)) opener = activeElement;
-    (verbs.querySelector("button:not([aria-disabled])") ?? el.querySelector("button")).focus();
+    (verbs.querySelector("button:not([aria-disabled])") ?? el).focus();
   }
 
   /** A small form in place of the verbs: fields [[name, label, attributes]], then apply({name: text}). */
@@ -85,9 +86,9 @@ function popoverShell(ctx, name) {
     inputs[0][2].focus();
   }
 
-  /** Verb rows: possible ones in columns, the others below with their reason. */
-  function drawVerbs(list) {
-    const look = JSON.stringify(list.map(({ id: verb, name: words, why }) => [verb, words, why]));
+  /** The first verbs that are possible for `subject`; the others stand behind "More". */
+  function drawVerbs(subject, list) {
+    const look = JSON.stringify([subject, list.map(({ id: verb, name: words, why }) => [verb, words, why])]);
     if (verbs.dataset.look === look) return;
     const had = verbs.contains(el.getRootNode().activeElement);
     closeForm = null;
@@ -99,10 +100,18 @@ function popoverShell(ctx, name) {
     }
     const able = list.filter((verb) => !verb.why);
     const unable = list.filter((verb) => verb.why);
-    const many = unable.length > 2;
-    verbs.replaceChildren(h(doc, "div", {}, able.length > 0 && h(doc, "div", { class: "ds-verbs" }, able.map(verbButton)),
-      unable.length > 0 && h(doc, "div", { class: `ds-verbs ds-unable ${many ? "is-many" : ""}` }, unable.map(verbButton),
-        many && h(doc, "p", { class: "ds-quiet", "aria-hidden": "true" }, `Not now: ${unable.at(-1).why}.`))));
+    const buttons = [...able, ...unable].map(verbButton);
+    const rare = buttons.length > FIRST_VERBS + 1 ? buttons.splice(FIRST_VERBS) : [];
+    for (const button of rare) button.classList.add("is-rare");
+    const more = h(doc, "button", { class: "ds-verb", type: "button", onclick: () => unfold(!allVerbs) }, ctx.icon("more"), "More");
+    const grid = h(doc, "div", { class: "ds-verbs" }, buttons, rare.length > 0 && more, rare,
+      unable.length > 0 && h(doc, "p", { class: `ds-quiet ${able.length < buttons.length ? "" : "is-rare"}`, "aria-hidden": "true" }, `${unable[0].name} is unavailable: ${unable[0].why}.`));
+    function unfold(open) {
+      allVerbs = grid.classList.toggle("is-open", open);
+      more.setAttribute("aria-expanded", String(open));
+    }
+    unfold(allVerbs);
+    verbs.replaceChildren(grid);
     if (had) verbs.querySelector("button")?.focus();
   }
 
@@ -112,10 +121,10 @@ function popoverShell(ctx, name) {
       "aria-keyshortcuts": verb.why ? null : verb.key, title: ctx.spec.verb_table[verb.id]?.does.replaceAll("`", ""),
       onclick: () => (verb.why ? ctx.notice(`${verb.name} unavailable: ${verb.why}.`) : verb.run()),
     }, verb.icon && ctx.icon(verb.icon), h(doc, "span", {}, verb.name),
-    verb.why ? [h(doc, "span", { class: "ds-vh" }, " unavailable: "), h(doc, "span", { class: "ds-why" }, verb.why)] : verb.key && h(doc, "kbd", { "aria-hidden": "true" }, verb.key));
+    verb.why ? h(doc, "span", { class: "ds-vh" }, ` unavailable: ${verb.why}`) : verb.key && h(doc, "kbd", { "aria-hidden": "true" }, verb.key));
   }
 
-  return { el, title, line, body, focus, form, drawVerbs, close };
+  return { el, title, line, body, focus, form, drawVerbs };
 }
 
 /** @typedef {[verb: string, icon: string, name: string, key: string | null, run: () => void]} NodeVerbRow */
@@ -166,17 +175,23 @@ export function createNodePopover(ctx) {
     if (!node) return;
     shell.title.textContent = node.id;
     shell.line.textContent = nodeLineWords(node);
-    const look = `${store.branch.id} ${node.id} ${frame.event} ${store.watch?.get(node.id)}`;
+    const look = `${store.branch.id} ${node.id} ${frame.event} ${store.branch.digest}`;
     if (look !== shown) shell.body.replaceChildren(stateTable(node));
     shown = look;
-    shell.drawVerbs(nodeVerbs(node));
+    for (const field of el.querySelectorAll(".ds-field")) field.setAttribute("aria-pressed", String(field.dataset.field === store.beside));
+    shell.drawVerbs(node.id, nodeVerbs(node));
+  }
+
+  function showBeside(name) {
+    store.beside = store.beside === name ? null : name;
+    ctx.select(store.selection);
   }
 
   function nodeLineWords(node) {
     const view = nodeView(node, frame, store.trace, spec);
-    const group = groupLetter(frame.groups, node.id);
+    const side = sideOf(frame.groups, node.id);
     const role = view.term !== null && node.status === "up" ? `${view.line.replace(/, cut off$/, "")} ${node.fields.role === "leader" ? "of" : "in"} ${"term" in node.fields ? "term" : "view"} ${view.term}` : view.line;
-    return [role, group && `group ${group}`].filter(Boolean).join(", ");
+    return [role, side && `side ${side}`].filter(Boolean).join(", ");
   }
 
   function stateTable(node) {
@@ -189,8 +204,10 @@ export function createNodePopover(ctx) {
     const value = node.state[name];
     const changed = node.changed.includes(name) && JSON.stringify(node.before[name]) !== JSON.stringify(value);
     const cells = fieldNode(doc, value, node.before[name], changed);
-    if (store.watch?.get(node.id) === name) cells.push(h(doc, "span", { class: "ds-quiet" }, " watched"));
     const row = rowOf(doc, name, cells);
+    row.firstChild.replaceChildren(h(doc, "button", {
+      type: "button", class: "ds-field", "data-field": name, title: `Show ${fieldName(name)} beside every node`, onclick: () => showBeside(name),
+    }, fieldName(name)));
     const history = typeof value === "number" ? fieldHistory(store.trace, node.id, name, frame.event) : [];
     row.append(h(doc, "td", { class: "ds-spark" }, history.length > 1 && s(doc, "svg", { viewBox: "0 0 70 16", "aria-hidden": "true" },
       s(doc, "path", { d: sparkPath(history, frame.time_us) }))));
@@ -206,7 +223,7 @@ export function createNodePopover(ctx) {
     const timeout = () => (timers.length < 2 ? act("timeout")()
       : form("Make a timer run out", [["timer", "Timer", { choices: timers }]], (answer) => act("timeout", answer)()));
     /** @type {NodeVerbRow[]} */
-    const loyal = node.treason ? [["turn_loyal", "heal", "Make loyal", null, act("turn_loyal")]] : [];
+    const loyal = node.treason ? [["turn_loyal", "heal", "Make correct", null, act("turn_loyal")]] : [];
     /** @type {NodeVerbRow[]} */
     const rows = node.kind === "client" ? [["request", "request", "Request…", "C", askRequest]] : [
       ["crash", "crash", "Crash", "K", act("crash")],
@@ -216,9 +233,8 @@ export function createNodePopover(ctx) {
       ["step", "step", "Step this node", null, stepNode],
       ["skew", "clock", "Skew clock…", null, askSkew],
       ["lose_disk", "disk", "Lose disk", null, act("lose_disk")],
-      ["turn_traitor", "traitor", "Make traitor…", null, askTreason],
+      ["turn_traitor", "traitor", "Make faulty…", null, askTreason],
       ...loyal,
-      ["watch", "watch", "Watch field…", null, askWatch],
     ];
     /** @type {NodeVerbRow} */
     const restart = ["restart", "restart", "Restart", "R", act("restart")];
@@ -226,9 +242,9 @@ export function createNodePopover(ctx) {
     else if (!down && "bits" in node.fields) rows.splice(1, 0, ["leave", "minus", "Leave", "O", act("leave")]);
     if (down) rows.unshift(restart, ["restart", "restart", "Restart without disk", null, act("restart", { disk: false })]);
     else if (node.kind !== "client") rows.push(restart);
-    return rows.filter(([verb]) => verb === "step" || verb === "watch" || allowed(verb)).map(([verb, icon, name, key, run]) => ({
+    return rows.filter(([verb]) => verb === "step" || allowed(verb)).map(([verb, icon, name, key, run]) => ({
       id: name === "Restart without disk" ? "restart-without-disk" : verb, icon, name, key, run,
-      why: verb === "watch" ? null : verb === "step" ? (nextAt(node.id) < 0 ? "no later event" : null) : ctx.reason(verb, node.id),
+      why: verb === "step" ? (nextAt(node.id) < 0 ? "nothing more happens here" : null) : ctx.reason(verb, node.id),
     }));
 
     function askRequest() {
@@ -248,7 +264,7 @@ export function createNodePopover(ctx) {
     }
 
     function askTreason() {
-      form("Make it a traitor", [["behaviour", "Behaviour", { choices: ["silent", "equivocate", "corrupt", "delay"] }]], ({ behaviour }) => {
+      form("Make it faulty", [["behaviour", "Behaviour", { choices: ["silent", "equivocate", "corrupt", "delay"] }]], ({ behaviour }) => {
         const lies = ["fields", "It says", { class: "ds-input ds-wide", value: lastWords(), placeholder: "term=9; granted=true" }];
         const others = [...spec.servers, ...spec.clients ?? []].filter((id) => id !== node.id);
         const to = (required) => ["to", "Only to", { required, placeholder: others.slice(-2).join(" "), value: required ? others.at(-1 - (spec.clients ?? []).length) : "" }];
@@ -266,15 +282,6 @@ export function createNodePopover(ctx) {
         if (messages.from(k) === node.id && messages.sentEvent(k) <= frame.event) return lieText(messages.payload(k));
       }
       return "";
-    }
-
-    function askWatch() {
-      form("Watch a field", [["field", "Field", { choices: ["none", ...Object.keys(node.state)] }]], ({ field }) => {
-        store.watch ??= new Map();
-        if (field === "none") store.watch.delete(node.id);
-        else store.watch.set(node.id, field);
-        ctx.select({ kind: "node", id: node.id });
-      });
     }
 
     function stepNode() {
@@ -307,7 +314,7 @@ export function createMessageInspector(ctx) {
     const look = `${store.branch.id} ${store.branch.digest} ${k}`;
     if (look !== shown) shell.body.replaceChildren(...inspection(k));
     shown = look;
-    shell.drawVerbs(messageVerbs(frame, k));
+    shell.drawVerbs(k, messageVerbs(frame, k));
   }
 
   function fateWords(frame, k) {
@@ -354,7 +361,7 @@ export function createMessageInspector(ctx) {
       ["delay", "Delay…", null, delay], ["duplicate", "Twice", "U", act("duplicate")],
     ];
     return rows.filter(([verb]) => spec.verbs.includes(verb)).map(([verb, name, key, run]) => ({
-      id: verb, name, key, run, why: ctx.reason(verb, k) ?? (frame.flying.includes(k) ? null : "not in flight"),
+      id: verb, name, key, run, why: ctx.reason(verb, k) ?? (frame.flying.includes(k) ? null : "it is not in flight"),
     }));
   }
 

@@ -20,9 +20,9 @@
  * @property {(id: string) => boolean} hasTab
  * @property {(id: string, panel: Panel) => void} addPanel puts a tab in front of the others and shows it
  * @property {(id: string) => void} removePanel
- * @property {(id: string) => void} openNode opens the popover of a node
- * @property {(k: number) => void} openMessage opens the popover of a message
- * @property {() => void} close closes the popover
+ * @property {(id: string) => void} openNode opens the panel of a node
+ * @property {(k: number) => void} openMessage opens the panel of a message
+ * @property {() => void} close closes that panel
  * @property {(text: string) => void} say tells a screen reader
  * @property {(text: string) => void} notice shows and says a line; "" takes it away
  * @property {(name: string) => Element} icon
@@ -57,7 +57,7 @@
 /**
  * @typedef {object} View
  * @property {HTMLElement} el
- * @property {(frame: any, why: Why | "open") => void} update draws the state at the cursor; called only while it is on show
+ * @property {(frame: any, why: Why) => void} update draws the state at the cursor; called only while it is on show
  * @property {(us: number) => void} [tick] draws what moves between two events
  * @property {() => boolean} [idle] true while it has nothing to show; then it has no tab
  * @property {() => void} [focus]

@@ -24,7 +24,7 @@ export function createSpaceToolbar(ctx, model, on) {
   const segment = (axis, text) => h(doc, "button", { type: "button", class: "ds-btn ds-st-seg", "data-axis": axis, onclick: () => on.relayout({ axis }) }, text);
   const axes = [segment("time", "Time"), segment("rank", "Logical")];
   const turnButton = tool("turn", "Time to the right", "turn", () => on.relayout({ down: !model.options.down }));
-  const cutButton = tool("cut", "Cut", "partition", on.toggleCut);
+  const cutButton = tool("cut", "Cut", "partition", () => model.other || on.toggleCut());
   const filterButton = tool("filter", "Show", "watch", () => filterButton.setAttribute("aria-expanded", String(on.toggleFilter())));
   filterButton.setAttribute("aria-expanded", "false");
   const tableButton = tool("table", "As a table", "table", on.toggleTable);

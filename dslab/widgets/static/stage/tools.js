@@ -1,6 +1,8 @@
 // The stage tools: a client request, a partition drawn or chosen, and Heal while anything is cut.
+// The first two ask in the head of the lab, where they cover no server.
 
-import { h, icon, setAttrs, setText, listText } from "../shared/format.js";
+import { countText, h, icon, setAttrs, setText } from "../shared/format.js";
+import { hasLink } from "./geometry.js";
 
 /** `go`: request(command, to), partition(groups), heal(), startDraft(), stopDraft(), draftGroups(). */
 export function createTools(ctx, go) {
@@ -12,6 +14,10 @@ export function createTools(ctx, go) {
   const partition = tool("partition", "partition", "Partition", () => (go.drafting() ? go.stopDraft() : draft()));
   const heal = tool("heal", "heal", "Heal", go.heal, "ds-out");
   const el = h(doc, "div", { class: "ds-tools", role: "group", "aria-label": "Act on the cluster" }, request, partition, heal);
+  request.hidden = !spec.clients?.length;
+  partition.hidden = spec.servers.length < 2;
+  const asking = (title, line) => h(doc, "div", { class: "ds-ask-words" }, h(doc, "b", {}, title), line);
+  const cancel = (onclick) => h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick }, "Cancel");
 
   const command = h(doc, "input", { type: "text", "aria-label": "Command", value: "x=1", size: "8", spellcheck: "false" });
   const to = h(doc, "select", { "aria-label": "To" });
@@ -24,11 +30,11 @@ export function createTools(ctx, go) {
       openForm(false);
       go.request(command.value.trim(), to.value || null);
     },
-  }, h(doc, "b", {}, spec.clients?.[0] ?? "c1"), " asks ", command, to, h(doc, "button", { class: "ds-btn ds-solid", type: "submit" }, "Send"));
-  const words = h(doc, "span", {});
+  }, asking(`Request from ${spec.clients?.[0]}`), command, to, cancel(() => openForm(false)), h(doc, "button", { class: "ds-btn ds-solid", type: "submit" }, "Send"));
+  const words = h(doc, "p", {});
   const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.partition(go.draftGroups()) }, "Cut");
-  const hint = h(doc, "div", { class: "ds-ask", hidden: true, role: "group", "aria-label": "Partition tool" }, words, cut,
-    h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: () => go.stopDraft() }, "Cancel"));
+  const hint = h(doc, "div", { class: "ds-ask", hidden: true, role: "group", "aria-label": "Partition tool" },
+    asking("Partition: click the servers of one side", words), cancel(() => go.stopDraft()), cut);
 
   function draft() {
     const why = ctx.reason("partition");
@@ -45,13 +51,14 @@ export function createTools(ctx, go) {
       ctx.notice(`Request unavailable: ${why}.`);
       return;
     }
+    if (open && go.drafting()) go.stopDraft();
     if (open && form.hidden) opener = doc.activeElement;
     if (!open && form.contains(doc.activeElement)) (opener?.isConnected ? opener : request).focus();
     form.hidden = !open;
     request.setAttribute("aria-expanded", String(open));
     if (!open) return;
     const leader = [...go.frame().nodes.values()].find((node) => node.fields.role === "leader" && node.status === "up");
-    to.replaceChildren(h(doc, "option", { value: "" }, "to whoever it knows"),
+    to.replaceChildren(h(doc, "option", { value: "" }, "to any server"),
       ...spec.servers.map((id) => h(doc, "option", { value: id, selected: id === (target ?? leader?.id) }, `to ${id}`)));
     command.focus();
     command.select();
@@ -68,10 +75,19 @@ export function createTools(ctx, go) {
         "aria-disabled": String(Boolean(why)), "aria-label": why ? `${button.dataset.name} unavailable: ${why}` : button.dataset.name,
       });
     }
-    const groups = drafting && go.draftGroups();
-    cut.hidden = !groups;
-    if (drafting) setText(words, groups ? groups.map((group) => listText(group)).join(" | ") : "Draw a line across links, or choose servers for group B.");
+    if (drafting) showDraft(go.draftGroups());
+  }
+
+  function showDraft(groups) {
+    setText(words, groups?.map((group) => group.join(" ")).reverse().join(" | ") ?? "You can also draw a line across the links.");
+    setText(cut, groups ? `Cut ${countText(linksBetween(groups, spec), "link")}` : "Cut");
+    setAttrs(cut, { "aria-disabled": String(!groups) });
   }
 
   return { el, form, hint, update, openForm, closeForm: () => openForm(false), isOpen: () => !form.hidden };
+}
+
+function linksBetween(groups, spec) {
+  const linked = (a, others) => others.filter((b) => hasLink(spec, a, b) || hasLink(spec, b, a));
+  return groups.flatMap((group, i) => group.flatMap((id) => linked(id, groups.slice(i + 1).flat()))).length;
 }
