@@ -28,8 +28,9 @@ ON_ITS_WAY = Case(
     "a chain of three; x=2 has not reached the tail, which is asked for x. For latency=10, disk=0.",
     [
         _at(300, "request", command="x=1", to="n1"),
-        _at(600, "request", command="x=2", to="n1"),
-        _at(612, "request", command="x", to="n3", client="c2"),
+        _at(580, "link", source="n2", target="n3", latency=60),     # slower than the tail's question to the master
+        _at(585, "request", command="x=2", to="n1"),
+        _at(592, "request", command="x", to="n3", client="c2"),
         _at(900, "crash", node="n2"),
         _at(905, "request", command="x=3", to="n1"),
     ],
