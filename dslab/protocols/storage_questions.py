@@ -6,218 +6,136 @@ An option is (id, text, feedback) and, where it is a misconception, its catalogu
 from __future__ import annotations
 
 OTHER_CLIENT = {
-    "question": "c1 has its answer: x=1 is written. Now c2 asks n3, which is far away, and gets 0. Every client sees "
-    "its "
-    "own operations in order. Could one register have answered all this?",
+    "question": "c1 has written x=1 and received its reply. After that, c2 reads x at n3 and gets 0. Could a "
+                "store with only one copy of x answer like this?",
     "options": [
-        (
-            "linearizable",
-            "Yes: c1 sees its order, c2 sees its own, and nobody sees anything go backwards.",
-            "That is sequential consistency. A register in one place would not have answered 0 after x=1 was over, "
-            "whoever asks.",
-            "S1",
-        ),
-        (
-            "no",
-            "No: the write was over before the read began.",
-            "Real time between clients counts. c1 can call c2 on the telephone, and then both know that something is "
-            "wrong.",
-        ),
-        (
-            "overlap",
-            "Yes: the news of the write was still on its way, so the two operations overlap.",
-            "An operation ends when its client has the answer. What servers still do behind it is no part of it.",
-            "S3",
-        ),
+        ("linearizable", "Yes, each client sees its own order.",
+         "That is enough for sequential consistency. But a single copy would return 1 to every client once "
+         "the write is complete.", "S1"),
+        ("no", "No, the read began after the write.",
+         "The write was complete before the read began, so a single copy would already hold 1. This is also "
+         "true if another client reads."),
+        ("overlap", "Yes, the write was still on its way.",
+         "An operation ends when its client gets the reply. Later messages between the servers do not make it "
+         "last longer.", "S3"),
     ],
     "right": "no",
     "reveal": 262,
 }
 
 IDENTITY = {
-    "question": "v is 121 by now. c3 wants to be sure that it knows the newest version and asks n3 to set v from 119 "
-    "to "
-    "119. n3 answers such a question itself, because it changes nothing, as it does with reads. What does c3 hear?",
+    "question": "v was 119 and is now 121. c3 asks n3: “If v is 119, set it to 119.” This changes nothing, so "
+                "n3 answers from its own copy. What is the reply?",
     "options": [
-        (
-            "refused",
-            "False: a compare-and-set always looks at the newest value.",
-            "It looks at the state that it is put in order with. Here that is a copy which still holds 119.",
-            "S2",
-        ),
-        (
-            "done",
-            "True, although another client was told the same about 121 before.",
-            "The order of all operations has c3's before c1's second write. Sequentially consistent, and stale: a "
-            "compare-and-set proves something about a moment, and nobody said which.",
-        ),
-        (
-            "waits",
-            "Nothing, until n3 has heard of 121.",
-            "n3 does not know that there is something to wait for.",
-        ),
+        ("refused", "False, which means that v was not 119.",
+         "n3 compares with its own copy, and the write of 121 has not arrived there yet.", "S2"),
+        ("done", "True, which means that v was 119.",
+         "n3's copy still holds 119. Sequential consistency allows this reply, so it does not prove that c3 "
+         "knows the newest value."),
+        ("waits", "There is none until n3 has heard of 121.",
+         "n3 does not know that a newer value exists, so it has no reason to wait."),
     ],
     "right": "done",
     "reveal": 287,
 }
 
 WANDERS = {
-    "question": "x was 3 and is 5. All copies have the same writes in the same order, so they will agree in the end. "
-    "c2 "
-    "reads 5 at n2, and now asks n3, then n2 again. What does it see in all?",
+    "question": "x was 3 and is now 5. All copies get the same writes in the same order. c2 has read 5 at n2. "
+                "Next it reads at n3, and then at n2 again. What does it see?",
     "options": [
-        (
-            "forward",
-            "5, 5, 5: what somebody has seen does not get older.",
-            "Nobody told n3 what c2 has seen. Eventual consistency promises the end, not the way there.",
-            "S10",
-        ),
-        (
-            "back",
-            "5, 3, 5.",
-            "Each copy only goes forward; a client that goes from copy to copy need not.",
-        ),
-        (
-            "newest",
-            "5, then nothing until n3 has caught up, then 5.",
-            "That is what a session does: the client says how far it has seen. This one does not.",
-        ),
+        ("forward", "It sees 5, 5 and 5.",
+         "n3 still has 3, and it does not know what c2 has seen. Eventual consistency guarantees only that "
+         "the copies agree in the end.", "S10"),
+        ("back", "It sees 5, 3 and 5.",
+         "The write of 5 has not reached n3 yet. No copy goes back to an older value, but a client can when "
+         "it changes servers."),
+        ("newest", "It waits until n3 has 5.",
+         "n3 could wait if c2 told it which version it has seen. This client does not do that."),
     ],
     "right": "back",
     "reveal": 307,
 }
 
 ONE_MORE = {
-    "question": "Sixty keys lie on five servers: key number h on server h % 5. A sixth server joins, so it is h % 6 "
-    "now. How "
-    "many of the keys change their server?",
+    "question": "Five servers hold 60 keys, with two copies each. A key's owner is server number hash % 5. A "
+                "sixth server joins, so this becomes hash % 6. How many keys get a new owner?",
     "options": [
-        (
-            "sixth",
-            "About ten: the sixth server gets its share.",
-            "It does get its share. But nearly every other key gets another remainder too, and moves between old "
-            "servers.",
-            "S11",
-        ),
-        (
-            "most",
-            "About fifty.",
-            "h % 5 and h % 6 agree for 5 of every 30 numbers. A sixth stays, five sixths move.",
-        ),
-        (
-            "half",
-            "About thirty: remainders are random, so it is even chances.",
-            "Two random remainders agree once in six, not once in two.",
-            "S11",
-        ),
+        ("sixth", "About 10 keys.",
+         "The new server gets about 10 keys. But most of the other keys get a new remainder too, and move "
+         "between the old servers.", "S11"),
+        ("most", "About 50 keys.",
+         "A key keeps its owner only if hash % 5 equals hash % 6. That is true for 5 of every 30 numbers."),
+        ("half", "About 30 keys.",
+         "The two remainders are equal for only one key in six. All other keys get a new owner.", "S11"),
     ],
     "right": "most",
     "reveal": 3_200,
 }
 
 CROWDED = {
-    "question": "Eight servers stand on the ring, each at the hash of its name. 120 keys with two copies each make 30 "
-    "for each "
-    "server on average. How many has the fullest one?",
+    "question": "Eight servers are placed on a ring by the hashes of their names. They store 240 copies of "
+                "keys, which is 30 each on average. How many does the fullest server get?",
     "options": [
-        (
-            "even",
-            "A few more than 30: hashes are spread evenly.",
-            "Each point is as likely anywhere as elsewhere, and that makes arcs very unequal: the longest of eight is "
-            "about "
-            "2.7 times the mean.",
-            "S12",
-        ),
-        (
-            "double",
-            "About twice as many.",
-            "The longest of n random arcs is about (1 + 1/2 + ... + 1/n) times the mean. A hundred points per server "
-            "make "
-            "sums of arcs, which are nearly equal.",
-        ),
-        (
-            "all",
-            "Nearly all: most keys fall into one arc.",
-            "That unequal it is not; but look at the emptiest one.",
-        ),
+        ("even", "About 35 copies.",
+         "Eight random positions leave gaps of very different sizes. Here the fullest server gets 57 copies, "
+         "and the emptiest gets 3.", "S12"),
+        ("double", "About 60 copies.",
+         "It gets 57, because random positions leave gaps of very different sizes. With many positions for "
+         "each server, the shares become nearly equal."),
+        ("all", "About 120 copies.",
+         "The gaps differ a lot, but not that much. The fullest server gets 57 copies, and the emptiest gets "
+         "3."),
     ],
     "right": "double",
     "reveal": 4_700,
 }
 
 NEAREST = {
-    "question": "Kademlia: n1 to n6 stand at 1, 4, 7, 10, 12 and 15. Which is the nearest to the key 8, by exclusive "
-    "or?",
+    "question": "n1 to n6 have the positions 1, 4, 7, 10, 12 and 15. In Kademlia, the distance between two "
+                "numbers is their exclusive or (XOR). Which server is nearest to the key 8?",
     "options": [
-        (
-            "n3",
-            "n3, at 7: it stands next to it.",
-            "0111 and 1000 differ in every bit: their distance is 15, the longest there is.",
-            "S13",
-        ),
-        (
-            "n4",
-            "n4, at 10.",
-            "1010 and 1000 share their first two bits; 8 xor 10 = 2.",
-        ),
-        (
-            "n5",
-            "n5, at 12: the first one clockwise would be 10, and this is the opposite.",
-            "1100 shares one bit with 1000, 1010 shares two.",
-        ),
+        ("n3", "n3, at position 7.",
+         "In binary, 7 is 0111 and 8 is 1000. They differ in every bit, so their distance is 15, the largest "
+         "possible.", "S13"),
+        ("n4", "n4, at position 10.",
+         "In binary, 10 is 1010 and 8 is 1000. Their XOR is 0010, so the distance is 2."),
+        ("n5", "n5, at position 12.",
+         "In binary, 12 is 1100 and 8 is 1000, so their distance is 4. The distance from 10 to 8 is only 2."),
     ],
     "right": "n4",
     "reveal": 102,
 }
 
 DELETED = {
-    "question": "n1, n2 and n3 hold tea. c1 deletes it at n1, which takes it out of its store and says ok. Every fifth "
-    "of a second two sites compare all they have, and the newer entry wins. Who holds tea in the end?",
+    "question": "All three servers have the key tea. c1 deletes it at n1, which removes the entry. The "
+                "servers regularly compare their entries and keep the newer ones. Which servers have tea in "
+                "the end?",
     "options": [
-        (
-            "nobody",
-            "Nobody: the delete is the newest thing that happened to it, so it spreads.",
-            "A change spreads as an entry with a stamp. n1 holds nothing for tea, so it has nothing to send.",
-        ),
-        (
-            "two",
-            "n2 and n3: n1 has deleted it, the others have not heard.",
-            "n2 compares, finds that n1 lacks tea, and sends it. That is what it would do if n1 had never had it.",
-        ),
-        (
-            "all",
-            "All three.",
-            "To the comparison, deleted and never heard of look alike, so n1 is given its tea again. A delete must "
-            "leave something behind that is newer: a tombstone.",
-        ),
+        ("nobody", "None of them.",
+         "The servers exchange only entries. n1 has no entry for tea, so it cannot tell the others about the "
+         "deletion."),
+        ("two", "Only n2 and n3.",
+         "n1 now looks like a server that has never heard of tea. So it gets the entry back from n2."),
+        ("all", "All three.",
+         "n1 has no entry for tea, so it takes n2's. To prevent this, a deletion has to leave a newer entry, "
+         "called a tombstone."),
     ],
     "right": "all",
     "reveal": 727,
 }
 
 ON_ITS_WAY = {
-    "question": "A chain: n1 (head), n2, n3 (tail). x=2 is stored at n1 and n2 and on its way to n3, which holds x=1. "
-    "Now c2 "
-    "asks n3, the tail, for x. What is it told, and is it right?",
+    "question": "x is 1, and the write x=2 is travelling down the chain n1, n2, n3. The tail n3 answers c2's "
+                "read when only n1 and n2 have the new value. What does c2 get?",
     "options": [
-        (
-            "two",
-            "2: two of three have it.",
-            "Nobody counts here. What the tail has is done, and nothing else.",
-            "S6",
-        ),
-        (
-            "one-right",
-            "1, rightly.",
-            "The write is not over before the tail has it, so the read may stand before it; and nobody has been told "
-            "2.",
-        ),
-        (
-            "one-stale",
-            "1, which is stale: the write began earlier.",
-            "Operations that overlap may stand in either order; when they began does not decide.",
-            "S3",
-        ),
+        ("two", "It gets 2, which is linearizable.",
+         "A chain does not count copies. The tail answers with its own value, and that is still 1.", "S6"),
+        ("one-right", "It gets 1, which is linearizable.",
+         "The write is not complete until it reaches the tail. The two operations overlap, so the read may "
+         "take effect first."),
+        ("one-stale", "It gets 1, which is not linearizable.",
+         "The write began first, but it is not complete yet. Operations that overlap may take effect in "
+         "either order.", "S3"),
     ],
     "right": "one-right",
     "reveal": 633,

@@ -22,8 +22,8 @@ SOURCE = Path(__file__).resolve().parents[2] / "notebooks" / "source" / "02_cons
 LESSONS = {
     "elections": ("election-predict-bully", "one", "cannot tell a slow n5 from a dead one"),
     "paxos": ("paxos-predict-own-mind", "w", "chosen already"),
-    "why it may never end": ("flp-predict-duel", "two", "four messages"),
-    "raft": ("raft-predict-commit", "yes", "n5's last entry is of a newer term"),
+    "why it may never end": ("flp-predict-duel", "two", "the next one always comes first"),
+    "raft": ("raft-predict-commit", "yes", "n5's last entry is from a newer term"),
     "reads": ("reads-predict-new", "one", "does not know that it is committed"),
     "liars": ("liars-predict-five", "safer", "share only the liar"),
 }

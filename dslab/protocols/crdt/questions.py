@@ -8,27 +8,16 @@ from __future__ import annotations
 # ---- TWO_COUNT with crdt.variants.SingleTotal
 
 ONE_TOTAL = {
-    "question": "n1 has added 3, and n2 has added 5. Each replica keeps one total, and whoever hears of a larger one "
-    "takes "
-    "it. n1 and n2 tell each other. What do they show?",
+    "question": "n1 has added 3, and n2 has added 5. Each replica keeps one total, and a merge takes the "
+                "larger total. What do they show after they have exchanged their states?",
     "options": [
-        (
-            "eight",
-            "8: three and five.",
-            "Nobody adds anything here. n2 holds 5 and hears of 3, which is not larger, so the 3 is never counted.",
-            "S17",
-        ),
-        (
-            "five",
-            "5.",
-            "The larger of the two. Both agree, and 3 is lost: a total does not say whose it is.",
-        ),
-        (
-            "differ",
-            "n1 shows 3 and n2 shows 5.",
-            "The maximum is the same on both sides: merging makes them agree. What they agree on is the trouble.",
-            "S17",
-        ),
+        ("eight", "Both show 8.",
+         "This merge does not add. n2 has 5 and receives 3, so it keeps 5.", "S17"),
+        ("five", "Both show 5.",
+         "Both take the larger total, so n1's 3 is lost. A single total does not say which additions it "
+         "includes."),
+        ("differ", "They show 3 and 5.",
+         "Both replicas take the larger of 3 and 5. They agree, although the total is wrong.", "S17"),
     ],
     "right": "five",
     "reveal": 112,
@@ -37,27 +26,17 @@ ONE_TOTAL = {
 # ---- DELIVERED_TWICE with crdt.variants.AddsUp
 
 TWICE = {
-    "question": "n1 has added 3, and n2 has added 5. Now merging adds what the other has, slot by slot. The state of "
-    "n2 "
-    "reaches n1 twice. What does n1 show?",
+    "question": "n1 has added 3, and n2 has added 5. This time, a merge adds the other replica's numbers to "
+                "its own. n2's state reaches n1 twice. What does n1 show?",
     "options": [
-        (
-            "eight",
-            "8: three and five.",
-            "It would, if the state had come once. The second copy is added as well: 3 + 5 + 5.",
-            "S16",
-        ),
-        (
-            "thirteen",
-            "13.",
-            "3 + 5 + 5. The network may deliver twice, so the second merge of the same state must change nothing.",
-        ),
-        (
-            "refuses",
-            "8: n1 notices that it has merged this state before.",
-            "It could, if it kept a list of all states it has merged. A merge that takes the larger needs no list.",
-            "S16",
-        ),
+        ("eight", "8, because the clients added 3 and 5.",
+         "n1 shows 8 after the first copy. Then it adds the second copy too, which makes 13.", "S16"),
+        ("thirteen", "13, because it merges both copies.",
+         "n1 computes 3 + 5 + 5. A network can duplicate messages, so merging the same state again must "
+         "change nothing."),
+        ("refuses", "8, because it recognises the copy.",
+         "n1 does not check whether it has merged this state before. A merge that takes the maximum would not "
+         "need such a check.", "S16"),
     ],
     "right": "thirteen",
     "reveal": 75,
@@ -66,28 +45,17 @@ TWICE = {
 # ---- BOTH_SELL with crdt.variants.Sells
 
 LAST_ONE = {
-    "question": "One piece is in stock, and n1 and n2 both know it. Each counts in slots of its own, and sells only "
-    "if it "
-    "sees at least one. Both sell at the same time, then tell each other. What do they show?",
+    "question": "One item is in stock. A replica sells an item only if its counter shows at least 1. n1 and "
+                "n2 each get an order at the same time. What do they show after merging?",
     "options": [
-        (
-            "zero",
-            "0: one of the two sales is refused.",
-            "By whom? Each saw one piece when it was asked, and did not wait for the other.",
-            "S18",
-        ),
-        (
-            "minus",
-            "-1, both.",
-            "They agree, as promised, and on something that must not be. Agreeing in the end guards no limit.",
-        ),
-        (
-            "differ",
-            "They cannot agree: one of them has sold what was not there.",
-            "They do agree: both merge the same slots. The counter has kept its promise; nobody had promised the "
-            "limit.",
-            "S18",
-        ),
+        ("zero", "Both show 0.",
+         "Neither order was refused. Each replica saw one item and sold it without asking the other.", "S18"),
+        ("minus", "Both show -1.",
+         "Each replica sold the last item, and the merge counts both sales. The replicas agree, but that does "
+         "not keep the stock from falling below 0."),
+        ("differ", "They never agree.",
+         "Both merge the same updates, so both show -1. The counter guarantees that they agree, but it knows "
+         "nothing about a limit.", "S18"),
     ],
     "right": "minus",
     "reveal": 190,
@@ -96,28 +64,16 @@ LAST_ONE = {
 # ---- TWO_CARTS with the last writer winning
 
 CARTS = {
-    "question": "A customer puts milk into the cart at n1, and bread at n2, before the two have heard of each other. "
-    "The "
-    "last writer wins. Both writes were acknowledged. What is in the cart?",
+    "question": "A customer puts milk into an empty cart at n1, and bread at n2, before the replicas exchange "
+                "messages. Both writes succeed. The last writer wins. What is in the cart in the end?",
     "options": [
-        (
-            "both",
-            "Milk and bread: merging keeps both.",
-            "A register holds one value, and this one keeps the write with the higher tag. The other one is gone.",
-            "S9",
-        ),
-        (
-            "one",
-            "Bread only.",
-            "Numbers are equal, and n2 stands after n1, so bread wins. Milk was acknowledged, and nobody will ever "
-            "know.",
-        ),
-        (
-            "conflict",
-            "Nothing until somebody settles the conflict.",
-            "Nothing here notices a conflict: a tag says which write is higher, not whether it had seen the other.",
-            "S9",
-        ),
+        ("both", "Both items.",
+         "The register holds only one value. It keeps the write with the higher tag and discards the other.", "S9"),
+        ("one", "One item.",
+         "Both tags have the same number, so the higher name decides, and n2's bread wins. The milk is lost "
+         "without a warning."),
+        ("conflict", "No item.",
+         "The register does not notice a conflict. It compares the two tags and keeps the bread.", "S9"),
     ],
     "right": "one",
     "reveal": 100,
@@ -126,28 +82,15 @@ CARTS = {
 # ---- ADD_AND_REMOVE with an OR-set
 
 WHO_WINS = {
-    "question": "Both replicas of an OR-set hold milk. n1 removes milk while n2 adds it once more. Then they tell each "
-    "other. Do they hold milk?",
+    "question": "Both replicas of an OR-set contain milk. n2 adds milk again. n1 removes milk before it hears "
+                "of this. Is milk in the set after they have merged?",
     "options": [
-        (
-            "no",
-            "No: removed is removed.",
-            "In a 2P-set, yes, and for ever. Here a remove takes away the tags that it has seen, and n2's new one was "
-            "not "
-            "among them.",
-            "S19",
-        ),
-        (
-            "later",
-            "It depends on which of the two came later.",
-            "No clock is asked. Whenever it was, n1 had not seen n2's second add.",
-            "S19",
-        ),
-        (
-            "yes",
-            "Yes.",
-            "n1's remove was about the adds that it had seen. n2's second add was none of them.",
-        ),
+        ("no", "No, the removal wins.",
+         "n1 removes only the tags that it has seen. n2's addition has a new tag, which stays in the set.", "S19"),
+        ("later", "The later operation wins.",
+         "The removal was later here, but the milk stays. An OR-set does not compare times.", "S19"),
+        ("yes", "Yes, the addition wins.",
+         "Each addition gets its own tag. n1 had not seen n2's new tag, so it did not remove it."),
     ],
     "right": "yes",
     "reveal": 310,
@@ -156,25 +99,16 @@ WHO_WINS = {
 # ---- ADDED_AGAIN with a 2P-set
 
 BACK_AGAIN = {
-    "question": "A client adds milk, removes it, and adds it again, all at one replica of a 2P-set. Does it hold milk?",
+    "question": "A client adds milk to a 2P-set, removes it, and adds it again, all at n1. Which replicas "
+                "have milk in the end?",
     "options": [
-        (
-            "yes",
-            "Yes: it was added last.",
-            "A 2P-set keeps what was removed in a second set, and what is in there never comes back.",
-            "S19",
-        ),
-        (
-            "no",
-            "No, and it never will again.",
-            "Its tombstone stays. An OR-set would hold it: each add has a tag of its own.",
-        ),
-        (
-            "here",
-            "Here yes, and at the other replica no.",
-            "Both keep the same two sets, so both show the same.",
-            "S19",
-        ),
+        ("yes", "Both have it.",
+         "A 2P-set keeps removed elements in a second set. An element in that set can never come back.", "S19"),
+        ("no", "Neither has it.",
+         "Milk stays in the set of removed elements forever. An OR-set would allow it back, because each "
+         "addition gets its own tag."),
+        ("here", "Only n1 has it.",
+         "n1 remembers the removal too. Both replicas end with the same two sets, so neither shows milk.", "S19"),
     ],
     "right": "no",
     "reveal": 90,
@@ -183,28 +117,17 @@ BACK_AGAIN = {
 # ---- REMOVED_BEFORE_ADDED with crdt.variants.RunsAtOnce
 
 OVERTAKEN = {
-    "question": "Replicas send operations and run them as they arrive, each once. n1 adds milk; n2 hears of it and "
-    "removes "
-    "it. At n3 the remove arrives before the add. What does n3 hold in the end?",
+    "question": "Replicas run each operation once, as soon as it arrives. n1 adds milk. n2 hears of this and "
+                "removes it. At n3, the removal arrives first. Does n3 have milk in the end?",
     "options": [
-        (
-            "nothing",
-            "Nothing: these operations commute.",
-            "Concurrent ones do. A remove and the add that it has seen are not concurrent: their order is not free.",
-            "S20",
-        ),
-        (
-            "milk",
-            "Milk, for ever.",
-            "The remove found nothing to remove, and the add came after it. n3 had to wait for what the remove had "
-            "seen.",
-        ),
-        (
-            "again",
-            "Milk, until the remove is sent again.",
-            "It has run, and is not run twice. Nothing will remove this milk.",
-            "S20",
-        ),
+        ("nothing", "No, the order does not matter.",
+         "Only concurrent operations may run in any order. This removal depends on the addition, so it has to "
+         "run after it.", "S20"),
+        ("milk", "Yes, and it keeps the milk.",
+         "The removal found nothing to remove, and then the addition arrived. n3 should have held the removal "
+         "back until then."),
+        ("again", "Only until the removal is sent again.",
+         "n3 has already run the removal, and it runs no operation twice. So the milk stays.", "S20"),
     ],
     "right": "milk",
     "reveal": 125,
@@ -213,27 +136,15 @@ OVERTAKEN = {
 # ---- COUNTED_TWICE with crdt.variants.RunsAgain
 
 COPY = {
-    "question": "Replicas of a counter send operations: n1 adds 3, and the message to n2 arrives twice. n2 runs "
-    "whatever "
-    "arrives. What does n2 show?",
+    "question": "The replicas of a counter send each other operations, and run every one that arrives. n1 "
+                "adds 3, and its message reaches n2 twice. What does n2 show?",
     "options": [
-        (
-            "three",
-            "3: a copy does no harm.",
-            "A copy of a state does none, because merging takes the larger. A copy of `add 3` adds 3.",
-            "S20",
-        ),
-        (
-            "six",
-            "6.",
-            "n2 cannot tell a copy from a second update, unless updates have numbers.",
-        ),
-        (
-            "repaired",
-            "6, until n1 tells it that it has 3.",
-            "n1 never sends its total here. Replicas that send operations have nothing else to compare.",
-            "S20",
-        ),
+        ("three", "It shows 3 and stays at 3.",
+         "Merging the same state twice does no harm. But this message is an operation, and each copy adds 3.", "S20"),
+        ("six", "It shows 6 and stays at 6.",
+         "n2 adds 3 for each copy. It should check the operation's number and ignore the second copy."),
+        ("repaired", "It shows 6, and later 3.",
+         "n1 sends only operations and never its total, so n2 does not notice the difference.", "S20"),
     ],
     "right": "six",
     "reveal": 35,

@@ -9,7 +9,7 @@ HOW_MANY_WAVES = {
          "Six messages would be enough. But a sender can't know which neighbours already have the wave."),
         ("links", "9, one on each link.",
          "n1 and n2 each send the wave before the other's message arrives. Their link carries two messages."),
-        ("crossing", "12, one on some links and two on the others.",
+        ("crossing", "12, one or two on each link.",
          "The six links to a parent carry one message each. The other three carry one in each direction."),
         ("both", "18, two on each link.",
          "A server sends nothing back to its parent, so six links carry only one message."),

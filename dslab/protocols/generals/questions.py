@@ -6,62 +6,33 @@ An option is (id, text, feedback) and, where it is a misconception, its catalogu
 from __future__ import annotations
 
 THREE = {     # THREE_LIEUTENANT and THREE_COMMANDER
-    "question": "Three generals, one of them a traitor. n2 has heard *attack* from the commander n1, and n3 tells "
-    "it that the commander said *retreat*. What should n2 do?",
+    "question": "One of three generals is faulty. The commander n1 tells n2 “attack”, but n3 says that it "
+                "heard “retreat”. Which choice is always right for n2?",
     "options": [
-        (
-            "attack",
-            "Attack: the commander's own word counts more.",
-            "Then n1, if it is the traitor, has n2 attack alone: n3 has heard retreat from it, and by the same rule "
-            "retreats.",
-            "C34",
-        ),
-        (
-            "retreat",
-            "Retreat: in doubt, take the order that is agreed on for that.",
-            "Then n3, if it is the traitor, makes n2 disobey a loyal commander.",
-            "C32",
-        ),
-        (
-            "none",
-            "Whatever it does is wrong in one of two cases that look the same to it.",
-            "If n3 lies, n2 must attack; if n1 lies, it must do as n3. It hears the same in both, so without "
-            "signatures three generals cannot stand one traitor, whatever the rule.",
-        ),
-        (
-            "ask",
-            "Ask n1 and n3 once more.",
-            "The traitor says the same again, and the loyal one, too.",
-            "C35",
-        ),
+        ("attack", "Attack, as the commander said.",
+         "If n1 is faulty, it really told n3 “retreat”. Then n3 obeys too, and n2 attacks alone.", "C34"),
+        ("retreat", "Retreat, to be on the safe side.",
+         "If n3 is faulty, n2 then disobeys a correct commander.", "C32"),
+        ("none", "No choice is always right.",
+         "If n3 lies, n2 must attack. If n1 lies, n2 must do the same as n3. But n2 receives the same "
+         "messages in both cases."),
+        ("ask", "Ask n1 and n3 once more.",
+         "Both can repeat what they said, so n2 learns nothing new.", "C35"),
     ],
     "right": "none",
     "reveal": 60,
 }
 
 FOUR = {      # COMMANDER_LIES
-    "question": "Four generals. The commander n1 is a traitor: it says *attack* to n2 and n3, and *retreat* to n4. "
-    "The lieutenants tell one another what they heard. What do they do?",
+    "question": "The faulty commander n1 tells n2 and n3 “attack”, and it tells n4 “retreat”. These three "
+                "then tell each other what they heard. What do they do?",
     "options": [
-        (
-            "split",
-            "n2 and n3 attack, n4 retreats: each obeys what it heard.",
-            "That is why they ask one another: each of the three ends with the same words, attack, attack and "
-            "retreat.",
-            "C34",
-        ),
-        (
-            "attack",
-            "All three attack.",
-            "Each holds the same three words, two for attack, so the same majority.",
-        ),
-        (
-            "retreat",
-            "All three retreat, because somebody has lied.",
-            "They could agree on that, too; but then one traitor, even a lieutenant, could stop every attack of a "
-            "loyal commander.",
-            "C35",
-        ),
+        ("split", "Only n2 and n3 attack.",
+         "n4 also hears “attack” from n2 and from n3, and it follows this majority.", "C34"),
+        ("attack", "All three attack.",
+         "Each of them has heard “attack” twice and “retreat” once, so all find the same majority."),
+        ("retreat", "All three retreat.",
+         "If any lie made them retreat, one faulty general could stop every attack of a correct commander.", "C35"),
     ],
     "right": "attack",
     "reveal": 60,

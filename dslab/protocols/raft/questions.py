@@ -7,86 +7,52 @@ not in the notebook, where the answer would be read before the question.
 from __future__ import annotations
 
 VOTER = {
-    "question": "n3 voted for n1 in term 1. It crashes and restarts at once. Then n2 asks it for a vote, in "
-    "term 1. What does n3 answer?",
+    "question": "n3 has voted for n1 in term 1. It crashes and restarts at once. Then n2 asks for its vote, "
+                "also in term 1. What does n3 do?",
     "options": [
-        (
-            "yes",
-            "Yes: its memory is empty, so it has voted for nobody.",
-            "Many think so. Then n1 and n2 would both lead term 1, because n3 would have voted twice. Term "
-            "and vote are on the disk before the answer leaves.",
-            "C9",
-        ),
-        (
-            "no",
-            "No: it has voted in this term.",
-            "Its vote was on its disk before the answer left, so the restart forgot nothing.",
-        ),
-        (
-            "wait",
-            "Nothing before term 2: a restarted server sits the term out.",
-            "It need not: what it must remember, it has on its disk.",
-            "C9",
-        ),
+        ("yes", "It gives n2 its vote.",
+         "Then n1 and n2 would both lead term 1. To prevent this, n3 saves its vote on disk before it "
+         "answers.", "C9"),
+        ("no", "It refuses n2 its vote.",
+         "n3 saved its vote on disk before it answered n1. After the restart, it still knows that it has "
+         "voted."),
+        ("wait", "It stays silent until term 2.",
+         "n3 does not have to wait. Its term and its vote are on its disk, so it can answer at once.", "C9"),
     ],
     "right": "no",
     "reveal": 90,
 }
 
 TWO_LOGS = {
-    "question": "n2 led term 2 and has died. n1 holds a=1 and b=2, both of term 1; n3 holds c=3 of term 2. "
-    "Who can lead next?",
+    "question": "The leader n2 has crashed. n1's log has a=1 and b=2, both from term 1. n3's log has only "
+                "c=3, from term 2. Which of the two can become the leader?",
     "options": [
-        (
-            "n1",
-            "n1: its log is longer.",
-            "Many think so. But a=1 and b=2 never left n1, while c=3 was committed on n2 and n3: n1 would "
-            "erase it.",
-            "C7",
-        ),
-        (
-            "n3",
-            "n3: its last entry is of a newer term.",
-            "The last terms are compared first. c=3 was committed, so n1 must not win.",
-        ),
-        (
-            "either",
-            "Either: whoever asks first.",
-            "n1 does ask first. n3 refuses, because c=3 was committed and n1 would erase it.",
-            "C7",
-        ),
-        (
-            "none",
-            "Neither: two of three are no majority.",
-            "Two of three are a majority. Half of the servers, such as two of four, are none.",
-            "C32",
-        ),
+        ("n1", "Only n1 can.",
+         "n1's log is longer, but the term of the last entry counts first. As the leader, n1 would erase c=3, "
+         "which is committed.", "C7"),
+        ("n3", "Only n3 can.",
+         "n3's last entry has the newer term, so n3 refuses to vote for n1. This protects c=3, which is "
+         "committed."),
+        ("either", "Either can.",
+         "n1 does ask first. But n3 refuses, because its own last entry has a newer term.", "C7"),
+        ("none", "Neither can.",
+         "Two of three servers are a majority, so n1 and n3 can elect a leader without n2.", "C32"),
     ],
     "right": "n3",
     "reveal": 560,
 }
 
 OLD_ENTRY = {
-    "question": "n1 leads term 3. Its entry x=1, of term 1, now stands on n1, n2 and n3. Is x=1 committed?",
+    "question": "n1 leads term 3. Its entry x=1 from term 1 is now in the logs of n1, n2 and n3. Is x=1 "
+                "committed?",
     "options": [
-        (
-            "yes",
-            "Yes: three of five servers hold it.",
-            "Most people say so; here it fails, because n5's last entry is of a newer term: n2, n3 and n4 "
-            "may all vote for n5, and then y=2 replaces x=1 everywhere.",
-            "C14",
-        ),
-        (
-            "no",
-            "No: it can still disappear.",
-            "n5 ends with an entry of term 2, so n2, n3 and n4 may vote for it. It erases x=1.",
-        ),
-        (
-            "soon",
-            "Not yet, but it will be when n1 hears the answers.",
-            "The answers tell n1 who holds it, but n5 can win all the same, and erase it.",
-            "C14",
-        ),
+        ("yes", "Yes, three of five servers hold it.",
+         "n5's last entry is from a newer term, so n2, n3 and n4 can still elect n5. Then y=2 replaces x=1.", "C14"),
+        ("no", "No, another entry can still replace it.",
+         "n5's log ends with an entry from term 2, so n2, n3 and n4 can elect it. Then it replaces x=1 with "
+         "y=2."),
+        ("soon", "Not yet, but when n1 gets the replies.",
+         "The replies only tell n1 which servers hold x=1. n5 can still win an election and replace it.", "C14"),
     ],
     "right": "no",
     "reveal": 430,

@@ -6,52 +6,33 @@ An option is (id, text, feedback) and, where it is a misconception, its catalogu
 from __future__ import annotations
 
 TWO_STARTERS = {
-    "question": "Six servers stand in a ring; n2 and n4 start at the same moment. Whose numbers come all the way "
-    "round to the server they belong to?",
+    "question": "Six servers form a ring. n2 and n4 start an election at the same time. Which numbers travel "
+                "all the way round the ring?",
     "options": [
-        (
-            "both",
-            "2 and 4: who starts must learn what became of it.",
-            "Then both would lead. A number goes no further than to the first server with a higher one.",
-            "C2",
-        ),
-        (
-            "four",
-            "4: it is the higher of the two.",
-            "n5 hears 4, drops it and sends 5; then n6 drops that and sends 6.",
-            "C2",
-        ),
-        (
-            "six",
-            "6, although n6 did not start.",
-            "Every server that hears a lower number sends its own instead. Only the highest number of all is never "
-            "dropped.",
-        ),
+        ("both", "Both 2 and 4.",
+         "Then n2 and n4 would both lead. A number stops at the first server that has a higher one.", "C2"),
+        ("four", "Only 4.",
+         "n5 receives 4 and sends 5 instead. Then n6 receives 5 and sends 6.", "C2"),
+        ("six", "Only 6.",
+         "No server passes on a number that is lower than its own. So only 6 comes back, although n6 did not "
+         "start the election."),
     ],
     "right": "six",
     "reveal": 150,
 }
 
 SLOW_ANSWER = {
-    "question": "n5 lives, but its answer to n4 takes longer than n4 waits. How many servers lead?",
+    "question": "n5 has the highest number and is running. But its answer to n4 takes longer than n4 waits. "
+                "How many servers become leaders?",
     "options": [
-        (
-            "one",
-            "One: the highest number wins, and that is n5.",
-            "n4 cannot tell a slow n5 from a dead one. For a while both lead.",
-            "C1",
-        ),
-        (
-            "two",
-            "Two, for a while.",
-            "The timeout is a guess. What they write must be protected by somebody who knows which election was last.",
-        ),
-        (
-            "none",
-            "None: n4 waits until n5 has announced itself.",
-            "If n5 were dead, n4 would wait for ever. It has to guess.",
-            "C10",
-        ),
+        ("one", "One server.",
+         "n4 cannot tell a slow n5 from a dead one. Its timer runs out, and for a while both lead.", "C1"),
+        ("two", "Two servers.",
+         "n4 hears nothing in time, so it guesses that n5 has crashed. Both lead until n5's messages reach "
+         "n4."),
+        ("none", "None of them.",
+         "If n4 waited for n5, it would wait forever after a real crash. So it becomes a leader when its "
+         "timer runs out.", "C10"),
     ],
     "right": "two",
     "reveal": 80,
