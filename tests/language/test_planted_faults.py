@@ -8,6 +8,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 
 import prose
+import shown
 import terms
 
 WORDS_25 = "The " + "very " * 23 + "end"
@@ -59,3 +60,45 @@ def test_earlier_terms_and_parts_of_words_pass():
 def test_a_workshop_may_use_a_later_term_that_it_explains():
     assert terms.faults_of_workshop("threads", "A lock has *safety*. Safety matters.") == []
     assert len(terms.faults_of_workshop("threads", "A lock has safety.")) == 1
+
+
+@pytest.mark.parametrize(("fact", "reason", "fault"), [
+    ("Entry 1 is not safe yet", "It is old.", "judgement"),
+    ("n1 asks again", "Whoever has not answered is asked.", "begin with"),
+    ("n1 crashes", "The store keeps its promise.", "Paxos"),
+    ("Traitor n1 lies", "It sends 2.", "faulty"),
+    ("n1 asks one replicas", "It waits.", "singular"),
+    ("n1 prepares", "It counts that as a…", "cut off"),
+])
+def test_a_fault_of_a_caption_is_found(fact, reason, fault):
+    (found,) = shown.faults_of_caption(fact, reason)
+    assert fault in found
+
+
+def test_paxos_may_promise_and_a_reason_may_judge():
+    assert shown.faults_of_caption("a1 promises ballot 1", "So it must refuse `v`.", paxos=True) == []
+
+
+@pytest.mark.parametrize(("question", "right", "reply", "fault"), [
+    ("Is it?", "No, another entry can still replace it.", "It can.", "by its length"),
+    ("Is it?", "No.", "It can.", "by its length"),
+    ("Is it?", "No: it is old.", "It can.", "has a reason"),
+    ("Is it?", "No, it is not.", "It is *acknowledged*.", "stars"),
+    ("Is it?", "No, it is not.", "See S13.", "S13"),
+    ("Is it? " * 40, "No, it is not.", "It can.", "shorten"),
+])
+def test_a_fault_of_a_question_is_found(question, right, reply, fault):
+    options = [("yes", "Yes, it is.", "It is not.", "C14"), ("no", right, reply)]
+    (found,) = shown.faults_of_question({"question": question, "options": options, "right": "no"})
+    assert fault in found
+
+
+@pytest.mark.parametrize(("source", "fault"), [
+    (f'raise Refused(f"{WORDS_25} {{name}}")', "26 words"),
+    ('error = NodeError("it is " + ("a FrozenList" if frozen else "empty"))', "FrozenList"),
+    ('raise ValueError("who sends must wait")', "begin with"),
+])
+def test_a_fault_of_an_error_is_found(source, fault):
+    ((_, text),) = shown.errors(source)
+    (found,) = shown.faults(text)
+    assert fault in found
