@@ -105,7 +105,7 @@ class Keeper:
         try:
             answer: dict[str, Any] = json.loads(receive_block(self._socket))
         except (EOFError, OSError):
-            raise ServiceError("the process that kept the programs has ended; start them again") from None
+            raise ServiceError("the process that runs these programs has ended; start them again") from None
         if "error" in answer:
             raise ServiceError(answer["error"])
         return answer

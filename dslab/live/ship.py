@@ -39,7 +39,7 @@ def shipped(cls: type[Node], options: dict[str, Any]) -> str:
         try:
             return cloudpickle.dumps((cls, options)).hex()
         except Exception as error:
-            raise NodeError(f"class {cls.__name__} cannot be copied into a process of its own: {error}; keep open "
+            raise NodeError(f"class {cls.__name__} cannot be copied into a process of its own: {error}. Keep open "
                             f"files, locks and connections out of the class and of the globals that it uses") from None
 
 

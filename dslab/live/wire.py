@@ -59,7 +59,7 @@ class Wire:
         except (EOFError, OSError):
             pass
         except Exception as error:
-            self.failure = LiveError(f"what a node said cannot be read: {error}")
+            self.failure = LiveError(f"a node's report cannot be read: {error}")
             hang_up(self.sock)
         self._clean_up()
         with self.news:

@@ -21,7 +21,7 @@ def explained(sim: Engine, error: DslabError) -> DslabError:
     told.place = _place(sim).removesuffix(": ")
     told.trace = sim.recorder.trace(sim.now_us) if sim.recorder else None
     if told.trace is not None and len(told.trace):
-        told.add_note("The run up to here is kept: check_trace(error.trace) tells what was violated before.")
+        told.add_note("To see whether a property broke before this error, call check_trace(error.trace).")
     return told
 
 
@@ -59,8 +59,8 @@ def what_goes_round(sim: Budgeted) -> str:
         elif source is None:
             waiting[f"timer {payload!r} of {host.id}"] += 1
     top = ", ".join(f"{what} ({number:,} waiting)" for what, number in waiting.most_common(3))
-    return (f"the run was stopped after {sim.budget:,} events; going round: {top}; "
-            f"look for an answer that is itself answered, or a timer that is set to 0 ms")
+    return (f"the run was stopped after {sim.budget:,} events. These keep repeating: {top}. "
+            "Look for two handlers that answer each other forever, or a timer that is set to 0 ms")
 
 
 def failure(error: BaseException) -> str:

@@ -121,7 +121,7 @@ def _check_value(name: str, value: Any, owner: str, handler: str) -> None:
     if isinstance(value, (FrozenList, FrozenDict)) or name.startswith("__"):
         return
     if isinstance(value, MUTABLE):
-        raise DeterminismError(f"{owner} uses the global {name!r}, a {type(value).__name__}, in {handler}; all nodes "
+        raise DeterminismError(f"{owner} uses the global {name!r}, a {type(value).__name__}, in {handler}. All nodes "
                                f"would share it: keep it in self.{name}, or make it a tuple if it never changes")
     root = module_of(value).partition(".")[0]
     if root in REMEDIES:

@@ -129,7 +129,7 @@ def freeze(value: Any, owner: str, field: str) -> Any:
     if kind is float:
         if math.isfinite(value):
             return value
-        raise MessageError(f"{owner}.{field} is {value}, which is not a number that can be written down; "
+        raise MessageError(f"{owner}.{field} is {value}, but a message can hold only finite numbers; "
                            f"send None instead")
     if kind is dict or kind is FrozenDict:
         for key in value:

@@ -96,7 +96,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
         if item.get("source") is not None and item["source"] == item.get("target"):
             raise ScheduleError(f"{where}: a node's link to itself cannot be changed")
         if item["do"] == "join" and item.get("to") == item["node"]:
-            raise ScheduleError(f"{where}: a node joins through another one, not through itself")
+            raise ScheduleError(f"{where}: a node cannot join through itself; name another node in 'to'")
         source, target = map(item.get, ("node", "to") if item["do"] == "join" else ("source", "target"))
         if system is not None and source and target and not system.linked(source, target):
             raise ScheduleError(f"{where}: {no_link(source, target, system.peers(source))}")
@@ -139,7 +139,7 @@ def loads(text: str, system: Any = None) -> list[Action]:
         where = f"line {error.lineno}, column {error.colno}"
         raise ScheduleError(f"the schedule is not JSON: {where}: {error.msg}") from None
     except RecursionError:
-        raise ScheduleError("the schedule is nested too deeply to be one") from None
+        raise ScheduleError("the schedule is nested too deeply; write a flat list of actions") from None
     return check_schedule(data, system)
 
 

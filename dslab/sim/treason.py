@@ -47,7 +47,7 @@ def needs(behaviour: Any, given: Any) -> str | None:
     if behaviour == "corrupt" and given.get("to") is not None:
         return "corrupt lies to everybody; 'equivocate' lies to the nodes in 'to' only"
     if given.get("to") is not None and given.get("node") in given["to"]:
-        return f"{given['node']} cannot betray itself; name other nodes in 'to'"
+        return f"{given['node']} cannot be faulty towards itself; name other nodes in 'to'"
     return None
 
 
@@ -77,7 +77,7 @@ def forged(m: Message, lies: dict[str, Any], sender: str) -> tuple[Message, dict
             lie = lies[field]
             if not _alike(value, lie):
                 raise ScheduleError(f"turn_traitor: {sender} cannot send a {type(m).__name__} with {field}={lie!r}, "
-                                    f"because the truth is {_kind(value)}; give its 'fields' values of that kind")
+                                    f"because the real value is {_kind(value)}; give its 'fields' values of that kind")
             if lie != plain(value):
                 truth[field] = plain(value)
                 value = freeze(lie, type(m).__name__, field)

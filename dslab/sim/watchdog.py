@@ -80,9 +80,8 @@ def _woken(_: int, frame: FrameType | None) -> None:
         frame = frame.f_back
     assert frame is not None
     line = linecache.getline(frame.f_code.co_filename, frame.f_lineno).strip()
-    raise HandlerTimeout(f"it does not come back from line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}; if it "
-                         f"waits for a lock, that was taken before and not given back: handlers run one at a time and "
-                         f"need none")
+    raise HandlerTimeout(f"it is stuck in line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}. If it waits for a "
+                         "lock, remove the lock. Handlers run one at a time, so they do not need one")
 
 
 def _watch() -> None:

@@ -177,7 +177,7 @@ class Branches:
 
     def rename(self, branch: str, label: Any) -> None:
         if not isinstance(label, str) or not label.strip() or len(label) > 40:
-            raise BranchError(f"a branch is called something of 1 to 40 characters, not {label!r}")
+            raise BranchError(f"a branch's name must have 1 to 40 characters, not {label!r}")
         self._put(replace(self[branch], label=label.strip()))
 
     def pin(self, branch: str, pinned: bool = True) -> None:
@@ -198,7 +198,7 @@ class Branches:
         """Deletes a branch and what was forked from it."""
         if self[branch].id == MAIN:
             raise BranchError(
-                "branch A is the main one and cannot be deleted; undo takes back what was done in it"
+                "branch A is the main one and cannot be deleted; use undo to remove its actions"
             )
         gone = {branch}
         for item in self.tree.values():  # children stand behind their parents

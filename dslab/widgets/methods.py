@@ -26,7 +26,7 @@ def make_action(verb: str, args: tuple[Any, ...], kwargs: dict[str, Any], at: fl
         json.dumps(checked, ensure_ascii=False).encode()
         return checked
     except UnicodeEncodeError:
-        raise ScheduleError(f"{verb}: its text holds half a character, which no file can keep") from None
+        raise ScheduleError(f"{verb}: its text has an invalid Unicode character; type the text again") from None
     except ScheduleError as error:
         raise ScheduleError(str(error).replace(f"action 1 ({verb} at {at})", verb)) from None
 

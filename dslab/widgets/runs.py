@@ -54,7 +54,7 @@ class Properties:
         name = getattr(prop, "__name__", None)
         if not callable(prop) or not isinstance(name, str) or name == "<lambda>":
             raise DslabError(
-                f"a property is a function of the world with a name, made with `def` such as "
+                f"a property must be a named function, written with `def` such as "
                 f"`def one_leader(world): ...`, not {prop!r}"
             )
         if any(name == known.__name__ for known in (*self.system.always, *self.system.eventually)):

@@ -14,8 +14,8 @@ from dslab.view.words import plain_text
 LONGEST_QUESTION, LONGEST_OPTION = 220, 60  # characters; the question shares a small panel with its options
 STANDS_OUT = 5  # characters by which the right option may be longer or shorter than all others
 
-_JUDGES = re.compile(r"\b(?:(?:un)?safe|wrong|right|correct|stale|must|should|enough|majority|quorum|because|so|will)\b")
-_PLURAL = re.compile(r"(?i)(?<![\w.] of )\b(?:one|1) (?:servers|replicas|entries|keys|votes|answers|updates|items|have)\b")
+_JUDGES = re.compile(r"\b((un)?safe|wrong|right|correct|stale|must|should|enough|majority|quorum|because|so|will)\b")
+_PLURAL = re.compile(r"(?i)(?<![\w.] of )\b(one|1) (servers|replicas|entries|keys|votes|answers|updates|items|have)\b")
 _REASON = re.compile(r"\bbecause\b|: ")
 
 

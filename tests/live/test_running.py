@@ -322,7 +322,7 @@ def test_wrong_arguments_are_refused_as_in_a_schedule():
             running.cut("n1", "n1")
         with pytest.raises(ScheduleError, match="this system has none"):
             running.request("x")
-        with pytest.raises(LiveError, match=r"waited 0\.05 s in vain for the condition to come true; the nodes: n1 up"):
+        with pytest.raises(LiveError, match=r"gave up waiting for the condition to come true after 0\.05 s \(n1 up"):
             running.wait(lambda states: False, seconds=0.05)
     with pytest.raises(LiveError, match="this run has ended"):
         running.crash("n1")
@@ -338,9 +338,9 @@ def test_wrong_arguments_are_refused_as_in_a_schedule():
         ("skew", ["n1", 100], "the processes of one machine share its clock"),
         ("timeout", ["n1"], "timers of processes fire by the machine's clock"),
         ("load_dice", ["n1", [1]], "a process draws its own random numbers"),
-        ("turn_traitor", ["n1", "silent"], "a process runs its class as it is"),
-        ("turn_loyal", ["n1"], "a process runs its class as it is"),
-        *[(verb, [3], "cut.source, target. loses what is sent")
+        ("turn_traitor", ["n1", "silent"], "a running process cannot be made to lie"),
+        ("turn_loyal", ["n1"], "a running process cannot be made to lie"),
+        *[(verb, [3], "cut.source, target. to lose messages")
           for verb in ("drop", "hold", "release", "delay", "duplicate", "deliver")],
     ],
 )  # fmt: skip

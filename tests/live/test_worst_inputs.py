@@ -269,10 +269,10 @@ def test_what_a_handler_prints_reaches_whoever_started_the_run(capfd):
 @pytest.mark.parametrize(
     ("system", "seed", "words"),
     [
-        (raft.cluster(25), 1, "26 nodes are too many processes; take up to 20"),
+        (raft.cluster(25), 1, "26 nodes are too many processes; use at most 20"),
         (raft, 1, "a run needs a System"),
-        (raft.cluster(3), "x", "a seed is a whole number, not 'x'"),
-        (raft.cluster(3), True, "a seed is a whole number, not True"),
+        (raft.cluster(3), "x", "the seed must be a whole number, not 'x'"),
+        (raft.cluster(3), True, "the seed must be a whole number, not True"),
     ],
 )
 def test_a_wrong_argument_is_refused(system, seed, words):

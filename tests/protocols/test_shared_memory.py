@@ -164,7 +164,7 @@ def test_cycles_agree_with_networkx():
     (["g()"], "def g(seen=[]): pass", "g has a default value that all threads would share"),
     (["g(1)"], "def g(): pass", "line 2, `g(1)`: TypeError"),
     (["box = Box()", "pass"], "class Box: pass", "line 2, `box = Box()`: `box` holds a Box; a thread's variables"),
-    (["Box.n = 1"], "class Box: pass", "threads share nothing but memory"),
+    (["Box.n = 1"], "class Box: pass", "threads can share only memory"),
     (['memory["queue"].append(1)'], "", 'write `memory["queue"] = [*memory["queue"], item]`'),
     (['memory["x"] = {1}'], "", "not a set"),
     (['for n in (memory[c] for c in "xx"): pass'], "", "read them inside the loop"),

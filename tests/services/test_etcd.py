@@ -257,7 +257,7 @@ def test_programs_end_with_their_keeper():
     pid = keeper.start("p", ["sleep", "600"])
     os.kill(keeper._process.pid, signal.SIGKILL)
     eventually(lambda: not lives(pid))
-    with pytest.raises(ServiceError, match="the process that kept the programs has ended; start them again"):
+    with pytest.raises(ServiceError, match="the process that runs these programs has ended; start them again"):
         keeper.alive("p")
     keeper.stop()
 

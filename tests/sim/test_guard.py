@@ -129,7 +129,7 @@ def test_two_nodes_holding_one_object_are_found():
         def go(self):
             self.settings = self.election
     shared = {"a": []}
-    with pytest.raises(DeterminismError, match=r"n1\..* and n2\..* are one and the same dict"):
+    with pytest.raises(DeterminismError, match=r"n1\..* and n2\..* are the same dict"):
         simulate(System(type("S", (Sharer,), {"election": None}), 2, options={"election": shared}), seed=1, until=1)
 
 
@@ -250,7 +250,7 @@ def test_a_message_storm_says_what_goes_round():
 
         def on_ping(self, sender, m):
             self.broadcast(m)
-    fails(Echo, BudgetError, "5,000 events", "Ping n", "going round", nodes=3, until=1e6, budget=5_000)
+    fails(Echo, BudgetError, "5,000 events", "Ping n", "keep repeating", nodes=3, until=1e6, budget=5_000)
 
 
 def test_a_timer_of_zero_says_what_goes_round():
@@ -330,7 +330,7 @@ def test_a_lock_that_is_taken_twice_is_named(monkeypatch):
             enter()
     if not hasattr(signal, "pthread_kill"):
         pytest.skip("this system cannot wake a thread that waits")
-    fails(Waits, BudgetError, "n2 in on_start", "`mutex.acquire()` in enter", "given back")
+    fails(Waits, BudgetError, "n2 in on_start", "`mutex.acquire()` in enter", "remove the lock")
 
 
 def test_logging_is_no_clock(caplog):
@@ -358,7 +358,7 @@ def test_a_python_without_threads_gets_the_real_reason(monkeypatch):
         return next(iter(holder))
 
     holder = (log,)
-    fails(Shares, DeterminismError, "n1.log and n2.log are one and the same list")
+    fails(Shares, DeterminismError, "n1.log and n2.log are the same list")
 
 
 def test_scalars_of_numpy_give_the_run_of_plain_values():

@@ -70,7 +70,7 @@ def test_canonical_form_is_sorted_and_drops_defaults():
     ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "loss": 2}], "loss must be None or a probability"),
     ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "latency": [9, 1]}], "latency must be"),
     ([{"at": 1, "do": "cut", "source": "n1", "target": "n1"}], "link to itself"),
-    ([{"at": 1, "do": "join", "node": "n1", "to": "n1"}], "not through itself"),
+    ([{"at": 1, "do": "join", "node": "n1", "to": "n1"}], "cannot join through itself"),
     ([{"at": 1, "do": "join", "node": "c1"}], "node must be one of n1, n2, n3"),
     ([{"at": 1, "do": "leave"}], "lacks 'node'"),
     ([{"at": 1, "do": "request", "command": {1, 2}, "to": "c1"}], "to must be"),

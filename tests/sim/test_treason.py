@@ -139,7 +139,7 @@ def test_a_lie_of_another_kind_stops_the_run_with_a_sentence(field, lie, says):
     """No receiver could read it; the sentence names the message, the field and what is there."""
     with pytest.raises(ScheduleError) as caught:
         run(traitor("corrupt", fields={field: lie}))
-    assert f"Say with {field}={lie!r}, because the truth is {says}" in str(caught.value)
+    assert f"Say with {field}={lie!r}, because the real value is {says}" in str(caught.value)
 
 
 def test_a_field_that_is_empty_may_become_anything():
@@ -164,7 +164,7 @@ SYSTEM = System(Talker, 3)
     ({"behaviour": "silent", "to": "n2"}, "to must be None or a list"),
     ({"behaviour": "silent", "to": ["n2", "n2"]}, "each at most once"),
     ({"behaviour": "silent", "to": ["n9"]}, "to must be None or a list"),
-    ({"behaviour": "silent", "to": ["n1"]}, "n1 cannot betray itself"),
+    ({"behaviour": "silent", "to": ["n1"]}, "n1 cannot be faulty towards itself"),
     ({"behaviour": "corrupt", "fields": {}}, "fields must be None or a dict"),
     ({"behaviour": "corrupt", "fields": ["word"]}, "fields must be None or a dict"),
     ({"behaviour": "corrupt", "fields": {"wrod": "x"}}, "did you mean 'word'"),

@@ -48,7 +48,7 @@ def test_a_bar_spans_each_kind_of_treason() -> None:
         (traitor(1, "n4", "corrupt", **LIE), "n4 lies to everybody", "now carry value `retreat`"),
         (traitor(1, "n4", "equivocate", to=["n2"], **LIE), "n4 lies to n2 only", "value `retreat` to n2"),
         (traitor(1, "n4", "delay", by=7.5), "n4 holds back what it sends", "leaves 7.5 ms late"),
-        ({"at": 1, "do": "turn_loyal", "node": "n4"}, "Nothing happens", "n4 is loyal"),
+        ({"at": 1, "do": "turn_loyal", "node": "n4"}, "Nothing happens", "n4 is not faulty"),
     ],
 )
 def test_each_behaviour_has_its_words(action: dict[str, Any], headline: str, reason: str) -> None:

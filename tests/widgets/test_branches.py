@@ -89,7 +89,7 @@ def test_undo_brings_a_deleted_branch_back_with_its_children() -> None:
         (lambda t: t.redo(), "there is nothing to redo"),
         (lambda t: t.delete(MAIN), "branch A is the main one"),
         (lambda t: t.rename("Z", "x"), "there is no branch 'Z'"),
-        (lambda t: t.rename(MAIN, "  "), "a branch is called something"),
+        (lambda t: t.rename(MAIN, "  "), "a branch's name must have"),
         (lambda t: t.fork(MAIN, 10_001), "runs from 0 to 10000"),
         (lambda t: (t.fork(MAIN, 5), t.pin("B"), t.delete("B")), "branch B is pinned"),
     ],

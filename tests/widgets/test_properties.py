@@ -129,7 +129,7 @@ def test_what_is_no_property_is_refused_and_changes_nothing(lab: Lab) -> None:
     """The error says what to write; an interrupted property is forgotten."""
     before = lab.spec["properties"], lab.branches
     for wrong in (None, 3, "election", lambda world: None):
-        with pytest.raises(DslabError, match="a property is a function of the world"):
+        with pytest.raises(DslabError, match="a property must be a named function"):
             lab.watch(wrong)  # type: ignore[arg-type]
     with pytest.raises(DslabError, match="already"):
         lab.watch(raft.ALWAYS[0])
@@ -143,5 +143,5 @@ def test_what_is_no_property_is_refused_and_changes_nothing(lab: Lab) -> None:
     lab.crash("n1", at=700)
     with pytest.raises(DslabError, match="hides"):
         Lab(raft.cluster(3), seed=7, until=500, hide_properties=True).watch(nobody_leads)
-    with pytest.raises(DslabError, match="with a name"):
+    with pytest.raises(DslabError, match="a named function"):
         Lab(raft.cluster(3), seed=7, until=500, properties=[lambda world: None])

@@ -52,7 +52,7 @@ class Tree:
 
     def __init__(self, depth, items=None):
         if not 0 <= depth <= 16:
-            raise ValueError(f"a tree has 0 to 16 levels below its root, not {depth}")
+            raise ValueError(f"a tree must have 0 to 16 levels below its root, not {depth}")
         self.depth, self.work = depth, 0
         self.buckets: dict[str, dict] = {f"{number:0{depth}b}" if depth else "": {} for number in range(2**depth)}
         self.hashes = {}

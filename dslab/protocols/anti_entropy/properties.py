@@ -58,7 +58,7 @@ def deletes_last(world):
 
 
 def _told(stamp):
-    return f"{stamp[0]}.{stamp[1]}"
+    return repr(list(stamp))
 
 
 @title("One stamp, one value")

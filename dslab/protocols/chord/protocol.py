@@ -296,9 +296,9 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
     placed = dict(zip(names, positions)) if positions else {name: identifier(name, width) for name in names}
     for name, position in placed.items():
         if not 0 <= position < 1 << width:
-            raise NodeError(f"{name} stands at {position}, outside the circle of 2**{width} identifiers")
+            raise NodeError(f"{name} has the position {position}; choose one from 0 to 2**{width} - 1")
     if len(set(placed.values())) < nodes:
-        raise NodeError(f"two of {nodes} servers stand at one of 2**{width} identifiers: take more bits")
+        raise NodeError(f"two of {nodes} servers have the same position; change positions or use more bits")
     present = [name for name in names if name not in absent]
     members = sorted(present, key=placed.__getitem__)
     inside = {"bits": width, "joined": joined, "founder": present[0] if present else None,

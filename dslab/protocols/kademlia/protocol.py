@@ -362,7 +362,7 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
         raise NodeError(f"positions has {len(positions)} identifiers for {nodes} servers: give one for each")
     placed = dict(zip(names, positions, strict=True)) if positions else {n: identifier(n, width) for n in names}
     if len(set(placed.values())) < nodes or not all(0 <= place < 1 << width for place in placed.values()):
-        raise NodeError(f"{nodes} servers need {nodes} different positions from 0 to 2**{width} - 1: take more bits")
+        raise NodeError(f"{nodes} servers need {nodes} different positions from 0 to 2**{width} - 1: use more bits")
     members = sorted((name for name in names if name not in absent), key=placed.__getitem__)
     inside = {"bits": width, "joined": joined, "members": FrozenList(members),
               "places": FrozenList(placed[name] for name in members),

@@ -130,8 +130,8 @@ def writes_finish(world):
 
 
 def _say(version):
-    """A version in words: 3.n1, or "none"."""
-    return f"{version[0]}.{version[1]}" if version[0] else "none"
+    """A version as in code: [3, 'n1']."""
+    return repr(list(version))
 
 
 STORED = (writes_are_newer, one_value_per_version, what_is_acknowledged_is_stored)

@@ -15,7 +15,7 @@ SMALLER_NUMBER: dict[str, Any] = {
          "F8"),
         ("concurrent", "“Hello” and “Yes!” are concurrent.",
          "Here they are concurrent. But “Lunch?” also has the number 1, and it did happen before “Yes!”."),
-        ("either", "“Yes!” did not happen before “Hello”.",
+        ("either", "The numbers fit both of these cases.",
          "“Hello” and “Lunch?” both have the number 1. Only “Lunch?” had reached Ben when he wrote “Yes!”. "
          "So the numbers alone can't tell you which case it is."),
     ],

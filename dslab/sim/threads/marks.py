@@ -16,7 +16,7 @@ from ..guard import FORBIDDEN_BUILTINS, REMEDIES, module_of, used_from_outside
 from .replay import NO_CHANCE, USE_WITH, Replay
 from .values import SIMPLE
 
-ONLY_MEMORY = "threads share nothing but memory, so keep it in memory[...]"
+ONLY_MEMORY = "threads can share only memory, so keep the value in memory[...]"
 REFUSED: dict[type, str] = {
     **dict.fromkeys([ast.Try, ast.TryStar], "leave `try` out; `with memory.lock(...)` gives the lock back by itself"),
     **dict.fromkeys([ast.Global, ast.Nonlocal], ONLY_MEMORY),
@@ -47,7 +47,7 @@ def definition(function: Any) -> tuple[ast.FunctionDef, dict[int, str]]:
     except (SyntaxError, IndexError):
         tree = None
     if getattr(tree, "name", None) != code.co_name:
-        raise NodeError(f"write `{code.co_name}` in a cell or a file: its text is needed to show it")
+        raise NodeError(f"write `{code.co_name}` in a cell or a file, so that the lab can show its lines")
     numbered = {number: line.removeprefix(text[:indent]).rstrip() for number, line in enumerate(lines, first)}
     return ast.increment_lineno(tree, first - 2), numbered
 

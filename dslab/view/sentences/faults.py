@@ -26,6 +26,7 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
     """
     why = ignored(event)
     if why:
+        why = why.replace("is loyal", "is not faulty")  # the trace's words are part of its digest
         return say(
             "Nothing happens",
             why[0].upper() + why[1:] + "." if why[0].isalpha() and not why[1:2].isdigit() else why + ".",
