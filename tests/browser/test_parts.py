@@ -35,6 +35,9 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
     key, _, reply, *_ = next(option for option in question.options if option[0] != question.right)
     expect(output).to_contain_text(question.question)
     expect(output).not_to_contain_text(reply)
+    options = output.locator(".ds-predict").get_by_role("radio")
+    options.first.press("ArrowDown")  # JupyterLab has its own use for this key
+    expect(options.nth(1)).to_be_checked()
     answer(output, key)
     expect(see_outcome(output, "play")).to_contain_text(reply)
 

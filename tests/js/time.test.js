@@ -143,6 +143,6 @@ test("labels of fault bars stand behind, before or on their bar, never on one an
   assert.deepEqual(at([bar(10, 60, "n1 down")]), [["start", "n1 down"]]);
   assert.deepEqual(at([bar(10, 200, "n1 down"), bar(210, 395, "n2 down")]), [["middle", "n1 down"], ["middle", "n2 down"]]);
   assert.deepEqual(at([bar(300, 395, "n1 down")]), [["end", "n1 down"]]);
-  assert.deepEqual(at([bar(0, 75, "n1 n2 | n3 n4 n5"), bar(76, 80, "n1 down"), bar(81, 100, "n2")]), [["middle", "n1 n2 …"], null, ["start", "n2"]]);
+  assert.deepEqual(at([bar(0, 75, "n1 n2 | n3 n4 n5"), bar(76, 80, "n1 down"), bar(81, 100, "n2")]), [null, null, ["start", "n2"]]);
   assert.deepEqual(at([bar(0, 60, "n1 down", 0), bar(20, 90, "n2 down", 1)]), [["start", "n1 down"], ["start", "n2 down"]]);
 });

@@ -89,6 +89,11 @@ export function createScriptDrawer(ctx) {
 
   function update() {
     const { branch } = store;
+    copy.hidden = list.hidden = Boolean(store.asking);      // an action such as `crash_after` says what is going to happen
+    if (store.asking) {
+      about.textContent = "It appears when you have seen the outcome of your prediction.";
+      return;
+    }
     const text = scriptText(spec, branch);
     const look = `${branch.id} ${text}`;
     if (look === shown) return;

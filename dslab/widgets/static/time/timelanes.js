@@ -12,7 +12,7 @@ const leaderSpans = (branch) => branch.leaders ?? [];
  * @param {TimelineScale} scale
  * @param {{hatch: string, past: string, future: string}} ids of the pattern and the two clip paths
  */
-export function timelineLayers({ doc, store, spec }, { view, plot, lanes, bar, named, x, clipped, barsOf }, ids) {
+export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, x, clipped, barsOf }, ids) {
   const hasLeaders = Boolean(spec.words?.election) || store.branches.some((branch) => leaderSpans(branch).length);
 
   function stretches(branch) {
@@ -80,7 +80,7 @@ export function timelineLayers({ doc, store, spec }, { view, plot, lanes, bar, n
     const begin = branch.parent ? branch.fork_us : 0;
     const inside = (us) => us >= Math.max(view.from, begin) && us <= view.to;
     const shapes = [];
-    if (current) shapes.push(eventTicks(y));
+    if (current) shapes.push(eventTicks(y, Math.max(view.from, begin)));
     for (const commit of (branch.commits ?? []).filter(({ us }) => inside(us))) {
       shapes.push(s(doc, "path", { d: `M${fix(x(commit.us))} ${y - 13}v6`, class: "ds-tick-commit" }));
     }
@@ -96,13 +96,13 @@ export function timelineLayers({ doc, store, spec }, { view, plot, lanes, bar, n
     return shapes;
   }
 
-  function eventTicks(y) {
+  function eventTicks(y, from) {
     const trace = store.trace;
     let d = "";
     let lastPx = -1;
-    for (let i = Math.max(0, trace.eventAt(view.from)); i < trace.n && trace.time(i) <= view.to; i++) {
+    for (let i = Math.max(0, trace.eventAt(from)); i < trace.n && trace.time(i) <= view.to; i++) {
       const px = Math.round(x(trace.time(i)));
-      if (px < lastPx + 3 || px < plot.left) continue;
+      if (px < lastPx + 3 || trace.time(i) < from) continue;
       d += `M${px} ${y - 13}v4`;
       lastPx = px;
     }

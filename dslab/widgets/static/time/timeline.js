@@ -86,7 +86,8 @@ export function createTimeline(ctx, handlers) {
 
   function firstWindow() {
     const end = endUs();
-    if (spec.predict) return { from: 0, to: Math.min(end, Math.max(2 * spec.predict.reveal_us, 1.25 * store.cursor.time_us, DEFAULT_WINDOW_US * 1.5)) };
+    const told = spec.predict && Math.max(spec.predict.reveal_us, store.cursor.time_us);      // from the beginning to the outcome
+    if (told) return { from: 0, to: end <= 4 * told ? end : 2 * told };
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
     const start = Math.max(0, Math.min(Math.floor((spec.start_us ?? 0) / 100_000) * 100_000, end - DEFAULT_WINDOW_US));
     return { from: start, to: start + DEFAULT_WINDOW_US };

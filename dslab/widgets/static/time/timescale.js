@@ -50,18 +50,15 @@ export function faultRows(faults) {
 /** What is left of the stretch from `a` to `b` on either side of the playhead. */
 const besideHead = (a, b, head) => [[a, Math.min(b, head)], [Math.max(a, head), b]];
 
-/** A label in a gap of its own bar, or null; it is shortened to `least` letters if it must be. */
-export function labelOnBar({ a, b, text }, head, least = text.length) {
-  const pieces = besideHead(a, b, head);
-  const room = pieces.map(([from, to]) => Math.min(text.length, Math.floor((to - from - 3 * LABEL_GAP) / LABEL_CHAR)));
-  const letters = Math.max(...room);
-  if (letters < Math.min(least, text.length)) return null;
-  const inset = (letters * LABEL_CHAR + 3 * LABEL_GAP) / 2;
-  return { x: room[0] === letters ? a + inset : b - inset, anchor: "middle", text: letters < text.length ? `${text.slice(0, letters - 1)}…` : text };
+/** A label in a gap at one end of its own bar, or null. */
+export function labelOnBar({ a, b, text }, head) {
+  const room = text.length * LABEL_CHAR + 3 * LABEL_GAP;
+  const piece = besideHead(a, b, head).find(([from, to]) => to - from >= room);
+  return piece ? { x: piece[0] === a ? a + room / 2 : b - room / 2, anchor: "middle", text } : null;
 }
 
 /**
- * Where the labels of fault bars {a, b, row, text} stand: behind the bar, before it, in a gap of it (shortened), or nowhere;
+ * Where the labels of fault bars {a, b, row, text} stand: behind the bar, before it, in a gap of it, or nowhere;
  * never on one another, on another bar or under the playhead at `head`. Returns {x, anchor, text} or null for each.
  */
 export function placeLabels(bars, left, right, head = Infinity) {
@@ -77,7 +74,7 @@ export function placeLabels(bars, left, right, head = Infinity) {
       const before = besideHead(busy, a, head).findLast(fits);
       const start = behind && { x: behind[0] + LABEL_GAP, anchor: "start", text };
       const end = before && { x: before[1] - LABEL_GAP, anchor: "end", text };
-      placed[i] = (behind?.[0] === b && start) || (before?.[1] === a && end) || labelOnBar(bar, head) || start || end || labelOnBar(bar, head, 4);
+      placed[i] = (behind?.[0] === b && start) || (before?.[1] === a && end) || labelOnBar(bar, head) || start || end || null;
       busy = placed[i]?.anchor === "start" ? placed[i].x + width : b;
     });
   }
