@@ -27,7 +27,7 @@ PROTOCOLS = {
     "pbft": "cases properties steps variants view_change",
     "primary_backup": "cases properties variants",
     "quorum": "cases coordinator handoff properties questions sessions steps steps_cases variants",
-    "raft": "cases configuration membership membership_cases membership_variants prevote prevote_cases"
+    "raft": "cases configuration guides membership membership_cases membership_variants prevote prevote_cases"
             " prevote_variants properties questions reads reads_cases reads_variants snapshots snapshots_cases"
             " snapshots_variants steps steps_cases steps_properties variants",
     "ring": "cases questions steps variants",

@@ -9,6 +9,7 @@ from nbformat import NotebookNode
 
 from dslab.authoring.cells import Source, SourceCell
 from dslab.grading import regions
+from dslab.view.glossary import with_definitions
 
 _KERNEL = {"name": "python3", "display_name": "Python 3 (ipykernel)", "language": "python"}
 
@@ -71,8 +72,9 @@ def _notebook(source: Source, cells: list[NotebookNode], kind: str) -> NotebookN
 
 
 def _new_cell(cell: SourceCell, text: str, metadata: dict[str, Any]) -> NotebookNode:
-    make = nbformat.v4.new_markdown_cell if cell.kind == "markdown" else nbformat.v4.new_code_cell
-    return make(text, id=cell.name, metadata=metadata)
+    if cell.kind == "markdown":
+        return nbformat.v4.new_markdown_cell(with_definitions(text), id=cell.name, metadata=metadata)
+    return nbformat.v4.new_code_cell(text, id=cell.name, metadata=metadata)
 
 
 def student_notebook(source: Source) -> NotebookNode:

@@ -11,6 +11,7 @@ from IPython.core.inputtransformer2 import TransformerManager
 
 from dslab.authoring.cells import Mistake, Source, SourceCell
 from dslab.grading import regions
+from dslab.view.glossary import DEFINED, LINK
 
 FLOW_TAGS = ("why", "predict", "play", "explain", "exercise", "check", "experiment", "reflect", "reading")
 BUILD_TAGS = ("solution", "mutant", "hidden")
@@ -142,9 +143,17 @@ def _code(source: Source) -> Iterator[Mistake]:
             yield cell, f'the cell "{cell.name}" ends in ";", which nbval does not obey: end it otherwise', 0
 
 
+def _words(source: Source) -> Iterator[Mistake]:
+    for cell in source.cells:
+        for link in LINK.finditer(cell.text):
+            if cell.kind == "markdown" and link[1] not in DEFINED:
+                advice = f"choose from {', '.join(DEFINED)}, or define it in dslab/view/glossary.py"
+                yield cell, f'the glossary has no word "{link[1]}": {advice}', cell.text[: link.end()].count("\n") + 1
+
+
 def first_mistake(source: Source) -> Mistake | None:
     """The first breach: the cell, the sentence, and the line in the cell's text (0 is its header)."""
-    for rule in (_names, _roles, _regions, _exercises, _code):
+    for rule in (_names, _roles, _regions, _exercises, _words, _code):
         for mistake in rule(source):
             return mistake
     return None

@@ -8,6 +8,7 @@ stand extensions (`raft.reads`), close relatives (`quorum.abd`) and, as far as a
     cases         seeds and schedules in which something instructive happens
     steps         skeletons and systems for exercises
     questions     what students predict
+    guides        steps that lead a beginner through a lab
 
 echo.py and hash_table.py are protocols of one file. The other files here serve several protocols.
 """

@@ -20,6 +20,7 @@ from dslab.view.storyboard import Storyboard
 from . import export
 from .branches import AHEAD_MS, MAIN, Branch, Branches
 from .bundle import parts_for
+from .guide import Guide, Steps
 from .methods import with_verbs
 from .predict import Prediction, PredictionError
 from .runs import RECORDED, Recorded, Runs
@@ -55,6 +56,7 @@ class Lab(Served):
         properties: safety properties beyond the system's own.
         hide_properties: show none of them.
         predict: a question that must be answered before the run can be played.
+        guide: steps that lead a beginner through the lab, such as `raft_guides.FIRST_MINUTE`; see widgets/guide.py.
         title: a name for the run.
 
     Raises:
@@ -64,6 +66,8 @@ class Lab(Served):
     _predict: Prediction | None
     prediction: traitlets.Dict[str, Any] = traitlets.Dict({"choice": None, "confidence": None}).tag(sync=True)
     feedback = traitlets.Dict(allow_none=True, default_value=None).tag(sync=True)
+    # Where the reader stands in the guide; None once all controls are shown.
+    _guide_place = traitlets.Dict(allow_none=True, default_value=None).tag(sync=True)
 
     def __init__(
         self,
@@ -78,6 +82,7 @@ class Lab(Served):
         properties: Sequence[Callable[..., Any]] = (),
         hide_properties: bool = False,
         predict: Prediction | None = None,
+        guide: Steps | None = None,
         title: str | None = None,
     ) -> None:
         _check_system(system)
@@ -87,7 +92,7 @@ class Lab(Served):
         tree = Branches(actions, whole_ms(until if last <= until else last + AHEAD_MS))
         runs = Runs(system, seed, tuple(properties), hide_properties)
         self._predict = predict
-        self._open(tree, runs, start, until, speed, verbs, title=title)
+        self._open(tree, runs, start, until, speed, verbs, guide=guide, title=title)
 
     @classmethod
     def recorded(
@@ -132,6 +137,7 @@ class Lab(Served):
         verbs: Sequence[str] | None,
         *,
         title: str | None,
+        guide: Steps | None = None,
         recorded: str | None = None,
     ) -> None:
         check_number("start", start, 0, until, "ms")
@@ -141,7 +147,13 @@ class Lab(Served):
         spec = lab_spec(runs, runs.of(tree[MAIN]).trace, verbs, start_us=to_us(start), speed=speed, **more)
         self._answered: dict[str, Any] | None = None
         history = bool(runs.system.clients) and not runs.hidden
-        super().__init__(tree, runs, parts_for(spec["words"], history), spec)
+        parts = parts_for(spec["words"], history)
+        self._guide = None if guide is None else Guide(guide, spec, runs.of(tree[MAIN]).reading)
+        if self._guide:
+            spec |= {"guide": self._guide.steps, "start_us": self._guide.start_us}
+            parts += ("guide",)
+            self._guide_place = {"step": 0, "first": None}
+        super().__init__(tree, runs, parts, spec)
 
     # ---- what one can do
 
@@ -384,7 +396,7 @@ class Lab(Served):
 
     def _repr_mimebundle_(self, **kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """The live widget, and for places without one a picture and a paragraph."""
-        board = self._storyboard()
+        board = self._guide.picture if self._guide and self._guide_place else self._storyboard()
         locked = bool(self._predict and not self._answered)
         return saved(super()._repr_mimebundle_(**kwargs), board.text, board.svg, locked)
 

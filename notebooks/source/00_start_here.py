@@ -7,24 +7,13 @@
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Five servers run Raft and choose a leader. Every run is made from three things: a system, a seed and a
-# list of actions. The same three give the same run, always, so you can try anything here.
-#
-# 1. **Play.** Press the play button and watch until one server has become the leader.
-# 2. **Break it.** Click the leader and choose *Crash*. Play on: how long does it take until there is
-#    another one?
-# 3. **Go back.** Drag the time line to a moment before the crash and crash a different server. Both runs
-#    stay, one lane each.
-#
-# Everything works with the keyboard too; press <kbd>?</kbd> inside the lab. *Copy as code* makes a cell
-# that repeats your run.
-
-# %% name="start-setup"
-from dslab import Lab
-from dslab.protocols import raft
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Run the next cell, and do what the lab asks.
 
 # %% name="start-play" tags=["play"]
-Lab(raft.cluster(5), seed=7, title="Five servers choose a leader")
+from dslab import Lab
+from dslab.protocols import raft, raft_guides
+
+Lab(raft.cluster(3), guide=raft_guides.FIRST_MINUTE)
 
 # %% [markdown] name="start-echo-statement" tags=["exercise"]
 # ### Exercise: answer a message (1 minute)

@@ -906,8 +906,8 @@ Lab(raft.cluster(case.nodes, clients=case.clients), seed=case.seed, schedule=cas
 # %% [markdown] name="raft-play-task" tags=["play"]
 # ### Play
 #
-# Kill the leader (click it and choose *Crash*), play until there is another, and *Restart* the old one: what
-# does it do with the first message that it gets? Then cut the cluster into two and three (*Partition*), let
+# Kill the [leader](#lab-leader) (click it and choose *Crash*), play until there is another, and *Restart* the old one:
+# what does it do with the first message that it gets? Then cut the cluster into two and three (*Partition*), let
 # the client write on both sides (*Request*), and *Heal* it.
 
 # %% name="raft-play" tags=["play"]
@@ -917,8 +917,9 @@ Lab(raft.cluster(5), seed=7, title="Kill the leader")
 # ### How it works
 #
 # **An election** (§5.2): *new term → vote for oneself → wait again → ask → count*. A server that hears from
-# no leader for a random time stands for election; with the votes of a majority it leads. A term is what the
-# ballot is in Paxos: at most one leader has it. Why is the time drawn at random? (You know from the duel.)
+# no leader for a random time stands for election; with the votes of a [majority](#lab-quorum) it leads. A
+# [term](#lab-term) is what the ballot is in Paxos: at most one leader has it. Why is the time drawn at random?
+# (You know from the duel.)
 
 # %% [markdown] name="raft-explain-term" tags=["explain"]
 # **A newer term ends every role** (§5.1). A deposed leader does not know that it is one until a message
@@ -930,8 +931,8 @@ show_source(raft.Server.adopt)
 
 # %% [markdown] name="raft-explain-append" tags=["explain"]
 # **Replication** (§5.3): *check term → update term → check the entry before → append → commit → reply*. A
-# leader sends what it believes is new to a follower, with index and term of the entry before it as proof; a
-# follower that lacks that entry says so, and the leader goes back.
+# leader sends what it believes is new to a [follower](#lab-follower), with index and term of the entry before it as
+# proof; a follower that lacks that entry says so, and the leader goes back.
 #
 # **What survives a crash** (Figure 2) is little, and must be written before any message that depends on it
 # leaves; all else starts anew. Your first prediction was about one of these. (You will say which others in
@@ -941,7 +942,7 @@ show_source(raft.Server.adopt)
 # ### Exercise *raft-vote* (15 minutes)
 #
 # **Given** `server`, which was asked; the name of the `candidate`; and its `request` with `term`,
-# `last_index` and `last_term` (index and term of the last entry in the candidate's log). **Goal**:
+# `last_index` and `last_term` (index and term of the last entry in the [candidate](#lab-candidate)'s log). **Goal**:
 # `grant_vote` returns True if the server gives its vote and False if not (§5.2, §5.4.1). The reply is sent
 # for you; everything that must be true *before* it leaves is yours to do. **Allowed names** of the server:
 # `term`, `voted_for` (None or a name), `last_index`, `term_at(index)`, `adopt(term)` and
@@ -1171,7 +1172,8 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # **Given** `server`, a leader. `match_index` tells for each *other* server up to which index it is known to
 # hold the leader's log, `next_index` which entry the leader will send it next; this leader does not wait
 # for answers before it sends on. **Goal**: `new_commit_index` returns up to which index the log is
-# committed now (§5.3, §5.4.2). Your third prediction is about this. **Allowed names** of the server:
+# [committed](#lab-committed) now (§5.3, §5.4.2). Your third prediction is about this.
+# **Allowed names** of the server:
 # `term`, `commit_index` (what is committed so far), `last_index`, `term_at(index)`, `match_index`,
 # `next_index` (dictionaries by name) and `quorum`, the size of a majority.
 
@@ -1524,13 +1526,15 @@ show_source(raft.steps.Skeleton.become_leader, raft.steps.Skeleton.on_append_ent
 # ### Exercise *steps-election* (20 minutes)
 #
 # **Given** `Skeleton`, with `role` ("follower", "candidate" or "leader"), `term`, `voted_for`, `votes` (who
-# answered what, while candidate), `leader`, `last_index`, `term_at(index)`, `quorum`, `peers`, `id`, and
+# answered what, while [candidate](#lab-candidate)),
+# `leader`, `last_index`, `term_at(index)`, `quorum`, `peers`, `id`, and
 # `adopt(term)`, `reset_election_timer()`, `become_leader()`, `send(to, message)`, `broadcast(message)`.
 # **Goal**: four decisions. Messages: `RequestVote(term, last_index, last_term)`, `Vote(term, granted)`.
 # Your `grant_vote` is welcome here; in a new kernel, run its cell first. A client will ask your cluster who leads.
 #
 # Your servers cannot replicate entries yet, but their votes must already depend on their logs (§5.4.1). So the
-# check hands some servers a log: the request `log 1 1 2` gives a server three entries, of the terms 1, 1 and 2.
+# check hands some servers a log: the request `log 1 1 2` gives a server three entries, of the
+# [terms](#lab-term) 1, 1 and 2.
 
 # %% name="steps-election-exercise" tags=["exercise"] points=8 learned="Your servers elect at most one leader in each term."
 class Electing(raft.steps.Skeleton):
@@ -1853,7 +1857,8 @@ dslab.verify("steps-election", Electing, dslab.raft.steps.electing, like=dslab.r
 # %% [markdown] name="steps-replication-statement" tags=["exercise"]
 # ### Exercise *steps-replication* (25 minutes)
 #
-# **Goal**: the leader's log reaches everybody. **Given** now `log` (a list of `Entry(term, command, client,
+# **Goal**: the [leader](#lab-leader)'s log reaches everybody.
+# **Given** now `log` (a list of `Entry(term, command, client,
 # number)`; index 1 is `log[0]`), `next_index` and `match_index` (dictionaries by name: what to send next, and
 # what is *proved* to be there), `commit_index`, `committable()`, `commit_up_to(index)` and `redirect(client,
 # m)`. Messages: `AppendEntries(term, prev_index, prev_term, entries, commit_index)` and `Appended(term,
@@ -2200,7 +2205,8 @@ dslab.verify("steps-replication", Replicating, dslab.raft.steps.replicating, lik
 # %% [markdown] name="steps-commitment-statement" tags=["exercise"]
 # ### Exercise *steps-commitment* (20 minutes)
 #
-# So far the leader counts whatever a majority holds, and its followers apply whatever they have. **Goal**:
+# So far the leader counts whatever a [majority](#lab-quorum) holds, and its [followers](#lab-follower) apply
+# whatever they have. **Goal**:
 # `committable()`, the leader's side (your `new_commit_index` is welcome; in a new kernel, run its cell first);
 # `known_committed(m)`, the follower's, called after `append(m)` was successful; and
 # `answer(index, entry, result)`, called for each entry that any server has just applied: who tells which
@@ -2607,7 +2613,8 @@ dslab.verify("steps-restart", Restarting, dslab.raft.steps.restarting, like=dsla
 #
 # <details><summary>Compare with these</summary>
 #
-# A leader may count copies only for entries of its own term. Once a majority holds such an entry, it is committed, and
+# A leader may count copies only for entries of its own term. Once a majority holds such an entry, it is
+# [committed](#lab-committed), and
 # so are all entries before it.
 #
 # The client retries with the same request number, and the new leader answers. The request may now be in the log twice.

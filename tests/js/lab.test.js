@@ -331,13 +331,13 @@ test("an open prediction shows nothing of what comes later, in no view", () => {
   const count = () => it.root.querySelectorAll(".ds-table tr[class=ds-later]").length;
   assert.equal(it.root.querySelectorAll(".ds-station[data-term='4']").length, 0);
   assert.deepEqual([...it.root.querySelectorAll("[data-fault]")].map((bar) => bar.dataset.fault), ["n1 down"]);
-  assert.equal(it.find(".dslab-chip[data-property=election_safety]").dataset.status, "held");
+  assert.equal(it.find(".ds-chip"), null);
   assert.doesNotMatch(it.find(".ds-clock").textContent, / of /);
   assert.doesNotMatch(it.find("[role=slider]").getAttribute("aria-valuetext"), / of /);
   it.find("[data-tab=events]").click();
   assert.equal(count(), 0);
-  it.find("[aria-label='Help and legend']").click();
-  assert.doesNotMatch(it.find(".ds-help").textContent, /event \d+ of/);
+  it.find("[aria-label=Describe]").click();
+  assert.doesNotMatch(it.find(".ds-description").textContent, /event \d+ of/);
   it.model.set("prediction", { choice: "b", confidence: 2 });
   it.model.set("feedback", { right: true, text: "" });
   it.control("step").click();
@@ -496,7 +496,7 @@ test("a property that is added later becomes a chip, and one that cannot be judg
   await it.settle();
   assert.equal(it.root.querySelectorAll(".dslab-chip").length, before + 1);
   it.find("[data-property=mine]").click();
-  assert.match(it.find(".ds-bar-violation").textContent, /Nobody is late\. Not evaluable: mine needs the attribute 'late'\./);
+  assert.match(it.find(".ds-bar-violation").textContent, /Nobody is late\. This could not be checked: mine needs the attribute 'late'\./);
 });
 
 test("run until asks for more of the run, goes on in it, and stops when something else is asked for", async () => {

@@ -224,6 +224,6 @@ test("the description is a paragraph of the present", () => {
   const text = describeFrame(frameAt(ctx, 25), ctx.store);
   assert.match(text, /^2\.012 seconds, event 26 of 29, branch A\./);
   assert.match(text, /n1: leader, cut off, term 3, 7 log entries, 5 committed\./);
-  assert.match(text, /Partition: A is n1 and n2; B is n3, n4 and n5\./);
+  assert.match(text, /Partition: side 1 has n1 and n2; side 2 has n3, n4 and n5\./);
   assert.match(text, /In flight: append entries from n3 to n4\.$/);
 });

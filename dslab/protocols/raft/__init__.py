@@ -4,6 +4,7 @@ from ..folders import forward_assignments
 from . import (
     cases,
     configuration,
+    guides,
     membership,
     membership_cases,
     membership_variants,

@@ -62,7 +62,7 @@ export function createLab(model, doc) {
     say: narration.say, notice: narration.notice, icon: (name) => icon(doc, name), uid: idMaker(),
     showTab: (id) => arrangement.showTab(id), hasTab: (id) => tabs.has(id), select: (chosen) => selection.select(chosen),
     addPanel: (id, panel) => arrangement.addPanel(id, panel), removePanel: (id) => arrangement.removePanel(id),
-    openNode: (id) => selection.openPopover("node", id), openMessage: (k) => selection.openPopover("message", k), close: closePopover,
+    openNode: (id) => (store.guided ? guide.choose(id) : selection.openPopover("node", id)), openMessage: (k) => selection.openPopover("message", k), close: closePopover,
   };
 
   const controls = createControls(ctx, {
@@ -77,12 +77,13 @@ export function createLab(model, doc) {
   });
   const { tabs } = arrangement;
   const paper = createPrintTable(ctx);
-  const panels = createPanels(ctx, shownFrame);
+  const panels = createPanels(ctx, root, narration.el, shownFrame);
   const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, pause });
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame });
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${spec.servers.length} servers`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper }));
+  const guide = parts.guide?.create(ctx, root, { model, controls, stage, headline: narration.headline, light: panels.glossary.light });
 
   /** @type {Refresh} */
   function refresh(why) {
@@ -103,6 +104,8 @@ export function createLab(model, doc) {
       transport.update();
       markRoot(root, store);
       drawInstant(why !== "play");
+      panels.glossary.update(frame);
+      if (store.guided) guide.update(frame);
     });
   }
 
@@ -167,7 +170,7 @@ export function createLab(model, doc) {
 
   function destroy() {
     for (const stop of stops) stop();
-    for (const part of [playback, narration, session, selection, ...Object.values(tabs.views)]) part.destroy?.();
+    for (const part of [playback, narration, session, selection, panels.glossary, guide, ...Object.values(tabs.views)]) part?.destroy?.();
     root.remove();
   }
 
@@ -186,7 +189,7 @@ function labRows(doc, { narration, arrangement, panels, controls, paper }) {
   remarks.append(narration.noticeBar, panels.chips.bar);
   return [
     head, body, controls.transport.el, controls.timeline.el, remarks,
-    panels.description.el, panels.help.el, paper.el, narration.live,
+    panels.description.el, paper.el, narration.live,
   ].filter(Boolean);
 }
 

@@ -1,7 +1,9 @@
 // The panels around the views, and the buttons in the head that open them.
 
+import { createGlossary } from "../glossary/light.js";
 import { createChips } from "../panels/chips.js";
-import { createDescription, createHelp } from "../panels/describe.js";
+import { createDescription } from "../panels/describe.js";
+import { createHelp } from "../panels/help.js";
 import { createScriptDrawer } from "../panels/script.js";
 import { h, icon } from "../shared/format.js";
 /** @import { Context } from "../shared/context.js" */
@@ -14,13 +16,16 @@ export function headButton(doc, name, content, onclick) {
 
 /**
  * @param {Context} ctx
+ * @param {HTMLElement} root
+ * @param {HTMLElement} sentence
  * @param {() => any} shownFrame
  */
-export function createPanels(ctx, shownFrame) {
+export function createPanels(ctx, root, sentence, shownFrame) {
   const { doc } = ctx;
   const chips = createChips(ctx);
   const drawer = createScriptDrawer(ctx);
-  const help = createHelp(ctx);
+  const help = createHelp(ctx, () => toggleHelp(false));
+  const glossary = createGlossary(ctx, root, sentence);
   const description = createDescription(ctx);
   const describeButton = headButton(doc, "Describe", icon(doc, "words"), () => toggleDescription());
   const scriptButton = headButton(doc, "Script", icon(doc, "code"), () => toggleDrawer());
@@ -35,10 +40,10 @@ export function createPanels(ctx, shownFrame) {
     if (open) drawer.update();
   }
 
-  function toggleHelp(open = help.el.hidden) {
-    if (!open) return help.close();
-    help.update(shownFrame());
-    return help.open();
+  function toggleHelp(open = !help.isOpen()) {
+    helpButton.setAttribute("aria-expanded", String(open));
+    if (open) help.open();
+    else help.close();
   }
 
   function toggleDescription(open = description.el.hidden) {
@@ -52,7 +57,7 @@ export function createPanels(ctx, shownFrame) {
 
   /** Closes the innermost panel; false if none is open. */
   function closeOne() {
-    if (!help.el.hidden) toggleHelp(false);
+    if (help.isOpen()) toggleHelp(false);
     else if (!description.el.hidden) toggleDescription(false);
     else if (!drawer.el.hidden) toggleDrawer(false);
     else return false;
@@ -62,9 +67,9 @@ export function createPanels(ctx, shownFrame) {
   function update(frame) {
     if (!drawer.el.hidden) drawer.update();
     chips.update();
-    if (!help.el.hidden) help.update(frame);
+    if (help.isOpen()) help.update(frame);
     if (!description.el.hidden) description.update(frame);
   }
 
-  return { chips, drawer, help, description, buttons: [describeButton, scriptButton, helpButton], toggleHelp, closeOne, update };
+  return { chips, drawer, glossary, description, buttons: [describeButton, scriptButton, helpButton], toggleHelp, closeOne, update };
 }

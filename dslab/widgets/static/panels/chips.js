@@ -1,14 +1,18 @@
-// Properties as chips, always on screen, and the bar that explains the chosen one.
-import { clockText, h, markup, plainText } from "../shared/format.js";
+// Properties as chips, and the bar that explains the chosen one.
+import { clockText, countText, h, markup, plainText } from "../shared/format.js";
 import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
 
 const CHIP_LOOKS = {
-  held: ["check", "held so far"], reached: ["check", "reached"], violated: ["cross", "violated"],
-  unknown: ["unknown", "not evaluable"], waiting: ["hourglass", "not yet"],
+  held: ["check", "holds so far"], reached: ["check", "has happened"], violated: ["cross", "violated"],
+  unknown: ["unknown", "not checked"], waiting: ["hourglass", "to come"],
 };
 
-const MOST_CHIPS = 4;
+const CHIP_SENTENCES = { held: "This holds so far", reached: "This has happened", unknown: "This could not be checked", waiting: "This has not happened yet" };
+const MOST_CHIP_LETTERS = 36;        // longer titles would crowd the sentence, so they are counted instead
+
+/** What had to happen and has happened holds, too. */
+const countedAs = (status) => (status === "reached" ? "held" : status);
 
 /** A property's status as the reader may know it: what lies beyond `knownUs` has not happened yet. */
 export function chipStatus(property, verdict, knownUs) {
@@ -32,7 +36,7 @@ export function createChips(ctx) {
   const minimiser = createMinimiser(ctx, bar, draw);
   let open = false;
   let shown = "";
-  const listed = () => (spec.hide_properties ? [] : spec.properties ?? []);
+  const listed = () => (spec.hide_properties || store.asking ? [] : spec.properties ?? []);
 
   function statuses() {
     const known = Math.max(seenUs.get(store.branch.id) ?? 0, store.cursor.time_us);
@@ -49,18 +53,19 @@ export function createChips(ctx) {
     const quiet = status === "held" || status === "reached";
     return h(doc, "button", {
       class: `dslab-chip ds-chip is-${status}`, type: "button", "data-property": property.name, "data-status": STATUS_NAMES[status],
-      "aria-pressed": String(chosen() === property.name), onclick: () => activate(property.name),
+      "data-mark": `property-${countedAs(status)}`, "aria-pressed": String(chosen() === property.name), onclick: () => activate(property.name),
     }, status === "violated" ? h(doc, "span", { class: "ds-disc" }, ctx.icon(look)) : ctx.icon(look), property.title,
     h(doc, "span", { class: quiet ? "ds-vh" : "ds-quiet" }, status === "violated" ? [h(doc, "span", { class: "ds-long" }, " violated at"), words.slice(11)] : ` ${words}`));
   }
 
   // Where there is no room for all: one chip per kind of status, which opens the full list.
   function summaries(items) {
-    return ["held", "reached", "unknown", "waiting"].flatMap((status) => {
-      const count = items.filter((item) => item.status === status).length;
+    return ["held", "unknown", "waiting"].flatMap((status) => {
+      const count = items.filter((item) => countedAs(item.status) === status).length;
       return count ? [h(doc, "button", {
-        class: `ds-chip ds-chip-sum is-${status}`, type: "button", "aria-expanded": String(open), onclick: () => { open = !open; draw(); },
-      }, ctx.icon(CHIP_LOOKS[status][0]), `${count} ${CHIP_LOOKS[status][1].replace(" so far", "")}`)] : [];
+        class: `ds-chip ds-chip-sum is-${status}`, type: "button", "data-mark": `property-${status}`,
+        "aria-expanded": String(open), onclick: () => { open = !open; draw(); },
+      }, ctx.icon(CHIP_LOOKS[status][0]), status === "held" ? countText(count, "property holds", "properties hold") : `${count} ${CHIP_LOOKS[status][1]}`)] : [];
     });
   }
 
@@ -90,7 +95,7 @@ export function createChips(ctx) {
     const keep = el.contains(el.getRootNode().activeElement) ? el.getRootNode().activeElement.dataset.property ?? "sum" : null;
     shown = look;
     el.classList.toggle("is-open", open);
-    el.classList.toggle("is-many", Boolean(first) || items.length > MOST_CHIPS);
+    el.classList.toggle("is-many", Boolean(first) || items.length > 2 || items.map((item) => item.property.title).join("").length > MOST_CHIP_LETTERS);
     el.replaceChildren(...items.map(chip), ...summaries(items));
     if (keep) el.querySelector(keep === "sum" ? ".ds-chip-sum" : `[data-property="${keep}"]`)?.focus();
     const held = bar.contains(bar.getRootNode().activeElement) ? bar.getRootNode().activeElement.dataset.control : null;
@@ -103,7 +108,7 @@ export function createChips(ctx) {
     if (!item) return;
     const { property, verdict, status } = item;
     if (status !== "violated") {
-      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, property.sentence), ` ${capital(chipWords(status, verdict))}${status === "unknown" && verdict?.text ? `: ${verdict.text}` : ""}.`));
+      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, property.sentence), ` ${CHIP_SENTENCES[status]}${status === "unknown" && verdict?.text ? `: ${verdict.text}` : ""}.`));
       return;
     }
     bar.replaceChildren(
@@ -130,7 +135,3 @@ export function createChips(ctx) {
 }
 
 const STATUS_NAMES = { held: "held", reached: "reached", violated: "violated", unknown: "not evaluable", waiting: "not yet" };
-
-function capital(text) {
-  return text[0].toUpperCase() + text.slice(1);
-}

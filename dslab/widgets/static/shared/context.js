@@ -45,6 +45,7 @@
  * @property {boolean} locked a prediction is still open
  * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
  * @property {number} [knownUs] how far the cursor has come in a lab with a prediction
+ * @property {boolean} [guided] a guide hides the controls that it has not introduced
  * @property {Set<string>} [interesting] where "next" and "previous" stop
  * @property {any} [answer] the prediction that was made
  * @property {any} [feedback] what Python says about it

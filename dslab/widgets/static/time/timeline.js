@@ -74,7 +74,7 @@ export function createTimeline(ctx, handlers) {
   const thumb = h(doc, "div", { class: "ds-thumb", hidden: true, "aria-hidden": "true" });
   const faults = createFaultBars(ctx, handlers.move);
   const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
-  let size = { width: 1168, height: Infinity, mode: "wide" };
+  let size = { width: 1168, height: Infinity, mode: "wide", span: null };       // with a span, it shows just the first so many µs
   let view = null;
   let growing = false;
   /** @type {TimelineScale} */
@@ -82,12 +82,13 @@ export function createTimeline(ctx, handlers) {
   /** @type {ReturnType<typeof timelinePicture>} */
   let picture = null;
 
-  const endUs = () => Math.max(store.branch.until_us ?? 0, store.trace.endUs, 1);
+  const endUs = () => Math.min(size.span ?? Infinity, Math.max(store.branch.until_us ?? 0, store.trace.endUs, 1));
 
   function firstWindow() {
     const end = endUs();
     const told = spec.predict && Math.max(spec.predict.reveal_us, store.cursor.time_us);      // from the beginning to the outcome
     if (told) return { from: 0, to: end <= 4 * told ? end : 2 * told };
+    if (spec.guide) return { from: 0, to: size.span ? end : Math.min(end, Math.max(DEFAULT_WINDOW_US, 1.25 * store.cursor.time_us)) };
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
     const start = Math.max(0, Math.min(Math.floor((spec.start_us ?? 0) / 100_000) * 100_000, end - DEFAULT_WINDOW_US));
     return { from: start, to: start + DEFAULT_WINDOW_US };
@@ -97,7 +98,7 @@ export function createTimeline(ctx, handlers) {
   function rebuild(next = {}) {
     size = { ...size, ...next };
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
-    if (!view || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
+    if (!view || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
     growing = store.asking;
     view = growing ? growingWindow(spec.start_us, store.knownUs) : followWindow(view, store.cursor.time_us, endUs());
     scale = timelineScale(store, size, view, endUs());

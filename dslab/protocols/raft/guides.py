@@ -1,0 +1,65 @@
+"""Guided tours of a lab: `Lab(raft.cluster(3), guide=FIRST_MINUTE)`. widgets/guide.py says how to write one."""
+
+from __future__ import annotations
+
+from typing import Any
+
+_GO_BACK = "Go back: click the time line before the crash."
+_FOLLOWS = {"when": "leader and no down and chosen and chosen is not leader",
+            "says": "{chosen} follows. The leader has a second ring."}
+_NOBODY = {"when": "down and no leader", "says": "{down} is down. Nobody leads."}
+_NOT_YET = {"when": "no down and no leader", "says": "At this moment, nobody leads yet."}
+_REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} leads."}
+_LEADS = {"when": "leader and no down", "says": "{leader} leads, and no server is down."}
+
+FIRST_MINUTE: list[dict[str, Any]] = [
+    {
+        "when": "leader and no down and no chosen",
+        "says": "{servers} servers keep the same data. One leads.",
+        "task": "Click the leader.",
+        "hint": "leader",
+        "until": "chosen is leader",
+        "otherwise": [_FOLLOWS],
+    },
+    {
+        "when": "chosen is leader",
+        "says": "{leader} leads: every change goes through it.",
+        "task": "Crash it.",
+        "verb": "crash",
+        "until": "down",
+        "otherwise": [{**case, "task": "Click the leader, and crash it."} for case in (_FOLLOWS, _LEADS)],
+    },
+    {
+        **_NOBODY,
+        "task": "Press play: who takes over?",
+        "shows": ["play", "timers", "messages"],
+        "until": "down and leader",
+    },
+    {
+        "when": "down and leader",
+        "says": "{leader} leads: {majority} of {servers} voted for it.",
+        "task": _GO_BACK,
+        "shows": ["timeline"],
+        "until": "no down",
+        "otherwise": [_NOBODY],
+    },
+    {
+        "when": "leader and no down and chosen is not first",
+        "says": "{leader} leads again.",
+        "task": "Crash another server.",
+        "verb": "crash",
+        "until": "down and down is not first",
+        "otherwise": [
+            {**_NOT_YET, "task": "Press play, and wait for a leader."},
+            {"when": "no down and chosen is first", "says": "You have seen what happens without {first}."},
+            {**_NOBODY, "task": _GO_BACK},
+            {**_REPLACED, "task": _GO_BACK},
+        ],
+    },
+    {
+        "when": "down and leader is first",
+        "says": "Now {down} is down, and {leader} still leads.",
+        "task": "You made two futures. Both are kept.",
+        "otherwise": [_NOBODY, _NOT_YET, _REPLACED, _LEADS],
+    },
+]

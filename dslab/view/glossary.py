@@ -1,0 +1,101 @@
+"""The glossary: what each mark in a lab shows, and what the words mean that light marks up.
+
+An element of a picture names its entries in `data-mark`. The legend lists those that are on show. An entry that has a
+definition is also a word: `[quorum](#lab-quorum)` in a notebook's text shows the definition and lights up the marks.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from typing import NamedTuple
+
+
+class Entry(NamedTuple):
+    """A mark, and perhaps a word.
+
+    Attributes:
+        name: what the legend calls it; {era} is the protocol's word for a term.
+        shows: the rest of its line in the legend, at most 8 words; {timers} is what the timers on show wait for.
+        means: the definition, at most 15 words.
+        only: the word of `shown_as` without which the definition would be false.
+        here: the definition beside a lab, in which {k} of {n} servers make a quorum.
+    """
+
+    name: str
+    shows: str
+    means: str = ""
+    only: str = ""
+    here: str = ""
+
+
+GLOSSARY = {
+    "leader": Entry("leader", "has a second ring",
+                    "The server that takes changes and copies them. A term has at most one leader.", "log"),
+    "candidate": Entry("dashed ring", "asks the others for their support",
+                       "A server that asks the others to vote for it as the next leader.", "log"),
+    "follower": Entry("follower", "does not lead; the letter is its role",
+                      "A server that copies the leader's log, and votes in elections.", "log"),
+    "server": Entry("server", "runs the protocol and sends messages",
+                    "A program that waits for messages and answers them. Each circle is one server."),
+    "term": Entry("{era}", "is shown as a number and a colour",
+                  "A numbered period that begins with an election and has at most one leader.", "log"),
+    "client": Entry("client", "sends requests to the servers"),
+    "crashed": Entry("crashed", "does nothing until it restarts"),
+    "absent": Entry("absent", "has left, or has not joined yet"),
+    "faulty": Entry("faulty", "may lie, delay messages or omit them"),
+    "timer": Entry("grey ring", "shows the time left: {timers}"),
+    "vote": Entry("vote", "is filled once it has been given"),
+    "quorum": Entry("quorum", "is reached when the boxes touch the line",
+                    "More than half of the servers. Any two quorums share a server.", "log",
+                    "More than half: here {k} of {n}. Any two quorums share a server."),
+    "paused": Entry("paused", "keeps its memory, but does nothing"),
+    "skew": Entry("clock", "shows the wrong time on this server"),
+    "disk": Entry("disk", "has lost what this server had saved"),
+    "side": Entry("dots", "tell the sides of a partition apart"),
+    "picked": Entry("tick", "marks the side that you are choosing"),
+    "request": Entry("request", "asks for a reply"),
+    "reply": Entry("reply", "answers a request"),
+    "yes": Entry("yes", "grants a request"),
+    "no": Entry("no", "refuses a request"),
+    "heartbeat": Entry("heartbeat", "says that its sender is still running"),
+    "entry": Entry("square", "carries data to another server"),
+    "message": Entry("message", "is on its way"),
+    "marker": Entry("marker", "says that its sender has recorded its state"),
+    "forged": Entry("forged", "was changed by a faulty server"),
+    "held": Entry("held", "waits until it is released"),
+    "delayed": Entry("delayed", "arrives later than it would have"),
+    "duplicate": Entry("duplicate", "arrives twice"),
+    "dropped": Entry("dropped", "never arrives"),
+    "link": Entry("link", "carries messages between two servers"),
+    "one-way": Entry("arrow", "carries messages in one direction only"),
+    "parent": Entry("thick arrow", "points to a server's parent"),
+    "cut": Entry("cut link", "lets no message through"),
+    "partition": Entry("partition", "separates two groups of servers"),
+    "log": Entry("dashed entry", "is not known to be committed"),
+    "committed": Entry("thick edge", "marks a committed entry",
+                       "A committed entry stays in the log. Every later leader has it too.", "log"),
+    "match": Entry("match", "is the last entry that a follower confirmed"),
+    "next": Entry("next", "is the entry that the leader sends next"),
+    "leaderless": Entry("dotted time line", "means that no server leads"),
+    "property-held": Entry("holds", "means that nothing has broken it yet"),
+    "property-waiting": Entry("to come", "should happen, and has not happened yet"),
+    "property-violated": Entry("violated", "was broken; click it to see where"),
+    "property-unknown": Entry("not checked", "cannot be judged in this run"),
+}
+DEFINED = {word: entry.means for word, entry in GLOSSARY.items() if entry.means}
+LINK = re.compile(r"\]\(#lab-([^)]*)\)")
+
+
+def glossary_for(shown_as: Collection[str]) -> dict[str, dict[str, str]]:
+    """The glossary of a lab whose classes have these words: every mark, and the definitions that are true there."""
+    def told(entry: Entry) -> dict[str, str]:
+        keys = ("name", "shows") if entry.only and entry.only not in shown_as else ("name", "shows", "means", "here")
+        return {key: getattr(entry, key) for key in keys if getattr(entry, key)}
+
+    return {mark: told(entry) for mark, entry in GLOSSARY.items()}
+
+
+def with_definitions(markdown: str) -> str:
+    """The text with each linked word's definition as the title of its link, which shows without a lab too."""
+    return LINK.sub(lambda link: f'](#lab-{link[1]} "{DEFINED[link[1]]}")', markdown)

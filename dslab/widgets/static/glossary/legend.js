@@ -1,0 +1,53 @@
+// The legend as a side panel: a row for each kind of mark that is on show.
+
+import { h, roundel, s } from "../shared/format.js";
+import { CLASS_WORDS, messageMark, nodeBadge, nodeMarks, nodeView } from "../stage/glyphs.js";
+import { smallMark } from "../stage/legend.js";
+/** @import { Context } from "../shared/context.js" */
+
+const MARK_ICONS = {
+  paused: "pausenode", skew: "clock", disk: "disk", side: "more", picked: "check", held: "pausenode", delayed: "hourglass", duplicate: "copy", cut: "partition",
+  "property-held": "check", "property-waiting": "hourglass", "property-violated": "cross", "property-unknown": "unknown",
+};
+
+/** @param {Context} ctx */
+export function createLegend({ doc, store, spec, icon }) {
+  const el = h(doc, "ul", { class: "ds-help ds-legend-list", "aria-label": "Legend", tabindex: "-1" });
+  const rows = new Map();
+
+  function picture(mark, view, term) {
+    if (MARK_ICONS[mark]) return icon(MARK_ICONS[mark]);
+    if (mark === "term") return roundel(doc, term);
+    if (mark === "log" || mark === "committed") return h(doc, "span", { class: `ds-entry ds-${mark === "log" ? "uncommitted" : mark}` });
+    if (CLASS_WORDS[mark]) return s(doc, "svg", { viewBox: "-14 -14 28 28" }, messageMark(doc, mark, term));
+    return smallMark(doc, mark) ?? (view && nodeBadge(doc, view));
+  }
+
+  // The log stands behind this panel and is not drawn meanwhile, so the frame tells what it holds.
+  function marksOnShow(frame) {
+    const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-head) [data-mark]")].filter((mark) => mark.style.display !== "none");
+    const logs = [...frame.nodes.values()].map(({ fields }) => fields).filter(({ log }) => log?.length);
+    return new Set(["server", ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...frame.flying.map(store.trace.messages.klass),
+      store.branch.leaders?.length && "leaderless", ...(logs.length ? ["log", "committed", "match", "next"] : [])]);
+  }
+
+  function draw(frame) {
+    const marks = marksOnShow(frame);
+    const views = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, spec));
+    const { era = "term", term = 0 } = views.find((view) => view.term && view.status === "up") ?? {};
+    const timers = [...new Set(views.flatMap((view) => view.timer?.means ?? []))].join(", ");
+    for (const [mark, { name, shows }] of Object.entries(spec.glossary ?? {})) {
+      if (!rows.has(mark)) rows.set(mark, el.appendChild(h(doc, "li", { "data-word": mark, tabindex: "0" })));
+      const row = rows.get(mark);
+      const view = views.find((one) => nodeMarks(one).split(" ").includes(mark));
+      const look = marks.has(mark) && [view?.text, term, timers].join();
+      if (look === row.look) continue;
+      Object.assign(row, { look, hidden: !look });
+      row.replaceChildren(...(look ? [h(doc, "i", { "aria-hidden": "true" }, picture(mark, view, term)),
+        h(doc, "span", {}, h(doc, "b", {}, name.replace("{era}", era)), " ", shows.replace("{timers}", timers))] : []));
+    }
+  }
+
+  // Side views are updated before the stage, whose marks this one reads: `draw` comes after both.
+  return { el, draw, update() {} };
+}

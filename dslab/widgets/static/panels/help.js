@@ -1,0 +1,51 @@
+// What the key ? opens: the side panels Legend and Keys.
+import { createLegend } from "../glossary/legend.js";
+import { h } from "../shared/format.js";
+import { parts } from "../shared/parts.js";
+/** @import { Context } from "../shared/context.js" */
+
+const KEYS = [
+  ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "show a server or message and its actions"], ["Space", "play, pause"],
+  [", .", "step back, forward"], ["< >", "previous, next interesting event"], ["/", "run until a condition"], ["[ ]", "slower, faster"], ["Home, End", "start, end"],
+  ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
+  ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],
+  ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
+  ["V", "compare with the other branch"], ["T", "table view"], ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
+];
+
+/**
+ * @param {Context} ctx
+ * @param {() => void} dismiss what the cross beside the tabs does
+ */
+export function createHelp(ctx, dismiss) {
+  const { doc, settings } = ctx;
+  const legend = createLegend(ctx);
+  const rows = [...KEYS, ...Object.values(parts).flatMap((part) => part.keys?.(ctx.spec) ?? [])];
+  const keys = h(doc, "div", { class: "ds-help" },
+    toggle("Single-letter keys", "shortcuts", settings.shortcuts), toggle("Reduced motion", "reduced_motion", settings.reducedMotion),
+    h(doc, "table", { class: "ds-keys" }, rows.map(([key, does]) => h(doc, "tr", {}, h(doc, "th", { scope: "row" }, key), h(doc, "td", {}, does)))));
+  let opener = null;
+
+  function toggle(text, name, initial) {
+    const box = h(doc, "input", { type: "checkbox", role: "switch", checked: initial, onchange: () => ctx.setting(name, box.checked) });
+    return h(doc, "label", { class: "ds-check" }, box, h(doc, "span", {}, text));
+  }
+
+  function open() {
+    opener = doc.activeElement;
+    ctx.addPanel("legend", { title: "Legend", view: legend, close: dismiss });
+    ctx.addPanel("keys", { title: "Keys", view: { el: keys, update() {} }, close: dismiss });
+    ctx.showTab("legend");
+    legend.el.focus();
+  }
+
+  // A server that had the focus has been drawn anew meanwhile.
+  function close() {
+    const root = keys.closest(".dslab-lab");
+    ctx.removePanel("keys");
+    ctx.removePanel("legend");
+    (opener.isConnected ? opener : [...root.querySelectorAll(".dslab-node")].find((node) => node.dataset.node === opener.dataset.node) ?? root).focus();
+  }
+
+  return { open, close, isOpen: () => ctx.hasTab("legend"), update: legend.draw };
+}
