@@ -27,7 +27,8 @@ class Word(NamedTuple):
 
 
 WORDS = {
-    "election": Word("servers elect a leader, as in Raft or Bully", "role leader term epoch votes voted_for"),
+    "election": Word("servers elect a leader, as in Raft or Bully, or round a ring",
+                     "role leader term epoch votes voted_for successor"),
     "log": Word("a leader replicates its log to a majority, as in Raft",
                 "log commit_index last_applied next_index match_index snapshot_index configuration store", "log"),
     "ballots": Word("proposers ask acceptors under numbered ballots, as in Paxos",

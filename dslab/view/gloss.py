@@ -12,6 +12,7 @@ from .scene import Reading, term_of
 from .words import as_written, in_words, payload, shorten
 
 ANSWERS = re.compile(r"(Reply|Response|Result|Ack|Acknowledged|Answer|Pong)$")
+CONSENT = ("ok", "granted", "success", "accepted")      # other flags of a reply are data, not a yes or no
 PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
@@ -66,7 +67,7 @@ def message_class(record: MessageRecord, answers: frozenset[str], plain: bool = 
     if isinstance(entries, list):
         return ("entry", term_of(entries[-1]) or term) if entries else ("heartbeat", term)
     if record.type in answers:
-        flags = [value for value in fields.values() if isinstance(value, bool)]
+        flags = [value for name, value in fields.items() if name in CONSENT and isinstance(value, bool)]
         return ("reply" if len(flags) != 1 else "yes" if flags[0] else "no"), term
     return ("heartbeat" if "heartbeat" in record.type.lower() else "request"), term
 

@@ -7,12 +7,10 @@ const near = (a, b, by = 0.06) => assert.ok(Math.abs(a - b) <= by, `${a} is not 
 
 test("five nodes stand on the ring of the guide, first at the top, clockwise", () => {
   const { nodes } = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
-  near(nodes.get("n1").x, 320);
-  near(nodes.get("n1").y, 48);
-  near(nodes.get("n2").x, 437.9);
-  near(nodes.get("n2").y, 133.7);
-  near(nodes.get("n4").x, 247.1);
-  near(nodes.get("n4").y, 272.3);
+  five.forEach((id, i) => {
+    near(nodes.get(id).x, 320 + 124 * Math.sin((2 * Math.PI * i) / 5));
+    near(nodes.get(id).y, nodes.get("n1").y + 124 - 124 * Math.cos((2 * Math.PI * i) / 5));
+  });
 });
 
 test("no two nodes overlap, up to 60, and all stay on the stage", () => {
@@ -55,10 +53,9 @@ test("a line through the stage parts the servers; one beside it parts nothing", 
 test("the band runs through the middles of the outermost cut links, 60 px beyond", () => {
   const layout = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
   const [band] = g.cutBands([["n1", "n2"], ["n3", "n4", "n5"]], layout);
-  const ends = [[band.x1, band.y1], [band.x2, band.y2]].sort((a, b) => a[0] - b[0]);
-  near(ends[0][0], 212, 3);
-  near(ends[0][1], 56, 3);
-  assert.equal(g.cutBands([["n1", "n3"], ["n2", "n4", "n5"]], layout).length, 2);
+  const [n1, n5] = [layout.nodes.get("n1"), layout.nodes.get("n5")];
+  near(Math.hypot(band.x1 - (n1.x + n5.x) / 2, band.y1 - (n1.y + n5.y) / 2), 60);
+  assert.equal(g.cutBands([["n1", "n3"], ["n2", "n4", "n5"]], layout).length, 0);
   assert.equal(g.cutBands([["n1"], ["n2", "n3", "n4", "n5"]], layout).length, 1);
 });
 
@@ -77,9 +74,9 @@ test("arcs start at 12 o'clock and run clockwise", () => {
 });
 
 test("in rows servers stand side by side on a bow, so that no link lies on another", () => {
-  const { nodes, inRow } = g.stageLayout({ servers: five }, { width: 640, mode: "wide", shape: "rows" });
+  const { nodes, kind } = g.stageLayout({ servers: five }, { width: 640, mode: "wide", shape: "rows" });
   const places = [...nodes.values()];
-  assert.ok(inRow && places.every((place, i) => !i || place.x - places[i - 1].x >= 80));
+  assert.ok(kind === "row" && places.every((place, i) => !i || place.x - places[i - 1].x >= 80));
   const bend = ([a, b, c]) => Math.abs((b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x));
   for (let i = 0; i < 3; i++) assert.ok(bend(places.slice(i, i + 3)) > 1000);
 });

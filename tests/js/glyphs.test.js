@@ -38,12 +38,12 @@ test("a crashed server has no ring, timer or badge, and says since when", () => 
   assert.equal(down.name, "n1, crashed, term 3");
 });
 
-test("a leader that reaches no quorum is cut off, and groups have letters", () => {
+test("a leader that reaches no quorum is cut off, and sides have numbers", () => {
   const trace = traceOf(partitionRun());
   const frame = at(trace, 500_000);
   assert.equal(view(trace, frame, "n1").line, "leader, cut off");
   assert.equal(view(trace, frame, "n3").line, "leader");
-  assert.deepEqual(["n1", "n2", "n3"].map((id) => view(trace, frame, id).group), ["A", "A", "B"]);
+  assert.deepEqual(["n1", "n2", "n3"].map((id) => view(trace, frame, id).group), [1, 1, 2]);
 });
 
 test("quorums", () => {

@@ -54,16 +54,18 @@ export function createMessageCanvas(ctx) {
     drawnAny = false;
   }
 
-  function draw({ flights: flying, lost, timers, scale, chosen, faded }) {
+  function draw({ flights: all, lost, timers, scale, many, chosen, faded }) {
     el.hidden = false;
     drawnAny = true;
     if (!pen) prepare();
     if (!pen) return;
     if (!colours) resolveColours();
-    const size = Math.max(0.45, scale);
+    const size = many ? 1 : Math.max(0.45, scale);
+    const flying = all.filter(({ dot }) => !dot);
     pen.clearRect(0, 0, Number(el.dataset.width), Number(el.dataset.height));
     strokeTimers(pen, timers, scale, colours);
     strokeLost(pen, lost, colours);
+    if (many) paintCrowd(pen, all, colours);
     const moving = flying.filter(({ mark }) => !mark.held);
     if (flying.length <= TAILS_UP_TO) fillTails(pen, moving, size, colours);
     fillArrows(pen, moving, size, colours);
@@ -89,6 +91,25 @@ export function createMessageCanvas(ctx) {
   }
 
   return { el, resize, draw, clear, setCoarse, retheme: () => { colours = null; } };
+}
+
+// Among many servers: the dots, and the dotted routes of the other messages.
+function paintCrowd(pen, flights, colours) {
+  Object.assign(pen, { fillStyle: colours.mark, strokeStyle: colours.mark, lineWidth: 1.5 });
+  pen.beginPath();
+  for (const { x, y } of flights) {
+    pen.moveTo(x, y);
+    pen.arc(x, y, 2.5, 0, 2 * Math.PI);
+  }
+  pen.fill();
+  pen.beginPath();
+  for (const { way } of flights.filter(({ dot }) => !dot)) {
+    pen.moveTo(way.x1, way.y1);
+    pen.lineTo(way.x2, way.y2);
+  }
+  pen.setLineDash([2, 4]);
+  pen.stroke();
+  pen.setLineDash([]);
 }
 
 function strokeTimers(pen, timers, scale, colours) {
@@ -240,10 +261,10 @@ function fillEntries(pen, flights, size, colours, numbered) {
   const side = 18 * size;
   pen.strokeStyle = colours.ink;
   pen.lineWidth = 1.5 * size;
-  for (let i = 0; i < 6; i++) {
-    const same = flights.filter(({ term }) => (((term || 1) - 1) % 6) === i);
+  for (let i = -1; i < 6; i++) {
+    const same = flights.filter(({ term }) => (term - 1) % 6 === i);
     if (!same.length) continue;
-    pen.fillStyle = colours.terms[i];
+    pen.fillStyle = colours.terms[i] ?? colours.bg;
     pen.beginPath();
     for (const { x, y } of same) pen.rect(x - side / 2, y - side / 2, side, side);
     pen.fill();
@@ -255,6 +276,6 @@ function fillEntries(pen, flights, size, colours, numbered) {
   pen.textBaseline = "middle";
   for (const { x, y, term } of flights) {
     pen.fillStyle = ((term - 1) % 6) === 0 ? "#fff" : "#000";
-    pen.fillText(String(term), x, y);
+    pen.fillText(String(term || ""), x, y);
   }
 }

@@ -2,6 +2,7 @@
 
 import { knotFraction } from "../shared/trace.js";
 import { messageRoute, along, flownFraction, quarterOf, fix } from "./geometry.js";
+import { cutToLetters, writtenValue } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Flight, Layout, Scene } from "./types.js" */
 
@@ -20,8 +21,19 @@ export function flightOf(ctx, scene, k, us) {
   let fraction = knotFraction(mark, us);
   if (settings.reducedMotion) fraction = quarterOf(fraction);
   const at = along(way, fraction);
-  return { k, klass: messages.klass(k), term: messages.term(k), way, fraction, x: at.x, y: at.y, mark,
+  const chosen = store.selection?.kind === "message" && store.selection.id === k;
+  const touched = chosen || mark.held || mark.delayUs || mark.twins.length;
+  const dot = layout.many && !touched && !(scene.named.has(messages.from(k)) && scene.named.has(messages.to(k)) && messages.klass(k) !== "heartbeat");
+  return { k, dot, klass: messages.klass(k), term: messages.term(k), way, fraction, x: at.x, y: at.y, mark,
     twin: mark.twins.some((twin) => frame.flying.includes(twin)) };
+}
+
+/** What a message carries, in a few letters: a client's command or its result, else its only field, else its type. */
+export function carriedText({ messages, spec }, k) {
+  const fields = messages.payload(k) ?? {};
+  const name = !spec.servers.includes(messages.from(k)) ? "command" : !spec.servers.includes(messages.to(k)) && fields.ok !== false ? "result" : null;
+  const values = name in fields ? [fields[name]] : Object.values(fields);
+  return cutToLetters(values.length === 1 ? writtenValue(values[0]) : messages.type(k), 16);
 }
 
 /**

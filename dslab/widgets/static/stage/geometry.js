@@ -1,5 +1,7 @@
 // Where things stand on the stage. Pure numbers in design pixels (13 px text); nothing here touches a document.
 
+/** @import { Layout, StageSize } from "./types.js" */
+
 export const NODE = { body: 24, ring: 29.5, timer: 36, focus: 44, pips: 48, pipsFocus: 58, link: 40, message: 41 };
 // Above either, messages and timer arcs move on the canvas: by measurement, from here on SVG costs the main thread more
 // than 8 ms a frame.
@@ -7,72 +9,145 @@ export const SVG_NODES = 28;
 export const SVG_MESSAGES = 60;
 const LANE = 5;
 export const LEAST_STAGE_HEIGHT = 262;
+const LEGEND_HEIGHT = 30;
+const QUARTER_TURN = Math.PI / 2;
 
 /**
- * Positions and scale for `ids`, in a stage `width` px wide of layout wide | one | small: a ring (from 13 nodes on an
- * ellipse, from 29 a grid), or with shape "rows" servers in one row and clients in the row below. The `spots`
- * of a topology, {id: [x, y]} from 0 to 1, take the place of any shape.
+ * Where the nodes of a system stand in a stage of this size; `Layout` in types.d.ts lists the kinds.
+ * @param {Record<string, any>} spec
+ * @param {StageSize} size
+ * @returns {Layout}
  */
-export function stageLayout({ servers: ids, places: spots = null }, { width, mode, height = null, shape = "ring", guided = false }) {
-  const frame = guided ? stageFrame(320, "small", LEAST_STAGE_HEIGHT) : stageFrame(width, mode, height);
-  if (guided && ids.length === 3) {
-    const nodes = new Map([[160, 60], [252, 178], [68, 178]].map(([x, y], i) => [ids[i], { x, y, angle: 0 }]));
-    return { ...frame, nodes, inRow: true, scale: 1.25, order: [...ids], labels: "full" };
-  }
-  if (spots) return graphLayout(ids, frame, spots);
-  const n = ids.length;
-  const scale = n <= 6 ? Math.min(1, frame.radius / 99) : n <= 7 ? 0.85 : n <= 12 ? 0.75 : 0.6;
-  const wider = n === 7 ? 12 : 0;
-  const inRow = shape === "rows" && n <= 12;
-  const places = inRow ? bowedRow(frame, n) : n <= 12 ? ellipse(frame, n, frame.radius + wider, frame.radius + wider)
-    : n <= 28 ? ellipse(frame, n, frame.cx - 46, frame.height / 2 - 50)
-      : rows(frame, n);
-  const nodes = new Map(ids.map((id, i) => [id, places[i]]));
+export function stageLayout(spec, size) {
+  const { servers, clients = [] } = spec;
+  const n = servers.length;
+  const kind = spec.places ? "graph" : n <= 2 ? "line" : n > SVG_NODES ? "grid" : n > 12 ? "ellipse"
+    : size.guided ? (n === 3 ? "triangle" : "ring") : size.shape === "rows" ? "row" : "ring";
+  const frame = stageFrame(size, n + clients.length <= 2);
+  const arrange = { graph: graphPlan, line: linePlan, grid: gridPlan, ellipse: ellipsePlan, triangle: trianglePlan, row: rowPlan, ring: ringPlan }[kind];
+  const { at, scale, client } = arrange(frame, n, clients.length, spec);
+  const many = kind === "grid" || kind === "ellipse";
+  const pips = !many && !size.guided && (spec.fields?.[servers[0]]?.includes("votes") ?? false);
+  const clientScale = kind === "line" && clients.length <= 3 ? 1 : Math.max(0.6, 0.8 * scale);
+  const nodes = new Map(servers.map((id, i) => [id, at[i]]));
+  const places = new Map(nodes);
+  clients.forEach((id, i) => places.set(id, { ...client(i), gap: 34 * clientScale }));
+  const reach = Math.max(kind === "ellipse" ? 17 : 0, (many ? 35 : pips ? 55 : 46) * scale);
+  return { ...frame, kind, many, pips, scale, clientScale, nodes, places, order: servers, reach };
+}
+
+function stageFrame({ width, mode, height: most = null, guided = false }, low) {
+  if (guided) return { width: 320, height: LEAST_STAGE_HEIGHT, floor: LEAST_STAGE_HEIGHT, mode: "small", guided, tools: null };
+  const full = low ? 0 : { wide: 374, one: 352, small: 316 }[mode];
+  const height = Math.max(LEAST_STAGE_HEIGHT, Math.min(full, most ?? full));
+  const tools = mode === "wide" ? { x: 0, y: 0, w: Math.min(270, width / 2 - 50), h: 40 } : null;
+  return { width, height, floor: height - (mode === "small" ? 2 : LEGEND_HEIGHT), mode, guided, tools };
+}
+
+const nearestPair = (at) => Math.min(...at.flatMap((a, i) => at.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));
+
+// Number i of `count` things around a middle, `pitch` apart or as far as the room allows.
+const spaced = (i, count, pitch, room) => (i - (count - 1) / 2) * Math.min(pitch, room / count);
+const clientsBelow = ({ width, floor }, count) => (i) => ({ x: width / 2 + spaced(i, count, 70, width), y: floor - 20 });
+
+function clientsInside(x, y, count) {
+  const columns = Math.ceil(Math.sqrt(count));
+  return (i) => ({ x: x + spaced(i % columns, columns, 36, 128), y: y + spaced(Math.floor(i / columns), Math.ceil(count / columns), 36, 128) });
+}
+
+// Clients stand to the left, before a gap between two servers. From seven servers on the gaps are narrow and the middle is wide.
+function ringPlan({ width, height, floor, mode, tools }, n, clients) {
+  const largest = Math.min(n <= 6 ? 1 : n === 7 ? 0.85 : 0.75, 0.85 + (0.15 * (height - LEAST_STAGE_HEIGHT)) / 52);
+  const top = n > 7 ? (tools ? 66 : 52) : 54 * largest;
+  const room = floor - top - (n > 7 ? 50 : (n === 5 ? 40 : 50) * largest);
+  const down = n % 2 ? 1 + Math.cos(Math.PI / n) : 2;
+  const left = clients && n < 7 ? 104 : 62;
+  const across = (width - left - 62) / 2;
+  const ry = Math.min({ wide: 124, one: 112, small: 100 }[mode], room / down, across * 1.15);
+  const rx = Math.min(across, ry * (n <= 5 ? 1 : n === 6 ? 1.15 : 1.7));
+  const [cx, cy] = [Math.max(width / 2, left + rx), top + ry + (room - ry * down) / 2];
+  const at = ellipse(cx, cy, n, rx, ry);
+  const scale = Math.min(largest, nearestPair(at) / (n <= 7 ? 116 : 100));
+  if (n >= 7) return { at, scale, client: clientsInside(cx, cy, clients) };
+  const gap = Math.ceil(0.75 * n) - 1;
+  const half = spaced(clients - 1, clients, 44, floor - 44);
+  const y = Math.max(62 + half, Math.min(floor - 20 - half, cy + 1.5 * ((at[gap].y + at[(gap + 1) % n].y) / 2 - cy)));
   return {
-    ...frame, nodes, inRow, scale: inRow ? Math.min(scale, rowStep(frame, n) / 92) : n <= 28 ? scale : rowScale(frame, n), order: [...ids],
-    labels: n > 12 ? "focus" : n > 7 || frame.nameOnly ? "name" : "full",
+    at: at.map((place) => ({ ...place, facing: place.x > cx - 1 ? 0 : Math.PI })), scale,
+    client: (i) => ({ x: Math.max(22, cx - rx - (n === 4 ? 60 : 100)), y: y + spaced(i, clients, 44, floor - 44) }),
+  };
+}
+
+function ellipsePlan({ width, floor, tools }, n, clients) {
+  const [top, bottom] = [tools ? 74 : 40, floor - 40];
+  const at = ellipse(width / 2, (top + bottom) / 2, n, Math.min(254, width / 2 - (width < 500 ? 48 : 76)), Math.min(126, (bottom - top) / 2));
+  return { at, scale: Math.min(14 / NODE.body, nearestPair(at) / 58), client: clientsInside(width / 2, (top + bottom) / 2, clients) };
+}
+
+function trianglePlan() {
+  const below = { y: 178, facing: QUARTER_TURN, reach: 49 };
+  return { at: [{ x: 160, y: 60, facing: 0 }, { x: 252, ...below }, { x: 68, ...below }], scale: 1.25, client: (i) => ({ x: 26, y: 26 + 48 * i }) };
+}
+
+// Clients on the left and servers on the right; without clients, a server on either side.
+function linePlan({ width, floor }, n, clients) {
+  const half = Math.min(130, width / 2 - 70);
+  const stacked = n > 1 && clients > 0;
+  const y = stacked || clients > 1 ? floor / 2 + 10 : 100;
+  const at = Array.from({ length: n }, (_, i) => (stacked ? { x: width / 2 + half - 20, y: y + spaced(i, n, 140, floor), facing: 0 }
+    : { x: width / 2 + (clients ? half : spaced(i, n, 2 * half, 2 * width)), y, facing: QUARTER_TURN }));
+  return {
+    at: at.map((place, i) => ({ ...place, angle: (stacked ? -QUARTER_TURN : Math.PI) + i * Math.PI })), scale: 1,
+    client: (i) => ({ x: width / 2 - half, y: y + spaced(i, clients, 90, floor - 60) }),
   };
 }
 
 // The margins leave room for a name beside each server, and for the toolbar above.
-function graphLayout(ids, frame, spots) {
-  const [wide, top, bottom] = [2 * Math.min(frame.cx - 30, 270), 84, frame.height - 70];
-  const places = ids.map((id) => spots[id]).map(([x, y]) => (
-    { x: frame.cx + (x - 0.5) * wide, y: top + y * (bottom - top), angle: Math.atan2(y - 0.5, x - 0.5) }));
-  const nearest = Math.min(...places.flatMap((a, i) => places.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));
-  const scale = Math.max(0.25, Math.min(0.75, nearest / 96));
-  return {
-    ...frame, nodes: new Map(ids.map((id, i) => [id, places[i]])), inRow: false, scale, order: [...ids],
-    labels: ids.length > SVG_NODES ? "focus" : "name",
-  };
+function graphPlan(frame, n, clients, { servers, places }) {
+  const [wide, top, bottom] = [Math.min(frame.width - 60, 540), frame.tools ? 84 : 50, frame.floor - (clients ? 70 : 40)];
+  const at = servers.map((id) => places[id]).map(([x, y]) => {
+    const angle = Math.atan2(y - 0.5, x - 0.5);
+    return { x: frame.width / 2 + (x - 0.5) * wide, y: top + y * (bottom - top), angle, facing: angle };
+  });
+  return { at, scale: Math.max(0.25, Math.min(0.75, nearestPair(at) / 96)), client: clientsBelow(frame, clients) };
 }
+
+// Bowed, so that no link hides another: a straight row would put all of them on one line.
+function rowPlan(frame, n, clients) {
+  const step = Math.min(frame.width - 20, 660) / n;
+  const at = Array.from({ length: n }, (_, i) => ({
+    x: frame.width / 2 + (i - (n - 1) / 2) * step, y: 116 + Math.min(84, frame.floor - 190) * ((2 * i) / (n - 1) - 1) ** 2,
+    angle: Math.PI * (1 - i / (n - 1)), facing: -QUARTER_TURN,
+  }));
+  return { at, scale: Math.min(1, step / 104), client: clientsBelow(frame, clients) };
+}
+
+function gridPlan(frame, n, clients) {
+  const top = frame.tools ? 42 : 4;
+  const high = frame.floor - top - (clients ? 42 : 0);
+  const columns = Math.ceil(Math.sqrt((1.3 * n * frame.width) / high));
+  const [across, down] = [(frame.width - 8) / columns, high / Math.ceil(n / columns)];
+  const scale = Math.min(14 / NODE.body, across / 62, Math.max(down - 17, down / 3) / 66);
+  const at = Array.from({ length: n }, (_, i) => ({
+    x: 4 + ((i % columns) + 0.5) * across, y: top + 30 * scale + Math.floor(i / columns) * down, facing: QUARTER_TURN,
+  }));
+  return { at, scale, client: clientsBelow(frame, clients) };
+}
+
+/** Whether the servers pass their messages round a ring, each to its `successor`. */
+export const passesRound = (spec) => !spec.places && spec.servers.length > 2 && spec.servers.every((id) => spec.fields?.[id]?.includes("successor"));
 
 /** Whether there is a link from one server to another, open or cut. */
 export function hasLink(spec, source, target) {
   return source !== target && (!spec.topology || spec.topology[source].includes(target));
 }
 
-/** The direction from a place in which it is furthest from its links to `others`, as an angle. */
-export function freeAngle(place, others) {
-  const angles = others.map(({ x, y }) => Math.atan2(y - place.y, x - place.x)).sort((a, b) => a - b);
-  const gaps = angles.map((angle, i) => (angles[i + 1] ?? angles[0] + 2 * Math.PI) - angle);
-  const widest = gaps.indexOf(Math.max(...gaps));
-  return widest < 0 ? Math.PI / 2 : angles[widest] + gaps[widest] / 2;
-}
-
-function stageFrame(width, mode, most) {
-  const [full, widest] = { wide: [374, 124], one: [352, 112], small: [316, 94] }[mode];
-  const height = Math.max(LEAST_STAGE_HEIGHT, Math.min(full, most ?? full));
-  const radius = Math.min(widest, 84 + (height - LEAST_STAGE_HEIGHT) / 2.6);
-  return { width, height, cx: width / 2, cy: radius + (mode === "small" ? 62 : 48), radius, nameOnly: width < 520 };
-}
-
 // Equal steps along the curve: on a flat ellipse equal angles would crowd the ends.
-function ellipse(frame, n, rx, ry) {
+function ellipse(cx, cy, n, rx, ry) {
   const steps = rx === ry ? n : 720;
   const points = Array.from({ length: steps }, (_, i) => {
     const angle = -Math.PI / 2 + (2 * Math.PI * i) / steps;
-    return { x: frame.cx + rx * Math.cos(angle), y: frame.cy + ry * Math.sin(angle), angle };
+    return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle), angle, facing: Math.atan2(rx * Math.sin(angle), ry * Math.cos(angle)) };
   });
   const walked = [0];
   points.forEach((point, i) => {
@@ -82,58 +157,20 @@ function ellipse(frame, n, rx, ry) {
   return Array.from({ length: n }, (_, k) => points[walked.findIndex((way) => way >= (k * walked[steps]) / n - 1e-6)]);
 }
 
-const rowStep = (frame, n) => (2 * Math.min(frame.cx, 330)) / n;
-
-// Bowed, so that no link hides another: a straight row would put all of them on one line.
-function bowedRow(frame, n) {
-  const step = rowStep(frame, n);
-  return Array.from({ length: n }, (_, i) => {
-    const off = n > 1 ? (2 * i) / (n - 1) - 1 : 0;
-    return { x: frame.cx + (i - (n - 1) / 2) * step, y: 108 + 84 * off * off, angle: Math.PI / 2 };
-  });
-}
-
-function rowGrid(frame, n) {
-  const columns = Math.ceil(Math.sqrt((n * frame.width) / frame.height));
-  return { columns, rows: Math.ceil(n / columns) };
-}
-
-function rowScale(frame, n) {
-  const { columns, rows: count } = rowGrid(frame, n);
-  return Math.min(0.6, (frame.width - 20) / columns / 84, (frame.height - 60) / count / 84);
-}
-
-function rows(frame, n) {
-  const { columns, rows: count } = rowGrid(frame, n);
-  return Array.from({ length: n }, (_, i) => ({
-    x: ((i % columns) + 0.5) * (frame.width / columns),
-    y: 34 + (Math.floor(i / columns) + 0.5) * ((frame.height - 64) / count),
-    angle: 0,
-  }));
-}
-
-/** Clients stand at the lower corners, outside the ring: left first, then right. */
-export function clientPlaces(ids, layout) {
-  return new Map(ids.map((id, i) => {
-    const left = i % 2 === 0;
-    const x = left ? 34 + 52 * Math.floor(i / 2) : layout.width - 34;
-    return [id, { x, y: layout.height - 58, angle: Math.PI / 2 }];
-  }));
-}
-
-/** Straight way between two places, shortened by `gap` at both ends; `lane` px to the right of its direction. */
+/** Straight way between two places, shortened by `gap` or a place's own at both ends; `lane` px to the right. */
 export function route(from, to, gap, lane = 0) {
   const dx = to.x - from.x;
   const dy = to.y - from.y;
   const length = Math.hypot(dx, dy) || 1;
   const ux = dx / length;
   const uy = dy / length;
+  const [start, end] = [from, to].map((place) => Math.min(place.gap ?? gap, 0.45 * length));
   const shiftX = -uy * lane;
   const shiftY = ux * lane;
   return {
-    x1: from.x + ux * gap + shiftX, y1: from.y + uy * gap + shiftY,
-    x2: to.x - ux * gap + shiftX, y2: to.y - uy * gap + shiftY,
-    ux, uy, length: Math.max(0, length - 2 * gap), degrees: (Math.atan2(dy, dx) * 180) / Math.PI,
+    x1: from.x + ux * start + shiftX, y1: from.y + uy * start + shiftY,
+    x2: to.x - ux * end + shiftX, y2: to.y - uy * end + shiftY,
+    ux, uy, length: length - start - end, degrees: (Math.atan2(dy, dx) * 180) / Math.PI,
   };
 }
 
@@ -159,6 +196,9 @@ export function quarterOf(fraction) {
   return Math.min(0.75, Math.floor(fraction * 4) / 4);
 }
 
+/** A straight line as path data. */
+export const segmentPath = ({ x1, y1, x2, y2 }) => `M${fix(x1)} ${fix(y1)}L${fix(x2)} ${fix(y2)}`;
+
 /** Clockwise arc from 12 o'clock over `fraction` of the circle. */
 export function arcPath(r, fraction) {
   if (fraction <= 0) return "";
@@ -180,26 +220,27 @@ export function fix(value) {
   return Math.round(value * 10) / 10;
 }
 
-/** Outward direction of a node, for names and pips. */
+/** Outward direction of a node, for its pip at a candidate. */
 export function outward(place) {
   return { x: Math.cos(place.angle), y: Math.sin(place.angle) };
 }
 
 /**
- * Band lines of a partition on a ring: for every run of neighbours that is not of the largest group, the line through
- * the middles of the two ring links at its ends, 60 px longer at each end.
+ * The walls of a partition: for each side but the largest, the line through the middles of the two ring links at its ends.
+ * Each end goes on for up to 60 px while it is `clear`. There are none unless straight walls part all sides and hit no server.
+ * @param {(point: {x: number, y: number}) => boolean} clear
  */
-export function cutBands(groups, layout, beyond = 60) {
-  const groupOf = new Map(groups.flatMap((group, i) => group.map((id) => [id, i])));
-  const order = layout.order.filter((id) => groupOf.has(id));
-  if (order.length < 2 || groups.length < 2) return [];
-  const largest = groups.reduce((best, group, i) => (group.length > groups[best].length ? i : best), 0);
-  const runs = ringRuns(order, (id) => groupOf.get(id)).filter((run) => run.group !== largest);
-  return runs.map((run) => {
+export function cutBands(groups, layout, clear = () => true) {
+  const { order, nodes } = layout;
+  const runs = ringRuns(order, (id) => groups.findIndex((group) => group.includes(id)));
+  if (layout.kind === "graph" || layout.kind === "grid" || runs.length !== groups.length) return [];
+  const walls = runs.sort((a, b) => b.end - b.start - (a.end - a.start)).slice(1).map((run) => {
     const start = middle(layout, order.at(run.start - 1), order[run.start]);
     const end = middle(layout, order[run.end % order.length], order[(run.end + 1) % order.length]);
-    return longer(start, end, layout, beyond);
+    return longer(start, end, layout, clear);
   });
+  const hits = ({ x1, y1, ux, uy }) => [...nodes.values()].some(({ x, y }) => Math.abs((x - x1) * uy - (y - y1) * ux) < NODE.body * layout.scale);
+  return walls.some(hits) ? [] : walls;
 }
 
 function ringRuns(order, groupOf) {
@@ -217,7 +258,7 @@ function middle(layout, a, b) {
   return { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
 }
 
-function longer(start, end, layout, beyond) {
+function longer(start, end, layout, clear) {
   let dx = end.x - start.x;
   let dy = end.y - start.y;
   let length = Math.hypot(dx, dy);
@@ -229,7 +270,13 @@ function longer(start, end, layout, beyond) {
   }
   const ux = dx / length;
   const uy = dy / length;
-  return { x1: start.x - ux * beyond, y1: start.y - uy * beyond, x2: end.x + ux * beyond, y2: end.y + uy * beyond };
+  const [from, to] = [[start, -1], [end, 1]].map(([point, sign]) => {
+    const at = (far) => ({ x: point.x + sign * ux * far, y: point.y + sign * uy * far });
+    let far = 0;
+    while (far < 60 && clear(at(far + 5))) far += 5;
+    return at(far);
+  });
+  return { x1: from.x, y1: from.y, x2: to.x, y2: to.y, ux, uy };
 }
 
 /** Where two segments cross, or null. */

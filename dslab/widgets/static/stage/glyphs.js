@@ -13,12 +13,16 @@ const TIMER_WORDS = new Map(Object.entries({
   decide: "waits to decide", propose: "waits to propose", round: "waits for the round to end", view_change: "waits for the primary",
   abort: "waits to abort",
 }));
-const HALO_PX = 4;
-const EDGE_PX = 14;            // half a name
 
 /** How many of `n` make a majority. */
 export function quorumOf(n) {
   return Math.floor(n / 2) + 1;
+}
+
+/** How many servers a node waits for, as its own code says; null if that is not known, or is not one number. */
+export function quorumAt({ id, fields: { configuration: now } }, spec) {
+  if (now?.voters) return now.outgoing?.length ? null : quorumOf(now.voters.length);
+  return spec.quorums?.[id] ?? null;
 }
 
 /** The servers whose majority counts for a node: its configuration's, old and new, where it shows one. */
@@ -133,24 +137,21 @@ function reaches(node, frame, servers, spec) {
   return servers.filter((id) => id === node.id || (open(node.id, id) && open(id, node.id))).length;
 }
 
-const PLAIN_TREASON = { silent: "omits messages", equivocate: "lies to some", corrupt: "lies", delay: "delays" };
+const FAULTY_WORDS = { silent: "omits messages", equivocate: "lies to some", corrupt: "lies", delay: "delays" };
 
-/** What a faulty server does; in everyday words where its class declares no protocol. */
-function treasonWords({ plain, treason }, separator) {
-  return plain ? PLAIN_TREASON[treason.behaviour] : `traitor${separator} ${treason.behaviour}`;
-}
+const treasonWords = ({ treason }) => `faulty, ${FAULTY_WORDS[treason.behaviour]}`;
 
 function nodeLine(node, frame, votes, spec) {
   const { role, voted_for: votedFor, term } = node.fields;
   if (node.status === "crashed") return `crashed at ${clockText(node.statusSince)}`;
   if (node.status === "restarting" || node.status === "absent") return node.status;
   if (node.status === "paused") return `paused at ${clockText(node.statusSince)}`;
-  if (node.treason) return treasonWords(node, ":");
+  if (node.treason) return treasonWords(node);
   if (node.fields.parent === node.id) return node.fields.done ? "root, done" : "root";
   if (node.fields.parent) return `parent ${valueText(node.fields.parent)}`;
   if (votes) return `${role}, ${tally(votes).granted} of ${tally(votes).total} votes`;
   const voters = votersOf(node, spec.servers);
-  if (role === "leader" && reaches(node, frame, voters, spec) < quorumOf(voters.length)) return "leader, cut off";
+  if (role === "leader" && reaches(node, frame, voters, spec) < (quorumAt(node, spec) ?? quorumOf(voters.length))) return "leader, cut off";
   const candidate = frame.nodes.get(votedFor);
   const standing = candidate && candidate.id !== node.id && candidate.status === "up" && candidate.fields.role === "candidate"
     && candidate.fields.term === term;
@@ -197,7 +198,7 @@ export function nodeView(node, frame, trace, spec) {
     ring: up ? ringOf(node, role, spec) : null,
     timer: up && node.kind === "server" ? shownTimer(node) : null,
     badge: badgeOf(node),
-    group: groupLetter(frame.groups, node.id),
+    group: sideOf(frame.groups, node.id),
     name: [nodeName(node, line, era, term, votes, frame), valueSummary(values)].filter(Boolean).join(", "),
   };
 }
@@ -214,13 +215,13 @@ function nodeName(node, line, era, term, votes, frame) {
   else if (node.status !== "up") parts.push(node.status);
   if (role && node.status !== "crashed") parts.push(role);
   else if (line && node.kind !== "client" && node.status === "up" && !node.treason) parts.push(line);
-  if (node.treason) parts.push(treasonWords(node, ","));
+  if (node.treason) parts.push(treasonWords(node));
   if (term !== null) parts.push(`${era} ${term}`);
   if (votes) parts.push(`${tally(votes).granted} of ${tally(votes).total} votes`);
   if (node.skew) parts.push("clock skewed");
   if (node.diskLost) parts.push("disk lost");
-  const letter = groupLetter(frame.groups, node.id);
-  if (letter) parts.push(`group ${letter}`);
+  const side = sideOf(frame.groups, node.id);
+  if (side) parts.push(`side ${side}`);
   return parts.join(", ");
 }
 
@@ -240,7 +241,7 @@ export function messageMark(doc, klass, term) {
     case "marker": return [s(doc, "path", { d: "M0 -8l8 8-8 8-8-8z", class: "ds-m-rep" })];
     case "entry": return [
       s(doc, "rect", { x: -9, y: -9, width: 18, height: 18, rx: 3, class: `ds-m-data ${termClass(term)}` }),
-      s(doc, "text", { y: 4.3, "text-anchor": "middle", class: `ds-t12 ds-b ds-on ${termClass(term)}` }, String(term)),
+      s(doc, "text", { y: 4.3, "text-anchor": "middle", class: `ds-t12 ds-b ds-on ${termClass(term)}` }, String(term || "")),
     ];
     case "forged": return [
       s(doc, "path", { d: "M0 -9L8.5 6H-8.5z", class: "ds-m-forged" }),
@@ -282,7 +283,7 @@ export function tailPath(klass, flownPx) {
 export function messageName(trace, k, us, mark, twin) {
   const { messages } = trace;
   const words = [`${messages.type(k)}, ${messages.from(k)} to ${messages.to(k)}`];
-  if (messages.term(k)) words.push(`term ${messages.term(k)}`);
+  if (messages.term(k)) words.push(`${eraOf(messages.payload(k) ?? {})?.[0] ?? "term"} ${messages.term(k)}`);
   if (mark?.held) words.push("held");
   else if (messages.dueUs(k) !== null) words.push(`arrives in ${durationText(Math.max(0, messages.dueUs(k) - us))}`);
   if (mark?.delayUs) words.push(`delayed +${durationText(mark.delayUs)}`);
@@ -302,7 +303,7 @@ export function starPath(outer, inner) {
 /** Elements of one node, at the origin of its group; returns the parts that change. */
 export function buildNode(doc, node, scale) {
   const parts = {
-    hit: s(doc, "circle", { r: NODE.focus, class: "ds-hit" }),
+    hit: s(doc, "circle", { r: scale < 0.6 ? NODE.ring : NODE.focus, class: "ds-hit" }),
     halo: s(doc, "circle", { r: NODE.focus, class: "ds-halo" }),
     focus: s(doc, "circle", { r: NODE.focus, class: "ds-focus-ring" }),
     track: s(doc, "circle", { r: NODE.timer, class: "ds-timer-track" }),
@@ -313,10 +314,11 @@ export function buildNode(doc, node, scale) {
       : s(doc, "circle", { r: NODE.body, class: "ds-nf" }),
     star: s(doc, "path", { d: starPath(26, 20), class: "ds-nf", display: "none" }),
     ring: s(doc, "circle", { r: NODE.ring, transform: "rotate(-90)" }),
-    text: s(doc, "text", { y: 6, "text-anchor": "middle", class: "ds-nt" }),
+    text: s(doc, "text", { "text-anchor": "middle", class: "ds-nt" }),
     cross: s(doc, "path", { d: "M-10.5 -10.5l21 21M10.5 -10.5l-21 21", class: "ds-x-down" }),
     pips: s(doc, "g", {}),
     badge: s(doc, "g", { transform: "translate(19.1 19.1)" }),
+    tick: s(doc, "g", { transform: "translate(25 -25)" }),
     group: s(doc, "g", { transform: "translate(-21.9 -21.9)" }),
   };
   const sized = (kids) => s(doc, "g", { transform: scale === 1 ? null : `scale(${fix(scale * 100) / 100})` }, kids);
@@ -327,15 +329,16 @@ export function buildNode(doc, node, scale) {
   }, sized(Object.values(shapes)));
   // Letters stand beside the button, not in it: its name says the same in words.
   const caption = s(doc, "g", { class: "ds-caption", "data-of": node.id, "aria-hidden": "true" }, sized([text, group]));
-  return { g, caption, parts };
+  return { g, caption, parts, scale };
 }
 
 function show(element, visible) {
   element.style.display = visible ? "" : "none";
 }
 
-/** Bring a node's elements to its view. `places` gives the voters' angles; only a `live` change is animated. */
-export function paintNode(doc, built, view, places, selected, live) {
+/** Bring a node's elements to its view. Only a `live` change is animated. */
+export function paintNode(doc, built, view, layout, selected, live) {
+  const votes = layout.pips && view.votes;
   const { g, parts } = built;
   const down = view.status === "crashed";
   setAttrs(g, {
@@ -350,7 +353,9 @@ export function paintNode(doc, built, view, places, selected, live) {
   parts.text.setAttribute("class", `ds-nt ds-on ${view.status === "up" || view.status === "paused"
     ? termClass(view.kind === "client" ? 0 : view.term) : "ds-term-0"}`);
   if (parts.text.textContent !== view.text) parts.text.textContent = view.text;
-  parts.text.style.fontSize = view.text.length > 3 ? "13px" : "";
+  const letters = view.text.length > 3 ? 13 : Math.max(16, Math.min(12 / built.scale, view.text.length > 2 ? 20 : 26));      // 12 px on a small node, if that fits
+  parts.text.style.fontSize = `${fix(letters)}px`;
+  parts.text.setAttribute("y", fix(0.36 * letters));
   show(parts.text, !down);
   show(parts.cross, down);
   show(parts.ring, Boolean(view.ring));
@@ -358,15 +363,16 @@ export function paintNode(doc, built, view, places, selected, live) {
   built.ring = view.ring;
   const timed = Boolean(view.timer);
   for (const part of [parts.track, parts.arc, parts.ticks]) show(part, timed);
-  const marks = { track: timed && "timer", arc: timed && "timer", ticks: timed && "timer", pips: view.votes && "vote", badge: view.badge, group: view.group && "side" };
+  const marks = { track: timed && "timer", arc: timed && "timer", ticks: timed && "timer", tick: view.picked && "picked", pips: votes && "vote", badge: view.badge, group: view.group && "side" };
   for (const [part, mark] of Object.entries(marks)) setAttrs(parts[part], { "data-mark": mark || null });
   for (const part of [g, built.caption]) part.setAttribute("data-mark", nodeMarks(view));
   if (timed) parts.ticks.setAttribute("d", timerTicks(view.timer));
-  parts.focus.setAttribute("r", view.votes ? NODE.pipsFocus : NODE.focus);
+  parts.focus.setAttribute("r", votes ? NODE.pipsFocus : NODE.focus);
   show(parts.halo, selected);
-  parts.pips.replaceChildren(...(view.votes ? votePips(doc, view.votes, places) : []));
+  parts.pips.replaceChildren(...(votes ? votePips(doc, votes, layout.places) : []));
+  parts.tick.replaceChildren(...(view.picked ? badgeMark(doc, "check", 10, 13) : []));
   parts.badge.replaceChildren(...(view.badge ? badgeMark(doc, BADGE_ICONS[view.badge], 10, 13) : []));
-  parts.group.replaceChildren(...(view.group ? groupTag(doc, view.group) : []));
+  parts.group.replaceChildren(...(view.group ? sideDie(doc, view.group) : []));
 }
 
 /** The words of the glossary that a node stands for. */
@@ -405,48 +411,31 @@ export function badgeMark(doc, name, r, size) {
   return [s(doc, "circle", { r, class: "ds-badge" }), iconGroup(doc, name, -size / 2, -size / 2, size)];
 }
 
-function groupTag(doc, letter) {
+/** The tag of a side of a partition: a die, and a number where a die has too few faces. */
+export function sideDie(doc, side) {
+  const pairs = [[4.5, -4.5], [4.5, 4.5], [4.5, 0]].slice(0, side >> 1).flatMap(([x, y]) => [[x, y], [-x, -y]]);
+  const dots = [...pairs, ...(side % 2 ? [[0, 0]] : [])].map(([cx, cy]) => s(doc, "circle", { cx, cy, r: 2, class: "ds-die-dot" }));
   return [
-    s(doc, "rect", { x: -8, y: -8, width: 16, height: 16, rx: 3, class: "ds-gtag" }),
-    s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" }, letter),
+    s(doc, "rect", { x: -9, y: -9, width: 18, height: 18, rx: 3, class: "ds-gtag" }),
+    ...(side <= 6 ? dots : [s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" }, String(side))]),
   ];
 }
 
-/** The quorum meter with its threshold and word; `votes` in four states. */
-export function quorumMeter(doc, votes, x, y) {
+/** The meter of `votes` in four states, with a mark at `need` unless that is null. With `room`, it is one row of that width. */
+export function quorumMeter(doc, votes, x, y, need = null, room = 0) {
   const { granted, lost, total } = tally(votes);
-  const need = quorumOf(total);
-  const pitch = Math.min(19, 150 / total);
-  const width = pitch - 3;
+  const worded = !room || room > 120;
+  const pitch = Math.min(19, (room ? room - (worded ? 64 : 0) : 150) / total);
   const segments = Array.from({ length: total }, (_, i) => s(doc, "rect", {
-    x: fix(x + i * pitch), y, width: fix(width), height: 9, rx: 1.5,
+    x: fix(x + i * pitch), y, width: fix(pitch - 3), height: 9, rx: 1.5,
     class: `ds-seg ${i < granted ? "is-on" : i >= total - lost ? "is-lost" : ""}`,
   }));
   const mark = fix(x + need * pitch - 1.5);
   const reached = granted >= need;
-  return s(doc, "g", { class: "ds-meter", "data-mark": "quorum" }, segments,
-    s(doc, "path", { d: `M${mark} ${y - 5}v19`, class: "ds-thr" }),
-    s(doc, "text", {
-      x: mark, y: y + 26, "text-anchor": "middle", class: `ds-t12 ds-halo ${reached ? "ds-b" : "ds-s"}`,
-    }, reached ? "quorum" : `quorum ${need}`));
-}
-
-/** Where a node's name and line stand: beside it, or outside the ring when there is room for the name only. */
-export function labelPlace(layout, place, view) {
-  const scale = layout.scale;
-  if (layout.inRow && view.kind === "server") {
-    return { x: place.x, y: place.y + (view.votes ? 70 : 56) * scale, anchor: "middle", line: layout.labels === "full" };
-  }
-  if (layout.labels === "full" && view.kind === "server") {
-    const right = place.x - layout.cx > -1;
-    const away = (view.votes ? 61 : 48) * scale;
-    return { x: place.x + (right ? away : -away), y: place.y - 2, anchor: right ? "start" : "end", line: true };
-  }
-  if (view.kind === "client") return { x: place.x, y: place.y + 40 * scale + 5, anchor: "middle", line: false };
-  const reach = (view.votes ? 68 : view.status === "crashed" ? 42 : 52) * scale;
-  const out = outward(place);
-  const x = Math.max(EDGE_PX, Math.min(layout.width - EDGE_PX, place.x + out.x * reach));
-  return { x, y: place.y + out.y * reach + HALO_PX + 1, anchor: "middle", line: false };
+  const at = room ? { x: fix(x + total * pitch + 3), y: y + 9 } : { x: mark, y: y + 26, "text-anchor": "middle" };
+  return s(doc, "g", { class: "ds-meter", "data-mark": need ? "quorum" : "vote" }, segments,
+    need && s(doc, "path", { d: `M${mark} ${y - 3}v15`, class: "ds-thr" }),
+    need && worded && s(doc, "text", { ...at, class: `ds-t12 ds-halo ${reached ? "ds-b" : "ds-s"}` }, reached ? "quorum" : `quorum ${need}`));
 }
 
 /** "heartbeat × 212" when they are hidden, else the class word; one kind of reply needs no more than "reply". */

@@ -1,11 +1,10 @@
 // The links of the cluster diagram, and where they are cut: one-way arrows, a partition's band, scissors.
 
 import { s, iconGroup } from "../shared/format.js";
-import { NODE, SVG_NODES, route, along, fix, cutBands, crossing, hasLink } from "./geometry.js";
+import { NODE, SVG_NODES, route, along, fix, crossing, hasLink, passesRound, segmentPath } from "./geometry.js";
+import { sideOf } from "./glyphs.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Scene } from "./types.js" */
-
-const LINKS_UP_TO = 12;        // above, idle links are a grey disc that hides the messages
 
 /** @param {Context} ctx */
 export function createLinkLayer(ctx) {
@@ -16,17 +15,17 @@ export function createLinkLayer(ctx) {
   }, s(doc, "path", { d: "M0 0V6", class: "ds-hatch-danger" })));
   const lines = s(doc, "g", { class: "ds-links", "aria-hidden": "true" });
   const bands = s(doc, "g", { class: "ds-band", "aria-hidden": "true" });
-  let drawn = { layout: null, look: "" };
+  let drawn = { boxes: null, look: "" };
 
   /** @param {Scene} scene */
   function draw(scene) {
     if (spec.servers.length > SVG_NODES && !spec.places) return;
-    const { frame, layout } = scene;
-    const look = `${[...frame.cut]} ${JSON.stringify(frame.groups)} ${parentLinks(frame, spec)}`;
-    if (layout === drawn.layout && look === drawn.look) return;
-    drawn = { layout, look };
-    lines.replaceChildren(...(spec.places ? topologyShapes(doc, scene, spec) : linkShapes(doc, scene)));
-    if (!spec.places) bands.replaceChildren(...partitionShapes(doc, scene, hatchId));
+    const { frame, boxes } = scene;
+    const look = `${[...frame.cut]} ${JSON.stringify(frame.groups)} ${parentLinks(frame, spec)} ${successorLinks(frame, spec)}`;
+    if (boxes === drawn.boxes && look === drawn.look) return;
+    drawn = { boxes, look };
+    lines.replaceChildren(...(spec.places ? topologyShapes(doc, scene, spec) : linkShapes(doc, scene, spec)));
+    if (!spec.places) bands.replaceChildren(...partitionShapes(doc, scene, spec, hatchId));
   }
 
   return { defs, lines, bands, draw };
@@ -35,19 +34,45 @@ export function createLinkLayer(ctx) {
 const serverPairs = ({ order }) => order.flatMap((a, i) => order.slice(i + 1).map((b) => [a, b]));
 const linkRoute = ({ places, scale }, a, b) => route(places.get(a), places.get(b), NODE.link * scale);
 
+function successorLinks(frame, spec) {
+  return passesRound(spec) ? spec.servers.map((id) => [id, frame.nodes.get(id).fields.successor]).filter(([id, next]) => next !== id && spec.servers.includes(next)) : [];
+}
+
+/**
+ * The links to draw. Among many servers all of them would be a grey disc, so only those that were cut one by one.
+ * @param {Scene} scene
+ */
+function drawnPairs({ frame, layout }, spec) {
+  if (passesRound(spec)) return successorLinks(frame, spec);
+  if (layout.kind === "line") return serverPairs({ order: [...layout.places.keys()] }).filter(([a]) => layout.nodes.has(a));
+  const single = ([a, b]) => (frame.cut.has(`${a}>${b}`) || frame.cut.has(`${b}>${a}`)) && sideOf(frame.groups, a) === sideOf(frame.groups, b);
+  return serverPairs(layout).filter((pair) => !layout.many || single(pair));
+}
+
+const isSevered = ({ cut }, spec, a, b) => cut.has(`${a}>${b}`) && (passesRound(spec) || cut.has(`${b}>${a}`));
+
 /** @param {Scene} scene */
-function linkShapes(doc, scene) {
+function linkShapes(doc, scene, spec) {
   const { frame, layout } = scene;
-  const idle = layout.order.length <= LINKS_UP_TO;
-  const lines = [];
-  for (const [a, b] of serverPairs(layout)) {
-    const forth = frame.cut.has(`${a}>${b}`);
-    const back = frame.cut.has(`${b}>${a}`);
+  const pairs = drawnPairs(scene, spec);
+  return [...linkTargets(doc, layout, spec, pairs), ...pairs.map(([a, b]) => {
     const way = linkRoute(layout, a, b);
-    if (idle || (forth && back)) lines.push(linkLine(doc, way, forth && back));
-    if (forth !== back) lines.push(oneWayArrow(doc, back ? way : linkRoute(layout, b, a)));
-  }
-  return lines;
+    if (isSevered(frame, spec, a, b)) return linkLine(doc, way, true);
+    if (passesRound(spec) || frame.cut.has(`${b}>${a}`)) return oneWayArrow(doc, way);
+    return frame.cut.has(`${a}>${b}`) ? oneWayArrow(doc, linkRoute(layout, b, a)) : linkLine(doc, way, false);
+  })];
+}
+
+// A click on a link chooses the direction that starts at the nearer end.
+function linkTargets(doc, layout, spec, pairs) {
+  return pairs.filter(([, b]) => layout.nodes.has(b) && !layout.guided).flatMap(([a, b]) => {
+    const ways = [[a, b], [b, a]].filter(([from, to]) => hasLink(spec, from, to)).slice(0, passesRound(spec) ? 1 : 2);
+    return ways.map(([from, to]) => {
+      const way = linkRoute(layout, from, to);
+      const { x, y } = along(way, 1 / ways.length);
+      return s(doc, "path", { d: segmentPath({ ...way, x2: x, y2: y }), class: "ds-link-hit", "data-way": `${from}>${to}` });
+    });
+  });
 }
 
 /** [child, parent] for each running server that shows a neighbour as its parent in a tree. */
@@ -70,12 +95,12 @@ function topologyShapes(doc, scene, spec) {
     : oneWayArrow(doc, open(a, b) ? between(a, b) : between(b, a))));
   const tree = parentLinks(frame, spec).filter(([a, b]) => open(a, b)).map(([a, b]) => oneWayArrow(doc, between(a, b), "parent"));
   const cuts = pairs.filter(([a, b]) => cut(a, b) || cut(b, a)).map(([a, b]) => scissors(doc, along(between(a, b), 0.5)));
-  return [s(doc, "g", { class: "ds-topology" }, links), s(doc, "g", { class: "ds-tree" }, tree), ...cuts];
+  return [...linkTargets(doc, layout, spec, pairs), s(doc, "g", { class: "ds-topology" }, links), s(doc, "g", { class: "ds-tree" }, tree), ...cuts];
 }
 
 function linkLine(doc, way, cut) {
   return s(doc, "path", {
-    d: `M${fix(way.x1)} ${fix(way.y1)}L${fix(way.x2)} ${fix(way.y2)}`, class: cut ? "ds-link is-cut" : "ds-link", "data-mark": cut ? "cut" : "link",
+    d: segmentPath(way), class: cut ? "ds-link is-cut" : "ds-link", "data-mark": cut ? "cut" : "link",
   });
 }
 
@@ -86,12 +111,11 @@ function oneWayArrow(doc, way, mark = "one-way") {
 }
 
 /** @param {Scene} scene */
-function partitionShapes(doc, scene, hatchId) {
-  const { frame, layout } = scene;
-  const bands = frame.groups ? cutBands(frame.groups, layout) : [];
+function partitionShapes(doc, scene, spec, hatchId) {
+  const { frame, layout, walls: bands } = scene;
   const shapes = bands.map((band) => bandShapes(doc, band, hatchId));
-  for (const [a, b] of serverPairs(layout)) {
-    if (!frame.cut.has(`${a}>${b}`) || !frame.cut.has(`${b}>${a}`)) continue;
+  for (const [a, b] of drawnPairs(scene, spec)) {
+    if (!isSevered(frame, spec, a, b)) continue;
     const way = linkRoute(layout, a, b);
     const hits = bands.map((band) => crossing(way, band)).filter(Boolean);
     for (const at of hits.length ? hits : [along(way, 0.5)]) shapes.push(scissors(doc, at));

@@ -66,22 +66,25 @@ export function createMessageLayer(ctx, handlers, nodes) {
       if (economy >= 3) flights = mergeParallel(flights);
       const chosen = store.selection?.kind === "message" ? store.selection.id : null;
       const lost = dropped.filter(placed).map((k) => deathOf(store.trace, layout, k));
-      canvas.draw({ flights, lost, timers, scale, chosen, faded });
+      canvas.draw({ flights, lost, timers, scale, many: layout.many, chosen, faded });
     } else {
       nodes.drawTimers(timers);
       svg.draw(scene, known, dropped, us);
     }
-    return { flying: known, dropped: dropped.length, hiddenCount: frame.flying.length - flying.length, givenUp: bulk ? ECONOMIES[economy] : "" };
+    const counted = layout.many ? known.filter((k) => store.trace.messages.klass(k) === "heartbeat").length : 0;
+    return { flying: known, dropped: dropped.length, hiddenCount: frame.flying.length - flying.length + counted, givenUp: bulk ? ECONOMIES[economy] : "" };
   }
 
   /**
-   * On the canvas a message has no element of its own: a click means the nearest one.
+   * On the canvas a message has no element of its own: a click means the nearest one. True if one was near.
    * @param {Point} point
    */
   function openNearest({ x, y }) {
     const far = (flight) => Math.hypot(flight.x - x, flight.y - y);
     const nearest = flights.reduce((best, flight) => (best && far(best) <= far(flight) ? best : flight), null);
-    if (nearest && far(nearest) < CANVAS_HIT_PX) handlers.openMessage(nearest.k);
+    const hit = nearest && far(nearest) < CANVAS_HIT_PX;
+    if (hit) handlers.openMessage(nearest.k);
+    return hit;
   }
 
   function economize(level) {

@@ -26,7 +26,7 @@ export function createNodeLayer(ctx, handlers) {
     el.replaceChildren();
     for (const [id, place] of layout.places) {
       const kind = spec.servers.includes(id) ? "server" : "client";
-      const built = buildNode(doc, { id, kind }, kind === "client" ? layout.scale * 0.8 : layout.scale);
+      const built = buildNode(doc, { id, kind }, kind === "client" ? layout.clientScale : layout.scale);
       for (const part of [built.g, built.caption]) part.setAttribute("transform", `translate(${fix(place.x)} ${fix(place.y)})`);
       built.g.setAttribute("tabindex", id === roving ? "0" : "-1");
       built.g.addEventListener("click", () => handlers.choose(id));
@@ -87,14 +87,17 @@ export function createNodeLayer(ctx, handlers) {
    */
   function draw(scene, pendingId) {
     drawn = scene;
+    if (!scene.visible.has(roving)) (el.contains(doc.activeElement) ? focus : setRoving)(spec.servers[0]);
     for (const [id, view] of scene.views) {
       const built = nodes.get(id);
       const selected = isChosen(id, scene.frame);
       const visible = scene.visible.has(id);
-      const look = JSON.stringify([view, view.votes && [...view.votes], selected, visible, pendingId === id]);
+      const named = scene.layout.many && scene.named.has(id);
+      const look = JSON.stringify([view, view.votes && [...view.votes], selected, visible, named, pendingId === id]);
       if (!built || built.look === look) continue;
       built.look = look;
-      paintNode(doc, built, view, scene.layout.places, selected, store.playing !== 0);
+      paintNode(doc, built, view, scene.layout, selected, store.playing !== 0);
+      built.g.classList.toggle("is-named", named);
       built.g.classList.toggle("is-pending", pendingId === id);
       for (const part of [built.g, built.caption]) part.style.display = visible ? "" : "none";
     }

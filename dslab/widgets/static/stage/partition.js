@@ -1,7 +1,7 @@
 // The partition tool: press and drag a line, or give servers to groups one by one.
 
 import { s } from "../shared/format.js";
-import { fix, groupsByLine } from "./geometry.js";
+import { fix, groupsByLine, segmentPath } from "./geometry.js";
 import { pointerPlace } from "./svg.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Layout, StageHandlers } from "./types.js" */
@@ -13,7 +13,8 @@ import { pointerPlace } from "./svg.js";
  */
 export function createPartitionTool(ctx, handlers, changed) {
   const { doc, spec } = ctx;
-  const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" });
+  const toCome = s(doc, "g", {});
+  const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" }, toCome);
   /** @type {Map<string, number> | null} each server's group; 1 where it has none */
   let draft = null;
   let named = false;             // its groups are named by key: Enter then cuts, it does not choose
@@ -23,18 +24,17 @@ export function createPartitionTool(ctx, handlers, changed) {
     changed();
   }
 
-  function assign(id, digit = draft.get(id) === 2 ? 1 : 2) {
+  function assign(id, digit = draft.get(id) === 2 ? 1 : 2, byKey = false) {
     if (!spec.servers.includes(id)) return;
     draft.set(id, digit);
-    named = false;
+    named = byKey;
     changed();
     handlers.drafted(draftGroups());
   }
 
   /** The same by key; true once two groups have been named. */
   function nameGroup(id, digit) {
-    assign(id, digit);
-    named = true;
+    assign(id, digit, true);
     return new Set(draft.values()).size > 1;
   }
 
@@ -46,13 +46,22 @@ export function createPartitionTool(ctx, handlers, changed) {
   function stop() {
     draft = null;
     named = false;
-    el.replaceChildren();
+    el.replaceChildren(toCome);
     changed();
   }
 
-  /** A node's view with the letter of the group that it has in the draft. */
-  function withGroup(view) {
-    return draft && view.kind === "server" ? { ...view, group: String.fromCharCode(64 + (draft.get(view.id) ?? 1)) } : view;
+  /** A node's view in the draft: with a tick if it is chosen, or with the die of the digit that was typed. */
+  function withDraft(view) {
+    if (!draft || view.kind !== "server") return view;
+    const digit = draft.get(view.id) ?? 1;
+    const dice = named || Math.max(...draft.values()) > 2;
+    const picked = !dice && digit === 2;
+    return { ...view, picked, group: dice ? digit : null, name: view.name + (dice ? `, chosen for side ${digit}` : picked ? ", chosen" : "") };
+  }
+
+  /** The walls to come. */
+  function draw(walls) {
+    toCome.replaceChildren(...walls.map((wall) => s(doc, "path", { d: segmentPath(wall), class: "ds-draft-line" })));
   }
 
   /**
@@ -69,12 +78,12 @@ export function createPartitionTool(ctx, handlers, changed) {
     const onMove = (next) => {
       const to = pointerPlace(svg, layout(), next);
       line.setAttribute("d", `M${fix(from.x)} ${fix(from.y)}L${fix(to.x)} ${fix(to.y)}`);
-      el.replaceChildren(line);
+      el.replaceChildren(toCome, line);
     };
     const onUp = (next) => {
       view.removeEventListener("pointermove", onMove);
       const to = pointerPlace(svg, layout(), next);
-      el.replaceChildren();
+      el.replaceChildren(toCome);
       if (Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
       const groups = groupsByLine({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout());
       if (groups) handlers.partition(groups);
@@ -84,5 +93,5 @@ export function createPartitionTool(ctx, handlers, changed) {
     view.addEventListener("pointerup", onUp, { once: true });
   }
 
-  return { el, start, stop, assign, nameGroup, withGroup, dragLine, groups: draftGroups, active: () => draft !== null, byKey: () => named };
+  return { el, start, stop, assign, nameGroup, withDraft, draw, dragLine, groups: draftGroups, active: () => draft !== null, byKey: () => named };
 }

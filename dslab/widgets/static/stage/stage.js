@@ -1,16 +1,17 @@
 // The cluster diagram: makes a scene of each frame and hands it to the layers, which have a file each.
 
 import { h, s, setAttrs } from "../shared/format.js";
-import { stageLayout, clientPlaces } from "./geometry.js";
+import { NODE, cutBands, stageLayout } from "./geometry.js";
 import { nodeView, clusterName } from "./glyphs.js";
-import { createLabelLayer } from "./labels.js";
+import { boxDistance, labelBoxes, labelWidth } from "./labelboxes.js";
+import { createLabelLayer, labelWishes } from "./labels.js";
 import { createStageLegend } from "./legend.js";
 import { createLinkLayer } from "./links.js";
 import { createMessageLayer } from "./messages.js";
 import { createNodeLayer } from "./nodes.js";
 import { createPartitionTool } from "./partition.js";
 import { fitSvg, pointerPlace } from "./svg.js";
-import { createValueList } from "./values.js";
+import { besideValue, createValueList, valueLine } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Layout, Scene, Stage, StageHandlers } from "./types.js" */
 
@@ -34,7 +35,7 @@ export function createStage(ctx, handlers) {
   const messages = createMessageLayer(ctx, handlers, nodes);
   const legend = createStageLegend(ctx);
   const svg = s(doc, "svg", { class: "ds-stage-svg", role: "group", "aria-label": "Cluster diagram" },
-    links.defs, links.lines, links.bands, nodes.el, labels.el, messages.el, partition.el);
+    links.defs, links.lines, links.bands, nodes.el, messages.el, labels.el, partition.el);
   const el = h(doc, "div", { class: "ds-stage" }, svg, messages.canvas, values.el, legend.el);
 
   let size = { width: 640, mode: "wide", shape: "ring" };
@@ -45,12 +46,14 @@ export function createStage(ctx, handlers) {
   /** @type {Scene | null} */
   let scene = null;
   let pending = null;
+  let labelRoom = null;
 
   function relayout(next) {
+    if (layout && Object.keys(next).every((name) => next[name] === size[name])) return;
     size = { ...size, ...next };
-    const servers = stageLayout(spec, size);
-    const places = new Map([...servers.nodes, ...clientPlaces(spec.clients ?? [], servers)]);
-    layout = { ...servers, places, mode: size.mode };
+    layout = stageLayout(spec, size);
+    labelRoom = null;
+    el.classList.toggle("is-many", layout.many);
     fitSvg(svg, layout);
     nodes.relayout(layout);
     messages.relayout(layout);
@@ -59,14 +62,33 @@ export function createStage(ctx, handlers) {
 
   function draw() {
     if (!frame || !layout) return;
-    const views = new Map([...frame.nodes.values()].map((node) => [node.id, partition.withGroup(nodeView(node, frame, store.trace, spec))]));
-    scene = { frame, layout, views, visible: nodesOnStage(frame, store.trace, spec) };
+    const beside = Boolean(store.beside);
+    if (labelRoom?.beside !== beside) labelRoom = { beside, boxes: labelBoxes(layout, spec, labelWishes(layout, spec, beside)) };
+    const walls = wallsOf(frame.groups);
+    const dice = !walls.length || frame.groups.flat().some((id) => !layout.nodes.has(id));
+    const views = new Map([...frame.nodes.values()]
+      .map((node) => [node.id, partition.withDraft(viewInLayout(viewWithField(node), layout, dice))]));
+    const named = nodesNamed(frame, store, spec);
+    scene = { frame, layout, views, walls, named, boxes: labelRoom.boxes, visible: nodesOnStage(frame, layout, named, store) };
+    partition.draw(wallsOf(partition.active() && partition.groups()));
     nodes.draw(scene, pending?.node);
     setAttrs(svg, { "aria-label": clusterName(frame) });
     links.draw(scene);
-    labels.draw(scene, nodes.focused());
+    labels.draw(scene);
     values.draw(scene, nodes.focused());
     tick(frame.time_us);
+  }
+
+  // A screen reader hears the chosen field in the node's name.
+  function viewWithField(node) {
+    const view = nodeView(node, frame, store.trace, spec);
+    const chosen = besideValue(node, store.beside);
+    return chosen && !view.name.includes(valueLine(chosen)) ? { ...view, name: `${view.name}, ${valueLine(chosen)}` } : view;
+  }
+
+  function wallsOf(groups) {
+    const clear = (point) => point.y < layout.floor - 8 && [...labelRoom.boxes.values()].every((box) => boxDistance(box, point) > 8);
+    return groups ? cutBands(groups, layout, clear) : [];
   }
 
   function tick(us) {
@@ -75,9 +97,7 @@ export function createStage(ctx, handlers) {
 
   function focused(id) {
     handlers.focused(id);
-    if (scene?.layout.labels !== "focus") return;
-    labels.draw(scene, id);
-    values.draw(scene, id);
+    if (scene) values.draw(scene, id);
   }
 
   function draftChanged() {
@@ -86,8 +106,10 @@ export function createStage(ctx, handlers) {
   }
 
   svg.addEventListener("click", (event) => {
-    if (!messages.crowded() || partition.active() || event.target.closest(".dslab-node")) return;
-    messages.openNearest(pointerPlace(svg, layout, event));
+    if (partition.active() || event.target.closest(".dslab-node")) return;
+    if (messages.crowded() && messages.openNearest(pointerPlace(svg, layout, event))) return;
+    const id = event.target.getAttribute("data-way");
+    if (id) ctx.select({ kind: "link", id });
   });
   svg.addEventListener("pointerdown", (event) => partition.dragLine(event, svg, () => layout));
 
@@ -121,9 +143,24 @@ export function createStage(ctx, handlers) {
   };
 }
 
+/**
+ * A node's view with what this layout has room for. On a line or a graph, an empty circle takes its name.
+ * @param {Layout} layout
+ */
+function viewInLayout(view, { kind, many, scale }, dice) {
+  const inside = (kind === "line" || kind === "graph") && view.status !== "crashed" && view.id.length <= 4 && labelWidth(view.id) < 2 * NODE.body * scale;
+  return { ...view, text: view.text || (inside ? view.id : ""), timer: many ? null : view.timer, group: dice ? view.group : null };
+}
+
+/** The nodes in the sentence at this frame; while a question is open, it takes the place of the reason. */
+function nodesNamed(frame, { trace, asking }, spec) {
+  const [fact, reason] = trace.says(trace.saidAt(frame.event)) ?? [];
+  return new Set(`${fact} ${asking ? spec.predict?.question : reason}`.split(/[^\w-]+/).filter((word) => frame.nodes.has(word)));
+}
+
 /** @param {Frame} frame */
-function nodesOnStage(frame, { messages }, spec) {
+function nodesOnStage(frame, layout, named, { trace: { messages }, selection }) {
   const busy = (id) => frame.ops.some((op) => op.client === id)
     || frame.flying.some((k) => messages.from(k) === id || messages.to(k) === id);
-  return new Set([...spec.servers, ...(spec.clients ?? []).filter(busy)]);
+  return new Set([...layout.places.keys()].filter((id) => layout.nodes.has(id) || layout.kind === "line" || named.has(id) || selection?.id === id || busy(id)));
 }

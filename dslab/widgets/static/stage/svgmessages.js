@@ -1,9 +1,11 @@
 // Few messages: each is an SVG button of its own, with tail, badges and route; a dropped one is a cross.
 
-import { s, durationText } from "../shared/format.js";
-import { deathOf, flightOf } from "./flights.js";
-import { along, fix } from "./geometry.js";
+import { s, setAttrs, durationText } from "../shared/format.js";
+import { carriedText, deathOf, flightOf } from "./flights.js";
+import { NODE, along, fix, passesRound } from "./geometry.js";
 import { messageMark, arrowPath, tailPath, messageName, badgeMark } from "./glyphs.js";
+import { LABEL_ROW, boxDistance, boxesMeet } from "./labelboxes.js";
+import { VALUE_CHAR } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Flight, Scene, StageHandlers } from "./types.js" */
 
@@ -34,12 +36,32 @@ export function createSvgMessages(ctx, handlers) {
         drawn.delete(k);
       }
     }
-    for (const k of flying) move(flightOf(ctx, scene, k, us), frame.event, us);
+    const flights = flying.map((k) => flightOf(ctx, scene, k, us));
+    for (const flight of flights) move(flight, scene, us);
+    if (layout.kind === "line" || passesRound(ctx.spec)) writeCarried(flights, scene);
     for (const k of dropped) {
       if (drawn.has(k)) continue;
       const g = lostMessage(doc, k, deathOf(store.trace, layout, k), handlers);
       drawn.set(k, { g, lost: true });
       el.append(g);
+    }
+  }
+
+  // Where messages have their way to themselves, each has its text on its right, unless something stands there.
+  function writeCarried(flights, { layout, boxes }) {
+    const taken = [...boxes.values()];
+    for (const { k, x, y, way, dot } of flights) {
+      const item = drawn.get(k);
+      item.text ??= item.g.appendChild(s(doc, "text", { class: "ds-t12 ds-halo ds-carried ds-mono", "aria-hidden": "true" }, carriedText(store.trace, k)));
+      const w = item.text.textContent.length * VALUE_CHAR;
+      const box = { x: x - way.uy * (12 + w / 2) - w / 2, y: y + way.ux * 20 - LABEL_ROW / 2, w, h: LABEL_ROW };
+      if (Math.abs(way.x2 - way.x1) > 2 * Math.abs(way.y2 - way.y1) && way.length > w) {
+        box.x = Math.max(Math.min(way.x1, way.x2), Math.min(box.x, Math.max(way.x1, way.x2) - w));
+      }
+      const free = !dot && !taken.some((other) => boxesMeet(box, other))
+        && [...layout.places.values()].every((place) => boxDistance(box, place) > NODE.ring * layout.scale);
+      setAttrs(item.text, { x: fix(box.x), y: fix(box.y + 12), display: free ? null : "none" });
+      if (free) taken.push(box);
     }
   }
 
@@ -49,9 +71,9 @@ export function createSvgMessages(ctx, handlers) {
   }
 
   /** @param {Flight} flight */
-  function move(flight, event, us) {
+  function move(flight, { frame: { event }, layout }, us) {
     const { k } = flight;
-    const key = `${flight.mark.held} ${flight.mark.delayUs} ${flight.twin}`;
+    const key = `${flight.mark.held} ${flight.mark.delayUs} ${flight.twin} ${flight.dot}`;
     let item = drawn.get(k);
     if (!item || item.key !== key) {
       item?.g.remove();
@@ -69,7 +91,7 @@ export function createSvgMessages(ctx, handlers) {
     }
     item.body.setAttribute("transform", `translate(${fix(flight.x)} ${fix(flight.y)})`);
     if (item.tail) item.tail.setAttribute("d", tailPath(flight.klass, flight.fraction * flight.way.length));
-    if (item.route) item.route.style.display = selected || ctx.settings.reducedMotion ? "" : "none";
+    if (item.route) item.route.style.display = !flight.dot && (selected || layout.many || ctx.settings.reducedMotion) ? "" : "none";
   }
 
   return { el, draw, clear, focus: (k) => drawn.get(k)?.g.focus() };
@@ -79,13 +101,14 @@ export function createSvgMessages(ctx, handlers) {
 function buildMessage(ctx, flight, handlers) {
   const { doc, settings: { reducedMotion } } = ctx;
   const { k, klass, way, mark } = flight;
-  const moving = !mark.held && !reducedMotion;
+  const moving = !mark.held && !reducedMotion && !flight.dot;
   const tail = moving ? s(doc, "path", { class: "ds-tail" }) : null;
   const turned = s(doc, "g", { transform: `rotate(${fix(way.degrees)})` }, tail,
     moving ? s(doc, "path", { d: arrowPath(klass), class: "ds-chev" }) : null);
   const body = s(doc, "g", {},
-    s(doc, "circle", { r: 12.5, class: "ds-hit" }), s(doc, "circle", { r: 16, class: "ds-focus-ring" }),
-    turned, messageMark(doc, klass, flight.term), flight.twin ? twinMark(doc, flight) : null, messageBadge(doc, mark));
+    s(doc, "circle", { r: flight.dot ? 6 : 12.5, class: "ds-hit" }), s(doc, "circle", { r: 16, class: "ds-focus-ring" }),
+    turned, flight.dot ? s(doc, "circle", { r: 2.5, class: "ds-m-dot" }) : messageMark(doc, klass, flight.term),
+    flight.twin ? twinMark(doc, flight) : null, messageBadge(doc, mark));
   const line = routeLine(doc, way, klass, reducedMotion);
   const g = s(doc, "g", {
     class: `dslab-message is-${klass}`, role: "button", tabindex: "-1", "data-message": k, "data-class": klass,

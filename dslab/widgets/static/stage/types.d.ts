@@ -1,6 +1,6 @@
 // What the lab asks of a stage, and what the layers of the cluster diagram are given.
 
-import type { route, stageLayout } from "./geometry.js";
+import type { cutBands, route } from "./geometry.js";
 import type { nodeView } from "./glyphs.js";
 
 /** The main picture of a lab: the cluster diagram, or the key ring. Messages go by their number in the trace. */
@@ -85,15 +85,61 @@ export interface Point {
   y: number;
 }
 
-/** Where things stand; `places` has clients too. Each relayout makes a new one. */
-export type Layout = ReturnType<typeof stageLayout> & { mode: string; places: Map<string, Point> };
+export interface Place extends Point {
+  /** The direction in which it lies from the middle. */
+  angle?: number;
+  /** The direction in which its label should stand, and how far away if not at the layout's `reach`. */
+  facing?: number;
+  reach?: number;
+  /** How far from a client its links end. */
+  gap?: number;
+}
+
+export interface Box extends Point {
+  w: number;
+  h: number;
+}
+
+/** The room for a server's words: to its right (`side` 1), left (-1), or above or below (0), on `crossed` routes. */
+export interface LabelBox extends Box {
+  side: number;
+  crossed: number;
+}
+
+/** Where things stand. Each relayout makes a new one. */
+export interface Layout {
+  /** A line for 1 or 2 servers, a ring or row up to 12, an ellipse up to 28, then a grid. A guide has a triangle, a topology a graph. */
+  kind: "line" | "ring" | "row" | "ellipse" | "grid" | "triangle" | "graph";
+  width: number;
+  height: number;
+  /** The legend begins here. */
+  floor: number;
+  tools: Box | null;
+  mode: string;
+  guided: boolean;
+  /** So many servers that only what the sentence names is drawn in full. */
+  many: boolean;
+  /** Candidates have a pip for each voter, and a meter. */
+  pips: boolean;
+  scale: number;
+  clientScale: number;
+  reach: number;
+  order: string[];
+  nodes: Map<string, Place>;
+  /** Servers and clients. */
+  places: Map<string, Place>;
+}
 
 /** One frame, ready to be drawn. Each update makes a new one, and no layer changes it. */
 export interface Scene {
   readonly frame: Frame;
   readonly layout: Layout;
-  readonly views: ReadonlyMap<string, ReturnType<typeof nodeView>>;
-  /** All servers, and the clients that have an operation or a message under way. */
+  readonly views: ReadonlyMap<string, ReturnType<typeof nodeView> & { picked?: boolean }>;
+  readonly boxes: ReadonlyMap<string, LabelBox>;
+  readonly walls: ReturnType<typeof cutBands>;
+  /** The nodes that the sentence speaks of. */
+  readonly named: ReadonlySet<string>;
+  /** All servers, and the clients that are named or have an operation or a message under way. */
   readonly visible: ReadonlySet<string>;
 }
 
@@ -106,9 +152,11 @@ export interface Flight extends Point {
   fraction: number;
   mark: { held: boolean; delayUs: number; twinOf: number | null };
   twin: boolean;
+  /** Among many servers, it is not what the sentence speaks of. */
+  dot: boolean;
 }
 
-/** The messages that were drawn, how many heartbeats were left out, and in words what was given up for speed. */
+/** The messages that were drawn, how many heartbeats were left out or drawn as dots, how many crosses there are, and in words what was given up for speed. */
 export interface Traffic {
   flying: number[];
   dropped: number;

@@ -1,8 +1,10 @@
-// The values of servers whose class declares nothing: beside each server, or below the diagram where that is too full.
+// The values of servers whose class declares nothing, and the chosen field: beside each server, or below the diagram where that is too full.
 
 import { h, valueText } from "../shared/format.js";
-/** @import { FrameNode, Layout, Scene } from "./types.js" */
+import { LABEL_ROW } from "./labelboxes.js";
+/** @import { FrameNode, Scene } from "./types.js" */
 
+export const VALUE_CHAR = 7.3; // px of a letter in a fixed pitch
 const VALUE_LETTERS = 40;      // of a line, at most
 const LISTED_VALUES = 4;       // of one server
 
@@ -11,18 +13,29 @@ const LISTED_VALUES = 4;       // of one server
  * @param {FrameNode} node
  */
 export function plainValues(node) {
-  if (!node.plain || node.status === "crashed" || node.status === "absent") return [];
-  const written = (value) => (value === true ? "True" : value === false ? "False" : valueText(value) || "''");
-  return Object.entries(node.state).map(([name, value]) => [name, written(value)]);
+  return node.plain ? Object.keys(node.state).map((name) => besideValue(node, name)).filter(Boolean) : [];
 }
 
-/** "ready: True" in so many letters; a long name leaves the value some room. */
+/** [name, text] of one field of a running server; null if it has none of this name. */
+export function besideValue({ state, status }, name) {
+  if (!Object.hasOwn(state, name) || status === "crashed" || status === "absent") return null;
+  return [name, writtenValue(state[name])];
+}
+
+/** A value as in Python. */
+export function writtenValue(value) {
+  return value === true ? "True" : value === false ? "False" : value === null ? "None" : valueText(value) || "''";
+}
+
+/** "ready: True" in so many letters; a long name leaves the value some room, and in very few the value stands alone. */
 export function valueLine([name, text], room = VALUE_LETTERS) {
   const letters = Math.min(room, VALUE_LETTERS);
+  if (letters < 12 && name.length + text.length + 2 > letters) return cutToLetters(text, letters);
   return cutToLetters(`${cutToLetters(name, letters - 2 - Math.min(text.length, 7))}: ${text}`, letters);
 }
 
-function cutToLetters(text, most) {
+/** A text of at most so many letters. */
+export function cutToLetters(text, most) {
   return text.length <= most ? text : `${[...text.slice(0, 2 * most)].slice(0, Math.max(1, most - 1)).join("")}…`;
 }
 
@@ -33,17 +46,24 @@ export function valueSummary(values) {
 }
 
 /** The list below the diagram. A screen reader hears the same in each server's name. */
-export function createValueList({ doc, spec }) {
+export function createValueList({ doc, store }) {
   const el = h(doc, "div", { class: "ds-values", "aria-hidden": "true", hidden: true });
 
   /**
    * @param {Scene} scene
    * @param {string} focusedId among many servers only this one has a row
    */
-  function draw({ frame, layout, views }, focusedId) {
-    const ids = layout.labels === "focus" ? [focusedId] : hasRoomForValues(layout) && !spec.places ? [] : layout.order;
+  function draw(scene, focusedId) {
+    const { frame, layout, views, boxes } = scene;
+    const ids = layout.order.length > 12 ? [focusedId] : valuesStandBeside(scene) ? [] : layout.order;
+    const entry = (id, text) => [h(doc, "b", {}, id), ` ${text}`];
     const rows = ids.map((id) => frame.nodes.get(id)).filter((node) => node.plain && Object.keys(node.state).length)
-      .map(({ id }) => h(doc, "p", {}, h(doc, "b", {}, id), ` ${valueSummary(views.get(id).values) || views.get(id).line}`));
+      .map(({ id }) => h(doc, "p", {}, entry(id, valueSummary(views.get(id).values) || views.get(id).line)));
+    const cramped = store.beside ? layout.order.filter((id) => !hasRoomOf(boxes.get(id), 52)) : [];
+    if (cramped.length) {
+      rows.push(h(doc, "div", {}, `${store.beside}:`,
+        cramped.flatMap((id) => [" ", ...entry(id, cutToLetters(besideValue(frame.nodes.get(id), store.beside)?.[1] ?? "–", 12))])));
+    }
     el.hidden = !rows.length;
     el.replaceChildren(...rows);
   }
@@ -51,10 +71,10 @@ export function createValueList({ doc, spec }) {
   return { el, draw };
 }
 
-/**
- * An open popover takes the room only for a while, and the stage must keep its height meanwhile.
- * @param {Layout} layout
- */
-function hasRoomForValues(layout) {
-  return layout.mode !== "small" && layout.order.length <= 7;
+/** Whether a label's box has a row of this width below the name. */
+export const hasRoomOf = (box, width) => box?.w >= width && box.h > LABEL_ROW;
+
+/** @param {Scene} scene */
+export function valuesStandBeside({ layout: { kind, mode, order }, boxes }) {
+  return (kind === "line" || (kind !== "graph" && mode !== "small")) && order.length <= 7 && order.every((id) => hasRoomOf(boxes.get(id), 96));
 }

@@ -10,7 +10,7 @@ import { fix, stageLayout } from "../stage/geometry.js";
  */
 export function clusterThumbnail({ doc, store, spec }, us) {
   const past = store.trace.frameAt(store.trace.eventAt(us), us);
-  const layout = stageLayout(spec, { width: 318, mode: "small" });
+  const layout = stageLayout({ ...spec, clients: [] }, { width: 318, mode: "small" });
   const dots = [...past.nodes.values()].filter((node) => layout.nodes.has(node.id)).map((node) => {
     const at = layout.nodes.get(node.id);
     const down = node.status === "crashed";
@@ -19,5 +19,5 @@ export function clusterThumbnail({ doc, store, spec }, us) {
       node.fields.role === "leader" && !down ? s(doc, "circle", { r: 30, class: "ds-ring-leader" }) : null,
       down ? s(doc, "path", { d: "M-10 -10l20 20M10 -10l-20 20", class: "ds-x-down" }) : null);
   });
-  return s(doc, "svg", { viewBox: "0 20 318 300" }, dots);
+  return s(doc, "svg", { viewBox: "0 0 318 316" }, dots);
 }
