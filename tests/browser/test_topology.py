@@ -18,7 +18,8 @@ def test_links_names_and_parents(page, tmp_path):
     for selector, count in {".ds-topology .ds-link": 14, ".ds-topology .is-cut": 2, ".ds-topology .ds-one-way": 1,
                             ".ds-tree .ds-link": 11}.items():
         expect(page.locator(selector)).to_have_count(count)
-    expect(page.locator(".ds-labels text")).to_have_text(["n0", "root", *(f"n{i}" for i in range(1, 14))])
+    expect(page.locator(".ds-labels text")).to_have_text(["root"])
+    expect(page.locator(".ds-caption .ds-nt")).to_have_text([f"n{i}" for i in range(14)])
     page.get_by_role("tab", name="Links").click()
     offered = page.locator("[data-link]").evaluate_all("cells => cells.map((cell) => cell.dataset.link)")
     assert set(offered) == {f"n{a}>n{b}" for a, b in graph.edges}

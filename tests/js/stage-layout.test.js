@@ -1,7 +1,7 @@
 // Properties of every layout from 1 to 25 servers. Routes are walked point by point here; the stage intersects lines.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NODE, along, cutBands, messageRoute, stageLayout } from "../../dslab/widgets/static/stage/geometry.js";
+import { NODE, along, cutBands, legsBetween, messagePlace, messageRoute, stageLayout } from "../../dslab/widgets/static/stage/geometry.js";
 import { labelBoxes } from "../../dslab/widgets/static/stage/labelboxes.js";
 import { labelWishes } from "../../dslab/widgets/static/stage/labels.js";
 
@@ -38,13 +38,18 @@ everyStage("nodes and labels keep off the edges, the tools and the legend", ({ l
     && box.x + box.w <= layout.width && box.y + box.h <= layout.floor && !(layout.tools && overlap(box, layout.tools)))));
 
 everyStage("no message passes over a label", ({ layout, boxes }) => pairs([...layout.places]).filter(([[id]]) => layout.nodes.has(id))
-  .flatMap(([[, a], [, b]]) => [messageRoute(a, b, layout.scale), messageRoute(b, a, layout.scale)]).every((way) => {
+  .flatMap(([[, a], [, b]]) => legsBetween(a, b))
+  .flatMap(([a, b]) => [messageRoute(a, b, layout.scale), messageRoute(b, a, layout.scale)]).every((way) => {
     for (let gone = 0; gone <= way.length; gone += 12) {
       const { x, y } = along(way, gone / way.length);
       if (boxes.some((box) => x > box.x - 5 && x < box.x + box.w + 5 && y > box.y - 5 && y < box.y + box.h + 5)) return false;
     }
     return true;
   }));
+
+everyStage("a client's message passes over no server", ({ layout: { places, nodes, scale } }) => places.size !== nodes.size + 1
+  || [...nodes.values()].every((to) => Array.from({ length: 20 }, (_, i) => messagePlace(places.get("c1"), to, scale, i / 19))
+    .every((at) => [...nodes.values()].every((server) => apart(at, server) > NODE.body * scale))));
 
 everyStage("a wall has each side of its partition on one side", ({ layout }) => layout.order.slice(1).every((_, i) => {
   const sides = [layout.order.slice(0, i + 1), layout.order.slice(i + 1)];

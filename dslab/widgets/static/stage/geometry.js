@@ -61,26 +61,28 @@ function ringPlan({ width, height, floor, mode, tools }, n, clients) {
   const top = n > 7 ? (tools ? 66 : 52) : 54 * largest;
   const room = floor - top - (n > 7 ? 50 : (n === 5 ? 40 : 50) * largest);
   const down = n % 2 ? 1 + Math.cos(Math.PI / n) : 2;
-  const left = clients && n < 7 ? 104 : 62;
-  const across = (width - left - 62) / 2;
+  const left = clients && n < 7 ? 90 : 50;
+  const across = (width - left - 50) / 2;
   const ry = Math.min({ wide: 124, one: 112, small: 100 }[mode], room / down, across * 1.15);
-  const rx = Math.min(across, ry * (n <= 5 ? 1 : n === 6 ? 1.15 : 1.7));
+  const rx = Math.min(across, ry * (n <= 5 ? 1 : n === 6 ? 1.15 : n === 7 ? 1.35 : 1.7));
   const [cx, cy] = [Math.max(width / 2, left + rx), top + ry + (room - ry * down) / 2];
   const at = ellipse(cx, cy, n, rx, ry);
   const scale = Math.min(largest, nearestPair(at) / (n <= 7 ? 116 : 100));
   if (n >= 7) return { at, scale, client: clientsInside(cx, cy, clients) };
-  const gap = Math.ceil(0.75 * n) - 1;
-  const half = spaced(clients - 1, clients, 44, floor - 44);
-  const y = Math.max(62 + half, Math.min(floor - 20 - half, cy + 1.5 * ((at[gap].y + at[(gap + 1) % n].y) / 2 - cy)));
-  return {
-    at: at.map((place) => ({ ...place, facing: place.x > cx - 1 ? 0 : Math.PI })), scale,
-    client: (i) => ({ x: Math.max(22, cx - rx - (n === 4 ? 60 : 100)), y: y + spaced(i, clients, 44, floor - 44) }),
-  };
+  for (const place of at) place.facing = place.x > cx - 1 ? 0 : Math.PI;
+  const gate = [at[Math.ceil(0.75 * n) - 1], at[Math.ceil(0.75 * n) % n]];
+  const [dx, dy] = [(gate[0].x + gate[1].x) / 2 - cx, (gate[0].y + gate[1].y) / 2 - cy];
+  const via = { x: cx + 0.6 * dx, y: cy + 0.6 * dy, gap: 0 };
+  const pitch = Math.max(30, 44 * scale);
+  const half = spaced(clients - 1, clients, pitch, floor - 84);
+  const y = Math.max(62 + half, Math.min(floor - 20 - half, cy + 1.5 * dy));
+  return { at, scale, client: (i) => ({ x: Math.max(22, cx - rx - 90), y: y + spaced(i, clients, pitch, floor - 84), gate, via }) };
 }
 
 function ellipsePlan({ width, floor, tools }, n, clients) {
-  const [top, bottom] = [tools ? 74 : 40, floor - 40];
-  const at = ellipse(width / 2, (top + bottom) / 2, n, Math.min(254, width / 2 - (width < 500 ? 48 : 76)), Math.min(126, (bottom - top) / 2));
+  const [top, bottom] = [tools ? 78 : 38, floor - 37];
+  const narrow = width < 500;
+  const at = ellipse(width / 2, (top + bottom) / 2, n, Math.min(254, width / 2 - (narrow ? 46 : 76)), Math.min(126, (bottom - top) / 2), narrow ? 1.4 : 1);
   return { at, scale: Math.min(14 / NODE.body, nearestPair(at) / 58), client: clientsInside(width / 2, (top + bottom) / 2, clients) };
 }
 
@@ -143,8 +145,9 @@ export function hasLink(spec, source, target) {
 }
 
 // Equal steps along the curve: on a flat ellipse equal angles would crowd the ends.
-function ellipse(cx, cy, n, rx, ry) {
-  const steps = rx === ry ? n : 720;
+// Names are wider than high, so steps across can be made `wider` than steps down.
+function ellipse(cx, cy, n, rx, ry, wider = 1) {
+  const steps = rx === ry && wider === 1 ? n : 720;
   const points = Array.from({ length: steps }, (_, i) => {
     const angle = -Math.PI / 2 + (2 * Math.PI * i) / steps;
     return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle), angle, facing: Math.atan2(rx * Math.sin(angle), ry * Math.cos(angle)) };
@@ -152,7 +155,7 @@ function ellipse(cx, cy, n, rx, ry) {
   const walked = [0];
   points.forEach((point, i) => {
     const next = points[(i + 1) % steps];
-    walked.push(walked[i] + Math.hypot(next.x - point.x, next.y - point.y));
+    walked.push(walked[i] + Math.hypot((next.x - point.x) / wider, next.y - point.y));
   });
   return Array.from({ length: n }, (_, k) => points[walked.findIndex((way) => way >= (k * walked[steps]) / n - 1e-6)]);
 }
@@ -177,6 +180,21 @@ export function route(from, to, gap, lane = 0) {
 /** The way of a message: keeps right, from edge to edge. */
 export function messageRoute(from, to, scale) {
   return route(from, to, NODE.message * scale, LANE * Math.min(1, scale + 0.2));
+}
+
+/** The straight legs between two places: a client reaches the far side of a ring through its gate, not across a server. */
+export function legsBetween(from, to) {
+  const via = [[from, to], [to, from]].find(([a, b]) => a.gate && !b.gate && !a.gate.includes(b))?.[0].via;
+  return via ? [[from, via], [via, to]] : [[from, to]];
+}
+
+/** Where a message is after a `part` of all its legs: the point, that leg's `way`, and the `fraction` of it. */
+export function messagePlace(from, to, scale, part) {
+  const [first, second] = legsBetween(from, to).map(([a, b]) => messageRoute(a, b, scale));
+  const bend = second ? first.length / (first.length + second.length) : 1;
+  const way = part <= bend ? first : second;
+  const fraction = part <= bend ? part / bend : (part - bend) / (1 - bend);
+  return { ...along(way, fraction), way, fraction };
 }
 
 /** The point at `fraction` of a route. */

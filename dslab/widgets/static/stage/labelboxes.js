@@ -1,6 +1,6 @@
 // The room for each server's words. It is found once for a layout, so that names stand still while the run goes on.
 
-import { NODE, SVG_NODES, crossing, hasLink } from "./geometry.js";
+import { NODE, SVG_NODES, crossing, hasLink, legsBetween } from "./geometry.js";
 /** @import { Box, LabelBox, Layout } from "./types.js" */
 
 export const LABEL_ROW = 16;
@@ -33,9 +33,10 @@ function boxesAround(place, reach, w, h) {
     const dx = Math.sqrt(Math.max(0, reach ** 2 - Math.max(0, Math.abs(part) * far - h / 2) ** 2));
     return [{ dx, dy: part * far, side: 1 }, { dx: -dx, dy: part * far, side: -1 }];
   });
-  return [{ dx: 0, dy: far, side: 0 }, { dx: 0, dy: -far, side: 0 }, ...beside].map(({ dx, dy, side }) => ({
+  const centred = [0, 4, -4, 9, -9].flatMap((dx) => [{ dx, dy: far, side: 0 }, { dx, dy: -far, side: 0 }]);
+  return [...centred, ...beside].map(({ dx, dy, side }) => ({
     x: place.x + dx + ((side - 1) * w) / 2, y: place.y + dy - h / 2, w, h, side,
-    turn: Math.acos(Math.cos(Math.atan2(dy, dx + side * 10) - place.facing)),
+    turn: Math.acos(Math.cos(Math.atan2(dy, dx + side * 13) - place.facing)),
   })).sort((a, b) => a.turn - b.turn);
 }
 
@@ -44,7 +45,7 @@ function routesOf({ places, nodes, order, kind, guided }, spec) {
   const ids = kind === "grid" ? [] : guided ? order : [...places.keys()];
   const used = (a, b) => nodes.has(a) && (!nodes.has(b) || hasLink(spec, a, b) || hasLink(spec, b, a));
   return ids.flatMap((a, i) => ids.slice(i + 1).filter((b) => used(a, b))
-    .map((b) => ({ x1: places.get(a).x, y1: places.get(a).y, x2: places.get(b).x, y2: places.get(b).y })));
+    .flatMap((b) => legsBetween(places.get(a), places.get(b)))).map(([a, b]) => ({ x1: a.x, y1: a.y, x2: b.x, y2: b.y }));
 }
 
 /**
@@ -79,10 +80,11 @@ export function labelBoxes(layout, spec, wanted) {
   }
 
   for (const id of layout.order) settle(id, labelWidth(id) * (layout.many ? 1.12 : 1.22), LABEL_ROW, 4, routes.length);
-  for (const [width, rows] of [[0, 2], [52, 0], [76, 0], [96, 0], [0, 3], [150, 0], [0, 4], [0, 5], [220, 0]]) {
+  for (const [width, rows] of [[0, 2], [52, 0], [76, 0], [96, 0], [0, 3], [120, 0], [142, 0], [0, 4], [0, 5], [220, 0]]) {
     if (width > wanted.width || rows > wanted.rows) continue;
     for (const [id, { w, h, turn, crossed }] of boxes) {
-      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.1, layout.many ? 0.5 : width > 96 ? 1 : 1.7), crossed);
+      const needed = !layout.many && width <= (wanted.width > 150 ? 96 : 76) && rows < 4;      // worth another side of the node
+      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.05, needed ? 1.7 : 0.4), crossed);
     }
   }
   return boxes;

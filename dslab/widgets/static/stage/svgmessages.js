@@ -38,7 +38,8 @@ export function createSvgMessages(ctx, handlers) {
     }
     const flights = flying.map((k) => flightOf(ctx, scene, k, us));
     for (const flight of flights) move(flight, scene, us);
-    if (layout.kind === "line" || passesRound(ctx.spec)) writeCarried(flights, scene);
+    const roomy = layout.kind === "line" || passesRound(ctx.spec);
+    writeCarried(flights.filter(({ klass, term }) => roomy || (klass === "entry" && !term)), scene);
     for (const k of dropped) {
       if (drawn.has(k)) continue;
       const g = lostMessage(doc, k, deathOf(store.trace, layout, k), handlers);
@@ -47,7 +48,7 @@ export function createSvgMessages(ctx, handlers) {
     }
   }
 
-  // Where messages have their way to themselves, each has its text on its right, unless something stands there.
+  // Each of these messages has its text on its right, unless something stands there.
   function writeCarried(flights, { layout, boxes }) {
     const taken = [...boxes.values()];
     for (const { k, x, y, way, dot } of flights) {
@@ -73,14 +74,16 @@ export function createSvgMessages(ctx, handlers) {
   /** @param {Flight} flight */
   function move(flight, { frame: { event }, layout }, us) {
     const { k } = flight;
-    const key = `${flight.mark.held} ${flight.mark.delayUs} ${flight.twin} ${flight.dot}`;
+    const key = `${flight.mark.held} ${flight.mark.delayUs} ${flight.twin} ${flight.dot} ${flight.way.degrees}`;
     let item = drawn.get(k);
     if (!item || item.key !== key) {
+      const focused = item?.g === doc.activeElement;
       item?.g.remove();
       item = buildMessage(ctx, flight, handlers);
       item.key = key;
       drawn.set(k, item);
       el.append(item.g);
+      if (focused) item.g.focus();
     }
     const selected = store.selection?.kind === "message" && store.selection.id === k;
     item.g.classList.toggle("is-selected", selected);

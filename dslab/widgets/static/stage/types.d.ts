@@ -93,6 +93,9 @@ export interface Place extends Point {
   reach?: number;
   /** How far from a client its links end. */
   gap?: number;
+  /** The two servers before which a client stands, and where its way to the others bends. */
+  gate?: Place[];
+  via?: Place;
 }
 
 export interface Box extends Point {
