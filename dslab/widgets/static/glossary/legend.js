@@ -5,6 +5,7 @@ import { CLASS_WORDS, messageMark, nodeBadge, nodeMarks, nodeView } from "../sta
 import { smallMark } from "../stage/legend.js";
 /** @import { Context } from "../shared/context.js" */
 
+const JUDGING_MARKS = ["quorum", "log", "committed"];        // their rows could answer an open question
 const MARK_ICONS = {
   paused: "pausenode", skew: "clock", disk: "disk", side: "more", picked: "check", held: "pausenode", delayed: "hourglass", duplicate: "copy", cut: "partition",
   "property-held": "check", "property-waiting": "hourglass", "property-violated": "cross", "property-unknown": "unknown",
@@ -40,7 +41,7 @@ export function createLegend({ doc, store, spec, icon }) {
       if (!rows.has(mark)) rows.set(mark, el.appendChild(h(doc, "li", { "data-word": mark, tabindex: "0" })));
       const row = rows.get(mark);
       const view = views.find((one) => nodeMarks(one).split(" ").includes(mark));
-      const look = marks.has(mark) && [view?.text, term, timers].join();
+      const look = marks.has(mark) && !(store.asking && JUDGING_MARKS.includes(mark)) && [view?.text, term, timers].join();
       if (look === row.look) continue;
       Object.assign(row, { look, hidden: !look });
       row.replaceChildren(...(look ? [h(doc, "i", { "aria-hidden": "true" }, picture(mark, view, term)),

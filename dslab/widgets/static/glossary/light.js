@@ -46,7 +46,7 @@ export function createGlossary({ doc, store, spec }, root, sentence) {
     lit = word;
     const servers = word === "quorum" ? quorumServers(nodes, store.selection).map(({ id }) => id) : [];
     const meant = [`[data-mark~="${word}"]`, ALSO_MEANT[word]].filter(Boolean).join();
-    const any = word && (servers.length > 0 || [...root.querySelectorAll(meant)].some((el) => !el.closest("[hidden]")));
+    const any = word && !(store.asking && word === "committed") && (servers.length > 0 || [...root.querySelectorAll(meant)].some((el) => !el.closest("[hidden]")));
     for (const el of /** @type {NodeListOf<HTMLElement>} */ (root.querySelectorAll(`${LOSES_COLOUR}, [data-lit]`))) {
       const server = el.dataset.of ?? (el.matches(".ds-log-head") ? el.parentElement : el).dataset.node;
       setAttrs(el, { "data-lit": any && String(Boolean(el.closest(meant)) || servers.includes(server)) });

@@ -64,9 +64,10 @@ function listenToWords(doc) {
   }
 
   const listeners = {
-    pointerover(event) {
-      const el = wordAt(event);
-      if (event.pointerType !== "touch" && event.target !== tip && (el || !active?.el.matches(":focus-visible"))) begin(el);
+    pointerover: (event) => event.pointerType !== "touch" && wordAt(event) && begin(wordAt(event)),
+    pointerout({ pointerType, target, relatedTarget }) {
+      const within = (el) => el === tip || active.el.contains(el);
+      if (active && pointerType !== "touch" && within(target) && !within(relatedTarget) && !active.el.matches(":focus-visible")) end();
     },
     pointerdown(event) {
       tappedAgain = event.pointerType === "touch" && wordAt(event) === active?.el;

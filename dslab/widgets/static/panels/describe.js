@@ -15,7 +15,7 @@ export function describeFrame(frame, store) {
     const view = nodeView(node, frame, trace, spec);
     const commit = node.fields.commit_index;
     const facts = [view.line || node.status, node.status !== "crashed" && view.term !== null && `${view.era} ${view.term}`,
-      node.fields.log && countText(node.fields.log.length, "log entry", "log entries"), commit > 0 && `${commit} committed`,
+      node.fields.log && countText(node.fields.log.length, "log entry", "log entries"), commit > 0 && !store.asking && `${commit} committed`,
       valueSummary(view.values), spec.topology && `links to ${listText(spec.topology[node.id]) || "no server"}`];
     return `${node.id}: ${facts.filter(Boolean).join(", ")}.`;
   }));
