@@ -321,6 +321,7 @@ class Lab(Served):
             OSError: the file cannot be written.
         """
         with self._lock:
+            self._sign()
             state = {name: getattr(self, name) for name in ("spec", "branches", "cursor", "prediction", "feedback")}
             title = self.spec["title"] or f"{self.spec['system']}, seed {self.spec['seed']}"
             page = export.page(state, self.chunks, title, self._storyboard(), self._parts)

@@ -160,16 +160,14 @@ class Served(OnPage):
             super().set_state(sync_data)
 
     def _receive(self, widget: Any, content: Any, buffers: Any) -> None:
-        """Does a command, answers it, and only then computes what can wait."""
+        """Does a command and answers it."""
         with self._lock:
-            if isinstance(content, dict) and isinstance(content.get("cursor"), dict):
-                self.set_state({"cursor": content["cursor"]})  # the trait itself may come later than the command
+            cursor = content.get("cursor") if isinstance(content, dict) else None
+            if isinstance(cursor, dict) and cursor != self.cursor:
+                self.set_state({"cursor": cursor})  # the trait itself may come later than the command
             reply = self._answer(content, lambda: {"branch": COMMANDS[content["do"]](self, content)})
-            if reply.get("branch") is LATER:
-                return
-            self.send(reply)
-            if reply["ok"]:
-                self._publish()
+            if reply.get("branch") is not LATER:
+                self.send(reply)
 
     def _answer(self, content: Any, work: Callable[[], dict[str, Any]]) -> dict[str, Any]:
         """What to reply to a command: the result of its work, or what went wrong in a sentence."""
@@ -226,7 +224,7 @@ class Served(OnPage):
             reply = self._answer(c, lambda: self._minimise(c["branch"], c["property"], tell))
             self._jobs.pop(job, None)
             self.send(reply)
-            self._publish()
+            self._sign()
 
         actions = self._tree[c["branch"]].actions
         self._jobs[job] = stop
@@ -250,6 +248,17 @@ class Served(OnPage):
     def _missed(self) -> str:
         self._catch_up()
         return LATER
+
+    def _sign(self) -> str:
+        """Adds the digests. The page asks once it has drawn: any sooner, they would hold up the thread that sends."""
+        with self._lock:
+            self._publish()
+        return LATER
+
+    def _repeat_prediction(self, c: dict[str, Any]) -> None:
+        """The page waits for the rest of the run, so its answer or the run may have been lost."""
+        self.set_state({"prediction": c["prediction"]})
+        self._catch_up()
 
     def _stop(self, job: Any) -> None:
         if job in self._jobs:
@@ -318,6 +327,8 @@ COMMANDS: dict[str, Callable[[Any, dict[str, Any]], str | None]] = {
     ),
     "order": lambda lab, c: lab._step(lab._reorder(c["branch"], c["order"], exact=False, discard=c["discard"])),
     "missed": lambda lab, c: lab._missed(),
+    "sign": lambda lab, c: lab._sign(),
+    "predict": Served._repeat_prediction,
     "minimise": Served._minimise_later,
     "history": Served._history,
     "stop": lambda lab, c: lab._stop(c["job"]),

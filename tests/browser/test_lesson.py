@@ -135,6 +135,7 @@ def test_the_lesson_with_the_mouse(lesson: Page):
     expect(lab(page)).to_have_attribute("data-branch", "A")
     expect(lab(page).locator(f".dslab-node[data-node={other}]")).to_have_attribute("data-status", "up")
 
+    expect(lab(page)).not_to_have_attribute("data-digest", "")
     digest = lab(page).get_attribute("data-digest")
     told = python(page, "print(lab.trace('A').digest(), [a['do'] for a in lab.schedule('A')])")
     assert told.strip() == f"{digest} ['crash', 'partition', 'request', 'heal']"
@@ -273,7 +274,7 @@ def test_python_and_the_widget_stay_one(lesson: Page):
     python(page, "lab.crash('n4', at=500)")
     python(page, "lab.seek(600)")
     expect(lab(page).locator(".dslab-node[data-node=n4]")).to_have_attribute("data-status", "crashed")
-    assert python(page, "print(lab.digest())").strip() == lab(page).get_attribute("data-digest")
+    expect(lab(page)).to_have_attribute("data-digest", python(page, "print(lab.digest())").strip())
 
 
 def test_a_fork_shows_within_reach_of_the_click(lesson: Page):

@@ -180,7 +180,7 @@ test("a refusal is said in its own words, a busy kernel after 300 ms", async () 
   const it = lab();
   it.key(it.root, "k");
   await new Promise((done) => setTimeout(done, 330));
-  assert.match(it.find(".ds-notice").textContent, /Kernel busy/);
+  assert.match(it.find(".ds-notice").textContent, /waiting for the kernel/);
   it.model.reply({ id: it.model.sent[0].id, ok: false, error: "n1 is made of glass." });
   await it.settle();
   assert.equal(it.find(".ds-notice").textContent, "n1 is made of glass.");

@@ -113,6 +113,7 @@ def test_a_click_and_a_call_do_the_same_and_code_makes_it_again(verb: str) -> No
         assert reply["ok"], reply
     assert lab.code() == clicked.code() and lab.digest() == clicked.digest() == run_again(lab.code()).digest()
     assert lab.digest() == simulate(raft.cluster(5), seed=7, schedule=lab.schedule(), until=2000).digest()
+    browser("sign")
     assert clicked.branches[0]["digest"] == lab.digest()
     assert not any(isinstance(e.detail, dict) and "ignored" in e.detail for e in lab.trace().events), verb
 
@@ -228,6 +229,7 @@ def test_the_browser_may_ask_for_more_of_a_run_but_not_without_bound(lab: Lab) -
     )
     browser("extend", branch="A", until_us=10**12)
     assert lab.branches[0]["until_us"] == 72_000_000
+    browser("sign")
     assert run_again(lab.code()).digest() == lab.digest() == lab.branches[0]["digest"]
 
 
@@ -240,6 +242,7 @@ def test_a_fork_sends_nothing_but_its_own_part_before_it_answers(lab: Lab) -> No
         browser.replies.append(content),
     )  # type: ignore
     browser("act", branch="A", at_us=1_000_000, seen_us=3_000_000, verb="crash", args={"node": "n2"})
+    browser("sign")
     assert digests == [None] and lab.branches[-1]["digest"] == lab.digest("B")
 
 
@@ -462,6 +465,7 @@ def test_callbacks_may_run_in_another_thread_while_a_cell_runs(short: Lab) -> No
         thread.join()
     assert not errors and all(reply["ok"] for reply in browser.replies)
     assert len(lab.branches) == 17 == len(lab.chunks) and lab.branches[0]["label"] == "name 7"
+    browser("sign")
     assert {b["digest"] for b in lab.branches if b["id"] != "A"} == {
         lab.digest(b["id"]) for b in lab.branches if b["id"] != "A"
     }

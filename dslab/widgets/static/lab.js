@@ -40,8 +40,8 @@ export function createLab(model, doc) {
   const closePopover = () => { selection.closePopover(); };
 
   const session = createSession(model, win, {
-    busy: () => narration.notice("Kernel busy: your action is queued."), refused: (text) => narration.notice(text),
-    ended, data: () => win.queueMicrotask(reload), answer: reload,
+    busy: (now) => narration.busy(now), refused: (text) => narration.notice(text),
+    ended, data: reload, signed: () => markRoot(root, store),
     selection: (chosen) => selection.apply(chosen), cursor: (cursor) => playback.followCursor(cursor),
   });
   const { store, spec } = session;
@@ -52,7 +52,7 @@ export function createLab(model, doc) {
     session, narration, settings, refresh, drawInstant, closePopover, paced: (ms) => stage.crowded() && cluster.guard.note(ms),
   });
   const { pause, seek } = playback;
-  const commands = createCommands({ session, narration, refresh, reload, shownFrame, pause, closePopover, showPending });
+  const commands = createCommands({ session, narration, refresh, shownFrame, pause, closePopover, showPending });
   const { send, reason, command, work } = commands;
 
   /** @type {Context} */
@@ -95,7 +95,9 @@ export function createLab(model, doc) {
     store.feedback = session.feedback();
     frame = store.trace.frameAt(cursor.event, cursor.time_us);
     store.cutCount = frame.cut.size;
+    if (why === "selection") narration.notice("");
     arrangement.keepingFocus(() => {
+      if (why === "branch") arrangement.arrange();
       arrangement.update(frame, why);
       narration.update();
       panels.update(frame);
@@ -118,8 +120,7 @@ export function createLab(model, doc) {
   }
 
   function reload() {
-    arrangement.arrange();
-    session.openBranch(session.ready(store.branch?.id) ? store.branch.id : (model.get("branches")[0]?.id ?? "A"));
+    session.openBranch(store.branch.id);
     refresh("branch");
   }
 

@@ -35,6 +35,12 @@ async function commonProgram({ model, el }) {
   return copy();
 }
 
+/** JupyterLab ignores the keys inside a widget that has keys of its own, so Ctrl+S is repeated just outside it. */
+function passSaveKey(event) {
+  if (!(event.ctrlKey || event.metaKey) || event.keyCode !== 83 || !event.target.closest("[data-lm-suppress-shortcuts]")) return;
+  if (event.target !== event.currentTarget && !event.currentTarget.dispatchEvent(new KeyboardEvent("keydown", event))) event.preventDefault();
+}
+
 /** Draws `widget` with the program that has this name. */
 export async function loadAndRender(name, widget) {
   if (!globalThis.DecompressionStream) {
@@ -42,6 +48,7 @@ export async function loadAndRender(name, widget) {
       + "open the notebook in Safari 16.4, Firefox 115, Chrome 111 or newer.";
     return undefined;
   }
+  widget.el.addEventListener?.("keydown", passSaveKey, true);
   // Each widget waits by itself: one whose kernel never answers must not hold up the others.
   const common = !programs[name] && widget.model.get("_common") ? [await commonProgram(widget)] : [];
   programs[name] ??= importPieces([...common, widget.model.get("_program")]);

@@ -16,17 +16,17 @@ const STATUS_WORDS = { crashed: "is already down", absent: "is absent", paused: 
  * @param {Session} needs.session
  * @param {Narration} needs.narration
  * @param {Refresh} needs.refresh
- * @param {() => void} needs.reload shows the branches as the model has them now
  * @param {() => any} needs.shownFrame
  * @param {() => void} needs.pause
  * @param {() => void} needs.closePopover
  * @param {(pending: {verb: string, node: string | null} | null) => void} needs.showPending
  */
-export function createCommands({ session, narration, refresh, reload, shownFrame, pause, closePopover, showPending }) {
+export function createCommands({ session, narration, refresh, shownFrame, pause, closePopover, showPending }) {
   const { store, spec } = session;
   const { say, notice } = narration;
   let choices = 0;                                           // how many branches have been opened by hand
   let acted = false;
+  const where = () => ({ choices, branch: store.branch.id });
 
   /** Why nothing can be changed, or null. */
   function noKernel() {
@@ -55,18 +55,21 @@ export function createCommands({ session, narration, refresh, reload, shownFrame
       return { ok: false, error: why };
     }
     pause();
-    closePopover();
+    const before = where();
+    const asked = session.act(verb, args, atUs);             // first, so that the kernel works while the page does
+    notice("");
     showPending({ verb, node: args.node ?? null });
-    const chosen = choices;
-    const reply = await session.act(verb, args, atUs);
+    closePopover();
+    const reply = await asked;
     showPending(null);
-    return settle(reply, chosen, atUs);
+    return settle(reply, before, atUs);
   }
 
   /** Commands of the panels. A prediction is not sent: it is a trait, so it survives without a kernel. */
   function command(what, args) {
     if (what !== "answer") return ask(what, args);
     if (narration.ended()) return Promise.resolve(notice(`Not recorded: ${noKernel()}.`));
+    notice("");
     session.setAnswer(args);
     return Promise.resolve({ ok: true });
   }
@@ -74,36 +77,34 @@ export function createCommands({ session, narration, refresh, reload, shownFrame
   /** A command that takes its time: `tell` hears how far it is. */
   async function work(what, args, tell) {
     pause();
-    const chosen = choices;
+    const before = where();
     const reply = await session.command(what, args, tell);
-    return reply.stopped ? reply : settle(reply, chosen);
+    return reply.stopped ? reply : settle(reply, before);
   }
 
   async function ask(what, args) {
     pause();
-    const chosen = choices;
-    return settle(await session.command(what, args), chosen);
+    const before = where();
+    return settle(await session.command(what, args), before);
   }
 
-  /** Show what a command has changed; a branch that was opened after the first `chosen` ones stays open. */
-  function settle(reply, chosen, us = store.cursor.time_us) {
+  /** Show what a command has changed; a branch that was opened by hand meanwhile stays open. */
+  function settle(reply, before, us = store.cursor.time_us) {
     acted = true;
     if (!reply.ok) {
       notice(reply.error ?? "That did not work.");
       return reply;
     }
     notice("");
-    if (chosen !== choices) {
-      reload();
-      return reply;
+    if (before.choices !== choices) return reply;
+    const id = session.ready(reply.branch) ? reply.branch : store.branch.id;
+    if (session.hasNews() || id !== store.branch.id || us !== store.cursor.time_us) {      // usually the traits have drawn it already
+      session.openBranch(id);
+      session.placeCursor({ us });
+      refresh("branch");
     }
-    const before = store.branch.id;
-    if (reply.branch && session.ready(reply.branch)) session.openBranch(reply.branch);
-    else reload();
-    session.placeCursor({ us });
     session.shareCursor();
-    refresh("branch");
-    if (store.branch.id !== before) say(`Branch ${store.branch.id} from ${clockText(us)} s.`);
+    if (id !== before.branch) say(`Branch ${store.branch.id} from ${clockText(us)} s.`);
     narration.sayHeadline();
     return reply;
   }
@@ -111,6 +112,7 @@ export function createCommands({ session, narration, refresh, reload, shownFrame
   function openBranch(id) {
     if (id === store.branch.id) return;
     choices += 1;
+    notice("");
     pause();
     session.openBranch(id);
     session.shareCursor();

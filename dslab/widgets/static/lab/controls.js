@@ -1,7 +1,6 @@
 // The transport bar and the timeline: what each control does, and why it may be unavailable. Keys use the same controls.
 
 import { speedState } from "../time/pace.js";
-import { decisiveUs } from "../shared/asking.js";
 import { createTimeline } from "../time/timeline.js";
 import { createTransport, nextSpeed } from "../time/transport.js";
 import { lockReason } from "./playback.js";
@@ -26,13 +25,13 @@ const CHANGES = new Set(["fork", "bookmark", "undo", "redo", "heal", "rename", "
  */
 export function createControls(ctx, { playback, commands, headline, layout, compare }) {
   const { store } = ctx;
-  const { seek, play, pause, interesting, runUntil } = playback;
+  const { seek, play, pause, interesting, runUntil, forwards } = playback;
   const { ask, send, openBranch, acted } = commands;
   const go = {
-    play: () => (store.playing ? pause() : play(1)), reverse: () => play(-1),
-    step: () => seek({ event: store.cursor.event + 1 }), stepback: () => seek({ event: store.cursor.event - 1 }),
-    start: () => seek({ us: 0 }), end: () => seek({ us: store.asking ? decisiveUs(ctx.spec, store.feedback) : store.trace.endUs }),
-    next: () => interesting(1), prev: () => interesting(-1),
+    play: () => (store.playing ? pause() : forwards(() => play(1))), reverse: () => play(-1),
+    step: () => forwards(playback.step), stepback: () => seek({ event: store.cursor.event - 1 }),
+    start: () => seek({ us: 0 }), end: () => forwards(playback.toEnd),
+    next: () => forwards(() => interesting(1)), prev: () => interesting(-1),
     speed: setSpeed, faster: () => setSpeed(nextSpeed(store.speed, 1)), slower: () => setSpeed(nextSpeed(store.speed, -1)),
     undo: () => ask("undo"), redo: () => ask("redo"), heal: () => send("heal", {}),
     fork: () => ask("fork", { branch: store.branch.id, at_us: Math.floor(store.cursor.time_us) }),

@@ -26,6 +26,8 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
   const speaker = createSpeaker(live, doc.defaultView);
   let drawn = "";
+  let remark = "";
+  let waiting = "";
   let over = "";                 // why Python answers no more, once that is so
 
   const plainHeadline = () => plainText(sentence()[0]);
@@ -54,9 +56,17 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
   }
 
   function notice(text) {
-    setText(noticeBar, text);
-    noticeBar.hidden = !text;
+    remark = text;
+    setText(noticeBar, text || waiting);
+    noticeBar.hidden = !text && !waiting;
     if (text) speaker.say(text);
+  }
+
+  /** Says that the lab waits for the kernel, as long as it does. */
+  function busy(now) {
+    waiting = now ? "The lab is waiting for the kernel. It goes on as soon as the kernel answers." : "";
+    notice(now ? "" : remark);
+    speaker.say(waiting);
   }
 
   /** Python answers no more: from now on the head says why and what to do. */
@@ -68,7 +78,7 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
 
   return {
     el: h(doc, "div", { class: "ds-say" }, headline, because), run, noticeBar, live,
-    update, narrate, notice, end, ended: () => Boolean(over), headline: plainHeadline,
+    update, narrate, notice, busy, end, ended: () => Boolean(over), headline: plainHeadline,
     say: speaker.say, sayHeadline: () => speaker.say(plainHeadline()), destroy: speaker.destroy,
   };
 }

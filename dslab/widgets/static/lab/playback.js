@@ -1,5 +1,6 @@
 // Everything that moves the cursor: play, pause, seek, "run until", and Python.
 
+import { decisiveUs } from "../shared/asking.js";
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
 import { autoSpeed } from "../time/pace.js";
@@ -38,13 +39,22 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   store.interesting = new Set(Object.keys(INTERESTING));
 
   function seek(target) {
-    pause();
+    halt();
     search.cancel();
     notice("");
     session.placeCursor(target);
     session.shareCursor();
     refresh("seek");
     narration.sayHeadline();
+  }
+
+  function toEnd() {
+    seek({ us: Math.max(store.cursor.time_us, store.asking ? decisiveUs(spec, store.feedback) : store.trace.endUs) });
+  }
+
+  function step() {
+    if (store.cursor.event < store.trace.n - 1) seek({ event: store.cursor.event + 1 });
+    else toEnd();
   }
 
   function play(way) {
@@ -55,7 +65,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     }
     closePopover();
     notice("");
-    if (way > 0 && store.cursor.event >= store.trace.n - 1 && store.cursor.time_us >= store.trace.endUs) session.placeCursor({ us: 0 });
+    if (way > 0 && !store.asking && !session.extending() && store.cursor.event >= store.trace.n - 1 && store.cursor.time_us >= store.trace.endUs) session.placeCursor({ us: 0 });
     only.announce();
     search.cancel();
     store.playing = way;
@@ -63,10 +73,14 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     refresh("play");
   }
 
-  function pause() {
-    if (!store.playing) return;
+  function halt() {
     store.playing = 0;
     player.stop();
+  }
+
+  function pause() {
+    if (!store.playing) return;
+    halt();
     session.shareCursor();
     session.flush();
     refresh("pause");
@@ -86,6 +100,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       drawInstant();
     }
     session.lookAhead();
+    if (us > 0 && session.extending()) return true;
     if (cursor.time_us === from.time_us || cursor.time_us <= 0) {
       if (us !== 0) pause();
       return us === 0;
@@ -96,6 +111,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   function stepPlaying(way) {
     const from = store.cursor;
     const next = from.event + way;
+    if (next >= store.trace.n && session.extending()) return true;
     if (next < 0 || next >= store.trace.n) {
       pause();
       return false;
@@ -124,15 +140,17 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function followCursor(cursor) {
-    const other = cursor.branch && cursor.branch !== store.branch.id && session.ready(cursor.branch);
-    if (other) session.openBranch(cursor.branch);
+    const id = session.ready(cursor.branch) ? cursor.branch : store.branch.id;
+    const other = id !== store.branch.id || session.hasNews();
+    if (other) session.openBranch(id);
     session.placeCursor(cursor.time_us !== undefined ? { us: cursor.time_us } : { event: cursor.event });
-    pause();
+    halt();
+    notice("");
     refresh(other ? "branch" : "seek");
   }
 
   return {
-    seek, play, pause, interesting, followCursor, runUntil: search.runUntil,
+    seek, step, toEnd, forwards: session.forwards, play, pause, interesting, followCursor, runUntil: search.runUntil,
     start() {
       visible = watchVisible(root, () => player.wake());
     },
@@ -145,8 +163,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
 }
 
 /** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, or all has come to rest. */
-function stopSince(from, { cursor, branch, trace, autoSpeed: auto }, spec) {
-  const reveal = spec.predict?.reveal_us;
+function stopSince(from, { cursor, branch, trace, feedback, autoSpeed: auto }, spec) {
+  const reveal = spec.predict && decisiveUs(spec, feedback);
   if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
   const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && from.event < event && event <= cursor.event);
   if (broken.length) return { event: Math.min(...broken.map(({ event }) => event)) };
@@ -166,7 +184,8 @@ function createUntilSearch(session, { seek, pause, notice }) {
     const why = store.locked && lockReason(store);
     if (why) return `Run until unavailable: ${why}.`;
     try {
-      lookFor(text, readCondition(text, spec));
+      const condition = readCondition(text, spec);
+      session.forwards(() => lookFor(text, condition));
       return null;
     } catch (error) {
       return error.message;

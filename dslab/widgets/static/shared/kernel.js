@@ -57,7 +57,7 @@ export function reachPython(model, ended) {
   }
 
   return {
-    send, idle: () => kernel?.status === "idle", unknown: () => end("Python has closed this lab"),
+    send, unknown: () => end("Python has closed this lab"),
     stop() {
       kernel?.statusChanged.disconnect(status);
       kernel?.disposed.disconnect(gone);

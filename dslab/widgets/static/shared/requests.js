@@ -7,9 +7,10 @@ const BUSY_AFTER_MS = 300;
 /** Why nothing can be changed in a page of its own, which plays what was recorded. */
 export const NO_KERNEL = "this page has no kernel: open the notebook to try it";
 
-/** `on.cursor()` goes with every command; `on.busy()` hears that one has to wait, `on.ended(sentence)` that nobody answers. */
+/** `on.cursor()` goes with every command; `on.busy(true)` hears that one has to wait and `on.busy(false)` that none does, `on.ended(sentence)` that nobody answers. */
 export function createRequests(model, win, on) {
   const waiting = new Map();
+  const overdue = new Set();
   let nextId = 1;
 
   /** Send one command; resolves with Python's reply, also when that is a refusal. `tell` hears of progress until then. */
@@ -19,16 +20,20 @@ export function createRequests(model, win, on) {
     return new Promise((resolve) => {
       let heard = false;
       let busy = 0;
-      const wait = () => { busy = win.setTimeout(() => (python.idle() ? wait() : on.busy()), BUSY_AFTER_MS); };
+      const late = () => {
+        overdue.add(id);
+        on.busy(true);
+      };
       waiting.set(id, (reply) => {
         heard = true;
         win.clearTimeout(busy);
+        if (overdue.delete(id)) on.busy(overdue.size > 0);
         if (reply?.progress) return tell?.(reply.progress, id);
         waiting.delete(id);
         const wanted = [args.verb ?? what, args.args?.node].filter(Boolean).join(" ");
-        return resolve(reply ?? { ok: false, error: what === "extend" ? "" : `Not done: ${wanted}.` });
+        return resolve(reply ?? { ok: false, error: ["extend", "predict"].includes(what) ? "" : `Not done: ${wanted}.` });
       });
-      wait();
+      busy = win.setTimeout(late, BUSY_AFTER_MS);
       tell?.({}, id);
       python.send({ id, do: what, cursor: on.cursor(), ...args }, () => heard || python.unknown());
     });
@@ -46,5 +51,5 @@ export function createRequests(model, win, on) {
     waiting.get(reply?.id)?.(reply);
   }
 
-  return { command, onMessage, live: () => live, stop: () => python?.stop() };
+  return { command, post: (what) => live && python.send({ do: what }), onMessage, live: () => live, stop: () => python?.stop() };
 }

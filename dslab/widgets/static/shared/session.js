@@ -7,8 +7,18 @@ import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
 /** @import { Store } from "./context.js" */
 
 const CURSOR_EVERY_MS = 250;
+const SIGN_AFTER_MS = 100;
 const MAX_RUN_US = 120_000_000;
 const LOOK_AHEAD = 0.25;
+
+// When one chunk changes, all of them arrive again.
+function sameBytes(one, other) {
+  if (one === other) return true;
+  if (!one.buffer || one.byteLength !== other.byteLength) return false;
+  const [a, b] = [one, other].map((view) => new Uint8Array(view.buffer, view.byteOffset, view.byteLength));
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
 
 /** The chunks of a branch and its ancestors, each decoded once. */
 function chunkReader(model) {
@@ -17,8 +27,7 @@ function chunkReader(model) {
   function chunkOf(id) {
     const bytes = model.get("chunks")[id];
     const known = decoded.get(id);
-    if (known && known.bytes === bytes) return known.chunk;
-    const chunk = decodeChunk(bytes);
+    const chunk = known && sameBytes(known.bytes, bytes) ? known.chunk : decodeChunk(bytes);
     decoded.set(id, { bytes, chunk });
     return chunk;
   }
@@ -35,6 +44,40 @@ function chunkReader(model) {
 function listenTo(model, handlers) {
   for (const [event, handler] of Object.entries(handlers)) model.on(event, handler);
   return () => Object.entries(handlers).forEach(([event, handler]) => model.off?.(event, handler));
+}
+
+/** Whether the model has anything to draw that it did not have at the last `read()`. Digests are not drawn. */
+function newsOf(model) {
+  const look = () => [model.get("chunks"), model.get("spec"), JSON.stringify([
+    model.get("prediction"), model.get("feedback"), model.get("branches").map((branch) => ({ ...branch, digest: null })),
+  ])];
+  let known = [];
+  return { read: () => { known = look(); }, any: () => look().some((value, i) => value !== known[i]) };
+}
+
+/** Python sends the rest of the run when it has the prediction. Until then, the latest move forwards waits here. */
+function createWaitingMove(model, command, on) {
+  const late = () => model.get("prediction")?.choice && !model.get("feedback");
+  let waiting = null;
+  let asked = false;
+
+  // A trait can get lost on its way, and nobody is told. A command is answered, or known to have failed.
+  async function ask() {
+    asked = true;
+    const reply = await command("predict", { prediction: model.get("prediction") });
+    asked = false;
+    if (!late()) return;
+    waiting = null;
+    on.refused(reply.error ?? "The rest of the run did not arrive. Run this cell again.");
+  }
+
+  function forwards(move) {
+    waiting = late() ? move : null;
+    if (!waiting) move();
+    else if (!asked) ask();
+  }
+
+  return { forwards, resume: () => waiting && forwards(waiting), cancel: () => { waiting = null; } };
 }
 
 /** @returns {Store} */
@@ -57,13 +100,18 @@ export function createSession(model, win, on) {
   const assembled = new Map();
   const seen = new Map();
   const asked = new Map();
+  const news = newsOf(model);
+  let extending = 0;
   let flushTimer = 0;
+  let signTimer = 0;
   let unsent = {};
   let stamp = model.get("cursor")?.stamp ?? 0;        // a Lamport clock: of all who move the cursor, Python and each view, the last one wins
 
   /** Show branch `id`, with its trace put together from its ancestors. */
   function openBranch(id) {
     const start = spec.start_us ?? 0;
+    news.read();
+    spec.properties = model.get("spec").properties;      // all else is known from the beginning
     store.locked = Boolean(spec.predict) && !model.get("prediction")?.choice;
     store.branches = (model.get("branches") ?? []).map((item) => (store.locked ? branchUntil(item, start) : item));
     const branch = store.branches.find((item) => item.id === id) ?? store.branches[0];
@@ -122,11 +170,13 @@ export function createSession(model, win, on) {
 
   function shareCursor() {
     stamp += 1;
+    waitingMove.cancel();
     share("cursor", whereItStands());
   }
 
   const requests = createRequests(model, win, { cursor: whereItStands, busy: on.busy, ended: on.ended });
   const { command } = requests;
+  const waitingMove = createWaitingMove(model, command, on);
 
   /** A verb at `atUs`: Python forks when that time, or later, was already on show. */
   function act(verb, args, atUs = store.cursor.time_us) {
@@ -149,7 +199,9 @@ export function createSession(model, win, on) {
     if (!mayExtend()) return false;
     const { id } = store.branch;
     const until = store.branch.until_us ?? store.trace.endUs;
+    extending += 1;
     const reply = await command("extend", { branch: id, until_us: Math.min(MAX_RUN_US, until + Math.max(2_000_000, Math.round(until / 2))) });
+    extending -= 1;
     if (!reply.ok) on.refused(reply.error);
     return reply.ok && (model.get("branches") ?? []).some((branch) => branch.id === id && branch.until_us > until);
   }
@@ -163,26 +215,37 @@ export function createSession(model, win, on) {
     if (!same) on.cursor(next);
   }
 
+  // One message of Python changes several traits, and the first that is heard of draws them all.
+  function onData() {
+    if (news.any()) on.data();
+    waitingMove.resume();
+    const digests = new Map(model.get("branches").map(({ id, digest }) => [id, digest]));
+    for (const branch of store.branches) branch.digest = digests.get(branch.id);
+    on.signed?.();
+    win.clearTimeout(signTimer);
+    if ([...digests.values()].includes(null)) signTimer = win.setTimeout(() => requests.post("sign"), SIGN_AFTER_MS);
+  }
+
+  const soon = () => win.queueMicrotask(onData);           // the same message may move the cursor to another branch
   const stopListening = listenTo(model, {
-    "msg:custom": requests.onMessage, "change:cursor": onCursor, "change:selection": () => on.selection(model.get("selection")),
-    "change:branches": on.data, "change:chunks": on.data, "change:prediction": on.answer, "change:feedback": on.answer,
-    "change:spec": () => {
-      spec.properties = model.get("spec").properties;      // all else is known from the beginning
-      on.data();
-    },
+    "msg:custom": requests.onMessage, "change:cursor": onCursor,
+    "change:selection": () => JSON.stringify(model.get("selection")) !== JSON.stringify(store.selection) && on.selection(model.get("selection")),
+    "change:branches": soon, "change:chunks": soon, "change:spec": soon, "change:prediction": onData, "change:feedback": onData,
   });
 
   return {
     store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush, lookAhead, extend,
-    traceOf, ready,
+    traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, extending: () => extending > 0,
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
     setAnswer(answer) {
+      waitingMove.cancel();
       model.set("prediction", answer);
       model.save_changes();
     },
     destroy() {
       win.clearTimeout(flushTimer);
+      win.clearTimeout(signTimer);
       requests.stop();
       stopListening();
     },

@@ -128,7 +128,7 @@ export function createStage(ctx, handlers) {
     },
     setPending: (next) => {
       pending = next;
-      draw();
+      if (scene) nodes.draw(scene, pending?.node);
     },
     focusNode: nodes.focus,
     focusedNode: nodes.focused,

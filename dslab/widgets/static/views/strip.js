@@ -24,7 +24,7 @@ function createThreadLab(model, root, uid) {
   const doc = root.ownerDocument;
   const win = doc.defaultView;
   const session = createSession(model, win, {
-    busy: () => notice("Kernel busy: your action is queued."), data: () => win.queueMicrotask(reload), answer: reload, selection() {},
+    busy: (now) => narration.busy(now), refused: (text) => notice(text), data: reload, selection() {},
     ended(sentence) {
       root.classList.add("is-over");
       narration.end(sentence, root);
@@ -50,8 +50,9 @@ function createThreadLab(model, root, uid) {
     ?? noKernel() ?? lockReason(store);
   const { choose, move } = createOrdering(session, { shown, seek, pause, notice, fixed });
   const go = {
-    start: () => seek(0), end: () => seek(Infinity), step: () => seek(shown().step + 1), stepback: () => seek(shown().step - 1),
-    play: () => (store.playing ? pause() : play()), earlier: () => move(-1), later: () => move(1),
+    start: () => seek(0), end: () => session.forwards(() => seek(Infinity)),
+    step: () => session.forwards(() => seek(shown().step + 1)), stepback: () => seek(shown().step - 1),
+    play: () => (store.playing ? pause() : session.forwards(play)), earlier: () => move(-1), later: () => move(1),
     escape() {
       doc.activeElement.blur();
       root.parentElement.closest("[tabindex]")?.focus();
