@@ -93,10 +93,12 @@ def _notebook(browser: Browser, home: Path, address: dict[str, str], tree: Path)
 
 def crash(page: Page) -> float:
     """Crashes the leader in the past of a new lab; returns the ms from the click to the painted picture."""
-    cell = "lab = Lab(raft.cluster(5), seed=7, start=1000); lab.seek(2000); lab.seek(1000); display(lab)\n"
+    cell = "lab = Lab(raft.cluster(5), seed=7, start=1000); display(lab)\n"
     leader = page.evaluate(RUN, [1, cell + "print(*(n for n, s in lab.state().items() if s.get('role') == 'leader'))"])
     node = f".dslab-node[data-node={leader.strip()}]"
-    page.click(f".dslab-lab[data-branch=A] {node}")
+    for control in ("step", "stepback"):  # so that the crash makes a branch
+        page.click(f".dslab-lab[data-branch=A] [data-control={control}]")
+    page.click(node)
     button = page.locator(".dslab-lab [data-verb=crash]:visible")
     button.hover()
     page.evaluate(STOPWATCH, node)

@@ -68,6 +68,101 @@ test("play moves time at the chosen speed, says nothing to the kernel, and pause
   assert.equal(it.waiting(), 0);
 });
 
+test("the slider sets a fixed speed, and the switch brings back auto", () => {
+  const it = lab({ spec: { speed: "auto", start_us: 1_200_000 } });
+  const [auto, slider] = ["Speed auto", "Speed"].map((name) => it.find(`[aria-label="${name}"]`));
+  slider.dispatchEvent(new it.window.Event("input"));
+  it.control("play").click();
+  it.play(120);
+  assert.deepEqual([auto.checked, it.us()], [false, 1_202_000]);
+  auto.click();
+  it.play(800);
+  assert.ok(it.us() >= 1_390_000 && it.us() < 1_400_000, "the election has just begun");
+});
+
+test("play stops at the event that breaks a property, and goes on from there", () => {
+  for (const reduced of [false, true]) {
+    const run = electionRun();
+    const event = run.events.findIndex(({ us }) => us > 1_000_000) + 1;
+    const verdicts = [{ name: "election_safety", status: "violated", event, time_us: run.events[event].us, text: "two leaders", nodes: [] }];
+    const it = lab({ spec: { speed: 5, reduced_motion: reduced }, branch: { verdicts } }, run);
+    it.control("play").click();
+    it.play(3000);
+    assert.deepEqual([it.root.dataset.playing, it.event()], ["false", event]);
+    it.control("play").click();
+    it.play(40);
+    assert.ok(it.event() > event);
+  }
+});
+
+/** A lab whose prediction Python has not heard yet; `arrive()` is its answer. */
+function lateLab() {
+  const predict = { question: "Who wins?", options: [{ id: "a", text: "n2" }, { id: "b", text: "n3" }], reveal_us: 1_420_000 };
+  const begun = electionRun();
+  begun.events = begun.events.filter(({ us }) => us <= 1_300_000);
+  begun.messages = begun.messages.filter(({ sent }) => sent < begun.events.length);
+  const it = lab({ spec: { predict, start_us: 1_300_000, speed: 1 }, branch: { until_us: 1_300_000 } }, begun);
+  it.model.set("prediction", { choice: "b", confidence: 2 });
+  const { branches, chunks } = modelState(electionRun());
+  return { ...it, arrive: () => update(it.model, { branches, chunks, feedback: { right: true, text: "Yes." } }) };
+}
+
+/** One message of Python: all traits are set before any is announced. */
+function update(model, traits) {
+  Object.assign(model.s, traits);
+  for (const [name, value] of Object.entries(traits)) model.set(name, value);
+}
+
+test("after a prediction, Play, Step and End wait for the rest of the run, and are carried out then", async () => {
+  for (const [control, us] of [["play", 1_420_000], ["step", 1_390_000], ["end", 1_420_000]]) {
+    const it = lateLab();
+    it.control(control).click();
+    it.play(200);
+    assert.equal(it.us(), 1_300_000);
+    assert.equal(it.model.sent[0].prediction.choice, "b", "the answer is repeated, in case it was lost");
+    it.arrive();
+    await it.settle();
+    it.play(400);
+    assert.equal(it.us(), us);
+  }
+});
+
+test("a move that waits is taken back by a move backwards, and by a run that does not come", async () => {
+  const back = lateLab();
+  back.control("end").click();
+  back.control("start").click();
+  back.arrive();
+  assert.equal(back.us(), 0);
+  const never = lateLab();
+  never.control("end").click();
+  never.model.reply({ id: never.model.sent[0].id, ok: true });
+  await never.settle();
+  assert.match(never.find(".ds-notice").textContent, /did not arrive/);
+});
+
+test("a click on a server, on Crash or on Step draws the lab once", async () => {
+  const it = lab();
+  let draws = 0;                                              // each drawing ends by writing its time
+  new it.window.MutationObserver((records) => { draws += records.length; }).observe(it.root, { attributeFilter: ["data-time-us"] });
+  it.find(".dslab-node[data-node=n1]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
+  it.model.set("selection", { kind: "node", id: "n1" });
+  await it.settle();
+  assert.equal(draws, 1);
+  it.find("[data-verb=crash]").click();
+  const [main] = it.model.get("branches");
+  const child = { ...main, id: "B", parent: "A", fork_us: 1_000_000, digest: null };
+  update(it.model, { branches: [main, child], chunks: { A: it.run.chunk(), B: it.run.chunk() }, cursor: { branch: "B", time_us: 1_000_000, stamp: 1 } });
+  await it.settle();
+  it.model.reply({ id: it.model.sent[0].id, ok: true, branch: "B" });
+  await it.settle();
+  update(it.model, { branches: [main, { ...child, digest: "d1" }] });
+  await it.settle();
+  assert.deepEqual([draws, it.root.dataset.branch, it.root.dataset.digest], [2, "B", "d1"]);
+  it.control("step").click();
+  await it.settle();
+  assert.equal(draws, 3);
+});
+
 test("near the computed end it asks for more, once", () => {
   const it = lab({ spec: { start_us: 1_400_000, speed: 1 } });
   it.control("play").click();
@@ -205,10 +300,11 @@ test("a prediction locks time and verbs, and says so in the controls' names", ()
   assert.deepEqual([it.root.dataset.playing, it.us(), it.model.sent.length], ["false", 1_300_000, 0]);
   it.model.set("prediction", { choice: "b", confidence: 2 });
   assert.equal(it.control("play").getAttribute("aria-label"), "Play");
+  it.model.set("feedback", { right: true, text: "Yes." });
   it.control("play").click();
   it.play(400);
   assert.equal(it.root.dataset.playing, "false", "play stops where the answer is decided");
-  assert.ok(it.us() >= 1_420_000 && it.us() < 1_450_000);
+  assert.equal(it.us(), 1_420_000);
 });
 
 test("verbs that an exercise does not allow are refused with a reason", () => {
