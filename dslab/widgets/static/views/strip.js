@@ -13,6 +13,7 @@ import { codeRows, createThreadCode } from "./strip/code.js";
 import { createThreadFoot, threadKey } from "./strip/foot.js";
 import { createOrdering } from "./strip/order.js";
 import { createOrderResults, threadVerdicts } from "./strip/results.js";
+import { createThreadFitting } from "./strip/room.js";
 import { createThreadSteps } from "./strip/steps.js";
 /** @import { Shown } from "./strip/types.js" */
 
@@ -40,6 +41,7 @@ function createThreadLab(model, root, uid) {
   session.openBranch(store.cursor.branch);
   const { threads } = store.branch.strip;
   let tableWanted = false;
+  let room = {};
   let timer = 0;
   let stops = [];
 
@@ -74,11 +76,12 @@ function createThreadLab(model, root, uid) {
   const chips = h(doc, "div", { class: "ds-chips" });
   const violations = h(doc, "div", { class: "ds-th-violations" });
   const tableButton = headButton(doc, "Table view", icon(doc, "table"), go.table);
-  const sizes = `--threads:${threads.length};--lines:${codeRows(threads)}`;
+  const sizes = `--threads:${threads.length}`;
+  const fit = createThreadFitting(root, codeRows(threads));
   root.classList.add("ds-th");
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(threads.length, "thread")}`);
   root.append(h(doc, "div", { class: "ds-head" }, narration.el, h(doc, "div", { class: "ds-head-end" }, chips, narration.run, tableButton)),
-    predict.el, h(doc, "div", { class: "ds-th-body", style: sizes }, code.el, steps.el, results.el), foot.el, narration.noticeBar, violations, narration.live);
+    predict.el, h(doc, "div", { class: "ds-th-body", style: sizes }, code.el, steps.el, results.el, code.brief), foot.el, narration.noticeBar, violations, narration.live);
   root.addEventListener("keydown", (event) => {
     const action = go[threadKey(event, spec.shortcuts)];
     if (!action) return;
@@ -111,6 +114,8 @@ function createThreadLab(model, root, uid) {
     code.update(now, store.locked);
     steps.update(now, asTable);
     foot.update(now, store, !fixed());
+    fit(room, now.strip.rows.length);
+    code.scroll();
     if (focused && (!root.contains(doc.activeElement) || doc.activeElement.closest("[hidden]"))) foot.focus();
   }
 
@@ -153,8 +158,9 @@ function createThreadLab(model, root, uid) {
   return {
     root,
     start() {
-      stops = [watchTheme(root, spec.theme, () => {}), watchRoom(root, ({ mode }) => {
-        store.layout = mode;
+      stops = [watchTheme(root, spec.theme, () => {}), watchRoom(root, (next) => {
+        room = next;
+        store.layout = room.mode;
         refresh();
       })];
     },

@@ -22,22 +22,32 @@ export function createThreadCode(doc, threads, choose) {
     return { button, note, lines, list, el: h(doc, "div", { class: "ds-th-card" }, h(doc, "p", {}, button, note), list) };
   });
   const rows = h(doc, "div", { class: "ds-th-names" });
+  const brief = h(doc, "p", { class: "ds-th-memory" });      // in place of the rows, where there is no room for them
 
   /** @param {Shown} shown */
   function update({ strip, step }, locked) {
     const now = strip.moments[step];
-    cards.forEach(({ button, note, lines, list }, index) => {
+    cards.forEach(({ button, note, lines }, index) => {
       const state = now.threads[index];
       setAttrs(button, { "aria-disabled": String(locked || Boolean(state.hindrance)) });
       setText(note, [plainText(state.hindrance), state.note].filter(Boolean).join("; "));
       note.title = note.textContent;
       lines.forEach((line, i) => setAttrs(line, { "aria-current": i === state.line && "step" }));
-      const next = lines[state.line];
-      if (next) list.scrollTop = next.offsetTop - Math.floor((codeRows(threads) - 1) / 2) * (list.clientHeight / codeRows(threads));
     });
+    brief.replaceChildren(h(doc, "span", { class: "ds-quiet" }, "Memory"), ...strip.rows.map(({ name }, i) => h(doc, "code", {
+      class: `ds-mono ${step && strip.moments[step - 1].memory[i] !== now.memory[i] ? "ds-changed" : ""}`,
+    }, `${name}: ${now.memory[i]}`)));
     rows.replaceChildren(...strip.rows.map(({ name }, i) => h(doc, "p", {},
       h(doc, "span", { class: "ds-quiet" }, i ? "" : "Memory "), h(doc, "code", { class: "ds-mono" }, h(doc, "b", {}, name), `: ${now.memory[i]}`))));
   }
 
-  return { el: h(doc, "div", { class: "ds-th-code" }, cards.map(({ el }) => el), rows), update };
+  /** Brings each thread's next line into the middle of the lines on show. */
+  function scroll() {
+    for (const { list } of cards) {
+      const next = list.querySelector("[aria-current]");
+      if (next) list.scrollTop = next.offsetTop - Math.max(0, Math.floor((list.clientHeight / next.offsetHeight - 0.9) / 2)) * next.offsetHeight;
+    }
+  }
+
+  return { el: h(doc, "div", { class: "ds-th-code" }, cards.map(({ el }) => el), rows), brief, update, scroll };
 }
