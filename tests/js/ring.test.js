@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
 import {
-  barLength, churnAt, contactsOf, dhtOf, distance, distanceText, explainHop, hasRing, hopSentence, keyText, loads, lookupsAt, nextOf, ownerIndex, positionFor, race, ringHistory, ringModel, sharedBits, silent,
+  barLength, contactsOf, dhtOf, distance, distanceText, explainHop, hasRing, hopSentence, keyText, loads, lookupsAt, nextOf, ownerIndex, positionFor, race, ringHistory, ringModel, sharedBits, silent,
 } from "../../dslab/widgets/static/views/ring/data.js";
 import { arcLine, between, densityOf, inLens, lensOf, placeOf, pointOn, ringLabels, ringRoom, strokeOf, trieOf, trimmed } from "../../dslab/widgets/static/views/ring/layout.js";
+import { churnAt } from "../../dslab/widgets/static/views/ring/churn.js";
 import { createRing } from "../../dslab/widgets/static/views/ring.js";
 import { createChurnView, createLookupView, createRaceView, createRingTable, gridOf } from "../../dslab/widgets/static/views/ring/tabs.js";
 import { buildTrace, fakeContext } from "./panels-fixture.js";
@@ -146,11 +147,11 @@ test("a lookup is read hop by hop, each with what is left and the largest finger
       const { left, why, rejected } = explainHop(shown, hop, history);
       const last = i === shown.hops.length - 1;
       assert.equal(left, last ? 0 : slowWay(ring.at[ring.ids.indexOf(hop.name)], key, ring.size));
-      assert.match(why, last ? /^the key lies between n\d+ and its successor$/ : /^(finger \d+|successor), the (largest|furthest) not past the key/);
+      assert.match(why, last ? /^the key lies between n\d+ and its successor$/ : /^(finger \d+|successor) goes furthest without passing the key/);
       const here = ring.at[ring.ids.indexOf(hop.parent)];
       const past = new Set(ring.fields[ring.ids.indexOf(hop.parent)].fingers.map(([, id]) => id).filter((id) => id !== hop.name && id !== hop.parent && slowWay(here, ring.at[ring.ids.indexOf(id)], 256) > slowWay(here, key, 256)));
       assert.deepEqual(new Set(rejected.filter((item) => item.why === "past").map((item) => item.name)), past);
-      if (!last) assert.equal(Number(why.match(/; (\d+) passed it/)?.[1] ?? 0), past.size);
+      if (!last) assert.equal(Number(why.match(/; (\d+) would pass it/)?.[1] ?? 0), past.size);
     });
     long = Math.max(long, path.length);
     // what is known grows with time, and the next event is where the next hop is
@@ -172,9 +173,9 @@ test("a hop that goes wrong is told as it is: a worse finger, one past the key, 
     const [shown] = lookupsAt(ringHistory(trace), trace.n - 1);
     return explainHop(shown, shown.hops[0], ringHistory(trace)).why;
   };
-  assert.equal(whyOf("c"), "finger 3, the largest not past the key; 1 passed it");
-  assert.equal(whyOf("b"), "finger 2, though finger 3 is nearer and not past the key");
-  assert.equal(whyOf("d"), "finger 4, past the key");
+  assert.equal(whyOf("c"), "finger 3 goes furthest without passing the key; 1 would pass it");
+  assert.equal(whyOf("b"), "finger 2 was taken, though finger 3 is nearer and not past the key");
+  assert.equal(whyOf("d"), "finger 4 lies past the key");
   assert.equal(whyOf("nobody"), "named by a");
 });
 
@@ -213,8 +214,8 @@ test("Kademlia: queries of one round side by side, each told by its place among 
   const [shown] = lookupsAt(history, trace.n - 1);
   assert.deepEqual(shown.hops.map(({ name, parent, round }) => [name, parent, round]), [["c", "a", 1], ["d", "a", 1], ["e", "c", 2]]);
   assert.deepEqual(shown.hops.map((hop) => explainHop(shown, hop, history).left), [7, 3, 1]);
-  assert.equal(explainHop(shown, shown.hops[1], history).why, "nearest to the key of a's 3; shares 2 of 4 bits");
-  assert.equal(explainHop(shown, shown.hops[0], history).why, "2nd nearest to the key of a's 3; shares 1 of 4 bits");
+  assert.equal(explainHop(shown, shown.hops[1], history).why, "nearest to the key among a's 3 contacts; it shares 2 of 4 leading bits");
+  assert.equal(explainHop(shown, shown.hops[0], history).why, "2nd nearest to the key among a's 3 contacts; it shares 1 of 4 leading bits");
   assert.equal(shown.hops[2].found, true);
 });
 
@@ -233,10 +234,10 @@ test("keys move from who had them last, and are the fraction of all that they ar
   ], spec);
   const history = ringHistory(trace);
   assert.deepEqual(history.moves, [{ event: 4, from: "b", to: "c", keys: [20, 30] }, { event: 7, from: "a", to: "c", keys: [1] }]);
-  const changes = churnAt(history, ringModel(trace.frameAt(7), spec), 7);
-  assert.deepEqual(changes.map(({ kind, node, moved, total }) => [kind, node, moved, total]), [["crash", "a", 1, 7], ["join", "c", 2, 7]]);
-  assert.equal(changes[0].fair, 1 / 2);
-  assert.equal(churnAt(history, ringModel(trace.frameAt(3), spec), 3)[0].moved, 0);
+  const changes = churnAt(history, 7);
+  assert.deepEqual(changes.map(({ kind, node, moved, total }) => [kind, node, moved, total]), [["crash", "a", 1, 7], ["join", "c", 2, 6]]);
+  assert.equal(changes[0].fair, 1 / 3);
+  assert.equal(churnAt(history, 3)[0].moved, 0);
 });
 
 test("a model that is brought up to date is the one that is made anew", () => {
@@ -325,10 +326,10 @@ test("fields of another shape are taken as absent; nothing throws, in no view", 
 
 test("places stand on the circle clockwise from the top; strokes join them and can be cut", () => {
   const room = ringRoom({ width: 640, mode: "wide", popover: false, shape: "ring", histogram: false });
-  assert.deepEqual([room.r, room.cy], [146, 190]);
+  assert.deepEqual([room.r, room.cy], [142, 170]);
   const near = (a, b) => assert.ok(Math.abs(a - b) < 1e-6, `${a} is ${b}`);
-  near(placeOf(room, 0).y, 190 - 146);
-  near(placeOf(room, 0.25).x, 320 + 146);
+  near(placeOf(room, 0).y, 170 - 142);
+  near(placeOf(room, 0.25).x, 320 + 142);
   for (let i = 0; i < 200; i++) {
     const [from, to] = [dice(1000) / 1000, dice(1000) / 1000];
     const curve = strokeOf(room, from, to);
@@ -376,10 +377,11 @@ test("density, lens and trie agree with counting", () => {
   assert.equal(lensOf([null], 5, 64), null);
   for (let round = 0; round < 20; round++) {
     const keys = places(2 + dice(12), 6).sort((a, b) => a - b);
-    const depths = trieOf(keys, 6).map(({ depth }) => depth).sort();
+    const trie = trieOf(keys, 6, 6);
+    const depths = [...trie.keys()].filter((prefix) => trie.has(`${prefix}0`) && trie.has(`${prefix}1`)).map(({ length }) => length).sort();
     assert.deepEqual(depths, keys.slice(1).map((key, i) => slowShared(keys[i], key, 6)).sort());
   }
-  assert.deepEqual(trieOf([5], 6), []);
+  assert.deepEqual([...trieOf([5], 3, 2).keys()], ["", "1", "10"]);
   assert.deepEqual(gridOf(10), [0, 2, 4, 6, 8, 10]);
 });
 

@@ -30,7 +30,7 @@ export function createRing(ctx, handlers) {
   const { doc, store, spec } = ctx;
   const picture = createRingPicture(ctx, handlers, drawRing);
   const cluster = spec.servers.length <= CLUSTER_UP_TO ? createStage(ctx, handlers) : null;
-  const switcher = cluster && h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-ring-switch", "aria-pressed": "false", onclick: () => showCluster(!clustered) }, ctx.icon("partition"), "Cluster");
+  const switcher = cluster && h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out ds-ring-switch", "aria-pressed": "false", onclick: () => showCluster(!clustered) }, "Cluster");
   const el = h(doc, "div", { class: "ds-stage" }, picture.el, cluster?.el, switcher);
   let clustered = false;
   if (cluster) cluster.el.hidden = true;

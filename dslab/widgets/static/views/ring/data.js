@@ -6,7 +6,7 @@
 const FIELDS = new Set(["position", "tokens", "bits", "metric", "predecessor", "successors", "fingers", "buckets", "keys", "lookups"]);
 const GONE = new Set(["absent", "left", "gone"]);
 const MEMBER_EVENTS = new Set(["join", "leave", "crash", "restart", "start"]);
-const LOSSES = new Set(["crash", "leave"]);
+export const LOSSES = new Set(["crash", "leave"]);
 const MOST_BITS = 512;
 const SAFE_XOR_BITS = 31;
 const NONE = [];
@@ -211,7 +211,7 @@ const histories = new WeakMap();
 
 /**
  * A run as a ring sees it, read once: `lookups` with their hops, `moves` of keys from node to node, `changes` of who
- * is a member, and `versionAt(node, event)`, what a node showed after an event.
+ * is a member, the `keepers` of any key, whether any node is ever `placed`, and `versionAt(node, event)`, what a node showed after an event.
  */
 export function ringHistory(trace) {
   if (histories.has(trace)) return histories.get(trace);
@@ -227,7 +227,7 @@ function readHistory(trace) {
   const holders = new Map();
   const down = new Set();
   const has = (id, key) => !down.has(id) && dhtOf(state.get(id) ?? NO_FIELDS).keys.includes(key);
-  const history = { lookups: [], moves: [], changes: [], versionAt };
+  const history = { lookups: [], moves: [], changes: [], keepers: new Set(), placed: false, versionAt };
   const servers = new Set(trace.spec?.servers ?? NONE);
   for (let i = 0; i < trace.n; i++) {
     const node = trace.node(i);
@@ -246,6 +246,8 @@ function readHistory(trace) {
     state.set(node, fields);
     if (!versions.has(node)) versions.set(node, []);
     versions.get(node).push([i, fields]);
+    history.placed ||= dhtOf(fields).positions.length > 0;
+    if (list(fields.keys).length) history.keepers.add(node);
     if (fields.lookups !== old.lookups) followLookups(history, open, trace, node, i, fields);
     if (fields.keys !== old.keys) followKeys(history, holders, node, i, dhtOf(fields).keys, dhtOf(old).keys, has);
   }
@@ -408,11 +410,11 @@ function furthest({ lookup, hop, here, there, bits, contacts }) {
   const past = rejected.filter(({ why }) => why === "past").length;
   const better = others.filter((item) => !passes(item.position) && way(item.position) > way(there) && way(item.position) < toKey)
     .sort((a, b) => way(b.position) - way(a.position))[0];
-  const word = chosen ? linkWords(chosen) : `named by ${hop.parent}`;
+  const word = chosen ? linkWords(chosen) : `${hop.parent}'s choice`;
   if (hop.found && way(there) >= toKey) return { why: toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and its successor` : `named by ${hop.parent} as the owner`, rejected };
-  if (passes(there)) return { why: `${word}, past the key`, rejected };
-  if (better) return { why: `${word}, though ${linkWords(better)} is nearer and not past the key`, rejected };
-  return { why: `${word}, the ${chosen?.words === "successor" ? "furthest" : "largest"} not past the key${past ? `; ${past} passed it` : ""}`, rejected };
+  if (passes(there)) return { why: `${word} lies past the key`, rejected };
+  if (better) return { why: `${word} was taken, though ${linkWords(better)} is nearer and not past the key`, rejected };
+  return { why: `${word} goes furthest without passing the key${past ? `; ${past} would pass it` : ""}`, rejected };
 }
 
 // Exclusive or: the contact that is nearest to the key.
@@ -423,9 +425,9 @@ function nearest({ lookup, hop, there, bits, contacts, here }) {
   const rejected = others.filter((item) => far(item.position) > far(there)).map((item) => ({ name: item.name, numbers: item.numbers, words: item.words, why: "further" }));
   const shared = sharedBits(there, lookup.key, bits);
   const rank = nearer ? `${ordinal(nearer + 1)} nearest to the key` : "nearest to the key";
-  const of = contacts.some((item) => item.name === hop.name) ? ` of ${hop.parent}'s ${others.length + 1}` : "";
-  const closer = far(there) < far(here) ? "" : ", no nearer than before";
-  return { why: `${rank}${of}; shares ${shared} of ${bits} bits${closer}`, rejected };
+  const of = contacts.some((item) => item.name === hop.name) ? ` among ${hop.parent}'s ${others.length + 1} contacts` : "";
+  const closer = far(there) < far(here) ? "" : ` and is no nearer than ${hop.parent}`;
+  return { why: `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}`, rejected };
 }
 
 const linkWords = (item) => (item.words === "successor" && item.numbers[0] === 1 ? "successor" : `${item.words} ${item.numbers.at(-1)}`);
@@ -437,7 +439,7 @@ export function sharedBits(a, b, bits) {
   return differing === 0 ? bits : Math.max(0, bits - 1 - Math.floor(Math.log2(differing)));
 }
 
-/** A hop in one sentence, for those who hear it: "Hop 2: n606, finger 8, the largest not past the key. 127 left." */
+/** A hop in one sentence, for those who hear it: "Hop 2: n606, finger 8 goes furthest without passing the key; 127 left" */
 export function hopSentence(lookup, index, history, bits) {
   if (index < 0) return `${lookup.node} asks for key ${keyText(lookup.key, bits)}`;
   const hop = lookup.hops[index];
@@ -449,21 +451,6 @@ export function hopSentence(lookup, index, history, bits) {
 /** A node that was asked and never answered before the lookup ended or went on. */
 export function silent(lookup, hop) {
   return hop.answered === null && !hop.found && (lookup.state !== "going" || lookup.hops.some((item) => item.event > hop.event && item.round > hop.round));
-}
-
-// ---- members that come and go -------------------------------------------------------------------------------------
-
-/** Joins, leaves and crashes up to an event, newest first, each with the keys that moved before the next one. */
-export function churnAt(history, model, event) {
-  const total = new Set([...model.nodes.values()].flatMap((dht) => dht.keys)).size;
-  const changes = history.changes.filter((item) => item.event <= event && item.kind !== "start");
-  const first = { event: -1, kind: "start", node: null };
-  return [first, ...changes].map((change, i, all) => {
-    const until = Math.min(event, (all[i + 1]?.event ?? event + 1) - 1);
-    const moves = history.moves.filter((move) => move.event >= change.event && move.event <= until);
-    const moved = new Set(moves.flatMap((move) => move.keys)).size;
-    return { ...change, moves, moved, total, part: total ? moved / total : 0, fair: 1 / Math.max(1, new Set(model.live.map(({ id }) => id)).size) };
-  }).filter((change) => change.node !== null || change.moved > 0).reverse();
 }
 
 // ---- the race -----------------------------------------------------------------------------------------------------

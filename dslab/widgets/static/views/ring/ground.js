@@ -2,15 +2,14 @@
 
 import { s } from "../../shared/format.js";
 import { loads } from "./data.js";
-import { createGroundCanvas, groundShapes, severalTokens } from "./shapes.js";
+import { circleShapes, createGroundCanvas } from "./shapes.js";
+import { hasRingLanes, keyRowShapes, ringLaneShapes } from "./holdings.js";
+import { treeShapes } from "./tree.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { RingScene } from "./types.js" */
 
-/**
- * @param {Context} ctx
- * @param {string} patternId how the ids of the servers' patterns begin
- */
-export function createRingGround(ctx, patternId) {
+/** @param {Context} ctx */
+export function createRingGround(ctx) {
   const { doc } = ctx;
   const el = s(doc, "g", { class: "ds-ring-ground", "aria-hidden": "true" });
   const canvas = createGroundCanvas(ctx);
@@ -19,20 +18,27 @@ export function createRingGround(ctx, patternId) {
   let drawn = "";
 
   /** @param {RingScene} scene */
-  function draw({ model, room, size, many, focus }) {
-    const chosen = severalTokens(model) ? focus : null;
+  function draw(scene) {
+    const { model, room, size, many, focus, key, asking } = scene;
     if (counted !== model.version) counts = loads(model);
     counted = model.version;
     if (many) {
       el.replaceChildren();
       drawn = "";
-      canvas.draw(room, model, counts, `${model.version} ${room.width} ${size.mode} ${size.popover}`);
+      canvas.draw(room, model, counts, `${model.version} ${room.width} ${size.mode}`);
     } else {
       canvas.hide();
-      const look = `${model.version} ${chosen}`;
-      if (look !== drawn) el.replaceChildren(...groundShapes(doc, { room, model, counts, patternId, chosen }));
+      const look = `${model.version} ${focus} ${key} ${asking}`;
+      if (look !== drawn) el.replaceChildren(...shapes(scene));
       drawn = look;
     }
+  }
+
+  /** @param {RingScene} scene */
+  function shapes(scene) {
+    if (scene.room.shape === "trie") return treeShapes(doc, scene);
+    if (scene.room.shape === "rows") return keyRowShapes(doc, scene);
+    return [...circleShapes(doc, scene.room, scene.model, counts), ...(hasRingLanes(scene) ? ringLaneShapes(doc, scene) : [])];
   }
 
   function forget() {

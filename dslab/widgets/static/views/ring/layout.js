@@ -2,27 +2,53 @@
 // that do not cover each other, density where marks are too many. Pure functions; no drawing here.
 
 const TURN = 2 * Math.PI;
-const ROOMS = {
-  wide: { height: 374, cx: 0.5, cy: 190, r: 146 }, one: { height: 352, cx: 0.5, cy: 178, r: 138 }, small: { height: 300, cx: 0.5, cy: 152, r: 118 },
-};
+const RING_HEIGHTS = { wide: 374, one: 352, small: 300 };       // where the lab sets none
+const RING_MARGIN = { top: 28, side: 76 };                      // for the names
+const LEAF_LABEL = { wide: 29, high: 30 };                      // a name above a position
+const NAMED_IN_TRAY = 4;
 const HISTOGRAM = 22;          // px outside the circle
 const LENS_ROOM = 20;
 const CURVE_STEPS = 24;
 const round = (value) => Math.round(value * 10) / 10;
 
-/** Room and shape of the picture. `shape` is "ring" or "trie"; `popover` keeps its right side free, `lens` its foot. */
-export function ringRoom({ width, mode, popover, shape, histogram, lens }) {
-  const room = ROOMS[mode] ?? ROOMS.wide;
-  const aside = popover && mode !== "small";
-  const r = (aside ? 106 : Math.min(room.r, width / 2 - 40)) - (histogram ? HISTOGRAM * 0.6 : 0) - (lens && !aside ? LENS_ROOM : 0);
-  const cx = aside ? Math.min(172, width / 2) : width * room.cx;
-  const right = aside ? Math.max(320, width - 310) : width - 18;
-  return { width, edge: aside ? width - 296 : width, height: room.height, cx, cy: aside ? 198 : room.cy - (lens ? LENS_ROOM : 0), r, shape, left: 18, right, leaves: room.height * 0.56, top: 44, histogram: histogram ? HISTOGRAM : 0 };
+/**
+ * Room and shape of the picture. `shape` is "ring", "trie" or "rows"; `lens` keeps its foot free. A trie's `stops` are
+ * the sorted parts of its leaves, which then stand evenly apart with `tiers` rows of labels under them.
+ * Below `height` and down to `whole` stands the legend.
+ * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, stops?: number[]}} wish
+ */
+export function ringRoom({ width, height: given, mode, shape, histogram, lens, stops = [] }) {
+  const whole = given || RING_HEIGHTS[mode];
+  const height = whole - (mode === "small" ? 0 : width < 680 ? 34 : 20);
+  const cy = height / 2 - (lens ? LENS_ROOM : 0);
+  const r = Math.min(cy - RING_MARGIN.top, width / 2 - RING_MARGIN.side);
+  const pitch = (width - 24) / Math.max(1, stops.length);
+  const tiers = stops.length && 2 * pitch >= LEAF_LABEL.wide ? Math.ceil(LEAF_LABEL.wide / pitch) : 0;
+  const labelRoom = tiers && 6 + tiers * LEAF_LABEL.high;
+  const top = 42;
+  const leaves = top + Math.max(0.58 * (height - top - labelRoom), Math.min(122, height - top - labelRoom - 40));
+  return { width, height, whole, cx: width / 2, cy, r, shape, left: 12, right: width - 12, top, leaves, hang: leaves + labelRoom, stops, pitch, tiers, histogram: histogram ? HISTOGRAM : 0 };
+}
+
+// A key that is no leaf stands between its neighbours.
+function leafX({ stops, left, right, pitch }, part) {
+  if (!stops.length) return left + part * (right - left);
+  return left + pitch * (stops.filter((stop) => stop < part).length + (stops.includes(part) ? 0.5 : 0));
+}
+
+/** Where the `i`th of `count` servers without a position stands, and whether there is room for its name. */
+export function trayPlace(room, i, count) {
+  if (room.shape === "rows") {
+    const step = (room.height - room.top) / count;
+    return { x: 20, y: room.top + (i + 0.5) * step, named: step >= 15 };
+  }
+  if (count <= NAMED_IN_TRAY) return { x: 16, y: room.height - 12 - 24 * i, named: true };
+  return { x: 22 + (i % 15) * 16, y: room.height - 14 - 16 * Math.floor(i / 15), named: false };
 }
 
 /** The point of a key: `part` (0 to 1) of the whole, clockwise from the top, or from left to right on the trie's leaves. */
 export function placeOf(room, part, out = 0) {
-  if (room.shape === "trie") return { x: room.left + part * (room.right - room.left), y: room.leaves + out, angle: Math.PI / 2 };
+  if (room.shape === "trie") return { x: leafX(room, part), y: room.leaves + out, angle: Math.PI / 2 };
   const angle = part * TURN - Math.PI / 2;
   return { x: room.cx + (room.r + out) * Math.cos(angle), y: room.cy + (room.r + out) * Math.sin(angle), angle };
 }
@@ -35,8 +61,8 @@ export function strokeOf(room, from, to) {
   const a = placeOf(room, from);
   const b = placeOf(room, to);
   if (room.shape === "trie") {
-    const deep = Math.min(room.height - room.leaves - 24, 26 + Math.abs(b.x - a.x) * 0.42);
-    return { a, b, c: { x: (a.x + b.x) / 2, y: room.leaves + 2 * deep } };
+    const deep = (room.height - room.hang - 14) * (0.3 + 0.7 * Math.sqrt(Math.abs(b.x - a.x) / room.width));
+    return { a: { ...a, y: room.hang }, b: { ...b, y: room.hang }, c: { x: (a.x + b.x) / 2, y: room.hang + 2 * deep } };
   }
   const crossed = (((to - from) % 1) + 1) % 1;
   const angle = (from + crossed / 2) * TURN - Math.PI / 2;
@@ -92,29 +118,44 @@ export function arcLine(room, from, to, out = 0) {
   return `M${round(a.x)} ${round(a.y)}A${r} ${r} 0 ${crossed > 0.5 ? 1 : 0} 1 ${round(b.x)} ${round(b.y)}`;
 }
 
+/** The box of a label at a point, in a wide typeface. */
+export function labelBox({ x, y }, text, strong = false, anchor = "middle") {
+  const wide = (7.7 * text.length - 3.8 * (text.split(" ").length - 1)) * (strong ? 1.18 : 1) + 3;
+  const left = anchor === "start" ? x : anchor === "end" ? x - wide : x - wide / 2;
+  return { left, right: left + wide, top: y - 9, bottom: y + 7 };
+}
+
+export const isClearOf = (boxes, box) => boxes.every((other) => other.left >= box.right || box.left >= other.right || other.top >= box.bottom || box.top >= other.bottom);
+
+// [px outward, px along the ring], the nearest first
+const LABEL_SPOTS = [16, 24, 33, 50].flatMap((out) => [0, 9, -9, 18, -18, 30, -30, 44, -44].map((along) => [out, along])).sort((a, b) => Math.hypot(...a) - Math.hypot(...b));
+
 /**
- * Places for names outside the ring: those that would cover an earlier one go further out, and if there is no room
- * either they are left out. `wanted`: [{part, text, strong}] in the order of their weight.
+ * Places for names outside the ring. One that would cover an earlier one is `moved` aside, then takes its `shorter`
+ * texts, and is left out if none has room. `wanted`: [{part, text, shorter, strong}] in the order of their weight.
  */
 export function ringLabels(room, wanted, taken = []) {
   const boxes = [...taken];
+  const flat = room.shape === "trie";
   return wanted.flatMap((label) => {
-    const wide = label.text.length * (label.strong ? 7.4 : 6.4) + 4;
-    for (const out of room.shape === "trie" ? [24, 40, 56] : [18, 32, 46]) {
-      const at = placeOf(room, label.part, out);
-      const sideways = room.shape === "trie" ? 0 : Math.cos(at.angle);
-      const anchor = sideways > 0.35 ? "start" : sideways < -0.35 ? "end" : "middle";
-      const middle = (at.x < wide / 2 ? "start" : at.x > room.edge - wide / 2 ? "end" : "middle");
-      const by = anchor === "middle" ? middle : anchor;
-      const left = by === "start" ? at.x : by === "end" ? at.x - wide : at.x - wide / 2;
-      const box = { left, right: left + wide, top: at.y - 9, bottom: at.y + 7 };
-      const inside = box.left > 0 && box.right < room.edge && box.top > 0 && box.bottom < room.height;
-      if (!inside || boxes.some((other) => other.left < box.right && box.left < other.right && other.top < box.bottom && box.top < other.bottom)) continue;
-      boxes.push(box);
-      return [{ ...label, x: at.x, y: at.y + 4, anchor: by }];
+    for (const text of [label.text, ...label.shorter ?? []]) {
+      for (const [out, along] of LABEL_SPOTS) {
+        const at = placeOf(room, label.part + (flat ? 0 : along / (TURN * room.r)), out);
+        const sideways = Math.cos(at.angle);
+        const anchor = sideways > 0.25 ? "start" : sideways < -0.25 ? "end" : "middle";
+        const box = labelBox(at, text, label.strong, anchor);
+        if (box.left < 0 || box.right > room.width || box.top < 0 || box.bottom > room.height || !isClearOf(boxes, box)) continue;
+        boxes.push(box);
+        return [{ ...label, text, x: at.x, y: at.y + 4, anchor, moved: Math.hypot(out, along) > 20 }];
+      }
     }
     return [];
   });
+}
+
+/** Where the name of a leaf stands; its position goes under it. */
+export function leafLabelPlace(room, part) {
+  return placeOf(room, part, 21 + LEAF_LABEL.high * (room.stops.indexOf(part) % room.tiers));
 }
 
 /** How many of the marks (sorted by position) fall into each of `count` equal parts. */
@@ -141,38 +182,15 @@ export function inLens(marks, lens, size, most) {
   return inside.filter((_, i) => i % step === 0);
 }
 
-/**
- * A binary trie over keys (sorted, different): its branchings as [{depth, part, left, right}], where `part` is the place
- * above the leaves and left, right are {part, depth} of what hangs there; depth is how many bits all keys below share.
- */
-export function trieOf(positions, bits) {
-  const size = 2 ** bits;
-  const nodes = [];
-  const build = (low, high, depth) => {
-    if (high - low === 1) return { part: (positions[low] + 0.5) / size, depth: bits };
-    let start = 0;
-    let far = depth;
-    for (; far < bits; far++) {
-      start = split(positions, low, high, bits, far);
-      if (start > low && start < high) break;
-    }
-    const left = build(low, start, far + 1);
-    const right = build(start, high, far + 1);
-    const made = { depth: far, part: (left.part + right.part) / 2, left, right };
-    nodes.push(made);
-    return made;
-  };
-  if (positions.length > 1) build(0, positions.length, 0);
-  return nodes;
-}
+/** A key in base 2. */
+export const bitsText = (key, bits) => BigInt(key).toString(2).padStart(bits, "0");
 
-// The first index from which bit `far` (0 is the highest) is 1; between low and high all higher bits are equal.
-function split(positions, low, high, bits, far) {
-  const half = 2 ** (bits - 1 - far);
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (Math.floor(positions[middle] / half) % 2 === 0) low = middle + 1;
-    else high = middle;
+/** A binary trie over sorted keys, `levels` deep: for each prefix that occurs, the first and the last key that has it. */
+export function trieOf(positions, bits, levels) {
+  const spans = new Map();
+  for (const position of positions) {
+    const digits = bitsText(position, bits);
+    for (let depth = 0; depth <= levels; depth++) spans.set(digits.slice(0, depth), [spans.get(digits.slice(0, depth))?.[0] ?? position, position]);
   }
-  return low;
+  return spans;
 }

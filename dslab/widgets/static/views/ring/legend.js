@@ -1,20 +1,31 @@
 // The legend under the key ring: only the strokes that are in the picture.
 
 import { h, s } from "../../shared/format.js";
-import { silent } from "./data.js";
-import { patternOf, severalTokens } from "./shapes.js";
+import { contactsOf, silent } from "./data.js";
+import { severalTokens } from "./shapes.js";
+import { hasRingLanes } from "./holdings.js";
 /** @import { RingScene } from "./types.js" */
 
-const LEGEND_SERVERS = 10;
-
 /** @param {RingScene} scene */
-export function ringLegendItems(doc, scene, patternId) {
-  const { model, many, lookup, focus, race } = scene;
-  const sample = (klass, words, style) => h(doc, "span", {}, s(doc, "svg", { viewBox: "0 0 26 12", class: "ds-ring-sample", "aria-hidden": "true" }, s(doc, "path", { d: "M1 6H25", class: klass, style })), words);
-  const items = severalTokens(model) && !many && model.nodes.size <= LEGEND_SERVERS ? [...model.nodes.keys()].map((id) => sample("ds-token-arc", id, `stroke:url(#${patternId}${patternOf(model, id)})`)) : [];
-  if (lookup?.hops.length && !many) items.push(sample("ds-rej is-past", "not chosen"));
-  if (lookup && lookup.hops.some((hop) => silent(lookup, hop))) items.push(sample("ds-hop is-silent", "no answer"));
-  if (focus) items.push(sample("ds-chord", "knows"), sample("ds-chord is-stale", "knows, but it is gone"));
+export function ringLegendItems(doc, scene) {
+  const { model, room, many, lookup, focus, race, asking } = scene;
+  const sample = (klass, words, d = "M1 6H17") => h(doc, "span", {}, s(doc, "svg", { viewBox: "0 0 18 12", class: "ds-ring-sample", "aria-hidden": "true" }, s(doc, "path", { d, class: klass })), words);
+  const stored = [...model.nodes.values()].some(({ keys }) => keys.length);
+  const several = severalTokens(model);
+  const contacts = focus ? contactsOf(model.nodes.get(focus), focus) : [];
+  const items = [
+    stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its copies" : "key", "M12 1V11"),
+    several && !many && sample("ds-dn", "point of a server", "M9 6a3 3 0 1 0 0 -.01"),
+    hasRingLanes(scene) && sample("ds-token-arc", "what the server of this circle owns"),
+    several && !hasRingLanes(scene) && h(doc, "span", {}, "Click a point to see what its server owns."),
+    (many || (stored && !several && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
+    room.shape === "trie" && !many && h(doc, "span", {}, "The bits above a server spell its position."),
+    room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
+    lookup?.hops.length && !many && !asking && sample("ds-rej is-past", "not chosen"),
+    lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
+    contacts.length && sample("ds-chord", `contact of ${focus}`),
+    contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "contact that is gone"),
+  ].filter(Boolean);
   if (race) race.racers.forEach((racer, n) => items.push(sample(`ds-hop is-racer${n + 1}`, racer.name)));
   return items;
 }

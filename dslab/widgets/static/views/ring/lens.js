@@ -9,12 +9,12 @@ const LENS = { height: 46, marks: 60 };
 
 /** @param {RingScene} scene */
 export function lensShapes(doc, scene) {
-  const { model, room, size, many, lookup, at, race, path } = scene;
+  const { model, room, many, lookup, at, race, path } = scene;
   const known = lookup && many && !race && model.metric !== "xor" ? path.map((id) => at(id)).map((part) => (part === null ? null : part * model.size)) : [];
   const lens = known.length > 1 ? lensOf(known, lookup.key, model.size) : null;
   if (!lens) return [];
   const y = room.height - 30;
-  const [left, right] = [40, size.popover && size.mode !== "small" ? room.right : room.width - 40];
+  const [left, right] = [40, room.width - 40];
   const x = (position) => left + ((((position - lens.from) % model.size) + model.size) % model.size) / lens.length * (right - left);
   const inside = (position) => position !== null && x(position) <= right;
   const ticks = inLens(model.marks, lens, model.size, LENS.marks).map(({ part }) => `M${fix(left + part * (right - left))} ${y - 4}v8`).join("");

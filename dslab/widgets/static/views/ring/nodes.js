@@ -3,13 +3,12 @@
 import { s, setAttrs } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
 import { keyText, ownerIndex } from "./data.js";
-import { placeOf } from "./layout.js";
-import { nodeRadius, nodeShapes, severalTokens } from "./shapes.js";
+import { placeOf, trayPlace } from "./layout.js";
+import { MOST_TRAY, nodeRadius, nodeShapes, severalTokens } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Point, StageHandlers } from "../../stage/types.js" */
 /** @import { RingModel, RingScene } from "./types.js" */
 
-const MOST_TRAY = 30;
 const HIT_PX = 14;
 
 /**
@@ -51,7 +50,7 @@ export function createRingNodes(ctx, handlers, redraw) {
       if (drawn.look !== text) {
         drawn.look = text;
         drawn.g.setAttribute("transform", `translate(${fix(point.x)} ${fix(point.y)})`);
-        drawn.g.replaceChildren(s(doc, "circle", { r: many ? 9 : Math.max(9, r + 3), class: "ds-hit" }), ...(chosen ? [s(doc, "circle", { r: 12, class: "ds-ring-chosen" })] : []), ...nodeShapes(doc, state, look, many ? 4.5 : r));
+        drawn.g.replaceChildren(s(doc, "circle", { r: many ? 9 : Math.max(9, r + 3), class: "ds-hit" }), ...(chosen ? [s(doc, "circle", { r: 12, class: "ds-ring-chosen" })] : []), ...nodeShapes(doc, state, look, many || where ? 4.5 : r));
         if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-pressed": String(chosen) });
         drawn.g.classList.toggle("is-pending", pendingId === id);
       }
@@ -128,8 +127,8 @@ function wantedRingMarks(scene, roving) {
     seen.set(id, i + 1);
     add(id, i, position / model.size, state, null);
   }
-  model.rest.slice(0, MOST_TRAY).forEach((id, i) => add(id, 0, null, model.states.get(id), { x: 22 + (i % 15) * 16, y: room.height - 14 - 16 * Math.floor(i / 15) }));
-  if (many && model.rest.includes(roving)) add(roving, 0, null, model.states.get(roving), { x: 22, y: room.height - 46 });
+  model.rest.slice(0, MOST_TRAY).forEach((id, i, all) => add(id, 0, null, model.states.get(id), trayPlace(room, i, all.length)));
+  if (many && model.rest.indexOf(roving) >= MOST_TRAY) add(roving, 0, null, model.states.get(roving), { x: 22, y: room.height - 46 });
   return wanted;
 }
 

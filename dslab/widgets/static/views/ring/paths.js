@@ -3,12 +3,15 @@
 import { s } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
 import { contactsOf, explainHop, keyText, ownerIndex, ringHistory, silent } from "./data.js";
-import { ringLabels } from "./layout.js";
-import { chordShapes, hopShapes, keyWedge, ownArc, rejectedShapes } from "./shapes.js";
+import { ownedArcs } from "./holdings.js";
+import { arcLine, labelBox, placeOf, ringLabels, trayPlace } from "./layout.js";
+import { MOST_TRAY, chordShapes, hopShapes, keyWedge, ownArc, rejectedShapes, ringText, severalTokens, zeroPlace } from "./shapes.js";
+import { leafLabels } from "./tree.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Drawing, RingScene } from "./types.js" */
 
-const NAMES_UP_TO = { ring: 24, trie: 12 };      // nodes: fewer are all named
+const NAMES_UP_TO = 25;            // marks: so many are all named
+const NUMBERED_BITS = 10;          // longer positions stand only in the table
 const MOST_CHORDS = 40;
 const MOST_REJECTED = 24;
 const RACE_STROKES = 60;           // hops of a racer; above, only its last ones
@@ -25,25 +28,26 @@ export function createRingPaths(ctx) {
    * @returns {boolean} whether it differs from what was drawn before
    */
   function draw(scene) {
-    const { frame, model, room, size, lookup, hop, focus, race } = scene;
+    const { frame, model, room, lookup, hop, focus, race } = scene;
     const history = ringHistory(store.trace);
     const moves = history.moves.filter((move) => move.event === frame.event);
     const shown = focus ? model.nodes.get(focus) : null;
     const look = JSON.stringify([
       lookup?.id, lookup?.state, lookup?.hops.map((item) => [item.name, item.answered, item.found]), hop,
       focus, shown && contactsOf(shown, focus), model.version, moves.length && frame.event,
-      race && [race.step, race.racers.map((racer) => racer.hops.length), race.key], size.popover, room.width,
+      race && [race.step, race.racers.map((racer) => racer.hops.length), race.key], scene.asking, scene.owner, room.width,
     ]);
     if (look === drawn) return false;
     drawn = look;
+    const taken = room.shape === "ring" ? [labelBox(zeroPlace(room, model), "0")] : [{ left: 0, right: room.width, top: 0, bottom: room.hang + 2 }];
     const drawings = [
-      lookup && lookupDrawing(doc, scene, history, chooseHop), race && raceDrawing(doc, scene),
-      focus && contactsDrawing(doc, scene), movesDrawing(doc, scene, moves),
+      lookup && lookupDrawing(doc, scene, history, chooseHop, taken), race && raceDrawing(doc, scene),
+      focus && contactsDrawing(doc, scene, taken), movesDrawing(doc, scene, moves, taken),
     ].filter(Boolean);
     own.replaceChildren(...drawings.flatMap((drawing) => drawing.own ?? []));
     lines.replaceChildren(...drawings.flatMap((drawing) => drawing.lines ?? []));
     numbers.replaceChildren(...drawings.flatMap((drawing) => drawing.numbers ?? []));
-    labels.replaceChildren(...ringLabelShapes(doc, scene, drawings.flatMap((drawing) => drawing.labels)));
+    labels.replaceChildren(...ringLabelShapes(doc, scene, drawings.flatMap((drawing) => drawing.labels), taken));
     return true;
   }
 
@@ -60,47 +64,62 @@ export function createRingPaths(ctx) {
  * @param {RingScene} scene
  * @param {Drawing["labels"]} ends
  */
-function ringLabelShapes(doc, scene, ends) {
+function ringLabelShapes(doc, scene, ends, taken) {
   const { model, room, size, focus } = scene;
+  const tray = model.rest.slice(0, MOST_TRAY).map((id, i, all) => ({ id, ...trayPlace(room, i, all.length) })).filter(({ named }) => named);
+  const trayNames = tray.map(({ id, x, y }) => ringText(doc, { x: x + 10, y: y + 4, anchor: "start" }, id, ""));
+  if (room.tiers) return [...trayNames, ...leafLabels(doc, scene)];
   const labels = [...ends];
-  if (focus) labels.unshift({ id: focus, part: scene.at(focus), text: focus, strong: true });
-  if (model.nodes.size <= NAMES_UP_TO[room.shape]) for (const [id, dht] of model.nodes) if (dht.positions.length === 1) labels.push({ id, part: scene.at(id), text: id, strong: false });
+  if (focus) labels.unshift({ id: focus, part: scene.at(focus), strong: true });
+  if (model.marks.length <= NAMES_UP_TO) labels.push(...model.marks.map(({ id, position }) => ({ id, part: position / model.size, strong: false })));
   const known = new Set();
-  const wanted = labels.filter(({ part, id }) => part !== null && !known.has(id) && known.add(id));
-  // The tools stand on the upper left corner.
-  const controls = { left: 0, right: size.mode === "wide" && !size.popover ? 215 : 0, top: 0, bottom: 34 };
-  return ringLabels(room, size.mode === "small" ? wanted.map((label) => ({ ...label, text: label.short ?? label.text })) : wanted, [controls])
-    .map((label) => s(doc, "text", { x: fix(label.x), y: fix(label.y), "text-anchor": label.anchor, class: `ds-halo ${label.strong ? "ds-t13 ds-b" : "ds-t12 ds-s"}` }, label.text));
+  const wanted = labels.filter(({ part, id }) => part !== null && !known.has(`${id} ${part}`) && known.add(`${id} ${part}`));
+  // The tools stand in the upper corners.
+  const corners = [[0, size.mode === "wide" ? 200 : 0], [room.width - 90, room.width]].map(([left, right]) => ({ left, right, top: 0, bottom: 34 }));
+  const boxes = [...taken, ...corners, ...tray.map((item) => labelBox({ x: item.x + 10, y: item.y }, item.id, false, "start"))];
+  const place = (numbered) => ringLabels(room, wanted.map((label) => {
+    const names = model.nodes.has(label.id) ? [numbered && `${label.id} at ${label.part * model.size}`, label.id] : [];
+    const [text, ...shorter] = [label.text, ...names].filter(Boolean);
+    return { ...label, text, shorter };
+  }), boxes);
+  // Positions give way where they would leave a server without its name.
+  const full = place(model.bits <= NUMBERED_BITS);
+  return [...trayNames, ...(full.length < wanted.length ? place(false) : full).flatMap((label) => {
+    const from = placeOf(room, label.part, 6);
+    const text = ringText(doc, label, label.text, `ds-halo ${label.strong ? "ds-b" : "ds-s"}`);
+    return label.moved ? [s(doc, "path", { class: "ds-ring-lane", d: `M${fix(from.x)} ${fix(from.y)}L${fix(label.x)} ${fix(label.y - 4)}` }), text] : [text];
+  })];
 }
+
+// A tree shows the key as a way through its branches.
+const keyMarks = (doc, { room, model, key }) => (room.stops.length ? [] : [keyWedge(doc, room, key / model.size)]);
 
 /**
  * @param {RingScene} scene
  * @returns {Drawing}
  */
-function lookupDrawing(doc, scene, history, chooseHop) {
+function lookupDrawing(doc, scene, history, chooseHop, taken) {
   const { model, room, lookup, hop, at } = scene;
   const [own, lines, numbers, labels] = [[], [], [], []];
   const key = lookup.key / model.size;
   const start = at(lookup.node);
   const arc = scene.owner && model.metric !== "xor" ? model.arcs[ownerIndex(model.live, lookup.key)] : null;
-  if (arc && arc.id === scene.owner) own.push(...ownArc(doc, room, (((arc.position / model.size - arc.part) % 1) + 1) % 1, arc.position / model.size));
-  own.push(keyWedge(doc, room, key));
-  const rejected = lookup.hops[hop] ? explainHop(lookup, lookup.hops[hop], history).rejected : [];
+  if (arc && arc.id === scene.owner) own.push(...ownArc(doc, arcLine(room, arc.position / model.size - arc.part, arc.position / model.size)));
+  own.push(...keyMarks(doc, scene));
+  const rejected = lookup.hops[hop] && !scene.asking ? explainHop(lookup, lookup.hops[hop], history).rejected : [];
   const teller = lookup.hops[hop] && at(lookup.hops[hop].parent);
   for (const item of rejected.slice(0, MOST_REJECTED)) if (teller !== null && at(item.name) !== null) lines.push(...rejectedShapes(doc, room, teller, at(item.name), item.why));
-  const taken = [];
   lookup.hops.forEach((item, i) => {
     const [from, to] = [at(item.parent), at(item.name)];
     if (from === null || to === null) return;
     const shape = hopShapes(doc, room, { from, to, number: i + 1, selected: i === hop, taken, look: silent(lookup, item) ? "silent" : item.answered === null && !item.found ? "going" : "" });
-    taken.push(shape.at);
     lines.push(...shape.line);
     numbers.push(...shape.mark.map((mark) => { mark.addEventListener("click", () => chooseHop(lookup, i)); return mark; }));
   });
   const range = arc && arc.id === scene.owner ? ` owns ${keyText(arc.from, model.bits)} to ${keyText(arc.position, model.bits)}` : " holds the key";
-  if (scene.owner) labels.push({ id: scene.owner, part: at(scene.owner), text: `${scene.owner}${range}`, short: scene.owner, strong: true });
-  labels.push({ id: lookup.node, part: start, text: `${lookup.node} asks`, short: lookup.node, strong: true }, { id: " key", part: key, text: `key ${keyText(lookup.key, model.bits)}`, strong: false });
-  for (const { name } of lookup.hops.toReversed()) if (name !== scene.owner) labels.push({ id: name, part: at(name), text: name, strong: false });
+  if (scene.owner) labels.push({ id: scene.owner, part: at(scene.owner), text: `${scene.owner}${range}`, strong: true });
+  labels.push({ id: lookup.node, part: start, text: `${lookup.node}${model.bits <= NUMBERED_BITS ? ` at ${start * model.size}` : ""} asks`, strong: true }, { id: " key", part: key, text: `key ${keyText(lookup.key, model.bits)}`, strong: false });
+  for (const { name } of lookup.hops.toReversed()) if (name !== scene.owner) labels.push({ id: name, part: at(name), strong: false });
   return { own, lines, numbers, labels };
 }
 
@@ -117,10 +136,10 @@ function raceDrawing(doc, scene) {
       const [from, to] = [i ? at(all[i - 1]) : null, at(id)];
       if (from !== null && to !== null) lines.push(...hopShapes(doc, room, { from, to, look: `racer${n + 1}` }).line);
     });
-    if (racer.hops.length <= race.step && racer.end === "found") labels.push({ id: racer.goal, part: at(racer.goal), text: racer.goal, strong: true });
+    if (racer.hops.length <= race.step && racer.end === "found") labels.push({ id: racer.goal, part: at(racer.goal), strong: true });
   });
-  lines.push(keyWedge(doc, room, race.key / model.size));
-  labels.push({ id: race.from, part: at(race.from), text: `${race.from} asks`, short: race.from, strong: true }, { id: " key", part: race.key / model.size, text: `key ${keyText(race.key, model.bits)}`, strong: false });
+  lines.push(...keyMarks(doc, scene));
+  labels.push({ id: race.from, part: at(race.from), text: `${race.from} asks`, strong: true }, { id: " key", part: race.key / model.size, text: `key ${keyText(race.key, model.bits)}`, strong: false });
   return { lines, labels };
 }
 
@@ -129,7 +148,7 @@ function raceDrawing(doc, scene) {
  * @param {RingScene} scene
  * @returns {Drawing | null}
  */
-function contactsDrawing(doc, scene) {
+function contactsDrawing(doc, scene, taken) {
   const { model, room, focus, at } = scene;
   const here = at(focus);
   if (here === null) return null;
@@ -139,25 +158,25 @@ function contactsDrawing(doc, scene) {
     if (there === null) continue;
     const stale = !["up", "joining"].includes(model.states.get(item.name));
     const span = item.numbers.length > 1 ? `${item.numbers[0]}–${item.numbers.at(-1)}` : String(item.numbers[0]);
-    const [line, ...number] = chordShapes(doc, room, here, there, item.words === "successor" ? `s${span}` : span, stale);
+    const [line, ...number] = chordShapes(doc, room, here, there, item.words === "successor" ? `s${span}` : span, stale, taken);
     lines.push(line);
     numbers.push(...number);
-    labels.push({ id: item.name, part: there, text: item.name, strong: false });
+    labels.push({ id: item.name, part: there, strong: false });
   }
-  return { lines, numbers, labels };
+  return { own: severalTokens(model) ? ownArc(doc, ownedArcs(room, model, focus)) : [], lines, numbers, labels };
 }
 
 /**
  * @param {RingScene} scene
  * @returns {Drawing}
  */
-function movesDrawing(doc, scene, moves) {
+function movesDrawing(doc, scene, moves, taken) {
   const [lines, labels] = [[], []];
   for (const move of moves) {
     const [from, to] = [scene.at(move.from), scene.at(move.to)];
     if (from === null || to === null) continue;
-    lines.push(...chordShapes(doc, scene.room, from, to, `${move.keys.length} ${move.keys.length === 1 ? "key" : "keys"}`, false));
-    labels.push({ id: move.from, part: from, text: move.from, strong: false }, { id: move.to, part: to, text: move.to, strong: true });
+    lines.push(...chordShapes(doc, scene.room, from, to, `${move.keys.length} ${move.keys.length === 1 ? "key" : "keys"}`, false, taken));
+    labels.push({ id: move.from, part: from, strong: false }, { id: move.to, part: to, strong: true });
   }
   return { lines, labels };
 }

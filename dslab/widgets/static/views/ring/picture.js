@@ -2,7 +2,7 @@
 
 import { h, s } from "../../shared/format.js";
 import { fitSvg, pointerPlace } from "../../stage/svg.js";
-import { keyText, ringModel } from "./data.js";
+import { keyText, ringHistory, ringModel } from "./data.js";
 import { createRingGround } from "./ground.js";
 import { ringRoom } from "./layout.js";
 import { ringLegendItems } from "./legend.js";
@@ -11,7 +11,7 @@ import { createRingMessages } from "./messages.js";
 import { createRingNodes, nearestRingNode } from "./nodes.js";
 import { createRingPaths } from "./paths.js";
 import { ringSubject } from "./selection.js";
-import { TICKS_FROM, patternDefs } from "./shapes.js";
+import { TICKS_FROM } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Frame, StageHandlers, StageSize } from "../../stage/types.js" */
 /** @import { RingModel, RingScene } from "./types.js" */
@@ -23,13 +23,12 @@ import { TICKS_FROM, patternDefs } from "./shapes.js";
  */
 export function createRingPicture(ctx, handlers, redraw) {
   const { doc, store, spec } = ctx;
-  const patternId = ctx.uid("pattern");
-  const ground = createRingGround(ctx, patternId);
+  const ground = createRingGround(ctx);
   const paths = createRingPaths(ctx);
   const nodes = createRingNodes(ctx, handlers, redraw);
   const messages = createRingMessages(ctx, handlers, nodes.focus);
   const lens = s(doc, "g", { class: "ds-ring-lens", "aria-hidden": "true" });
-  const svg = s(doc, "svg", { class: "ds-stage-svg", role: "group", "aria-label": "Key ring" }, s(doc, "defs", {}, patternDefs(doc, patternId)),
+  const svg = s(doc, "svg", { class: "ds-stage-svg", role: "group", "aria-label": "Key ring" },
     ground.el, paths.own, paths.lines, nodes.el, paths.numbers, paths.labels, lens, messages.el);
   const legend = h(doc, "div", { class: "ds-legend" });
   const el = h(doc, "div", { class: "ds-ring-picture" }, ground.canvas, svg, legend);
@@ -48,9 +47,11 @@ export function createRingPicture(ctx, handlers, redraw) {
   }
 
   function roomFor(many) {
-    if (scene?.many === many && scene.model.metric === model.metric) return scene.room;
-    const room = ringRoom({ ...size, shape: model.metric === "xor" ? "trie" : "ring", histogram: true, lens: many && model.metric !== "xor" });
-    fitSvg(svg, room);
+    if (scene?.model === model) return scene.room;
+    const shape = !ringHistory(store.trace).placed ? "rows" : model.metric === "xor" ? "trie" : "ring";
+    const stops = shape === "trie" && !many ? [...new Set(model.marks.map(({ position }) => position / model.size))] : [];
+    const room = ringRoom({ ...size, shape, stops, histogram: many, lens: many && shape === "ring" });
+    fitSvg(svg, { width: room.width, height: room.whole });
     return room;
   }
 
@@ -68,7 +69,7 @@ export function createRingPicture(ctx, handlers, redraw) {
     nodes.draw(scene, pendingId);
     if (paths.draw(scene)) {
       lens.replaceChildren(...lensShapes(doc, scene));
-      legend.replaceChildren(...ringLegendItems(doc, scene, patternId));
+      legend.replaceChildren(...ringLegendItems(doc, scene));
     }
     svg.setAttribute("aria-label", ringName(scene, spec));
     tick(frame.time_us);
@@ -83,10 +84,15 @@ export function createRingPicture(ctx, handlers, redraw) {
     paths.forget();
   }
 
+  ground.el.addEventListener("click", (event) => {
+    const lane = event.target.closest("[data-lane]");
+    if (lane) handlers.openNode(lane.dataset.lane);
+  });
+
   // On the canvas a mark has no element of its own: a click means the nearest one.
   svg.addEventListener("click", (event) => {
     if (!scene?.many || event.target.closest(".ds-ring-node, .dslab-message, .ds-hopn")) return;
-    const id = nearestRingNode(scene, pointerPlace(svg, scene.room, event));
+    const id = nearestRingNode(scene, pointerPlace(svg, { width: scene.room.width, height: scene.room.whole }, event));
     if (id !== null) handlers.openNode(id);
   });
 

@@ -31,5 +31,6 @@ export function ringSubject(store, frame, model, focusedId) {
   const aside = store.race || store.selection?.kind === "node";      // then something else is on show
   const path = lookup && !aside ? [lookup.node, ...lookup.hops.map((item) => item.name)] : [];
   const focus = store.selection?.kind === "node" && model.nodes.has(store.selection.id) ? store.selection.id : focusedId;
-  return { lookup: aside ? null : lookup, hop, at, path, owner: aside ? null : lookup?.owner ?? null, focus, race: store.race ?? null };
+  return { lookup: aside ? null : lookup, hop, at, path, owner: aside ? null : lookup?.owner ?? null, focus, race: store.race ?? null,
+    key: (aside ? store.race : lookup)?.key ?? null, asking: Boolean(store.asking) };
 }

@@ -2,15 +2,15 @@
 
 import { h, s } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
-import { arcLine, curvePath, densityOf, placeOf, pointOn, strokeOf, trieOf, trimmed } from "./layout.js";
+import { curvePath, densityOf, isClearOf, labelBox, placeOf, pointOn, strokeOf, trimmed } from "./layout.js";
 
 export const TICKS_FROM = 300;      // marks: from here on they are ticks on a canvas, and only the path has roundels
 export const BAND_FROM = 10_000;    // above, single marks could not be told apart: a band of density
 const MOST_KEY_TICKS = 600;
 const BINS = 240;
 const BAND_BINS = 720;
-const TRIE_LEAVES = 300;
-const PATTERNS = 6;
+export const MOST_TRAY = 30;        // servers without a position
+const LONGEST_BAR = 26;
 const ARROW = "M2 0l-8 -4v8z";
 const RING_COLOURS = { ink: "--ds-ink", mark: "--ds-mark", line2: "--ds-line2", bg: "--ds-bg", danger: "--ds-danger", ink2: "--ds-ink2" };
 
@@ -32,10 +32,18 @@ export function barsOf(model, counts) {
 
 const middleOf = ({ arcs, size, metric }, i) => (metric === "xor" ? arcs[i].position / size : (((arcs[i].position / size - arcs[i].part / 2) % 1) + 1) % 1);
 
-function barLine(room, part, length) {
-  const a = placeOf(room, part, room.shape === "trie" ? 4 : 9);
-  const b = placeOf(room, part, (room.shape === "trie" ? 4 : 9) + Math.max(0.5, length * (room.histogram - 4)));
-  return `M${fix(a.x)} ${fix(a.y)}L${fix(b.x)} ${fix(b.y)}`;
+/** A label; `y` is its base line. */
+export function ringText(doc, { x, y, anchor = "middle" }, text, klass) {
+  return s(doc, "text", { x: fix(x), y: fix(y), "text-anchor": anchor, class: `ds-t12 ${klass}` }, text);
+}
+
+// Inward from each server, where no name stands.
+function loadBars(room, model, counts) {
+  const fullest = Math.max(...counts);
+  return model.live.map(({ position }, i) => {
+    const [a, b] = [-7, -7 - (LONGEST_BAR * counts[i]) / fullest].map((out) => placeOf(room, position / model.size, out));
+    return counts[i] ? `M${fix(a.x)} ${fix(a.y)}L${fix(b.x)} ${fix(b.y)}` : "";
+  }).join("");
 }
 
 function keyTicks(room, model) {
@@ -48,48 +56,19 @@ function keyTicks(room, model) {
   }).join("");
 }
 
-function trieLines(room, model) {
-  const positions = [...new Set(model.marks.map(({ position }) => position))];
-  if (positions.length > TRIE_LEAVES) return "";
-  const nodes = trieOf(positions, model.bits);
-  const depths = [...new Set(nodes.map(({ depth }) => depth))].sort((a, b) => a - b);
-  const y = (depth) => (depth >= model.bits || !depths.includes(depth) ? room.leaves : room.top + ((room.leaves - room.top - 14) * depths.indexOf(depth)) / Math.max(1, depths.length));
-  const x = (part) => room.left + part * (room.right - room.left);
-  return nodes.flatMap((node) => [node.left, node.right].map((child) => `M${fix(x(node.part))} ${fix(y(node.depth))}L${fix(x(child.part))} ${fix(y(child.depth))}`)).join("");
-}
+/** Where "0" and the direction are written: inside the ring, unless lanes are there. */
+export const zeroPlace = (room, model) => placeOf(room, 0, severalTokens(model) ? 16 : -16);
 
-/** The circle or the trie, arcs of servers with several tokens, keys and bars: SVG, for fewer than TICKS_FROM marks. */
-export function groundShapes(doc, { room, model, counts, patternId, chosen }) {
+/** The circle with its 0, keys and bars: SVG, for fewer than TICKS_FROM marks. */
+export function circleShapes(doc, room, model, counts) {
   const line = (klass, d) => (d ? [s(doc, "path", { class: klass, d })] : []);
-  const shapes = room.shape === "trie"
-    ? [...line("ds-ring-line", `M${room.left} ${fix(room.leaves)}H${fix(room.right)}`), ...line("ds-ring-trie", trieLines(room, model))]
-    : [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) })];
-  if (severalTokens(model)) shapes.push(...tokenArcs(doc, room, model, patternId, chosen));
-  if (room.histogram) shapes.push(...line("ds-ring-bars", barsOf(model, counts).filter(([, length]) => length > 0).map(([part, length]) => barLine(room, part, length)).join("")));
-  return [...shapes, ...line("ds-ring-keys", keyTicks(room, model))];
+  const { x, y } = zeroPlace(room, model);
+  return [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }),
+    ...line("ds-ring-bars", severalTokens(model) ? "" : loadBars(room, model, counts)), ...line("ds-ring-keys", keyTicks(room, model)),
+    ...line("ds-ring-zero", `M${fix(x)} ${fix(room.cy - room.r - 7)}v14M${fix(x + 8)} ${fix(y)}l16 2m-4 -4l4 4l-5 3`), ringText(doc, { x, y: y + 4 }, "0", "ds-s ds-halo")];
 }
 
 export const severalTokens = (model) => model.marks.length > model.nodes.size - model.rest.length;
-
-/** Which pattern a server's arcs have, 1 to 6. */
-export const patternOf = (model, id) => 1 + ([...model.nodes.keys()].indexOf(id) % PATTERNS);
-
-function tokenArcs(doc, room, model, patternId, chosen) {
-  return model.arcs.flatMap(({ id, part, position }) => {
-    const at = position / model.size;
-    const d = arcLine(room, (((at - part) % 1) + 1) % 1, at);
-    const arc = s(doc, "path", { class: `ds-token-arc is-pattern${patternOf(model, id)}`, d, style: `stroke:url(#${patternId}${patternOf(model, id)})` });
-    return id === chosen ? [s(doc, "path", { class: "ds-own-case", d }), arc] : [arc];
-  });
-}
-
-/** Six patterns in the widget's own ink, told apart without colour. */
-export function patternDefs(doc, id) {
-  const looks = ["M0 0V6", "M0 3H6M3 0V6", "M0 1.5H3M3 4.5H6", "M0 3H6", "M1 0V6M3 0V6", "M0 0L6 6"];
-  return looks.map((d, i) => s(doc, "pattern", {
-    id: `${id}${i + 1}`, width: 6, height: 6, patternUnits: "userSpaceOnUse", patternTransform: `rotate(${[45, 0, 0, -45, 90, 20][i]})`,
-  }, s(doc, "rect", { class: "ds-pattern-paper", width: 6, height: 6 }), s(doc, "path", { class: `ds-pattern-ink${i === 2 ? " is-thick" : ""}`, d })));
-}
 
 /** A canvas below the SVG for many marks: drawn once for each ring, and not again until it changes. */
 export function createGroundCanvas(ctx) {
@@ -116,10 +95,10 @@ export function createGroundCanvas(ctx) {
     drawn = look;
     inks ??= colours();
     const ratio = Math.min(2, doc.defaultView.devicePixelRatio || 1);
-    el.style.aspectRatio = `${room.width} / ${room.height}`;
+    el.style.aspectRatio = `${room.width} / ${room.whole}`;
     const scale = ((el.getBoundingClientRect().width || room.width) / room.width) * ratio;
     el.width = Math.round(room.width * scale);
-    el.height = Math.round(room.height * scale);
+    el.height = Math.round(room.whole * scale);
     const pen = el.getContext("2d");
     if (!pen) return;
     pen.setTransform(scale, 0, 0, scale, 0, 0);
@@ -183,7 +162,7 @@ export function nodeShapes(doc, state, look, r) {
   return [s(doc, "circle", { r: look === "owner" ? 8 : look === "path" ? 6.5 : r, class: `ds-dn${look ? ` is-${look}` : ""}` })];
 }
 
-export const nodeRadius = (count) => (count < 60 ? 4.5 : count < 150 ? 3.4 : 2.4);
+export const nodeRadius = (count) => (count < 60 ? 4.5 : count < 80 ? 3.4 : 2.4);
 
 // ---- hops and chords ----------------------------------------------------------------------------------------------
 
@@ -191,21 +170,30 @@ function arrowHead(doc, at, klass) {
   return s(doc, "path", { d: ARROW, class: klass, transform: `translate(${fix(at.x)} ${fix(at.y)}) rotate(${fix(at.degrees)})` });
 }
 
-const NUMBER_AT = [0.5, 0.34, 0.66, 0.2, 0.8];       // of the way, where the number of a hop may stand
+const NUMBER_SHIFTS = [0, -0.08, 0.08, -0.16, 0.16, -0.24, 0.24, -0.32, 0.32, -0.4, 0.4];
+
+// A free place for a number near the part `best` of a curve; failing that, a step towards the picture's empty side.
+function numberPlace(room, curve, best, text, taken) {
+  const on = NUMBER_SHIFTS.filter((shift) => best + shift < 0.92).map((shift) => pointOn(curve, best + shift));
+  const beside = (far) => on.map(({ x, y }) => (room.shape === "trie" ? { x, y: Math.min(room.height - 10, y + far) } : { x: x + ((room.cx - x) * far) / room.r, y: y + ((room.cy - y) * far) / room.r }));
+  const box = (at) => ({ ...labelBox(at, ` ${text} `), top: at.y - 9.5, bottom: at.y + 9.5 });
+  const at = [...on, ...beside(12), ...beside(24)].find((place) => isClearOf(taken, box(place))) ?? on[0];
+  taken.push(box(at));
+  return at;
+}
 
 /** The stroke of a hop. `look`: "", "silent", "going", "thin"; without a number no roundel. */
 export function hopShapes(doc, room, { from, to, look, number = null, selected = false, taken = [] }) {
   const whole = strokeOf(room, from, to);
-  if (Math.hypot(whole.b.x - whole.a.x, whole.b.y - whole.a.y) < 3) return { line: [], mark: [], at: pointOn(whole, 0.5) };
+  if (Math.hypot(whole.b.x - whole.a.x, whole.b.y - whole.a.y) < 3) return { line: [], mark: [] };
   const curve = trimmed(whole, 6.5, 10);
   const end = pointOn(curve, 1);
-  const places = NUMBER_AT.map((part) => pointOn(whole, part));
-  const at = places.find(({ x, y }) => taken.every((other) => Math.hypot(other.x - x, other.y - y) > 20)) ?? places[0];
+  const at = number === null ? null : numberPlace(room, whole, 0.5, number, taken);
   const line = [s(doc, "path", { d: curvePath(curve), class: `ds-hop${look ? ` is-${look}` : ""}` }), arrowHead(doc, end, "ds-hop-head")];
   const mark = number === null ? [] : [selected && s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 13.5, class: "ds-hop-focus" }),
     s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 9.5, class: "ds-hopn" }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.3), "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" }, String(number))].filter(Boolean);
-  return { line, mark, at };
+  return { line, mark };
 }
 
 /** A contact that was not chosen: dotted, and with a cross where it would have passed the key. */
@@ -217,23 +205,22 @@ export function rejectedShapes(doc, room, from, to, why) {
 }
 
 /** A chord from a node to one that it knows, with its number; dashed where that node is no member any more. */
-export function chordShapes(doc, room, from, to, text, stale) {
+export function chordShapes(doc, room, from, to, text, stale, taken) {
   const curve = trimmed(strokeOf(room, from, to), 7, 8);
-  const at = pointOn(curve, 0.74);
+  const at = numberPlace(room, curve, 0.74, text, taken);
   const wide = Math.max(17, text.length * 6.6 + 8);
   return [s(doc, "path", { d: curvePath(curve), class: `ds-chord${stale ? " is-stale" : ""}` }),
     s(doc, "rect", { x: fix(at.x - wide / 2), y: fix(at.y - 8), width: fix(wide), height: 16, rx: 8, class: `ds-chordn${stale ? " is-stale" : ""}` }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.2), "text-anchor": "middle", class: "ds-t12" }, text)];
 }
 
-/** The owner's range as a band with a casing of ink. */
-export function ownArc(doc, room, from, to) {
-  const d = arcLine(room, from, to);
+/** A server's range as a band with a casing of ink. */
+export function ownArc(doc, d) {
   return [s(doc, "path", { d, class: "ds-own-case" }), s(doc, "path", { d, class: "ds-own-arc" })];
 }
 
 /** A wedge outside the ring that points at a key. */
 export function keyWedge(doc, room, part) {
-  const at = placeOf(room, part, 5);
+  const at = placeOf(room, part, 3);
   return s(doc, "path", { d: "M0 0l9 -5v10z", class: "ds-hop-head", transform: `translate(${fix(at.x)} ${fix(at.y)}) rotate(${fix((at.angle * 180) / Math.PI)})` });
 }

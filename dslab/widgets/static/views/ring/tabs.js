@@ -2,8 +2,10 @@
 // keys moved, and the race of three ways to the same key.
 
 import { h, icon, clockText, countText, durationText, listText, setText } from "../../shared/format.js";
-import { barLength, churnAt, contactsOf, distance, distanceText, explainHop, hopSentence, keyText, loads, nextOf, positionFor, race, ringHistory, ringModel, silent } from "./data.js";
+import { barLength, contactsOf, distance, distanceText, explainHop, hopSentence, keyText, nextOf, positionFor, race, ringHistory, ringModel, silent } from "./data.js";
+import { churnAt } from "./churn.js";
 import { shownLookup } from "./selection.js";
+import { severalTokens } from "./shapes.js";
 
 const MOST_ROWS = 60;
 const MOST_CHANGES = 60;
@@ -73,7 +75,7 @@ export function createLookupView(ctx) {
     frame = next;
     now = shownLookup(store, frame);
     const { lookup, hop, lookups } = now;
-    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.hops.map((item) => [item.name, item.answered, item.found])], hop, lookups.length, store.layout]));
+    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.hops.map((item) => [item.name, item.answered, item.found])], hop, lookups.length, store.layout, store.asking]));
   }
 
   function draw() {
@@ -81,14 +83,19 @@ export function createLookupView(ctx) {
     const history = ringHistory(store.trace);
     const { bits } = lookup ? history.versionAt(lookup.node, frame.event) : { bits: 1 };
     if (!lookup) {
-      head.replaceChildren(h(doc, "span", { class: "ds-quiet" }, "Nobody has looked up a key yet."));
+      head.replaceChildren(h(doc, "span", { class: "ds-quiet" }, "No server has looked up a key yet."));
       rows.replaceChildren();
       scale.replaceChildren();
       return;
     }
     const text = (item) => `key ${keyText(item.key, bits)} by ${item.node}, ${item.state === "going" ? "under way" : item.state}`;
     choice.replaceChildren(...lookups.slice(-MOST_LOOKUPS).map((item) => h(doc, "option", { value: item.id, selected: item.id === lookup.id }, text(item))));
-    head.replaceChildren(...(lookups.length > 1 ? [choice] : [h(doc, "span", {}, text(lookup))]), h(doc, "span", { class: "ds-quiet" }, "distance left to the key, log scale"));
+    head.replaceChildren(...(lookups.length > 1 ? [choice] : [h(doc, "span", {}, text(lookup))]), h(doc, "span", { class: "ds-quiet" }, store.asking ? "" : "A bar is the distance to the key (log scale)."));
+    scale.hidden = Boolean(store.asking);
+    if (store.asking) {
+      rows.replaceChildren(...lookup.hops.map((item) => h(doc, "li", { class: "ds-hop-end" }, `${lookup.node} has asked ${item.name}.`)));
+      return;
+    }
     const first = history.versionAt(lookup.node, frame.event);
     const start = positionFor(first, lookup.key, first.metric);
     const begin = { left: start === null ? null : distance(first.metric, start, lookup.key, bits), why: `${lookup.node} asks for key ${keyText(lookup.key, bits)}` };
@@ -99,7 +106,14 @@ export function createLookupView(ctx) {
     if (lookup.owner === lookup.node) rows.append(h(doc, "li", { class: "ds-hop-end" }, `${lookup.node} owns the key itself.`));
     if (lookup.state === "failed") rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, "The lookup failed."));
     scale.replaceChildren(...gridOf(bits).map((power) => h(doc, "span", { style: `left:${(85 * power) / bits}%` }, power <= 19 ? String(2 ** power) : h(doc, "span", {}, "2", h(doc, "sup", {}, String(power))))));
-    if (!store.playing || lookup.hops.length > 6) rows.querySelector("[aria-current]")?.scrollIntoView?.({ block: "nearest" });
+    if (!store.playing || lookup.hops.length > 6) reveal(rows.querySelector("[aria-current]"));
+  }
+
+  // Only the list scrolls, and the notebook around it stays.
+  function reveal(item) {
+    if (!item) return;
+    const [box, room] = [item, rows.parentElement].map((one) => one.getBoundingClientRect());
+    rows.parentElement.scrollTop += Math.max(0, box.bottom - room.bottom) + Math.min(0, box.top - room.top);
   }
 
   function row(i, { left, why }, chosen, bits, hop) {
@@ -162,36 +176,26 @@ export function createRingTable(ctx) {
   function update(frame) {
     model = ringModel(frame, spec, model);
     const chosen = store.selection?.kind === "node" ? store.selection.id : null;
-    redraw(JSON.stringify([store.branch.id, frame.event, chosen, store.layout]), chosen);
+    redraw(JSON.stringify([store.branch.id, frame.event, chosen, store.layout, store.asking]), chosen);
   }
 
   function draw(chosen) {
-    const counts = loads(model);
-    const held = new Map();
-    const share = new Map();
-    model.live.forEach(({ id }, i) => {
-      held.set(id, (held.get(id) ?? 0) + counts[i]);
-      share.set(id, (share.get(id) ?? 0) + model.arcs[i].part);
-    });
-    const ids = [...new Set([...model.marks.map(({ id }) => id), ...model.rest])];
+    const ids = severalTokens(model) ? [...model.nodes.keys()] : [...new Set([...model.marks.map(({ id }) => id), ...model.rest])];
     const at = Math.max(0, ids.indexOf(chosen));
     const first = Math.max(0, Math.min(ids.length - MOST_ROWS, at - Math.floor(MOST_ROWS / 2)));
     const shown = ids.slice(first, first + MOST_ROWS);
-    const clockwise = model.metric !== "xor";
-    const several = model.marks.length > ids.length - model.rest.length;
-    setText(caption, ids.length > shown.length ? `${shown.length} of ${ids.length.toLocaleString("en")} nodes, around ${chosen ?? shown[0]}` : countText(ids.length, "node"));
-    headings.replaceChildren(...["node", several ? "places" : "place", ...(clockwise ? [several ? "share" : "owns", "of the ring"].slice(several ? 1 : 0) : []), "keys", "knows"].map((text) => h(doc, "th", { scope: "col" }, text)));
+    const held = [...model.nodes].flatMap(([id, dht]) => (model.states.get(id) === "up" ? dht.keys : []));
+    const keys = new Set(held).size;
+    const columns = ringColumns(model, held.length > keys, store.asking);
+    const holding = keys ? `The running servers hold ${held.length > keys ? `${held.length} copies of ` : ""}${countText(keys, "key")}.` : "No key is stored yet.";
+    setText(caption, ids.length > shown.length ? `These are ${shown.length} of ${ids.length.toLocaleString("en")} servers, around ${chosen ?? shown[0]}. ${holding}` : holding);
+    headings.replaceChildren(...["server", ...columns.map(({ title }) => title)].map((text) => h(doc, "th", { scope: "col" }, text)));
     body.replaceChildren(...shown.map((id) => {
-      const dht = model.nodes.get(id);
       const state = model.states.get(id);
-      const arc = clockwise && !several ? model.arcs.find((item) => item.id === id) : null;
       return h(doc, "tr", { class: state === "up" ? null : "is-down" },
         h(doc, "th", { scope: "row" }, h(doc, "button", { class: "ds-inset-node", type: "button", "data-row": id, tabindex: id === (chosen ?? shown[0]) ? "0" : "-1", "aria-pressed": String(id === chosen), onclick: () => ctx.select({ kind: "node", id }) },
           h(doc, "b", {}, id), state !== "up" && h(doc, "small", {}, STATE_WORDS[state]))),
-        h(doc, "td", {}, several ? String(dht.positions.length) : dht.positions.length ? keyText(dht.positions[0], model.bits) : "–"),
-        clockwise && !several && h(doc, "td", {}, arc ? `${keyText(arc.from, model.bits)} to ${keyText(arc.position, model.bits)}` : "–"),
-        clockwise && h(doc, "td", {}, share.has(id) ? percent(share.get(id)) : "–"),
-        h(doc, "td", {}, share.has(id) ? String(held.get(id)) : String(dht.keys.length)), h(doc, "td", {}, String(contactsOf(dht, id).length)));
+        columns.map(({ cell }) => h(doc, "td", {}, String(cell(model.nodes.get(id), id) ?? "–"))));
     }));
     if (!body.querySelector("[tabindex='0']")) body.querySelector("[data-row]")?.setAttribute("tabindex", "0");
   }
@@ -212,9 +216,26 @@ export function createRingTable(ctx) {
   return { el, update, focus: () => body.querySelector("[tabindex='0']")?.focus() };
 }
 
-/** "2 joins and 1 crash in 4 s, one change every 1.3 s"; nothing where nobody has come or gone. */
+/** The columns in which some server has something to show. */
+function ringColumns(model, copies, asking) {
+  const several = severalTokens(model);
+  const placed = model.marks.length > 0;
+  const owning = placed && model.metric !== "xor" && !asking;
+  const text = (key) => keyText(key, model.bits);
+  const arcs = (id) => model.arcs.filter((arc) => arc.id === id);
+  return [
+    several && { title: "points", cell: (dht) => dht.positions.length },
+    placed && !several && { title: "position", cell: (dht) => dht.positions.map(text)[0] },
+    owning && !several && { title: "owns", cell: (_, id) => arcs(id).map((arc) => `${text(arc.from)} to ${text(arc.position)}`)[0] },
+    owning && { title: "of the ring", cell: (_, id) => percent(arcs(id).reduce((all, { part }) => all + part, 0)) },
+    { title: copies ? "copies" : "keys", cell: (dht) => dht.keys.length },
+    [...model.nodes].some(([id, dht]) => contactsOf(dht, id).length) && { title: "contacts", cell: (dht, id) => contactsOf(dht, id).length },
+  ].filter(Boolean);
+}
+
+/** "2 joins and 1 crash in 4 s, one change every 1.3 s"; nothing before the second change. */
 export function rateText(changes, us) {
-  if (!changes.length) return "";
+  if (changes.length < 2) return "";
   const counted = Object.entries(CHANGE_NOUNS).flatMap(([kind, [one, many]]) => {
     const n = changes.filter((change) => change.kind === kind).length;
     return n ? [countText(n, one, many)] : [];
@@ -238,10 +259,10 @@ export function createChurnView(ctx) {
 
   function update(frame) {
     model = ringModel(frame, spec, model);
-    const changes = churnAt(ringHistory(store.trace), model, frame.event);
+    const changes = churnAt(ringHistory(store.trace), frame.event);
     const absent = [...model.states].filter(([, state]) => state === "gone").map(([id]) => id);
-    setText(rate, rateText(changes.filter(({ node }) => node !== null), frame.time_us));
-    redraw(JSON.stringify([store.branch.id, changes, absent, ctx.reason("join", absent[0])]), changes, absent);
+    setText(rate, rateText(changes, frame.time_us));
+    redraw(JSON.stringify([store.branch.id, changes, absent, store.asking, ctx.reason("join", absent[0])]), changes, absent);
   }
 
   function draw(changes, absent) {
@@ -252,22 +273,25 @@ export function createChurnView(ctx) {
         onclick: () => (why ? ctx.notice(`Join unavailable: ${why}.`) : ctx.send("join", { node: id })) }, icon(doc, "request"), id);
     }));
     list.replaceChildren(...changes.slice(0, MOST_CHANGES).map(change));
-    if (!changes.length) list.replaceChildren(h(doc, "li", { class: "ds-quiet" }, "Nobody has joined, left or crashed yet."));
+    if (!changes.length) list.replaceChildren(h(doc, "li", { class: "ds-quiet" }, "No server has joined, left or crashed yet."));
   }
 
-  function change({ event, kind, node, moves, moved, total, part, fair }) {
-    const title = node === null ? "At the start" : `${node} ${CHANGE_WORDS[kind] ?? kind}`;
-    return h(doc, "li", {}, h(doc, "div", { class: "ds-churn-head" }, h(doc, "b", {}, title), event >= 0 && h(doc, "button", { class: "ds-go", type: "button", "data-row": `go ${event}`, onclick: () => ctx.seek({ event }) }, `Go to ${clockText(store.trace.time(event))} s`)),
-      total > 0 && h(doc, "div", { class: "ds-churn-part" },
+  function change({ event, kind, node, moves, moved, total, keys, fair }) {
+    const part = moved / total;
+    const what = total > keys ? `copies (of ${countText(keys, "key")})` : "keys";
+    const title = `${node} ${CHANGE_WORDS[kind] ?? kind}`;
+    return h(doc, "li", {}, h(doc, "div", { class: "ds-churn-head" }, h(doc, "b", {}, title), h(doc, "button", { class: "ds-go", type: "button", "data-row": `go ${event}`, onclick: () => ctx.seek({ event }) }, `Go to ${clockText(store.trace.time(event))} s`)),
+      total > 0 && !store.asking && h(doc, "div", { class: "ds-churn-part" },
         h(doc, "span", { class: "ds-churn-track", "aria-hidden": "true" }, h(doc, "span", { class: "ds-hop-bar", style: `width:${(100 * Math.min(1, part)).toFixed(1)}%` }), h(doc, "i", { style: `left:${(100 * fair).toFixed(1)}%` })),
-        h(doc, "span", {}, moved ? `${moved} of ${total} keys moved, ${percent(part)}; 1/n is ${percent(fair)}` : "no key has moved yet")),
-      moves.length > 0 && h(doc, "ul", { class: "ds-churn-moves" }, moves.slice(0, MOST_KEYS).map((move) => h(doc, "li", {}, `${move.from} to ${move.to}: ${keyWords(move.keys)}`)),
-        moves.length > MOST_KEYS && h(doc, "li", {}, `and ${moves.length - MOST_KEYS} more`)));
+        h(doc, "span", {}, moved ? `${moved} of ${total} ${what} moved, which is ${percent(part)}.` : "No key has moved yet.", ` The mark is one server's fair share, ${percent(fair)}.`)),
+      moves.length > 0 && h(doc, "ul", { class: "ds-churn-moves" }, moves.slice(0, MOST_ROWS).map((move) => h(doc, "li", {},
+        h(doc, "b", {}, `${countText(move.keys.length, "key")} ${move.copied ? "copied" : "moved"} from ${move.from} to ${move.to}`), `: ${keyWords(move.keys)}`)),
+      moves.length > MOST_ROWS && h(doc, "li", {}, `and ${moves.length - MOST_ROWS} more`)));
   }
 
   function keyWords(keys) {
     const shown = keys.slice(0, MOST_KEYS).map((key) => keyText(key, model.bits)).join(", ");
-    return `${keys.length === 1 ? "key" : "keys"} ${shown}${keys.length > MOST_KEYS ? ` and ${keys.length - MOST_KEYS} more` : ""}`;
+    return `${shown}${keys.length > MOST_KEYS ? ` and ${keys.length - MOST_KEYS} more` : ""}`;
   }
 
   return { el, update, focus: () => (waiting.querySelector("button") ?? el.querySelector("[tabindex='0']"))?.focus() };
@@ -289,7 +313,7 @@ export function createRaceView(ctx) {
     event.stopPropagation();
     to(state.step + step);
   } });
-  const note = h(doc, "p", { class: "ds-inset-note" }, "Followed on the tables of this moment; no message was sent for it. Real lookups are under Lookup.");
+  const note = h(doc, "p", { class: "ds-inset-note" }, "The race follows the servers' tables and sends no messages. The mark on each bar is log2 n.");
   const el = h(doc, "div", { class: "ds-inset" }, h(doc, "form", { class: "ds-race-ask", onsubmit: (event) => event.preventDefault() }, h(doc, "label", {}, "from ", from), h(doc, "label", {}, "key ", key), steps), rows, note);
   let model = null;
   let state = { from: null, key: null, step: 0 };
@@ -304,7 +328,7 @@ export function createRaceView(ctx) {
   }
 
   function run() {
-    const racers = state.from === null ? [] : race(model, state.from, state.key);
+    const racers = state.from === null || store.asking ? [] : race(model, state.from, state.key);
     const most = Math.max(0, ...racers.map(({ hops }) => hops.length));
     state = { ...state, step: Math.max(0, Math.min(most, state.step)) };
     store.race = racers.length ? { ...state, racers } : null;
@@ -313,7 +337,7 @@ export function createRaceView(ctx) {
     key.max = model.size - 1;
     if (key.value !== String(state.key)) key.value = String(state.key);
     rows.replaceChildren(...racers.map((racer, n) => racerRow(racer, n, most)));
-    if (!racers.length) rows.replaceChildren(h(doc, "li", { class: "ds-quiet" }, "A race needs nodes with one place each."));
+    if (!racers.length) rows.replaceChildren(h(doc, "li", { class: "ds-quiet" }, store.asking ? "The race opens once you have seen the outcome." : "A race is possible only if each server has one position."));
   }
 
   function start(change) {

@@ -52,6 +52,10 @@ export interface Subject {
   readonly path: string[];
   readonly owner: string | null;
   readonly race: Race | null;
+  /** The key of the lookup or race. */
+  readonly key: number | null;
+  /** A question is open, so nothing may explain or judge. */
+  readonly asking: boolean;
   /** The node whose contacts are drawn. */
   readonly focus: string | null;
   /** The part at which a node stands; of several, the one that counts for the lookup's key. */
@@ -68,10 +72,10 @@ export interface RingScene extends Subject {
   readonly many: boolean;
 }
 
-/** Shapes by layer, and the names that want a place; of two labels with one `id` the first counts. */
+/** Shapes by layer, and the names that want a place; of two labels with one `id` the first counts. Without a `text` it is the name. */
 export interface Drawing {
   own?: Element[];
   lines?: Element[];
   numbers?: Element[];
-  labels: { id: string; part: number | null; text: string; short?: string; strong: boolean }[];
+  labels: { id: string; part: number | null; text?: string; strong: boolean }[];
 }

@@ -1,0 +1,59 @@
+// Who has what, where a server has no single position: a lane inside the ring for each server, or a row of keys.
+
+import { countText, s } from "../../shared/format.js";
+import { fix } from "../../stage/geometry.js";
+import { arcLine, isClearOf, labelBox, placeOf, trayPlace } from "./layout.js";
+import { MOST_TRAY, ringText, severalTokens } from "./shapes.js";
+/** @import { RingScene } from "./types.js" */
+
+const MOST_RING_LANES = 8;
+const NAME_SPOTS = 72;
+
+/** @param {RingScene} scene */
+export const hasRingLanes = ({ model, many }) => !many && severalTokens(model) && model.nodes.size <= MOST_RING_LANES;
+
+/** The arcs that a server owns, as one path `out` px from the ring. */
+export function ownedArcs(room, model, server, out = 0) {
+  return model.arcs.filter(({ id }) => id === server).map(({ position, part }) => arcLine(room, position / model.size - part, position / model.size, out)).join("");
+}
+
+/**
+ * Each server's arcs on a circle of its own. Its name stands on that circle, as near to the top as the arcs allow.
+ * @param {RingScene} scene
+ */
+export function ringLaneShapes(doc, { room, model, focus }) {
+  const pitch = Math.min(15, (room.r - 30) / model.nodes.size);
+  const taken = [];
+  const lanes = [...model.nodes.keys()].map((id, i) => ({ id, out: -pitch * (i + 1) })).filter(({ id }) => model.states.get(id) === "up");
+  const named = lanes.map(({ id, out }) => {
+    const arcs = model.arcs.filter((arc) => arc.id === id);
+    const apart = (a, b) => Math.abs(((a - b + 1.5) % 1) - 0.5);
+    const free = (part) => Math.min(14, ...arcs.map((arc) => (apart(part, arc.position / model.size - arc.part / 2) - arc.part / 2) * 2 * Math.PI * (room.r + out)));
+    const worth = (part) => free(part) - apart(part, 0) - 4 * Math.abs(Math.sin(2 * Math.PI * part));
+    const spots = Array.from({ length: NAME_SPOTS }, (_, i) => i / NAME_SPOTS).sort((a, b) => worth(b) - worth(a)).map((part) => placeOf(room, part, out));
+    const at = spots.find((spot) => isClearOf(taken, labelBox(spot, id, true))) ?? spots[0];
+    taken.push(labelBox(at, id, true));
+    return s(doc, "g", { "data-lane": id }, ringText(doc, { x: at.x, y: at.y + 4 }, id, "ds-b ds-halo"));
+  });
+  return [...lanes.map(({ id, out }) => s(doc, "g", { "data-lane": id },
+    s(doc, "circle", { class: "ds-ring-lane", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r + out) }),
+    s(doc, "path", { class: `ds-token-arc${id === focus ? " is-chosen" : ""}`, d: ownedArcs(room, model, id, out) }))), ...named];
+}
+
+/**
+ * Without a ring, each server has a row of the keys that it holds. Copies of one key stand above each other.
+ * @param {RingScene} scene
+ */
+export function keyRowShapes(doc, { room, model }) {
+  const ids = model.rest.slice(0, MOST_TRAY);
+  const all = [...new Set(ids.flatMap((id) => model.nodes.get(id).keys))].sort((a, b) => a - b);
+  const [left, right] = [62, room.width - 76];
+  const places = new Map(all.map((key, i) => [key, fix(left + ((i + 0.5) * (right - left)) / all.length)]));
+  return ids.flatMap((id, i) => {
+    const { y, named } = trayPlace(room, i, ids.length);
+    const { keys } = model.nodes.get(id);
+    return [s(doc, "path", { class: "ds-ring-lane", d: `M${left} ${fix(y)}H${fix(right)}` }),
+      s(doc, "path", { class: "ds-ring-keys", d: keys.map((key) => `M${places.get(key)} ${fix(y - 6)}v12`).join("") }),
+      ...(named ? [ringText(doc, { x: right + 10, y: y + 4, anchor: "start" }, countText(keys.length, "key"), "ds-s")] : [])];
+  });
+}
