@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from .plot_style import INK, STYLE
 from .published import DATA
 from .raft_elections import Elections, FreshTimers, LeaderCrash, Setup, measure
 
@@ -22,7 +23,7 @@ LOOKS = (
     ("#009E73", "-.", "^"),
     ("#CC79A7", ":", "D"),
     ("#56B4E9", (0, (5, 1, 1, 1, 1, 1)), "v"),
-    ("#000000", (0, (1, 1)), "X"),
+    (INK, (0, (1, 1)), "X"),
     ("#E69F00", (0, (8, 2)), "P"),
 )
 
@@ -105,7 +106,7 @@ def plot_elections(measured: Sequence[Elections]) -> Any:
     paper = published()
     looks = {id(elections): LOOKS[i % len(LOOKS)] for i, elections in enumerate(measured)}
     panels = _panels(measured)
-    with plt.style.context("default"):
+    with plt.style.context(STYLE):
         figure, axes = plt.subplots(
             len(panels), 1, figsize=(7.5, 3.4 * len(panels) + 0.4), squeeze=False, layout="constrained"
         )
@@ -121,9 +122,9 @@ def plot_elections(measured: Sequence[Elections]) -> Any:
             )
             if scale == "log":
                 axis.xaxis.set_major_formatter("{x:,.0f}")
-            axis.grid(color="#dddddd", linewidth=0.6)
-            axis.legend(title="timeouts (ms)", loc="lower right", framealpha=1, handlelength=4)
-        figure.supxlabel("Lines: this simulation. Markers: Ongaro 2014.", fontsize=9, x=0.02, ha="left")
+            axis.grid()
+            axis.legend(title="timeouts (ms)", loc="lower right", handlelength=4)
+        figure.supxlabel("Lines: this simulation. Markers: Ongaro 2014.", fontsize=11, x=0.02, ha="left")
         plt.close(figure)  # whoever asked for it shows it, once
     return figure
 
@@ -161,7 +162,7 @@ def _draw(
             marker=marker,
             markersize=5,
             linestyle="none",
-            markerfacecolor="white",
+            markerfacecolor="none",
             zorder=3,
         )
     axis.plot(
@@ -171,7 +172,7 @@ def _draw(
         linestyle=style,
         linewidth=1.6,
         label=label,
-        markerfacecolor="white",
+        markerfacecolor="none",
         marker=marker if paper else None,
         markersize=5,
     )

@@ -14,8 +14,9 @@ from .election_figures import LOOKS
 from .gossip import rumour
 from .kademlia_hops import hops
 from .pbs import TRACES, measure
+from .plot_style import INK, STYLE
 
-PAPER = {"linestyle": "none", "markerfacecolor": "white", "markersize": 7, "zorder": 3}
+PAPER = {"linestyle": "none", "markerfacecolor": "none", "markersize": 7, "zorder": 3, "clip_on": False}
 
 
 @contextmanager
@@ -23,17 +24,23 @@ def _panels(number: int, note: str) -> Any:
     """A figure with panels side by side, and a line below that says what is whose."""
     import matplotlib.pyplot as plt
 
-    with plt.style.context("default"):
+    with plt.style.context(STYLE):
         figure, axes = plt.subplots(
-            1, number, figsize=(7.5 if number > 1 else 6, 3.6), squeeze=False, layout="constrained"
+            1, number, figsize=(8.5 if number > 1 else 7, 4.2), squeeze=False, layout="constrained"
         )
         yield figure, axes[0]
         for axis in axes[0]:
-            axis.grid(color="#dddddd", linewidth=0.6)
-            if axis.get_legend_handles_labels()[0]:
-                axis.legend(framealpha=1, fontsize=8)
-        figure.supxlabel(note, fontsize=9, x=0.02, ha="left")
+            axis.grid()
+        lines, labels = axes[0][0].get_legend_handles_labels()
+        if lines:
+            figure.legend(lines, labels, loc="outside upper center", ncols=len(lines))
+        figure.supxlabel(note, fontsize=11, x=0.02, ha="left")
         plt.close(figure)  # whoever asked for it shows it, once
+
+
+def _from_zero(axis: Any) -> None:
+    """Starts the y axis at 0 and leaves room for the highest marker."""
+    axis.set_ylim(0, 1.08 * axis.dataLim.y1)
 
 
 def figure_pbs(
@@ -49,6 +56,8 @@ def figure_pbs(
     Returns:
         A matplotlib Figure; the markers are the paper's times for 99.9 %.
     """
+    import numpy as np
+
     with _panels(1, "Lines: this simulation. Markers: Bailis et al. 2012, table 4, 99.9 %.") as (figure, (axis,)):
         for name, (colour, style, marker) in zip(traces, LOOKS, strict=False):
             measured = measure(TRACES[name], trials=trials, seed=seed)
@@ -58,8 +67,11 @@ def figure_pbs(
             paper = published.pbs(name).get((1, 1))
             if paper:
                 axis.plot(paper["t_visibility_ms"], 99.9, color=colour, marker=marker, **PAPER)
-        axis.set(xscale="log", xlabel="read begins so long after the commit (ms)")
-        axis.set(ylabel="reads that see the write (%)", ylim=(25, 101))
+        axis.set(xscale="log", xlabel="time from the commit to the start of the read (ms)")
+        # Each further nine gets the same room, so that 99.9 % stands apart from 100 %.
+        axis.set_yscale("function", functions=(lambda y: -np.log10(np.maximum(100 - y, 1e-4)), lambda y: 100 - 0.1**y))
+        axis.set(ylabel="reads that see the write (%)", ylim=(0, 99.99), yticks=(0, 50, 90, 99, 99.9, 99.99))
+        axis.yaxis.set_major_formatter("{x:g}")
         axis.xaxis.set_major_formatter("{x:g}")
     return figure
 
@@ -82,10 +94,11 @@ def figure_paths(exponents: Sequence[int] = range(3, 14), *, keys_per_node: int 
             [abs(path.percentile(percent) - path.mean) for path in measured] for percent in (1, 99)
         )
         axis.errorbar(sizes, means, (low, high), color=LOOKS[0][0], marker="o", markersize=4, capsize=3, label="mean")
-        axis.plot(sizes, [log2(size) / 2 for size in sizes], color="#000000", linestyle=":", label="half of log2 N")
+        axis.plot(sizes, [log2(size) / 2 for size in sizes], color=INK, linestyle=":", label="half of log2 N")
         paper = published.chord("paths", "middle")
-        axis.plot(paper.keys(), paper.values(), color="#000000", marker="D", label="paper", **PAPER)
-        axis.set(xscale="log", xlabel="nodes N", ylabel="hops", ylim=(0, None))
+        axis.plot(paper.keys(), paper.values(), color=INK, marker="D", label="paper", **PAPER)
+        axis.set(xscale="log", xlabel="nodes N", ylabel="hops")
+        _from_zero(axis)
     return figure
 
 
@@ -107,7 +120,8 @@ def figure_virtual_nodes(
             axis.plot(points, line, color=colour, linestyle=style, label=label)
             paper = published.chord("virtual-nodes", name)
             axis.plot(paper.keys(), paper.values(), color=colour, marker=marker, **PAPER)
-        axis.axhline(1, color="#000000", linewidth=0.8)
+        axis.set_xticks(points)
+        axis.axhline(1, color=INK, linewidth=0.8)
         axis.set(xlabel="points of each node on the ring", ylabel="keys of a node, times the mean", ylim=(-0.1, None))
     return figure
 
@@ -128,7 +142,8 @@ def figure_failures(
             axis.plot(shares, [getattr(one, name) for one in measured], color=colour, linestyle=style)
             paper = published.chord("without-stabilisation", name)
             axis.plot(paper.keys(), paper.values(), color=colour, marker=marker, **PAPER)
-            axis.set(xlabel="share of the nodes that failed", ylabel=f"{name} of a lookup, mean", ylim=(0, None))
+            axis.set(xlabel="share of the nodes that failed", ylabel=f"{name} of a lookup, mean")
+            _from_zero(axis)
     return figure
 
 
@@ -152,8 +167,9 @@ def figure_hops(
         for k, (colour, style, marker) in zip(sizes, LOOKS, strict=False):
             line = [hops(size, k, lookups=lookups, seed=seed).mean for size in nodes]
             axis.plot(nodes, line, color=colour, linestyle=style, marker=marker, label=f"k = {k}")
-        axis.plot(nodes, [log2(size) / 2 for size in nodes], color="#000000", linestyle=":", label="half of log2 N")
-        axis.set(xscale="log", xlabel="nodes N", ylabel="hops, mean", ylim=(0, None))
+        axis.plot(nodes, [log2(size) / 2 for size in nodes], color=INK, linestyle=":", label="half of log2 N")
+        axis.set(xscale="log", xlabel="nodes N", ylabel="hops, mean")
+        _from_zero(axis)
     return figure
 
 

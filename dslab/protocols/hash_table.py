@@ -24,7 +24,7 @@ class Server(Node):
     """A table of buckets: "x=1" puts, "x" gets, "-x" deletes; a get or delete answers with the value, or None."""
 
     shows = ("buckets", "size")
-    shown_as = ("messages",)
+    shown_as = ("buckets",)
 
     def on_start(self):
         self.buckets: list[list] = [[] for _ in range(BUCKETS)]  # of entries [key, value]

@@ -372,7 +372,7 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
             return {
                 **answer,
                 "wrong": i,
-                "text": f"{who} did this after something that comes later here: {ops[late[0]]['says']}.",
+                "text": f"{who} did another operation first, so that one must come earlier: {ops[late[0]]['says']}.",
             }
         state = table["steps"][state][i]
         if state < 0:
@@ -388,7 +388,9 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
         return {**answer, "text": "Give each operation the moment at which it takes effect."}
     if missing:
         return {**answer, "text": f"{len(order)} placed, {missing} to go; every answer fits so far."}
-    return {**answer, "done": True, "text": "It works: in this order every answer fits."}
+    letters = "".join(ops[i].get("name", "") for i in order)
+    named = f'the order "{letters}"' if letters else "this order"
+    return {**answer, "done": True, "text": f"It works: in {named} every answer fits."}
 
 
 def _says(op: Mapping[str, Any]) -> str:

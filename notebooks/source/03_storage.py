@@ -386,13 +386,14 @@ from dslab.protocols.consistent_hashing import placement_steps, placement_steps_
 # %% [markdown] name="placement-table-task" tags=["play"]
 # ### Play
 #
-# A table on *one* node first. It has buckets, and a key's bucket is its hash modulo their number. Write keys until the
-# table grows (`a=1`, `b=2`, ...): how many of them change their bucket when it does?
+# We begin with a hash table on *one* server. A key's bucket is its hash modulo the number of buckets. Open the tab
+# *Buckets*: eight keys fill the four buckets, and the next key makes the table grow. Click *Request*, write `a=1`, and
+# press play. How many of the eight keys change their bucket?
 
 # %% name="placement-table" tags=["play"]
 Lab(hash_table.cluster(), seed=1, schedule=[
     {"at": 20 * i, "do": "request", "command": f"k{i}={i}"} for i in range(1, 9)],
-    until=600, start=150, title="A table")
+    until=600, start=250, title="A table")
 
 # %% [markdown] name="placement-predict-task" tags=["predict"]
 # ### Predict

@@ -115,7 +115,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     page.keyboard.press("Tab")
     page.locator("[data-op='3']").focus()
     page.keyboard.press("ArrowLeft")
-    expect(said).to_have_text("It works: in this order every answer fits.")
+    expect(said).to_have_text('It works: in the order "ADCB" every answer fits.')
     expect(root).to_have_attribute("data-done", "true")
     chart = HistoryChart(OPERATIONS, puzzle=True)
     chart.placed = page.evaluate("() => window.state.placed")
@@ -123,7 +123,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     page.get_by_role("button", name="Clear").click()
     expect(root).to_have_attribute("data-done", "false")
     page.get_by_role("button", name="No order fits").click()
-    expect(page.get_by_text("There is one that does. Keep looking.")).to_be_visible()
+    expect(page.get_by_text("There is an order that fits. Keep looking.")).to_be_visible()
 
 
 def test_the_chip_opens_the_operations_and_they_lead_to_events(page: Page, pages: Path):
@@ -172,7 +172,7 @@ def test_versions_quorums_and_the_repair(page: Page, pages: Path):
     expect(page.locator(".ds-version.is-older")).to_have_count(1)
     expect(page.locator(".ds-call.is-shared").first).to_be_visible()
     expect(page.locator(".ds-repairs svg")).to_have_attribute("aria-label", "n2 repairs n3")
-    expect(page.locator(".ds-inset-note")).to_contain_text("Read and write met at n2")
+    expect(page.locator(".ds-inset-note")).to_contain_text("n2 stored the write of 2 and answered the read")
     expect(page.locator(".ds-headline")).to_have_text("n2 reads 2 for x")
     page.locator(".ds-versions [data-row]").first.focus()
     page.keyboard.press("ArrowDown")
@@ -184,7 +184,7 @@ def test_the_lattice_of_states(page: Page, pages: Path):
     """While they are apart there are two states, and above them what merging would give."""
     open_page(page, pages, "merge")
     expect(page.locator(".ds-card.is-join")).to_have_count(1)
-    expect(page.locator(".ds-inset-note")).to_contain_text("merging gives both")
+    expect(page.locator(".ds-inset-note")).to_contain_text("each seen an update that the other has not")
     expect(page.locator(".ds-lattice")).to_have_attribute(
         "aria-label", re.compile("all merged, which nobody holds yet includes")
     )

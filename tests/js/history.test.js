@@ -72,7 +72,7 @@ test("a pending operation need not be placed, a failed one cannot, and program o
   assert.deepEqual(rangeOf(open, 3), [4, 10]);
   const loose = chart({ table: { ...table, rule: "program" } });
   assert.deepEqual(rangeOf(loose, 3), [0, 10]);
-  assert.match(judgePoints(loose, { 1: 1, 0: 2 }).text, /^c1 did this after something that comes later here/);
+  assert.match(judgePoints(loose, { 1: 1, 0: 2 }).text, /^c1 did another operation first/);
 });
 
 test("keys have one stop in each part of an interval between others' ends and points", () => {
@@ -155,14 +155,16 @@ test("the widget: points survive in the model, a false claim is refused, a true 
   assert.equal(root.dataset.done, "false");
   assert.equal(root.querySelectorAll(".ds-hist-point").length, 1, "the order that is asked for is not shown");
   root.querySelector(".ds-hist-tools button").click();
-  assert.match(root.textContent, /There is one that does/);
+  assert.match(root.textContent, /There is an order that fits/);
   model.set("placed", { 0: 2, 3: 4.5, 2: 5.5, 1: 8 });
   assert.equal(root.dataset.done, "true");
   model.set("chart", chart({ table, verdict: "violation", stuck: 1, smallest: [1, 2, 3], order: [], points: null, values: [], why: "nothing fits" }));
   model.set("placed", {});
   root.querySelector(".ds-hist-tools button").click();
-  assert.match(root.textContent, /That is so: no order fits/);
-  assert.ok(root.querySelector(".is-stuck"));
+  assert.match(root.textContent, /Right: no order fits/);
+  assert.equal(root.querySelector(".is-stuck, .is-part, .ds-wrong"), null, "no proof is given away, and nothing is red");
+  assert.doesNotMatch(root.textContent, /nothing fits/);
+  assert.equal(root.dataset.done, "true");
   stop();
   assert.equal(el.children.length, 0);
 });
@@ -181,7 +183,7 @@ test("in the lab: a chip's property, the branch's own chart or Python's, and the
   const view = createHistoryView(ctx);
   document.body.replaceChildren(view.el);
   view.update(ctx.store.trace.frameAt(7));
-  assert.match(view.el.textContent, /at work/);
+  assert.match(view.el.textContent, /being checked/);
   await null;
   await null;
   assert.deepEqual(sent, [["history", { branch: "A", property: "linear" }]]);

@@ -67,7 +67,7 @@ test("a value is chosen by a majority in one ballot, at the event of the last vo
   assert.deepEqual(third.marks.map(({ state }) => state), ["open", "open", "accepted"]);
   assert.equal(third.dead, false);
   assert.match(ballotSentence(at(8)).text, /`y` is chosen: 2 of 3 accepted it in ballot 2 of n2/);
-  assert.match(ballotSentence(at(3)).text, /at most 1 of 3 accepted one ballot, 2 must/);
+  assert.match(ballotSentence(at(3)).text, /2 of 3 must accept one ballot, and so far 1 did/);
 });
 
 test("against brute force: chosen are exactly the ballots that a majority accepted up to the event", () => {
@@ -170,7 +170,7 @@ test("phases: k of 2f+1 per digest, the primary's pre-prepare stands for its pre
 
 test("two digests committed for one number are said as what is wrong", () => {
   const trace = traceOf(PBFT, PBFT.servers.map((id, i) => [id, { view: 0, slots: { 1: slot(i < 2 ? "aa" : "bb", "committed") } }]));
-  assert.match(view(createPhasesView, PBFT, trace).text(".ds-wrong")[0], /Two digests committed for number 1: A at n1, n2; B at n3, n4/);
+  assert.match(view(createPhasesView, PBFT, trace).text(".ds-wrong")[0], /Two different requests were committed as number 1: A at n1, n2; B at n3, n4/);
 });
 
 test("worst states: odd fields and nothing at all are drawn without an error", () => {

@@ -62,8 +62,8 @@ test("truncated entries are ghosts only on the event that removed them", () => {
 test("a committed entry of the leader's own term says so", () => {
   const { nodes } = at(25);
   const note = commitNote(nodes, "n3", 7, { stations: branch.stations, commitTerm: 4 });
-  assert.equal(note.title, "Entry 7 is committed:");
-  assert.equal(note.text, "on 3 of 5, and of the leader’s own term. n1’s 7 conflicts with it and cannot win.");
+  assert.equal(note.title, "Entry 7 is committed.");
+  assert.equal(note.text, "It is on 3 of 5 servers, and it is from the leader’s own term. n1’s entry 7 conflicts with it and will be removed.");
   assert.deepEqual(note.holders, ["n3", "n4", "n5"]);
 });
 
@@ -72,13 +72,13 @@ test("an entry of an old term on a majority is not committed (§5.4.2)", () => {
   const old = [entry(1, "a"), entry(2, "b")];
   const nodes = [make("n1", 2, "leader", old, "crashed"), make("n2", 4, "follower", old), make("n3", 4, "candidate", old), make("n4", 4, "follower", old), make("n5", 3, "follower", [old[0]])];
   const note = commitNote(nodes, "n3", 2, { stations: [{ term: 2, leader: "n1" }] });
-  assert.equal(note.title, "Entry 2 is on 4 of 5 but not committed.");
-  assert.equal(note.text, "Its leader n1 crashed first; n3 may commit it only behind an entry of term {term:4} (§5.4.2).");
+  assert.equal(note.title, "Entry 2 is on 4 of 5 servers but not committed.");
+  assert.equal(note.text, "Its leader n1 crashed first. n3 may commit it only together with a later entry of term {term:4}.");
 });
 
 test("an entry short of a majority says how many more it needs", () => {
   const note = commitNote(at(25).nodes, "n3", 8, {});
-  assert.equal(note.title, "Entry 8 is on 2 of 5.");
+  assert.equal(note.title, "Entry 8 is on 2 of 5 servers.");
   assert.equal(note.text, "n3 may commit it when 1 more server holds it.");
 });
 
@@ -148,5 +148,5 @@ test("a leader without the entry will replace it", () => {
   const make = (id, term, role, log) => ({ id, status: "up", fields: { term, role, log, commit_index: 0 } });
   const nodes = [make("n1", 1, "leader", [entry(1, "a")]), make("n2", 2, "leader", []), make("n3", 2, "follower", [])];
   const note = commitNote(nodes, "n1", 1, { stations: [{ term: 1, leader: "n1" }] });
-  assert.equal(note.text, "Its leader n1 is behind the times; n2 leads term {term:2} without it and will replace it.");
+  assert.equal(note.text, "Its leader n1 has an old term. n2 leads term {term:2} without it and will replace it.");
 });

@@ -70,13 +70,13 @@ test("the newest request gives the key; quorums meet where both were answered; w
   assert.deepEqual(model.shared, ["n2"]);
   const cells = model.read.cells.map(({ state, behind, repaired }) => [state, behind, repaired]);
   assert.deepEqual(cells, [["promised", false, false], ["accepted", false, false], ["accepted", true, true]]);
-  assert.match(quorumSentence(model), /met at n2: the read heard of `2`/);
+  assert.match(quorumSentence(model), /n2 stored the write of `2` and answered the read/);
   assert.deepEqual(storesOf(specOf({ a: ["role"], b: ["hints"] })), ["b"]);
 });
 
 test("quorums that do not meet are told with their sizes, a request under way with what it still needs", () => {
   const apart = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], need: 1 } } }], ["n3", { reads: { r: { ...read, answers: { n3: [[1, "n1"], "1"] }, need: 1, repairs: [] } } }]];
-  assert.match(quorumSentence(quorumModel(...at(three, apart))), /nobody who had stored the write\. 1 \+ 1 is not more than 3\./);
+  assert.match(quorumSentence(quorumModel(...at(three, apart))), /No replica that answered the read has confirmed the write\. 1 \+ 1 is not more than 3\./);
   const going = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], state: "going" } } }]];
   assert.match(quorumSentence(quorumModel(...at(three, going))), /The write waits: 1 of 2 have stored it/);
   const failed = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], state: "failed" } } }]];
@@ -100,7 +100,7 @@ test("siblings stand in halves, and a hint says for whom it is kept", () => {
   const split = [["n1", { siblings: { x: [[{ n1: 1 }, "a"], [{ n2: 1 }, "b"]] } }], ["n2", { siblings: { x: [[{ n1: 1 }, "a"]] } }], ["n3", { siblings: {}, hints: { n2: { x: [[1, "n1"], "a"] } } }]];
   const model = quorumModel(...at(three, split));
   assert.equal(model.split, true);
-  assert.match(quorumSentence(model), /^Siblings/);
+  assert.match(quorumSentence(model), /^These versions are siblings/);
   const { el } = view(createQuorumView, three, split);
   assert.equal(el.querySelectorAll(".is-split .ds-version").length, 2);
   assert.match(el.querySelector(".ds-hint").textContent, /n2: a/);
@@ -136,7 +136,7 @@ test("replicas that have seen the same are one state; above stands what includes
 test("the same updates and different values is what must never be", () => {
   const model = mergeModel(...at(four, [replica("n1", { n1: 1 }, ["a"]), replica("n2", { n1: 1 }, []), replica("n3", { n1: 1 }, ["a"]), replica("n4", {}, [])]));
   assert.equal(mergeSentence(model).wrong, true);
-  assert.match(mergeSentence(model).text, /n1 and n2 have seen the same updates and differ: `\[a\]`, `\[\]`/);
+  assert.match(mergeSentence(model).text, /n1 and n2 have seen the same updates, but they hold `\[a\]` and `\[\]`/);
   const { el } = view(createMergeView, four, [replica("n1", { n1: 1 }, ["a"]), replica("n2", { n1: 1 }, []), replica("n3", {}, []), replica("n4", {}, [])]);
   assert.ok(el.querySelector(".ds-card.is-torn") && el.querySelector(".ds-wrong"));
   assert.match(el.querySelector(".ds-lattice").getAttribute("aria-label"), /n1, n2 includes n3, n4/);
@@ -155,7 +155,7 @@ test("a class that does not count is followed by its messages: an update is one'
   assert.deepEqual(seenHistory(trace, plain).at(-1), { event: 6, node: "n3", seen: { n1: 1, n2: 1 } });
   const model = mergeModel(trace, trace.frameAt(6), plain);
   assert.deepEqual(model.replicas.map(({ seen }) => seen), [{ n1: 1 }, { n1: 1, n2: 1 }, { n1: 1, n2: 1 }]);
-  assert.match(mergeSentence(model).text, /n2, n3 have seen everything; n1 is behind/);
+  assert.match(mergeSentence(model).text, /n2 and n3 have seen every update\. n1 is behind/);
   assert.deepEqual(model.spread.heard.map(({ node }) => node), ["n2", "n3"]);
 });
 
@@ -190,8 +190,8 @@ test("a chain stands in its own order, what is known to be at the tail is solid,
   const link = (node, role, hist, acknowledged) => [node, { role, number: 2, chain, hist, acknowledged }];
   const all = [link("n1", "tail", [["c1", 1, "x=1"]], 1), ["n2", { role: "middle", number: 1, chain: [["n2", 1]], hist: [], acknowledged: 0 }], link("n3", "head", [["c1", 1, "x=1"], ["c1", 2, "x=2"]], 1)];
   const model = chainModel(at(spec, all)[1], spec);
-  assert.deepEqual(model.rows.map(({ id, role }) => [id, role]), [["n3", "head"], ["n1", "tail"], ["n2", "not in it"]]);
-  assert.equal(chainSentence(model), "1 update is on the way down; only what n1 has may be answered.");
+  assert.deepEqual(model.rows.map(({ id, role }) => [id, role]), [["n3", "head"], ["n1", "tail"], ["n2", "outside"]]);
+  assert.equal(chainSentence(model), "1 update is on the way to the tail. Clients see an update only once n1 has it.");
   const { el } = view(createChainView, spec, all);
   assert.deepEqual([...el.querySelectorAll("tbody tr")].map((row) => [row.querySelectorAll(".is-newest").length, row.querySelectorAll(".is-older").length]), [[1, 1], [1, 0], [0, 0]]);
   for (const odd of [null, 3, "x", [], {}, [null], [["n1"]], [[null, 1]]]) {
@@ -207,11 +207,11 @@ test("primary and backup: the newest view counts, what both have run is solid, a
   const server = (node, role, view, run, ready, tag = [2, 1]) => [node, { role, view, run, tag, ready }];
   const all = [["v", { view: [2, "n1", "n2"], at_work: 2, silent: {} }], server("n1", "primary", [2, "n1", "n2"], 1, true), server("n2", "backup", [2, "n1", "n2"], 2, false), server("n3", "idle", [1, "n1", null], 0, false, [0, 0])];
   const said = (changed) => pairSentence(pairModel(at(spec, all.map((item) => changed[item[0]] ?? item))[1], spec));
-  assert.equal(said({}), "View 2: n2 has run 1 operation of which n1 has not heard; then n1 answers.");
-  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, true) }), "View 2: What n1 answers, n2 has run before.");
-  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, false) }), "View 2: n2 does not have all that n1 has yet, so n1 answers nobody.");
-  assert.equal(said({ v: ["v", { view: [3, "n2", null], at_work: 2, silent: {} }], n2: server("n2", "primary", [3, "n2", null], 2, true, [3, 1]) }), "View 3: n2 is primary and has no backup: nobody could take its place. n1 still takes itself for the primary of view 2.");
-  assert.equal(said({ v: ["v", { view: [0, null, null], at_work: 0, silent: {} }], n1: server("n1", "idle", [0, null, null], 0, false), n2: server("n2", "idle", [0, null, null], 0, false), n3: server("n3", "idle", [0, null, null], 0, false) }), "Nobody is primary yet.");
+  assert.equal(said({}), "View 2: n2 has run 1 operation ahead of n1. n1 answers when it hears of that.");
+  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, true) }), "View 2: n2 runs each operation before n1 answers the client.");
+  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, false) }), "View 2: n2 has not confirmed its copy of the data yet, so n1 answers no client.");
+  assert.equal(said({ v: ["v", { view: [3, "n2", null], at_work: 2, silent: {} }], n2: server("n2", "primary", [3, "n2", null], 2, true, [3, 1]) }), "View 3: n2 is primary and has no backup, so no server could take its place. n1 still believes that it is the primary of view 2.");
+  assert.equal(said({ v: ["v", { view: [0, null, null], at_work: 0, silent: {} }], n1: server("n1", "idle", [0, null, null], 0, false), n2: server("n2", "idle", [0, null, null], 0, false), n3: server("n3", "idle", [0, null, null], 0, false) }), "There is no primary yet.");
   const { el } = view(createPairView, spec, all);
   const rows = [...el.querySelectorAll("tbody tr")].map((row) => [row.querySelector("[data-row]").dataset.row, row.querySelectorAll(".is-newest").length, row.querySelectorAll(".is-older").length]);
   assert.deepEqual(rows, [["v", 1, 0], ["n1", 2, 0], ["n2", 2, 1], ["n3", 0, 1]]);

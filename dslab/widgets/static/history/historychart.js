@@ -26,6 +26,7 @@ import { historyPicture } from "./historypicture.js";
  * @typedef {object} HistoryLook
  * @property {number} [width] px
  * @property {boolean} [small]
+ * @property {boolean} [quiet] no verdict stands above the picture
  * @property {number | null} [selected] an operation
  * @property {number | null} [cursor] in the chart's units
  * @property {boolean} [follow] keep the cursor in view
@@ -88,6 +89,7 @@ export function createHistoryChart(ctx, on) {
     const wrong = shown.verdict === "violation";
     status.className = `ds-hist-status${wrong ? " ds-wrong" : ""}${judged?.done ? " is-done" : ""}`;
     status.replaceChildren(...[wrong && ctx.icon("cross"), judged?.done && ctx.icon("check"), h(doc, "span", {}, markup(doc, judged ? judged.text : verdictText(shown)))].filter(Boolean));
+    status.hidden = Boolean(view.quiet);
     const { selected } = view;
     const told = selected !== null && selected !== undefined && shown.operations[selected] && !shown.hidden?.has(selected);
     facts.replaceChildren(...(told ? [factsOf(shown, selected, view.clock), ...(on.links?.(selected) ?? []).flatMap((link) => [" ", link])] : []));

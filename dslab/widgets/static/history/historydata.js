@@ -69,7 +69,7 @@ export function judgePoints(chart, placed) {
   for (const [k, i] of order.entries()) {
     const earlier = table.rule === "program" ? order.slice(k + 1).find((j) => operations[j].lane === operations[i].lane && operations[j].from < operations[i].from) : undefined;
     const fail = (text) => ({ order, values, wrong: i, missing, done: false, text });
-    if (earlier !== undefined) return fail(`${chart.lanes[operations[i].lane]} did this after something that comes later here: ${operations[earlier].says}.`);
+    if (earlier !== undefined) return fail(`${chart.lanes[operations[i].lane]} did another operation first, so that one must come earlier: ${operations[earlier].says}.`);
     const next = table.steps[state]?.[i] ?? -1;
     if (next < 0) return fail(`${sentence(operations[i].says)} cannot be number ${k + 1}: ${k ? `after ${sentence(operations[order[k - 1]].says)}` : "at the beginning"} the value is ${values.at(-1) ?? table.states[0]}.`);
     state = next;
@@ -78,7 +78,8 @@ export function judgePoints(chart, placed) {
   const fine = { order, values, wrong: null, missing };
   if (!order.length) return { ...fine, done: false, text: "Give each operation the moment at which it takes effect." };
   if (missing) return { ...fine, done: false, text: `${order.length} placed, ${missing} to go; every answer fits so far.` };
-  return { ...fine, done: true, text: `It works: in this order every answer fits.` };
+  const letters = order.map((i) => operations[i].name ?? "").join("");
+  return { ...fine, done: true, text: `It works: in ${letters ? `the order "${letters}"` : "this order"} every answer fits.` };
 }
 
 const sentence = (says) => says.split(";")[0];

@@ -79,19 +79,19 @@ export function createHistoryView(ctx) {
     chart.el.hidden = !fine;
     empty.hidden = fine;
     if (!fine) {
-      empty.textContent = whole?.error ?? "The checker is at work.";
+      empty.textContent = whole?.error ?? "The operations are being checked.";
       return;
     }
     const until = Math.max(seen.get(store.branch.id) ?? -1, frame.event);
     seen.set(store.branch.id, until);
     const width = roomOf(el) - 30;
-    known = knownChart(whole, until, whole.broken ?? null);
+    known = knownChart(whole, until, store.asking ? Infinity : whole.broken ?? null);
     if (selected !== null && (!known.operations[selected] || known.hidden.has(selected))) selected = null;
-    const look = JSON.stringify([wish.name, store.branch.id, store.branch.until_us, until, width, selected, store.layout]);
+    const look = JSON.stringify([wish.name, store.branch.id, store.branch.until_us, until, width, selected, store.layout, store.asking]);
     const at = unitsAt(known.marks, frame.event, frame.time_us);
     if (look === shown) return chart.tick(at);
     shown = look;
-    return chart.update(known, { width, small: store.layout === "small", selected, cursor: at, clock: timeOf, follow: true });
+    return chart.update(known, { width, small: store.layout === "small", selected, cursor: at, clock: timeOf, follow: true, quiet: store.asking });
   }
 
   const timeOf = (event) => `${clockText(store.trace.time(Math.min(event, store.trace.n - 1)))} s`;

@@ -20,10 +20,10 @@ export function renderHistory({ model, el }) {
   const chart = createHistoryChart(ctx, { select, place });
   const none = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: claim }, "No order fits");
   const clear = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: () => write("placed", {}) }, icon(doc, "undo"), "Clear");
-  const hint = h(doc, "span", { class: "ds-quiet" }, "Drag along an interval, or focus it and use the arrow keys; Delete takes a point away.");
+  const hint = h(doc, "span", { class: "ds-quiet" }, "Drag along a bar, or focus it and use the arrow keys. Delete removes its point.");
   const tools = h(doc, "div", { class: "ds-hist-tools", hidden: !puzzle() }, none, clear, hint);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
-  const answer = h(doc, "p", { class: "ds-hist-head", hidden: true });
+  const answer = h(doc, "p", { class: "ds-hist-status ds-hist-answer", hidden: true });
   root.append(...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, live);
   el.append(root);
   let width = 640;
@@ -46,9 +46,10 @@ export function renderHistory({ model, el }) {
     write("placed", units === null ? rest : { ...rest, [i]: units });
   }
 
-  // The claim ends the puzzle where it is true; where it is not, it says so and no more.
+  // A claim is told right or wrong and no more: the proof is still the reader's to find.
   function claim() {
     claimed = true;
+    if (model.get("chart").verdict === "violation") write("placed", {});
     draw();
     speaker.say(answer.textContent);
   }
@@ -57,9 +58,10 @@ export function renderHistory({ model, el }) {
     const whole = model.get("chart");
     const right = claimed && whole.verdict === "violation";
     answer.hidden = !claimed;
-    answer.textContent = right ? "That is so: no order fits." : "There is one that does. Keep looking.";
+    answer.replaceChildren(...right ? [icon(doc, "check"), h(doc, "span", {}, h(doc, "b", {}, "Right: no order fits."), " To prove it, find the operations that cannot all have happened.")]
+      : ["There is an order that fits. Keep looking."]);
     const look = { width: width - 30, small: mode === "small", selected: model.get("selected") ?? null };
-    if (puzzle() && !right) look.placed = { ...model.get("placed") };
+    if (puzzle()) Object.assign(look, { placed: right ? {} : { ...model.get("placed") }, quiet: right });
     chart.update(whole, look);
     root.setAttribute("data-done", String(right || (puzzle() && judgePoints(whole, model.get("placed") ?? {}).done)));
   }

@@ -129,7 +129,7 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const way = (k) => `${typeWords(messages.type(k))} ${messages.from(k)} → ${messages.to(k)}`;
     const worst = orphans[0];
     return [h(doc, "p", {}, h(doc, "b", { class: consistent ? null : "ds-danger-text" }, consistent ? "A consistent cut. " : "Not consistent. "),
-      consistent ? "Whatever was received inside was sent inside."
+      consistent ? "Every message that was received before the cut was also sent before it."
         : `${messages.to(worst)} has received “${typeWords(messages.type(worst))}”, which ${messages.from(worst)} has not sent yet${orphans.length > 1 ? `; ${orphans.length - 1} more` : ""}.`),
     h(doc, "p", { class: "ds-quiet" }, channels.length ? `In the channels: ${listText(channels.slice(0, 3).map(way))}${channels.length > 3 ? ` and ${channels.length - 3} more` : ""}.` : "The channels are empty."),
     h(doc, "div", { class: "ds-gos" }, noteButton("To the cursor", () => {
@@ -143,7 +143,7 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const words = diffWords(trace, other.trace, other.diff, store.branch.id, other.id);
     const differ = stateDiff(frame, other.trace.frameAt(Math.max(0, model.otherCursor().event), model.otherCursor().us), store.branch.id, other.id);
     return [h(doc, "p", {}, h(doc, "b", {}, `${words.title} `), words.text), h(doc, "p", { class: "ds-quiet ds-st-told", title: differ }, differ),
-      lineOr(() => [h(doc, "p", { class: "ds-quiet ds-st-told" }, `Rhombs happen in one branch only; ${other.id} is dashed. Point at an event to read it.`)])];
+      lineOr(() => [h(doc, "p", { class: "ds-quiet ds-st-told" }, `A diamond is an event of only one branch. ${other.id} is dashed.`)])];
   }
 
   return { el: note, write, tellOf };

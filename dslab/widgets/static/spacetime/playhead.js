@@ -23,6 +23,7 @@ export function createSpacePlayhead({ doc, store }, model, camera, unveiled) {
     veil.hidden = late || unveiled();
     const at = Math.max(0, u) + camera.headRoom();
     now.style.transform = model.options.down ? `translate(0, ${spaceEm(at)})` : `translate(${spaceEm(at)}, 0)`;
+    now.style.setProperty("--ds-before", spaceEm(-Math.max(0, u)));      // the time stays clear of the heads
     setText(now.firstChild, clockText(store.cursor.time_us));
     const { width, height } = camera.room;
     Object.assign(veil.style, model.options.down

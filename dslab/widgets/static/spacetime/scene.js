@@ -64,7 +64,8 @@ export function createSpaceScene({ doc, store }, model, camera, choice, cut, the
       cone: path || second !== null ? null : cone, coneLanes: cone?.lanes, found, overlay: model.overlay, cut: judged && cut,
       tags: new Map(second !== null ? [[cone.event, "A"], [second, "B"]] : cone ? [[cone.event, ""]] : []),
       orphans: judged && new Set(judged.orphans), channels: judged && new Set(judged.channels),
-      broken: new Set((store.branch.verdicts ?? []).filter(({ status }) => status === "violated").map(({ event }) => event)),
+      asking: store.asking,
+      broken: new Set((store.asking ? [] : store.branch.verdicts ?? []).filter(({ status }) => status === "violated").map(({ event }) => event)),
     };
   }
 

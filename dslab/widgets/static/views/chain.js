@@ -21,7 +21,7 @@ export function chainModel(frame, spec) {
   const order = (newest?.fields.chain ?? []).map((item) => String(Array.isArray(item) ? item[0] : item));
   const place = ({ id }) => (order.includes(id) ? order.indexOf(id) : order.length);
   const rows = [...nodes].sort((a, b) => place(a) - place(b)).map(({ id, status, fields }) => ({
-    id, status, role: order.includes(id) ? String(fields.role ?? "") : "not in it", place: order.indexOf(id) + 1, number: fields.number ?? 0,
+    id, status, role: order.includes(id) ? String(fields.role ?? "") : "outside", place: order.indexOf(id) + 1, number: fields.number ?? 0,
     updates: (Array.isArray(fields.hist) ? fields.hist : []).map(textOf), acknowledged: Number.isInteger(fields.acknowledged) ? fields.acknowledged : 0,
   }));
   const links = rows.filter((row) => row.place);
@@ -32,9 +32,9 @@ export function chainModel(frame, spec) {
 export function chainSentence({ head, tail }) {
   if (!head) return "There is no chain yet.";
   const [at, done] = [head.updates.length, tail.updates.length];
-  if (!at) return `${head.id} orders updates, ${tail.id} answers.`;
-  if (done >= at) return `All ${at === 1 ? "of one update has" : `${at} updates have`} reached the tail, so every server of the chain has ${at === 1 ? "it" : "them"}.`;
-  return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way down; only what ${tail.id} has may be answered.`;
+  if (!at) return `${head.id} puts the updates in order, and ${tail.id} answers the clients.`;
+  if (done >= at) return `${at === 1 ? "The update has" : `All ${at} updates have`} reached the tail, so every server of the chain has ${at === 1 ? "it" : "them"}.`;
+  return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way to the tail. Clients see an update only once ${tail.id} has it.`;
 }
 
 /** A row per server, head first: solid with a thick lower edge is known to be at the tail, dashed may be sent again. */

@@ -13,15 +13,16 @@ parts.chat = {
   overlay: ({ spec }) => (spec.words?.chat ? stampOverlay(spec) : null),
 };
 
-function chatWindows(frame, { servers }) {
+function chatWindows(frame, { servers }, asking) {
   return [...frame.nodes.values()].filter(({ fields }) => "window" in fields).map(({ id, status, fields: shown }) => {
     const fields = status === "crashed" ? {} : shown;
     const texts = chatLines(fields.window).map(({ text }) => text);
     const lines = chatLines(fields.window).map((line, place) => {
+      if (asking) return line;
       const question = texts.indexOf(line.answers);
       return { ...line, wrong: question > place, remark: question > place ? "above its question" : line.answers && question < 0 ? "its question is missing" : "" };
     });
-    const held = chatLines(fields.held).map((line) => ({ ...line, held: true, remark: `held back${lackWords(lackFor(line, fields.clock, servers), id)}` }));
+    const held = chatLines(fields.held).map((line) => ({ ...line, held: true, remark: `held back${asking ? "" : lackWords(lackFor(line, fields.clock, servers), id)}` }));
     return { id, status, clock: fields.clock, texts, lines, held };
   });
 }
@@ -54,9 +55,10 @@ function createChatView(ctx) {
     h(doc, "p", {}, h(doc, "b", {}, `${id}'s window `), status !== "up" ? status : clock === undefined ? null : h(doc, "span", {}, "clock ", stamp(clock))),
     h(doc, "ol", {}, [...lines, ...held].map(lineItem)));
 
-  const view = insetView(ctx, "ds-chat-view", (frame) => chatWindows(frame, spec), (windows) => [
-    [h(doc, "div", { class: "ds-chat" }, windows.map(windowBox))],
-    [chatSentence(windows), windows.some(({ clock }) => isVectorStamp(clock)) && ` The numbers stand for ${listText(spec.servers)}.`],
+  const view = insetView(ctx, "ds-chat-view", (frame) => chatWindows(frame, spec, ctx.store.asking), (windows) => [
+    [h(doc, "div", { class: "ds-chat" }, windows.map(windowBox)),
+      windows.some(({ clock }) => isVectorStamp(clock)) && h(doc, "p", { class: "ds-quiet" }, `The numbers stand for ${listText(spec.servers)}.`)],
+    [chatSentence(windows)],
   ]);
   view.el.firstChild.tabIndex = 0;      // a long chat scrolls
   return view;

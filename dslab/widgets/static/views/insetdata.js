@@ -17,6 +17,9 @@ const DIGITS = /^\d+$/;
 const shows = (spec, id, names) => names.some((name) => (spec.fields?.[id] ?? []).includes(name));
 const serversWith = (spec, names) => (spec.servers ?? []).filter((id) => shows(spec, id, names));
 
+// What the running servers take for a quorum; `usual` where their class does not say.
+const quorumIn = (spec, usual) => Object.values(spec.quorums ?? {})[0] ?? usual;
+
 /** The insets that a system has something for. */
 export function insetsOf(spec) {
   const slots = serversWith(spec, ["slots"]);
@@ -62,7 +65,7 @@ export function ballotHistory(trace) {
 /** Acceptors, ballots and proposers at a frame, and what a majority has accepted in one ballot. */
 export function ballotModel(trace, frame, spec) {
   const ids = serversWith(spec, ACCEPTS);
-  const need = quorumOf(ids.length);
+  const need = quorumIn(spec, quorumOf(ids.length));
   const nodes = spec.servers.map((id) => frame.nodes.get(id));
   const ballots = new Map();
   const entered = (ballot) => ballots.get(ballot.key) ?? ballots.set(ballot.key, { ballot, values: new Map(), chosen: null }).get(ballot.key);
@@ -124,7 +127,7 @@ export function ballotSentence({ ballots, chosen, need, acceptors, learners }) {
     return { event: first.chosen.event, text: `\`${values[0]}\` is chosen: ${first.count} of ${acceptors.length} accepted it in ballot ${first.ballot.text}.` };
   }
   const best = ballots.reduce((most, row) => (row.count > (most?.count ?? 0) ? row : most), null);
-  return { text: best ? `Nothing is chosen yet: at most ${best.count} of ${acceptors.length} accepted one ballot, ${need} must.` : `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot.` };
+  return { text: best ? `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot, and so far ${best.count} did.` : `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot.` };
 }
 
 // ---- slots of Multi-Paxos -------------------------------------------------------------------------------------------
@@ -151,7 +154,7 @@ export function slotModel(frame, spec) {
       slot.conflicting = chosen.length > 1 || (chosen.length === 1 && chosen[0] !== slot.value);
     }
   }
-  return { rows, columns, need: quorumOf(ids.length), n: ids.length };
+  return { rows, columns, need: quorumIn(spec, quorumOf(ids.length)), n: ids.length };
 }
 
 function slotOf(slot) {
@@ -182,7 +185,7 @@ export function phaseModel(frame, spec, wanted = null) {
   const digests = digestsOf(nodes, number);
   const rows = nodes.map((node) => phaseRow(node, number, digests, ids));
   // 2f+1 where n is 3f+1; in general so many that any two quorums share a correct replica.
-  return { n, faulty, need: Math.ceil((n + faulty + 1) / 2), sequences, number, digests, rows };
+  return { n, faulty, need: quorumIn(spec, Math.ceil((n + faulty + 1) / 2)), sequences, number, digests, rows };
 }
 
 function stateRank(slot) {

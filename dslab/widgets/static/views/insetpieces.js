@@ -17,16 +17,16 @@ export function rowHead(ctx, node, frame, extra) {
   }, nodeBadge(doc, view), h(doc, "b", {}, node.id), unseen(doc, view.name.slice(node.id.length)), extra && h(doc, "small", { "aria-hidden": "true" }, extra)));
 }
 
-// One segment per voter, at the voter's own place; `look` tells digests apart by pattern.
+// One segment per voter, at the voter's own place; `look` tells digests apart by pattern. Without a `need` it only counts.
 export function meter(doc, { pips, count, need, of, word = null, look = 0 }) {
-  const reached = count >= need;
+  const reached = need !== null && count >= need;
   return h(doc, "span", { class: "ds-count" },
     h(doc, "span", { class: "ds-segs", "aria-hidden": "true" }, pips.map((state) => h(doc, "i", { class: `ds-sg is-${state} is-look${look}` }))),
     h(doc, reached ? "b" : "span", {}, reached && word ? word : `${count} of ${of}`), reached && word && unseen(doc, `, ${count} of ${of}`));
 }
 
 export function insetTable(doc, title, head, rows, foot, klass = "") {
-  return h(doc, "table", { class: `ds-inset-table ${klass}` }, h(doc, "caption", { class: title.includes(",") ? null : "ds-vh" }, title),
+  return h(doc, "table", { class: `ds-inset-table ${klass}` }, h(doc, "caption", { class: /[,.]/.test(title) ? null : "ds-vh" }, title),
     h(doc, "thead", {}, h(doc, "tr", {}, head.map((cell) => (cell.tagName === "TH" ? cell : h(doc, "th", { scope: "col" }, cell))))),
     h(doc, "tbody", {}, rows), foot && h(doc, "tfoot", {}, foot));
 }
@@ -49,6 +49,7 @@ function rove(el) {
 }
 
 // A view that draws anew only when what it shows has changed, and then keeps the focus where it was.
+// `draw` gives the facts and a note on what follows from them; the note waits while a question is open.
 export function insetView(ctx, klass, read, draw) {
   const { doc, store } = ctx;
   const content = h(doc, "div", {});
@@ -64,17 +65,17 @@ export function insetView(ctx, klass, read, draw) {
     frame = next;
     const model = read(frame);
     const states = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, ctx.spec).name);
-    const look = JSON.stringify([model, states, store.selection, store.layout, store.branch.id]);
+    const look = JSON.stringify([model, states, store.asking, store.selection, store.layout, store.branch.id]);
     if (look === shown) return;
     shown = look;
     const active = el.contains(el.getRootNode().activeElement) ? el.getRootNode().activeElement : null;
     const kept = active && [active.dataset.row && `[data-row="${active.dataset.row}"]`, active.dataset.slot && `[data-slot="${active.dataset.slot}"]`].find(Boolean);
     const [parts, said] = draw(model, frame);
-    const atEnd = scroller.scrollLeft + scroller.clientWidth >= scroller.scrollWidth - 4;      // then it follows the newest
+    const atEnd = scroller.scrollLeft + scroller.clientWidth >= scroller.scrollWidth - 4;
     content.replaceChildren(...parts.filter(Boolean));
-    if (atEnd) scroller.scrollLeft = scroller.scrollWidth;
+    if (atEnd && content.querySelector(".ds-slots")) scroller.scrollLeft = scroller.scrollWidth;      // a log follows its newest slot
     more();
-    note.replaceChildren(...said.filter(Boolean));
+    note.replaceChildren(...store.asking ? [] : said.filter(Boolean));
     note.hidden = !note.childNodes.length;
     const stops = [...el.querySelectorAll("[data-row]")];
     stops.forEach((item, i) => { item.tabIndex = i ? -1 : 0; });

@@ -1,6 +1,6 @@
 // The protocol insets: the ballots of Paxos and Multi-Paxos, the phases of PBFT. Tables that follow the cursor.
 
-import { h, markup, roundel, termClass, valueText } from "../shared/format.js";
+import { h, listText, markup, roundel, termClass, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { goTo, insetTable, insetView, meter, mono, rowHead, unseen } from "./insetpieces.js";
 import { ballotModel, ballotSentence, insetsOf, phaseModel, slotModel, SLOT_STATES } from "./insetdata.js";
@@ -26,7 +26,7 @@ export function createInsets(ctx) {
 
 function ballotMark(doc, ballot) {
   if (!ballot) return h(doc, "span", { class: "ds-quiet" }, "none");
-  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter), ballot.by && h(doc, "small", {}, unseen(doc, " of "), ballot.by));
+  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter), ballot.by && h(doc, "small", {}, `.${ballot.by}`));
 }
 
 // ---- Paxos --------------------------------------------------------------------------------------------------------
@@ -37,7 +37,9 @@ export function createBallotsView(ctx) {
   const most = () => COLUMNS[store.layout] ?? COLUMNS.wide;
 
   function read(frame) {
-    return { single: ballotModel(store.trace, frame, spec), multi: slotModel(frame, spec) };
+    const single = ballotModel(store.trace, frame, spec);
+    if (store.asking) for (const row of single.ballots) Object.assign(row, { chosen: null, dead: false });
+    return { single, multi: slotModel(frame, spec) };
   }
 
   function draw({ single, multi }, frame) {
@@ -82,15 +84,15 @@ export function createBallotsView(ctx) {
   }
 
   function proposerTable(model, frame) {
-    const { need } = model;
+    const need = store.asking ? null : model.need;
     return insetTable(doc, "Proposers", ["proposer", "ballot", "phase", "answers", "value"], model.proposers.map((item) => {
       const count = item.pips.filter(({ state }) => state === "granted").length;
       return h(doc, "tr", { class: item.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(item.id), frame), h(doc, "td", {}, ballotMark(doc, item.ballot)),
         h(doc, "td", {}, item.phase),
         h(doc, "td", {}, item.phase === "prepare" || item.phase === "accept" ? meter(doc, { pips: item.pips.map(({ state }) => state), count, need, of: item.pips.length, word: "quorum" }) : ""),
         h(doc, "td", {}, item.value !== null && mono(doc, valueText(item.value)),
-          item.value !== null && item.wish !== null && valueText(item.wish) !== valueText(item.value) && h(doc, "small", { class: "ds-bound" }, "not its own ", mono(doc, valueText(item.wish))),
-          item.bound && h(doc, "small", { class: "ds-bound" }, "must take ", ballotMark(doc, item.bound.ballot), " ", mono(doc, valueText(item.bound.value)), ` from ${item.bound.from}`)));
+          item.value !== null && item.wish !== null && valueText(item.wish) !== valueText(item.value) && h(doc, "small", { class: "ds-bound" }, "instead of ", mono(doc, valueText(item.wish))),
+          item.bound && h(doc, "small", { class: "ds-bound" }, store.asking ? "heard " : "highest so far: ", ballotMark(doc, item.bound.ballot), " ", mono(doc, valueText(item.bound.value)), ` from ${item.bound.from}`)));
     }), null, "ds-proposers");
   }
 
@@ -104,14 +106,15 @@ export function createBallotsView(ctx) {
     return insetTable(doc, `Slots${hidden ? `, ${hidden} earlier not shown` : ""}`, ["node", "ballot", ...shown.map(({ number }) => h(doc, "th", { scope: "col" }, unseen(doc, "slot "), String(number)))],
       rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame), h(doc, "td", {}, ballotMark(doc, row.ballot)),
         shown.map(({ number }) => h(doc, "td", {}, slotCell(row.slots.get(number)))))),
-      shown.length > 0 && h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 2 }, "held alike by"), shown.map(({ count, chosen }) => h(doc, "td", {}, count >= need ? h(doc, "b", {}, `${count} of ${n}`, unseen(doc, ", a quorum")) : `${count} of ${n}`,
-        chosen.length > 1 && h(doc, "b", { class: "ds-wrong" }, " conflict")))), "ds-slots");
+      shown.length > 0 && h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 2 }, "same entry at"), shown.map(({ count, chosen }) => h(doc, "td", {}, count >= need && !store.asking ? h(doc, "b", {}, `${count} of ${n}`, unseen(doc, ", a quorum")) : `${count} of ${n}`,
+        chosen.length > 1 && !store.asking && h(doc, "b", { class: "ds-wrong" }, " conflict")))), "ds-slots");
   }
 
   function slotCell(slot) {
     if (!slot) return "";
-    const words = [slot.ballot && `, ballot ${slot.ballot.text}`, slot.chosen ? ", chosen" : ", not chosen", slot.conflicting && ", in conflict"].filter(Boolean).join("");
-    return h(doc, "span", { class: `ds-entry ds-slot-entry ${slot.chosen ? "ds-committed" : "ds-uncommitted"}${slot.conflicting ? " ds-conflicting" : ""}` },
+    const conflicting = slot.conflicting && !store.asking;
+    const words = [slot.ballot && `, ballot ${slot.ballot.text}`, slot.chosen ? ", chosen" : ", not chosen", conflicting && ", in conflict"].filter(Boolean).join("");
+    return h(doc, "span", { class: `ds-entry ds-slot-entry ${slot.chosen ? "ds-committed" : "ds-uncommitted"}${conflicting ? " ds-conflicting" : ""}` },
       slot.ballot && h(doc, "span", { class: `ds-entry-term ${termClass(slot.ballot.counter)}`, "aria-hidden": "true" }, String(slot.ballot.counter)),
       h(doc, "span", { class: "ds-entry-load" }, h(doc, "span", {}, slot.text)), unseen(doc, words));
   }
@@ -175,10 +178,11 @@ export function createPhasesView(ctx) {
   }
 
   function table(model, frame) {
-    return insetTable(doc, model.number === null ? "Replicas" : `Sequence number ${model.number}: ${model.n} replicas, ${model.faulty} may be faulty, ${model.need} make a quorum`,
+    const limits = store.asking ? "." : `, ${model.faulty} may be faulty, ${model.need} make a quorum`;
+    return insetTable(doc, model.number === null ? "Replicas" : `Sequence number ${model.number}: ${model.n} replicas${limits}`,
       ["replica", "pre-prepare", "prepare", "commit", "executed"],
       model.rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null },
-        rowHead(ctx, frame.nodes.get(row.id), frame, row.primary ? "primary" : row.traitor ? "traitor" : ""),
+        rowHead(ctx, frame.nodes.get(row.id), frame, [row.primary && "primary", row.traitor && "faulty"].filter(Boolean).join(", ")),
         h(doc, "td", {}, row.digest && h(doc, "span", { class: "ds-digest" }, h(doc, "i", { class: `ds-sg is-granted is-look${row.digest.look}`, "aria-hidden": "true" }), row.digest.letter)),
         h(doc, "td", {}, halves(row.prepares, model)), h(doc, "td", {}, halves(row.commits, model)),
         h(doc, "td", {}, row.rank === 4 ? [ctx.icon("check"), unseen(doc, "executed")] : ""))));
@@ -187,19 +191,20 @@ export function createPhasesView(ctx) {
   function halves(sides, model) {
     const split = model.digests.length > 1;
     return h(doc, "div", { class: split ? "ds-halves is-split" : "ds-halves" }, sides.map((side) => h(doc, "span", {}, split && h(doc, "b", {}, side.letter),
-      meter(doc, { pips: model.rows.map(({ id }) => (side.voters.includes(id) ? "granted" : "pending")), count: side.count, need: model.need, of: model.need, look: side.look }))));
+      meter(doc, { pips: model.rows.map(({ id }) => (side.voters.includes(id) ? "granted" : "pending")), count: side.count, need: store.asking ? null : model.need, of: store.asking ? model.n : model.need, look: side.look }))));
   }
 
   function digestKey({ digests }) {
     return h(doc, "p", { class: "ds-log-key" }, digests.map(({ digest, letter, look }) => h(doc, "span", {}, h(doc, "i", { class: `ds-sg is-granted is-look${look}`, "aria-hidden": "true" }), `${letter}: `, mono(doc, digest))));
   }
 
-  function sentence({ digests, rows, need, faulty, number }) {
+  function sentence({ digests, rows, need, faulty, number, n }) {
     const split = digests.length > 1;
     const done = digests.map(({ digest, letter }) => [letter, rows.filter((row) => row.digest?.digest === digest && row.rank >= 3)]).filter(([, ids]) => ids.length);
-    if (done.length > 1) return [h(doc, "b", { class: "ds-wrong" }, `Two digests committed for number ${number}: ${done.map(([letter, at]) => `${letter} at ${at.map(({ id }) => id).join(", ")}`).join("; ")}.`)];
-    if (split) return [`The replicas were told different things: ${digests.map(({ letter }) => letter).join(" and ")}. ${need} must agree on one; while at most ${faulty} ${faulty === 1 ? "is" : "are"} faulty, any two groups of ${need} share a correct replica.`];
-    return [];
+    if (done.length > 1) return [h(doc, "b", { class: "ds-wrong" }, `Two different requests were committed as number ${number}: ${done.map(([letter, at]) => `${letter} at ${at.map(({ id }) => id).join(", ")}`).join("; ")}.`)];
+    if (!split) return [];
+    const overlap = 2 * need - n > faulty ? `If at most ${faulty} ${faulty === 1 ? "is" : "are"} faulty, any two groups of ${need} share a correct replica.` : `Two groups of ${need} may have no correct replica in common.`;
+    return [`The replicas were told different things: ${listText(digests.map(({ letter }) => letter))}. ${overlap}`];
   }
 
   return view;

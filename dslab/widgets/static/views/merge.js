@@ -5,8 +5,8 @@ import { insetTable, insetView, rowHead, unseen } from "./insetpieces.js";
 import { mergeModel, mergeSentence, mergingOf } from "./mergedata.js";
 import { parts } from "../shared/parts.js";
 
-const CARD = { wide: 108, high: 40, across: 16, up: 26 };
-const CURVE = { wide: 205, high: 74, left: 20, foot: 20 };
+const CARD = { wide: 108, high: 36, across: 12, up: 14 };
+const CURVE = { wide: 260, high: 48, left: 20, foot: 18 };
 const TEXT_MOST = { value: 30, card: 14 };
 
 parts.merge = {
@@ -22,17 +22,20 @@ export function createMergeView(ctx) {
 
   function draw(model, frame) {
     const said = mergeSentence(model);
-    const body = h(doc, "div", { class: "ds-merge-body" }, h(doc, "div", {}, table(model, frame), model.spread && curve(model.spread)), model.total > 0 && lattice(model));
+    const figure = (words, picture) => h(doc, "figure", {}, h(doc, "figcaption", {}, words), picture);
+    const judging = model.total > 0 && !store.asking;
+    const body = h(doc, "div", { class: "ds-merge-body" }, judging && figure("A state includes the updates of those below it.", lattice(model)), table(model, frame),
+      judging && model.spread && figure(`Replicas that have seen update ${model.spread.count} of ${model.spread.by}:`, curve(model.spread)));
     return [[body], [h(doc, said.wrong ? "b" : "span", { class: said.wrong ? "ds-wrong" : null }, markup(doc, said.text))]];
   }
 
   function table({ replicas, origins, join, kind }, frame) {
-    return insetTable(doc, `${kind}, updates seen by origin`, ["replica", "value", ...origins.map((name) => h(doc, "th", { scope: "col" }, unseen(doc, "updates of "), name))],
+    return insetTable(doc, origins.length ? `${kind}, and how many updates each replica has seen` : kind, ["replica", "value", ...origins.map((name) => h(doc, "th", { scope: "col" }, unseen(doc, "updates "), `by ${name}`))],
       replicas.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame),
         h(doc, "td", {}, h(doc, "code", { class: "ds-mono", title: row.value }, cut(row.value, TEXT_MOST.value))),
         origins.map((name) => {
           const lacks = join[name] - (row.seen[name] ?? 0);
-          return h(doc, "td", { class: lacks ? "ds-older" : null }, String(row.seen[name] ?? 0), lacks > 0 && unseen(doc, `, ${lacks} missing`));
+          return h(doc, "td", {}, String(row.seen[name] ?? 0), lacks > 0 && h(doc, "small", {}, ` of ${join[name]}`));
         }))), null, "ds-merges");
   }
 
@@ -64,12 +67,12 @@ export function createMergeView(ctx) {
     const names = members.map(({ id }) => id).join(", ");
     return s(doc, "g", { transform: `translate(${x} ${y})` },
       s(doc, "rect", { class: `ds-card${members.length ? "" : " is-join"}${differ ? " is-torn" : ""}`, width: CARD.wide, height: CARD.high, rx: 3.5 }),
-      s(doc, "text", { class: "ds-t12 ds-b", x: 8, y: 16 }, cut(names || "all merged", TEXT_MOST.card)),
-      s(doc, "text", { class: "ds-t12 ds-s", x: 8, y: 32 }, members.length ? cut(differ ? "differ" : members[0].value, TEXT_MOST.card) : "nobody has it yet"));
+      s(doc, "text", { class: "ds-t12 ds-b", x: 8, y: 15 }, cut(names || "all merged", TEXT_MOST.card)),
+      s(doc, "text", { class: "ds-t12 ds-s", x: 8, y: 30 }, members.length ? cut(differ ? "differ" : members[0].value, TEXT_MOST.card) : "not reached"));
   }
 
   function latticeWords(groups) {
-    const name = ({ members }) => members.map(({ id }) => id).join(", ") || "all merged, which nobody holds yet";
+    const name = ({ members }) => members.map(({ id }) => id).join(", ") || "all merged, which no replica holds yet";
     const words = groups.flatMap((group) => group.covers.map((j) => `${name(group)} includes ${name(groups[j])}`));
     return words.length ? `Lattice: ${words.join("; ")}.` : `Lattice: one state, at ${name(groups[0])}.`;
   }
@@ -84,7 +87,8 @@ export function createMergeView(ctx) {
       s(doc, "path", { class: "ds-hist-lane", d: `M${CURVE.left} ${y(n)}H${CURVE.wide}M${CURVE.left} ${y(0)}H${CURVE.wide}` }),
       s(doc, "path", { class: "ds-curve-line", d: `${line}H${x(until)}` }),
       s(doc, "text", { class: "ds-t12 ds-s", x: 2, y: y(n) + 4 }, `${n}`), s(doc, "text", { class: "ds-t12 ds-s", x: 2, y: y(0) + 4 }, "0"),
-      s(doc, "text", { class: "ds-t12 ds-s", x: CURVE.left, y: CURVE.high - 4 }, `update ${count} of ${by}: seen by ${heard.length}`));
+      s(doc, "text", { class: "ds-t12 ds-s", x: CURVE.left, y: CURVE.high - 4 }, `${clockText(from)} s`),
+      s(doc, "text", { class: "ds-t12 ds-s", x: CURVE.wide, y: CURVE.high - 4, "text-anchor": "end" }, `now: ${heard.length} of ${n}`));
   }
 
   return insetView(ctx, "ds-merge", (frame) => mergeModel(store.trace, frame, spec), draw);

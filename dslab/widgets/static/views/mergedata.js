@@ -1,7 +1,7 @@
 // Replicated data types as plain records: which updates each replica has seen, who includes whom, what merging gives.
 
 import { isMap } from "../panels/causes.js";
-import { valueText } from "../shared/format.js";
+import { listText, valueText } from "../shared/format.js";
 
 /** The nodes that show a replicated data type. */
 export function mergingOf(spec) {
@@ -97,13 +97,13 @@ export function mergeSentence({ groups, total, replicas }) {
   const torn = groups.find(({ differ }) => differ);
   if (torn) {
     const [first, other] = [torn.members[0], torn.members.find(({ value }) => value !== torn.members[0].value)];
-    return { wrong: true, text: `${first.id} and ${other.id} have seen the same updates and differ: \`${first.value}\`, \`${other.value}\`.` };
+    return { wrong: true, text: `${first.id} and ${other.id} have seen the same updates, but they hold \`${first.value}\` and \`${other.value}\`.` };
   }
   if (!total) return { text: "No replica has been updated yet." };
   const real = groups.filter(({ members }) => members.length);
-  if (real.length === 1) return { text: `All ${replicas.length} have seen the same ${total === 1 ? "update" : `${total} updates`} and hold the same.` };
+  if (real.length === 1) return { text: `All ${replicas.length} replicas have seen the same ${total === 1 ? "update" : `${total} updates`} and hold the same value.` };
   const tops = real.filter((group) => !real.some((other) => other !== group && within(group.seen, other.seen)));
-  if (tops.length > 1) return { text: `${tops[0].members[0].id} and ${tops[1].members[0].id} have each seen an update that the other has not; merging gives both.` };
+  if (tops.length > 1) return { text: `${tops[0].members[0].id} and ${tops[1].members[0].id} have each seen an update that the other has not.` };
   const behind = real.filter((group) => group !== tops[0]).flatMap(({ members }) => members.map(({ id }) => id));
-  return { text: `${tops[0].members.map(({ id }) => id).join(", ")} ${tops[0].members.length > 1 ? "have" : "has"} seen everything; ${behind.join(", ")} ${behind.length > 1 ? "are" : "is"} behind.` };
+  return { text: `${listText(tops[0].members.map(({ id }) => id))} ${tops[0].members.length > 1 ? "have" : "has"} seen every update. ${listText(behind)} ${behind.length > 1 ? "are" : "is"} behind.` };
 }

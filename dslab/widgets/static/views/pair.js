@@ -19,7 +19,7 @@ export function pairModel(frame, spec) {
   const row = (id) => {
     const node = frame.nodes.get(id);
     const { role, run, ready, tag, at_work: atWork } = node.fields;
-    return { id, status: node.status, role: String(role ?? "decides"), view: knownView(node), run: Number.isInteger(run) ? run : 0, ready: ready === true, tag: JSON.stringify(tag ?? null), atWork: Number.isInteger(atWork) ? atWork : 0 };
+    return { id, status: node.status, role: String(role ?? "view service"), view: knownView(node), run: Number.isInteger(run) ? run : 0, ready: ready === true, tag: JSON.stringify(tag ?? null), atWork: Number.isInteger(atWork) ? atWork : 0 };
   };
   const rows = [...showing(spec, "at_work"), ...showing(spec, "ready")].filter((id) => frame.nodes.has(id)).map(row);
   const now = rows.map(({ view }) => view).filter(Boolean).reduce((best, view) => (view.number > (best?.number ?? 0) ? view : best), null);
@@ -32,14 +32,14 @@ export function pairModel(frame, spec) {
 
 /** Who may answer, and what an answer waits for. */
 export function pairSentence({ now, primary, backup, stale }) {
-  if (!now || !primary) return "Nobody is primary yet.";
-  const late = stale.map(({ id, view }) => ` ${id} still takes itself for the primary${view ? ` of view ${view.number}` : ""}.`).join("");
+  if (!now || !primary) return "There is no primary yet.";
+  const late = stale.map(({ id, view }) => ` ${id} still believes that it is the primary${view ? ` of view ${view.number}` : ""}.`).join("");
   const waiting = backup && primary.tag === backup.tag ? backup.run - primary.run : 0;
   const said = primary.view?.number !== now.number ? `${primary.id} does not know yet that it is primary.`
-    : !backup ? `${primary.id} is primary and has no backup: nobody could take its place.`
-      : !primary.ready ? `${backup.id} does not have all that ${primary.id} has yet, so ${primary.id} answers nobody.`
-        : waiting > 0 ? `${backup.id} has run ${countText(waiting, "operation")} of which ${primary.id} has not heard; then ${primary.id} answers.`
-          : `What ${primary.id} answers, ${backup.id} has run before.`;
+    : !backup ? `${primary.id} is primary and has no backup, so no server could take its place.`
+      : !primary.ready ? `${backup.id} has not confirmed its copy of the data yet, so ${primary.id} answers no client.`
+        : waiting > 0 ? `${backup.id} has run ${countText(waiting, "operation")} ahead of ${primary.id}. ${primary.id} answers when it hears of that.`
+          : `${backup.id} runs each operation before ${primary.id} answers the client.`;
   return `View ${now.number}: ${said}${late}`;
 }
 
@@ -63,7 +63,7 @@ export function createPairView(ctx) {
   }
 
   function draw(model, frame) {
-    const about = (row) => (row.role === "decides" ? (row.atWork ? `at work in view ${row.atWork}` : "") : runCells(row, model));
+    const about = (row) => (row.role === "view service" ? (row.atWork ? `view ${row.atWork} is confirmed` : "") : runCells(row, model));
     const table = insetTable(doc, "Primary and backup", ["server", "role", "knows view", "has run"],
       model.rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame),
         h(doc, "td", {}, row.role), h(doc, "td", {}, viewCell(row, model.now)), h(doc, "td", { class: "ds-runs" }, about(row)))), null, "ds-chain");

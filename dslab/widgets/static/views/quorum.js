@@ -5,7 +5,7 @@ import { goTo, insetTable, insetView, mono, rowHead, unseen } from "./insetpiece
 import { parts } from "../shared/parts.js";
 import { quorumModel, quorumSentence, storesOf } from "./quorumdata.js";
 
-const CALLS_SHOWN = { wide: 3, one: 4, small: 2 };
+const CALLS_SHOWN = { wide: 2, one: 3, small: 2 };
 const CELL_WORDS = { accepted: "answered", promised: "asked, no answer yet", open: "not asked" };
 const STORED_WORDS = { accepted: "stored it", promised: "asked, not stored yet", open: "not asked" };
 const REPLICA_EM = 2;
@@ -44,14 +44,14 @@ export function createQuorumView(ctx) {
   function table(model, frame) {
     const { replicas, calls, shared, read, write, split } = model;
     const hints = replicas.some((row) => row.hints.length);
-    const joined = (call) => call === read || call === write;
+    const joined = (call) => !store.asking && (call === read || call === write);
     const head = ["replica", ["holds ", mono(doc, model.key)], ...calls.flatMap((call) => [callHead(call), ...(call.repairs.length ? [h(doc, "th", { scope: "col" }, "repair")] : [])]), ...(hints ? ["keeps for"] : [])];
     const rows = replicas.map((row, i) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null, style: `height:${REPLICA_EM * (split ? 1.7 : 1)}em` },
       rowHead(ctx, frame.nodes.get(row.id), frame),
       h(doc, "td", {}, held(row)),
       calls.flatMap((call) => [cell(call, i, joined(call) && shared.includes(row.id)), ...(call.repairs.length && i === 0 ? [arrows(call, replicas, split)] : [])]),
       hints && h(doc, "td", {}, row.hints.map(({ home, value }) => h(doc, "span", { class: "ds-hint" }, ctx.icon("turn"), `${home}: `, mono(doc, brief(value)))))));
-    const foot = calls.length > 0 && h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 2 }, "quorum"),
+    const foot = calls.length > 0 && h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 2 }, "answers"),
       calls.flatMap((call) => [h(doc, "td", {}, tally(call)), ...(call.repairs.length ? [h(doc, "td", {})] : [])]), hints && h(doc, "td", {}));
     return insetTable(doc, `Replicas of ${model.key}${model.hidden ? `, ${model.hidden} earlier ${model.hidden === 1 ? "request" : "requests"} not shown` : ""}`, head, rows, foot, "ds-versions");
   }
@@ -91,18 +91,20 @@ export function createQuorumView(ctx) {
   }
 
   // One segment per replica that was asked, and the line at which there are enough.
-  function tally({ heard, asked, n, need, state, kind }) {
+  function tally({ heard, asked, n, need: needed, state, kind }) {
+    const need = store.asking ? null : needed;
     const count = heard.length;
     const enough = need !== null && count >= need;
     const words = state === "failed" ? "failed" : enough ? "quorum" : `${count} of ${need ?? n}`;
     return h(doc, "span", { class: "ds-count" }, h(doc, "span", { class: "ds-segs", "aria-hidden": "true" }, Array.from({ length: Math.max(n, asked.length, count) }, (_, k) => h(doc, "i", { class: `ds-sg is-${k < count ? "granted" : "pending"}${k + 1 === need ? " is-threshold" : ""}` }))),
-      h(doc, enough ? "b" : "span", {}, words), unseen(doc, `, ${count} of ${n} ${kind === "reads" ? "answered" : "stored it"}, ${need ?? n} needed`));
+      h(doc, enough ? "b" : "span", {}, words), unseen(doc, `, ${count} of ${n} ${kind === "reads" ? "answered" : "stored it"}${store.asking ? "" : `, ${need ?? n} needed`}`));
   }
 
   function key() {
     return h(doc, "p", { class: "ds-log-key", "aria-hidden": "true" },
       [["accepted", "answered"], ["promised", "asked"], ["open", "not asked"]].map(([state, words]) => h(doc, "span", {}, h(doc, "i", { class: `ds-vote is-${state}` }), words)),
-      h(doc, "span", {}, h(doc, "i", { class: "ds-shared-key" }), "in both quorums"));
+      h(doc, "span", {}, h(doc, "i", { class: "ds-version" }), "older version"),
+      !store.asking && h(doc, "span", {}, h(doc, "i", { class: "ds-shared-key" }), "in both quorums"));
   }
 
   return view;

@@ -1,7 +1,7 @@
 // Versions, quorums and repairs as plain records: whatever shows `versions`, `siblings`, `reads` or `writes`. No drawing here.
 
 import { isMap } from "../panels/causes.js";
-import { valueText } from "../shared/format.js";
+import { listText, valueText } from "../shared/format.js";
 
 const STORES = ["versions", "siblings", "hints"];
 const REQUESTS = ["reads", "writes"];
@@ -20,7 +20,7 @@ export function versionOf(value) {
   if (Number.isInteger(value)) return { vector: null, counter: value, by: "", text: String(value) };
   if (Array.isArray(value) && Number.isInteger(value[0])) {
     const by = value[1] === undefined || value[1] === null ? "" : valueText(value[1]);
-    return { vector: null, counter: value[0], by, text: by ? `${value[0]} of ${by}` : String(value[0]) };
+    return { vector: null, counter: value[0], by, text: by ? `[${value[0]}, '${by}']` : String(value[0]) };
   }
   if (!isMap(value)) return null;
   const parts = Object.entries(value).filter(([name, count]) => name !== "@" && Number.isInteger(count) && count > 0).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -132,20 +132,20 @@ export function quorumModel(trace, frame, spec, wanted = null, most = 3) {
 
 /** What the quorums, or the versions, come to: a sentence. */
 export function quorumSentence({ key, replicas, read, write, shared, split }) {
-  if (key === null) return "Nothing has been written or asked for yet.";
+  if (key === null) return "No client has written or read a key yet.";
   if (read?.state === "failed" || write?.state === "failed") {
     const call = read?.state === "failed" ? read : write;
-    return `The ${call.kind === "reads" ? "read" : "write"} failed: ${call.heard.length} of ${call.need ?? call.n} answered in time.${call.kind === "writes" && call.heard.length ? " What is stored stays stored." : ""}`;
+    return `The ${call.kind === "reads" ? "read" : "write"} failed: ${call.heard.length} of ${call.need ?? call.n} answered in time.${call.kind === "writes" && call.heard.length ? " The replicas that stored the value still keep it." : ""}`;
   }
-  if (split) return "Siblings: neither version knows of the other, so both are kept until a client brings them together.";
+  if (split) return "These versions are siblings: neither is newer than the other. Both are kept until a client merges them.";
   if (read && write && read.state === "done" && write.state === "done") {
-    if (shared.length) return `Read and write met at ${shared.join(", ")}: the read heard of \`${valueText(write.value).slice(0, 40)}\` there.`;
+    if (shared.length) return `${listText(shared)} stored the write of \`${valueText(write.value).slice(0, 40)}\` and answered the read.`;
     const sum = read.need !== null && write.need !== null && read.need + write.need <= read.n ? ` ${read.need} + ${write.need} is not more than ${read.n}.` : "";
-    return `The read asked nobody who had stored the write.${sum}`;
+    return `No replica that answered the read has confirmed the write.${sum}`;
   }
   const going = [write, read].filter((call) => call?.state === "going").sort((a, b) => b.start - a.start)[0];
   if (going) return `The ${going.kind === "reads" ? "read" : "write"} waits: ${going.heard.length} of ${going.need ?? going.n} have ${going.kind === "reads" ? "answered" : "stored it"}.`;
   const stale = replicas.filter(({ held }) => held.length > 0 && !held.some((item) => item.newest)).map(({ id }) => id);
-  if (stale.length) return `${stale.join(", ")} ${stale.length === 1 ? "holds" : "hold"} an older version.`;
-  return replicas.some(({ held }) => held.length) ? "All that hold it hold the newest version." : "No replica holds it.";
+  if (stale.length) return `${listText(stale)} ${stale.length === 1 ? "holds" : "hold"} an older version.`;
+  return replicas.some(({ held }) => held.length) ? "Every replica that has this key holds its newest version." : "No replica holds this key.";
 }

@@ -52,14 +52,14 @@ function createSnapshotOverlay({ doc, store }) {
   const el = h(doc, "div", { class: "ds-inset ds-st-money" });
   function update(frame, counts) {
     const money = counts ? moneyInCut(store.trace, counts) : moneyInSnapshot(store.trace, frame);
-    el.replaceChildren(moneyBar(doc, money), h(doc, "p", {}, moneyWords(doc, money)));
+    el.replaceChildren(moneyBar(doc, money), h(doc, "p", {}, !store.asking && moneyWords(doc, money)));
   }
   return { el, update, paint: paintSnapshot, isMinor: (trace, k) => !isPayment(trace, k), key: "Thick line: the cut. Box: money that crosses it. Dashed arrow: a marker." };
 }
 
 /** @type {Overlay["paint"]} */
 function paintSnapshot(painting, flights, window) {
-  const { pen, draw, d, look: { cut }, colours, point } = painting;
+  const { pen, draw, d, look: { cut, asking }, colours, point } = painting;
   const { trace } = d;
   const captions = createCaptions(painting, flights, window);
   const { counts, marks } = recordedCut(trace);
@@ -72,7 +72,7 @@ function paintSnapshot(painting, flights, window) {
   }
   for (const { id, amount, u } of balances) captions.beside([[{ text: String(amount), bold: true }]], u + (cut ? 12 : -13), id);
   const { onWay, twice } = crossingMoney(trace, cut?.counts ?? counts);
-  const borders = new Map([...onWay, ...twice].map((payment) => [payment.k, twice.includes(payment) ? colours.danger : colours.ink]));
+  const borders = new Map((asking ? [] : [...onWay, ...twice]).map((payment) => [payment.k, twice.includes(payment) ? colours.danger : colours.ink]));
   const payments = flights.filter(({ k }) => isPayment(trace, k)).sort((a, b) => Number(borders.has(b.k)) - Number(borders.has(a.k)));
   for (const f of payments) {
     const border = borders.get(f.k);

@@ -35,7 +35,7 @@ function paintStamps(painting, flights, window) {
     captions.beside([clockPieces(change.before.clock, change.after.clock, servers, colours)], d.at(i), change.node);
   }
   for (const { node, from, to, shown, lacks } of held) {
-    const reason = lacks ? [`needs ${lacks.needs}`, `from ${lacks.author}`] : [];
+    const reason = lacks && !painting.look.asking ? [`needs ${lacks.needs}`, `from ${lacks.author}`] : [];
     captions.beside([[{ text: "held back", bold: true }], ...reason.map((text) => [{ text, fill: colours.ink2 }])], d.at(from), node);
     if (shown && held.find((span) => span.to === to).from === from) captions.beside([[{ text: "shown", bold: true }]], d.at(to) + 14, node);
   }

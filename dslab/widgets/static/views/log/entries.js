@@ -1,7 +1,7 @@
 // Logs as data: what an entry is, which one counts, why it is or is not committed. No drawing here.
 import { byTerm, currentLeader, entryText, isUp } from "../../shared/entries.js";
 import { listText } from "../../shared/format.js";
-import { quorumOf, votersOf } from "../../stage/glyphs.js";
+import { quorumAt, quorumOf, votersOf } from "../../stage/glyphs.js";
 
 /** Servers that show a log; the Log tab is absent when there are none. */
 export function logServers(spec) {
@@ -81,7 +81,7 @@ export function logMoments(trace, id, index, term) {
 }
 
 /** Why the entry is, or is not, committed: how many hold it and the rule in words. */
-export function commitNote(nodes, id, index, { stations = [], commitTerm = null, asking = false } = {}) {
+export function commitNote(nodes, id, index, { stations = [], commitTerm = null, asking = false, quorums = {} } = {}) {
   const node = nodes.find((item) => item.id === id);
   const authority = authorityAt(nodes, index);
   const own = entryAt(node, index);
@@ -92,12 +92,13 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     && (sameEntry(entryAt(item, index), entry) || (item.fields.snapshot_index ?? 0) >= index));
   const n = voters.length;
   const k = holders.length;
-  return { k, n, holders: holders.map((item) => item.id), ...noteWords() };
+  const quorum = quorumAt(speaker, { quorums }) ?? quorumOf(n);
+  return { k, n, quorum, holders: holders.map((item) => item.id), ...noteWords() };
 
   function noteWords() {
     if (!entry) return { title: `${id} has no entry ${index}.`, text: "" };
-    if (!own) return { title: `${id} has no entry ${index}.`, text: `It is on ${k} of ${n}.` };
-    if (asking) return { title: `Entry ${index} is on ${k} of ${n}.`, text: "" };
+    if (!own) return { title: `${id} has no entry ${index}.`, text: `It is on ${k} of ${n} servers.` };
+    if (asking) return { title: `Entry ${index} is on ${k} of ${n} servers.`, text: "" };
     if (authority?.entry && !sameEntry(own, authority.entry)) return conflictWords();
     if (authority?.committed && authority.entry) return committedWords();
     return waitingWords();
@@ -117,34 +118,33 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     const rivals = nodes.filter((item) => entryAt(item, index) && !sameEntry(entryAt(item, index), entry));
     let how = "";
     if (commitTerm !== null && entry.term !== undefined) {
-      how = commitTerm === entry.term ? ", and of the leader’s own term"
-        : `, behind an entry of term {term:${commitTerm}} (§5.4.2)`;
+      how = commitTerm === entry.term ? ", and it is from the leader’s own term"
+        : `, and it was committed with a later entry of term {term:${commitTerm}}`;
     }
     const lost = rivals.length
-      ? ` ${listText(rivals.map((item) => `${item.id}’s`))} ${index} ${rivals.length > 1 ? "conflict" : "conflicts"} with it and cannot win.`
+      ? ` ${listText(rivals.map((item) => `${item.id}’s`))} entry ${index} ${rivals.length > 1 ? "conflict" : "conflicts"} with it and will be removed.`
       : "";
-    return { title: `Entry ${index} is committed:`, text: `on ${k} of ${n}${how}.${lost}` };
+    return { title: `Entry ${index} is committed.`, text: `It is on ${k} of ${n} servers${how}.${lost}` };
   }
 
   function waitingWords() {
-    const quorum = quorumOf(n);
     const leader = currentLeader(nodes);
     const contender = leader ?? nodes.filter((item) => isUp(item) && item.fields.role === "candidate").sort(byTerm)[0];
-    const title = k >= quorum ? `Entry ${index} is on ${k} of ${n} but not committed.` : `Entry ${index} is on ${k} of ${n}.`;
+    const title = k >= quorum ? `Entry ${index} is on ${k} of ${n} servers but not committed.` : `Entry ${index} is on ${k} of ${n} servers.`;
     if (leader && !sameEntry(entryAt(leader, index), entry)) {
       return { title, text: formerLeader(`${leader.id} leads term {term:${leader.fields.term}} without it and will replace it.`) };
     }
     const oldTerm = contender && entry.term !== undefined && contender.fields.term > entry.term;
     if (nodes.every((item) => item.fields.commit_index === undefined)) return { title, text: "" };
     if (oldTerm) {
-      const may = `${contender.id} may commit it only behind an entry of term {term:${contender.fields.term}} (§5.4.2).`;
+      const may = `${contender.id} may commit it only together with a later entry of term {term:${contender.fields.term}}.`;
       return { title, text: formerLeader(may) };
     }
-    if (!leader) return { title, text: formerLeader("a later leader may commit it only behind an entry of its own term (§5.4.2).") };
+    if (!leader) return { title, text: formerLeader("a later leader may commit it only together with a later entry of its own term.") };
     if (speaker.fields.configuration?.outgoing?.length) {
       return { title, text: `${leader.id} may commit it when majorities of the old and of the new servers hold it.` };
     }
-    if (k >= quorum) return { title, text: `${leader.id} commits it when it has heard so from a majority.` };
+    if (k >= quorum) return { title, text: `${leader.id} commits it when a majority has confirmed it.` };
     const more = quorum - k;
     return { title, text: `${leader.id} may commit it when ${more} more ${more > 1 ? "servers hold" : "server holds"} it.` };
   }
@@ -154,8 +154,8 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     const state = nodes.find((item) => item.id === leader);
     if (!state) return rest.replace(/^a /, "A ");
     if (rest.startsWith(leader)) return rest;
-    const fate = !isUp(state) ? "crashed first" : state.fields.role === "leader" ? "is behind the times" : "lost office first";
-    return `Its leader ${leader} ${fate}; ${rest}`;
+    const fate = !isUp(state) ? "crashed first" : state.fields.role === "leader" ? "has an old term" : "stepped down first";
+    return `Its leader ${leader} ${fate}. ${rest.replace(/^a /, "A ")}`;
   }
 }
 

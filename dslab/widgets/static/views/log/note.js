@@ -26,7 +26,7 @@ export function createCommitNote(ctx) {
   function wordsFor({ frame, nodes }, { id, index }) {
     const entry = entryAt(frame.nodes.get(id), index) ?? authorityAt(nodes, index)?.entry;
     const found = entry ? momentsOf(id, index, entry.term) : null;
-    return commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking });
+    return commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking, quorums: ctx.spec.quorums });
   }
 
   /** @param {LogScene} scene */

@@ -2,7 +2,7 @@
 // that do not cover each other, density where marks are too many. Pure functions; no drawing here.
 
 const TURN = 2 * Math.PI;
-const RING_HEIGHTS = { wide: 374, one: 352, small: 300 };       // where the lab sets none
+const RING_HEIGHTS = { wide: 374, one: 352, small: 300 };       // unless the lab has less
 const RING_MARGIN = { top: 28, side: 76 };                      // for the names
 const LEAF_LABEL = { wide: 29, high: 30 };                      // a name above a position
 const NAMED_IN_TRAY = 4;
@@ -18,8 +18,8 @@ const round = (value) => Math.round(value * 10) / 10;
  * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, stops?: number[]}} wish
  */
 export function ringRoom({ width, height: given, mode, shape, histogram, lens, stops = [] }) {
-  const whole = given || RING_HEIGHTS[mode];
-  const height = whole - (mode === "small" ? 0 : width < 680 ? 34 : 20);
+  const whole = Math.min(given || Infinity, RING_HEIGHTS[mode]);
+  const height = whole - (mode === "small" ? 0 : width < 380 ? 48 : width < 680 ? 34 : 20);
   const cy = height / 2 - (lens ? LENS_ROOM : 0);
   const r = Math.min(cy - RING_MARGIN.top, width / 2 - RING_MARGIN.side);
   const pitch = (width - 24) / Math.max(1, stops.length);

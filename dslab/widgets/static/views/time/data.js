@@ -124,7 +124,7 @@ export function moneyInSnapshot(trace, frame) {
   const noted = nodes.flatMap(({ id, fields }) => Object.entries(fields.channels ?? {}).map(([from, amounts]) => ({ from, to: id, amount: moneySum([amounts].flat()) })));
   const count = moneyCount(trace, balances, noted.filter(({ amount }) => amount));
   const shows = `shows ${count.sum} of ${count.total}.`;
-  if (!balances.length) return { ...count, headline: "Nobody has recorded a balance yet.", reason: "" };
+  if (!balances.length) return { ...count, headline: "No bank has recorded a balance yet.", reason: "" };
   if (late.length) return { ...count, headline: `So far the snapshot ${shows}`, reason: `It has no balance from ${listText(late)} yet.` };
   const { onWay, twice } = crossingMoney(trace, recordedCut(trace, frame.event).counts);
   const flying = amountOf(onWay.filter(({ k }) => frame.flying.includes(k)));
