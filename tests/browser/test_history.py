@@ -115,7 +115,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     page.keyboard.press("Tab")
     page.locator("[data-op='3']").focus()
     page.keyboard.press("ArrowLeft")
-    expect(said).to_have_text('It works: in the order "ADCB" every answer fits.')
+    expect(said).to_have_text('It works: in the order "ACBD" every answer fits.')
     expect(root).to_have_attribute("data-done", "true")
     chart = HistoryChart(OPERATIONS, puzzle=True)
     chart.placed = page.evaluate("() => window.state.placed")

@@ -310,7 +310,7 @@ function grow(lookup, shown, trace, i, metric) {
   let added = 0;
   const add = (item, more) => {
     const again = hops.some((hop) => hop.name === item);
-    hops.push({ name: item, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, found: null, lost: null, walked: false, ...more });
+    hops.push({ name: item, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, found: null, lost: null, over: null, walked: false, ...more });
     added += 1;
     if (metric !== "xor") parent = item;
   };
@@ -320,6 +320,7 @@ function grow(lookup, shown, trace, i, metric) {
     else add(item, { walked: true });
   }
   for (const item of shown.asking) if (!lookup.asking.includes(item) && !hops.some((hop) => hop.name === item && hop.event === i)) add(item, {});
+  for (const hop of hops) if (!shown.asking.includes(hop.name)) hop.over ??= i;      // the asker no longer waits for it
   Object.assign(lookup, { path: shown.path, asking: shown.asking });
   const before = lookup.owners.at(-1)?.owner ?? null;
   if (shown.owner !== before) {
@@ -362,7 +363,7 @@ function followKeys(history, holders, node, i, keys, old, has) {
 export function lookupsAt(history, event) {
   const until = (at) => at !== null && at <= event;
   return history.lookups.filter((lookup) => lookup.begun <= event).map((lookup) => {
-    const hops = lookup.hops.filter((hop) => hop.event <= event).map((hop) => ({ ...hop, answered: until(hop.answered) ? hop.answered : null, found: until(hop.found) && !until(hop.lost) }));
+    const hops = lookup.hops.filter((hop) => hop.event <= event).map((hop) => ({ ...hop, awaited: !until(hop.over), answered: until(hop.answered) ? hop.answered : null, found: until(hop.found) && !until(hop.lost) }));
     return {
       ...lookup, hops, id: idOf(lookup), state: until(lookup.ended) ? lookup.state : "going",
       owner: lookup.owners.findLast((item) => item.event <= event)?.owner ?? null,
@@ -450,7 +451,7 @@ export function hopSentence(lookup, index, history, bits) {
 
 /** A node that was asked and never answered before the lookup ended or went on. */
 export function silent(lookup, hop) {
-  return hop.answered === null && !hop.found && (lookup.state !== "going" || lookup.hops.some((item) => item.event > hop.event && item.round > hop.round));
+  return hop.answered === null && !hop.found && (lookup.state !== "going" || (!hop.awaited && lookup.hops.some((item) => item.event > hop.event && item.round > hop.round)));
 }
 
 // ---- the race -----------------------------------------------------------------------------------------------------

@@ -3,7 +3,7 @@
 
 const TURN = 2 * Math.PI;
 const RING_HEIGHTS = { wide: 374, one: 352, small: 300 };       // unless the lab has less
-const RING_MARGIN = { top: 28, side: 76 };                      // for the names
+const RING_MARGIN = { top: 28, side: 72 };                      // for the names
 const LEAF_LABEL = { wide: 29, high: 30 };                      // a name above a position
 const NAMED_IN_TRAY = 4;
 const HISTOGRAM = 22;          // px outside the circle
@@ -15,16 +15,16 @@ const round = (value) => Math.round(value * 10) / 10;
  * Room and shape of the picture. `shape` is "ring", "trie" or "rows"; `lens` keeps its foot free. A trie's `stops` are
  * the sorted parts of its leaves, which then stand evenly apart with `tiers` rows of labels under them.
  * Below `height` and down to `whole` stands the legend.
- * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, stops?: number[]}} wish
+ * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, named?: boolean, stops?: number[]}} wish
  */
-export function ringRoom({ width, height: given, mode, shape, histogram, lens, stops = [] }) {
+export function ringRoom({ width, height: given, mode, shape, histogram, lens, named = true, stops = [] }) {
   const whole = Math.min(given || Infinity, RING_HEIGHTS[mode]);
   const height = whole - (mode === "small" ? 0 : width < 380 ? 48 : width < 680 ? 34 : 20);
   const cy = height / 2 - (lens ? LENS_ROOM : 0);
-  const r = Math.min(cy - RING_MARGIN.top, width / 2 - RING_MARGIN.side);
+  const r = Math.min(cy - RING_MARGIN.top, width / 2 - (named ? RING_MARGIN.side : RING_MARGIN.top));
   const pitch = (width - 24) / Math.max(1, stops.length);
   const tiers = stops.length && 2 * pitch >= LEAF_LABEL.wide ? Math.ceil(LEAF_LABEL.wide / pitch) : 0;
-  const labelRoom = tiers && 6 + tiers * LEAF_LABEL.high;
+  const labelRoom = tiers && 14 + tiers * LEAF_LABEL.high;
   const top = 42;
   const leaves = top + Math.max(0.58 * (height - top - labelRoom), Math.min(122, height - top - labelRoom - 40));
   return { width, height, whole, cx: width / 2, cy, r, shape, left: 12, right: width - 12, top, leaves, hang: leaves + labelRoom, stops, pitch, tiers, histogram: histogram ? HISTOGRAM : 0 };
@@ -138,8 +138,9 @@ export function ringLabels(room, wanted, taken = []) {
   const boxes = [...taken];
   const flat = room.shape === "trie";
   return wanted.flatMap((label) => {
-    for (const text of [label.text, ...label.shorter ?? []]) {
-      for (const [out, along] of LABEL_SPOTS) {
+    const texts = [label.text, ...label.shorter ?? []];
+    for (const text of texts) {
+      for (const [out, along] of LABEL_SPOTS.filter((spot) => text === texts.at(-1) || Math.abs(spot[1]) < 20)) {
         const at = placeOf(room, label.part + (flat ? 0 : along / (TURN * room.r)), out);
         const sideways = Math.cos(at.angle);
         const anchor = sideways > 0.25 ? "start" : sideways < -0.25 ? "end" : "middle";

@@ -5,12 +5,12 @@ import { fix } from "../../stage/geometry.js";
 import { contactsOf, explainHop, keyText, ownerIndex, ringHistory, silent } from "./data.js";
 import { ownedArcs } from "./holdings.js";
 import { arcLine, labelBox, placeOf, ringLabels, trayPlace } from "./layout.js";
-import { MOST_TRAY, chordShapes, hopShapes, keyWedge, ownArc, rejectedShapes, ringText, severalTokens, zeroPlace } from "./shapes.js";
+import { MOST_TRAY, NAMES_UP_TO, chordShapes, hopShapes, keyWedge, ownArc, rejectedShapes, ringText, severalTokens, zeroPlace } from "./shapes.js";
 import { leafLabels } from "./tree.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Drawing, RingScene } from "./types.js" */
 
-const NAMES_UP_TO = 25;            // marks: so many are all named
+const WORDY_FROM = 480;            // px; in less room a label does not say what its server does
 const NUMBERED_BITS = 10;          // longer positions stand only in the table
 const MOST_CHORDS = 40;
 const MOST_REJECTED = 24;
@@ -33,13 +33,13 @@ export function createRingPaths(ctx) {
     const moves = history.moves.filter((move) => move.event === frame.event);
     const shown = focus ? model.nodes.get(focus) : null;
     const look = JSON.stringify([
-      lookup?.id, lookup?.state, lookup?.hops.map((item) => [item.name, item.answered, item.found]), hop,
+      lookup?.id, lookup?.state, lookup?.hops.map((item) => [item.name, item.answered, item.awaited, item.found]), hop,
       focus, shown && contactsOf(shown, focus), model.version, moves.length && frame.event,
       race && [race.step, race.racers.map((racer) => racer.hops.length), race.key], scene.asking, scene.owner, room.width,
     ]);
     if (look === drawn) return false;
     drawn = look;
-    const taken = room.shape === "ring" ? [labelBox(zeroPlace(room, model), "0")] : [{ left: 0, right: room.width, top: 0, bottom: room.hang + 2 }];
+    const taken = room.shape === "ring" ? [labelBox(zeroPlace(room, model), "0")] : [{ left: 0, right: room.width, top: 0, bottom: room.hang - 4 }];
     const drawings = [
       lookup && lookupDrawing(doc, scene, history, chooseHop, taken), race && raceDrawing(doc, scene),
       focus && contactsDrawing(doc, scene, taken), movesDrawing(doc, scene, moves, taken),
@@ -79,7 +79,7 @@ function ringLabelShapes(doc, scene, ends, taken) {
   const boxes = [...taken, ...corners, ...tray.map((item) => labelBox({ x: item.x + 10, y: item.y }, item.id, false, "start"))];
   const place = (numbered) => ringLabels(room, wanted.map((label) => {
     const names = model.nodes.has(label.id) ? [numbered && `${label.id} at ${label.part * model.size}`, label.id] : [];
-    const [text, ...shorter] = [label.text, ...names].filter(Boolean);
+    const [text, ...shorter] = [(room.width >= WORDY_FROM || !names.length) && label.text, ...names].filter(Boolean);
     return { ...label, text, shorter };
   }), boxes);
   // Positions give way where they would leave a server without its name.

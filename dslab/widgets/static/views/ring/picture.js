@@ -11,7 +11,7 @@ import { createRingMessages } from "./messages.js";
 import { createRingNodes, nearestRingNode } from "./nodes.js";
 import { createRingPaths } from "./paths.js";
 import { ringSubject } from "./selection.js";
-import { TICKS_FROM } from "./shapes.js";
+import { NAMES_UP_TO, TICKS_FROM, severalTokens } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Frame, StageHandlers, StageSize } from "../../stage/types.js" */
 /** @import { RingModel, RingScene } from "./types.js" */
@@ -50,7 +50,7 @@ export function createRingPicture(ctx, handlers, redraw) {
     if (scene?.model === model) return scene.room;
     const shape = !ringHistory(store.trace).placed ? "rows" : model.metric === "xor" ? "trie" : "ring";
     const stops = shape === "trie" && !many ? [...new Set(model.marks.map(({ position }) => position / model.size))] : [];
-    const room = ringRoom({ ...size, shape, stops, histogram: many, lens: many && shape === "ring" });
+    const room = ringRoom({ ...size, shape, stops, named: !severalTokens(model) || model.marks.length <= NAMES_UP_TO, histogram: many, lens: many && shape === "ring" });
     fitSvg(svg, { width: room.width, height: room.whole });
     return room;
   }

@@ -10,6 +10,7 @@ const MOST_KEY_TICKS = 600;
 const BINS = 240;
 const BAND_BINS = 720;
 export const MOST_TRAY = 30;        // servers without a position
+export const NAMES_UP_TO = 25;      // marks: so many are all named
 const LONGEST_BAR = 26;
 const ARROW = "M2 0l-8 -4v8z";
 const RING_COLOURS = { ink: "--ds-ink", mark: "--ds-mark", line2: "--ds-line2", bg: "--ds-bg", danger: "--ds-danger", ink2: "--ds-ink2" };

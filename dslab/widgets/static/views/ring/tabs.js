@@ -75,7 +75,7 @@ export function createLookupView(ctx) {
     frame = next;
     now = shownLookup(store, frame);
     const { lookup, hop, lookups } = now;
-    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.hops.map((item) => [item.name, item.answered, item.found])], hop, lookups.length, store.layout, store.asking]));
+    redraw(JSON.stringify([store.branch.id, lookup && [lookup.id, lookup.state, lookup.hops.map((item) => [item.name, item.answered, item.awaited, item.found])], hop, lookups.length, store.layout, store.asking]));
   }
 
   function draw() {

@@ -34,7 +34,7 @@ export interface Lookup {
   node: string;
   key: number;
   state: string;
-  hops: { name: string; parent: string; answered: number | null; found: boolean }[];
+  hops: { name: string; parent: string; answered: number | null; awaited: boolean; found: boolean }[];
 }
 
 export interface Race {
