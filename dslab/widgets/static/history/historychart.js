@@ -88,7 +88,7 @@ export function createHistoryChart(ctx, on) {
   function tell(shown, judged) {
     const wrong = shown.verdict === "violation";
     status.className = `ds-hist-status${wrong ? " ds-wrong" : ""}${judged?.done ? " is-done" : ""}`;
-    status.replaceChildren(...[wrong && ctx.icon("cross"), judged?.done && ctx.icon("check"), h(doc, "span", {}, markup(doc, judged ? judged.text : verdictText(shown)))].filter(Boolean));
+    status.replaceChildren(...[wrong && ctx.icon("cross"), judged?.done && ctx.icon("check"), h(doc, "span", {}, markup(doc, view.quiet ? "" : judged ? judged.text : verdictText(shown)))].filter(Boolean));
     status.hidden = Boolean(view.quiet);
     const { selected } = view;
     const told = selected !== null && selected !== undefined && shown.operations[selected] && !shown.hidden?.has(selected);

@@ -71,7 +71,7 @@ export function createHistoryView(ctx) {
     const wish = property();
     if (!frame || !wish || el.hidden) return;
     const listed = historyProperties(spec);
-    tools.hidden = listed.length < 2;
+    tools.hidden = listed.length < 2 || Boolean(store.asking);
     if (chooser.options.length !== listed.length) chooser.replaceChildren(...listed.map(({ name, title }) => h(doc, "option", { value: name }, title)));
     chooser.value = wish.name;
     const whole = chartOf(wish);
@@ -86,6 +86,8 @@ export function createHistoryView(ctx) {
     seen.set(store.branch.id, until);
     const width = roomOf(el) - 30;
     known = knownChart(whole, until, store.asking ? Infinity : whole.broken ?? null);
+    // What follows the semicolon says what a missing answer means.
+    if (store.asking) known.operations = known.operations.map((op) => ({ ...op, says: op.says.split(";")[0] }));
     if (selected !== null && (!known.operations[selected] || known.hidden.has(selected))) selected = null;
     const look = JSON.stringify([wish.name, store.branch.id, store.branch.until_us, until, width, selected, store.layout, store.asking]);
     const at = unitsAt(known.marks, frame.event, frame.time_us);

@@ -145,7 +145,7 @@ function paintGlyph({ pen, draw, colours }, { klass, term }, x, y) {
       pen.strokeStyle = colours.ink;
       pen.lineWidth = 1.25;
       pen.stroke();
-      return draw.text(String(term ?? ""), x, y + 0.5, { fill: text, weight: 600, font });
+      return draw.text(String(term || ""), x, y + 0.5, { fill: text, weight: 600, font });
     }
     case "forged":
       pen.beginPath();

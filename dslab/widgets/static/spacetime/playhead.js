@@ -26,9 +26,10 @@ export function createSpacePlayhead({ doc, store }, model, camera, unveiled) {
     now.style.setProperty("--ds-before", spaceEm(-Math.max(0, u)));      // the time stays clear of the heads
     setText(now.firstChild, clockText(store.cursor.time_us));
     const { width, height } = camera.room;
+    const side = Math.max(0, camera.gutter() - (model.options.down ? 4 : 6));
     Object.assign(veil.style, model.options.down
-      ? { left: spaceEm(Math.max(0, camera.gutter() - 4)), top: spaceEm(at), width: spaceEm(width), height: spaceEm(Math.max(0, height - at)) }
-      : { top: spaceEm(Math.max(0, camera.gutter() - 6)), left: spaceEm(at), height: spaceEm(height), width: spaceEm(Math.max(0, width - at)) });
+      ? { left: spaceEm(side), top: spaceEm(at), width: spaceEm(width - side), height: spaceEm(Math.max(0, height - at)) }
+      : { top: spaceEm(side), left: spaceEm(at), height: spaceEm(height - side), width: spaceEm(Math.max(0, width - at)) });
     Object.assign(now.style, model.options.down ? { width: spaceEm(width), height: "" } : { height: spaceEm(height), width: "" });
   }
 

@@ -38,7 +38,7 @@ export function createBallotsView(ctx) {
 
   function read(frame) {
     const single = ballotModel(store.trace, frame, spec);
-    if (store.asking) for (const row of single.ballots) Object.assign(row, { chosen: null, dead: false });
+    if (store.asking) single.ballots = single.ballots.map((row) => ({ ...row, chosen: null, dead: false }));
     return { single, multi: slotModel(frame, spec) };
   }
 
@@ -113,7 +113,7 @@ export function createBallotsView(ctx) {
   function slotCell(slot) {
     if (!slot) return "";
     const conflicting = slot.conflicting && !store.asking;
-    const words = [slot.ballot && `, ballot ${slot.ballot.text}`, slot.chosen ? ", chosen" : ", not chosen", conflicting && ", in conflict"].filter(Boolean).join("");
+    const words = [slot.ballot && `, ballot ${slot.ballot.text}`, slot.chosen ? ", chosen" : !store.asking && ", not chosen", conflicting && ", in conflict"].filter(Boolean).join("");
     return h(doc, "span", { class: `ds-entry ds-slot-entry ${slot.chosen ? "ds-committed" : "ds-uncommitted"}${conflicting ? " ds-conflicting" : ""}` },
       slot.ballot && h(doc, "span", { class: `ds-entry-term ${termClass(slot.ballot.counter)}`, "aria-hidden": "true" }, String(slot.ballot.counter)),
       h(doc, "span", { class: "ds-entry-load" }, h(doc, "span", {}, slot.text)), unseen(doc, words));
@@ -191,7 +191,7 @@ export function createPhasesView(ctx) {
   function halves(sides, model) {
     const split = model.digests.length > 1;
     return h(doc, "div", { class: split ? "ds-halves is-split" : "ds-halves" }, sides.map((side) => h(doc, "span", {}, split && h(doc, "b", {}, side.letter),
-      meter(doc, { pips: model.rows.map(({ id }) => (side.voters.includes(id) ? "granted" : "pending")), count: side.count, need: store.asking ? null : model.need, of: store.asking ? model.n : model.need, look: side.look }))));
+      meter(doc, { pips: model.rows.map(({ id }) => (side.voters.includes(id) ? "granted" : "pending")), count: side.count, need: store.asking ? null : model.need, of: model.n, look: side.look }))));
   }
 
   function digestKey({ digests }) {

@@ -56,12 +56,12 @@ export function refillCell(box, entry) {
 }
 
 /** What a cell says. */
-export function cellLabel(node, index, { kind, entry, applied, conflicting, ghost, match, next }) {
+export function cellLabel(node, index, { kind, entry, applied, conflicting, ghost, match, next, asking }) {
   const term = entry?.term === undefined ? null : `term ${entry.term}`;
   return [
     `${node.id} index ${index}`,
     kind === "snapshot" ? "in the snapshot" : entry ? entryText(entry) : "empty",
-    term, entry && (applied ? "applied" : kind), conflicting && "conflicting",
+    term, entry && !(asking && kind === "uncommitted") && (applied ? "applied" : kind), conflicting && "conflicting",
     ghost && `${entryText(ghost)} of term ${ghost.term} was removed here`,
     match && "match index", next && "next index",
   ].filter(Boolean).join(", ");

@@ -61,6 +61,7 @@ export function createLogGrid(ctx, servers) {
         cell.selected = mark?.id === node.id && mark.index === index;
         cell.first = index === first;
         cell.last = last;
+        cell.asking = store.asking;
         const box = boxFor(line, `${node.id}:${index}`, spare.get(node.id));
         const marks = [cell.entry && "entry", cell.kind === "committed" && "committed", !store.asking && quorum.has(`${node.id}:${index}`) && "quorum"];
         setAttrs(box, { tabindex: stop.row === row && stop.index === index ? 0 : -1, "data-mark": marks.filter(Boolean).join(" ") || null });
@@ -159,7 +160,7 @@ function paintLogCell(ctx, box, node, index, cell, view) {
   const place = `left:${em(view.head + (index - 1) * view.column)};width:${em(view.column)}`;
   if (box.place !== place) box.style.cssText = place;
   box.place = place;
-  const shape = [cell.kind, cell.applied, cell.conflicting, cell.ghost && entryText(cell.ghost), cell.match, cell.next, cell.pip, cell.kind === "snapshot" && [cell.first, index, cell.last, node.fields.snapshot_index]].join("|");
+  const shape = [cell.kind, cell.asking, cell.applied, cell.conflicting, cell.ghost && entryText(cell.ghost), cell.match, cell.next, cell.pip, cell.kind === "snapshot" && [cell.first, index, cell.last, node.fields.snapshot_index]].join("|");
   const look = `${shape}|${name}|${cell.entry?.term}|${cell.entry && entryText(cell.entry)}`;
   if (box.look === look) return;
   box.look = look;
