@@ -116,7 +116,7 @@ test("a proposer is bound by the highest ballot among its promises", () => {
 test("the table: a row per acceptor, a column per ballot, words for every mark, a way to the deciding event", () => {
   const trace = traceOf(three, [...begin, accept("n1", [1, "n1"], "x"), accept("n2", [1, "n1"], "x")]);
   const it = view(createBallotsView, three, trace);
-  assert.deepEqual(it.text(".ds-acceptors thead th"), ["acceptor", "promised", "accepted", "ballot 1 of n1"]);
+  assert.deepEqual(it.text(".ds-acceptors thead th"), ["acceptor", "promised", "accepted", "ballot 1.n1"]);
   assert.deepEqual(it.text(".ds-acceptors .ds-pip-cell"), ["accepted", "accepted", "may accept"]);
   assert.match(it.text(".ds-acceptors tfoot td")[1], /chosen by 2 of 3/);
   it.el.querySelector(".ds-go").click();
