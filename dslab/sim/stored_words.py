@@ -37,7 +37,7 @@ IMPLIED = {
     "store sent_messages sent_bytes": "messages",
     "store hot sent_rumours": "messages",
     "heard said": "messages",
-    "buckets size": "messages",
+    "buckets size": "buckets",
     "applied values": "messages",
     "state": "messages",
 }

@@ -97,3 +97,9 @@ def test_phases_fit_and_show_the_quorum_of_the_running_replicas(page: Page, tmp_
     expect(page.locator(".ds-phases caption")).to_contain_text("3 make a quorum")
     for scroller in (".ds-side", ".ds-phases .ds-inset-scroll"):
         assert page.locator(scroller).evaluate("e => e.scrollWidth <= e.clientWidth")
+
+
+def test_ballots_show_only_facts_while_a_question_is_open(page: Page, tmp_path: Path):
+    show(page, lab_of("paxos-predict-commonest"), tmp_path, "ballots")
+    expect(page.locator(".ds-proposers")).to_contain_text("heard 1.p1 v from a1")
+    expect(page.locator(".ds-ballots")).not_to_contain_text(re.compile("must|quorum|highest|is chosen|chosen by"))

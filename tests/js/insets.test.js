@@ -33,10 +33,10 @@ function view(create, spec, trace, event = trace.n - 1) {
 }
 
 test("a ballot is a number, or a number and whose it is, in the order of Python's tuples", () => {
-  assert.deepEqual([3, [3, "n1"], { "@": "Ballot", counter: 3, node: "n1" }].map((value) => ballotOf(value).text), ["3", "3 of n1", "3 of n1"]);
+  assert.deepEqual([3, [3, "n1"], { "@": "Ballot", counter: 3, node: "n1" }].map((value) => ballotOf(value).text), ["3", "3.n1", "3.n1"]);
   for (const none of [null, undefined, "3", [], [null, "n1"], {}, true, 1.5]) assert.equal(ballotOf(none), null);
   const sorted = [[2, "n10"], [2, "n2"], [1, "n9"], [10, "n1"]].map(ballotOf).sort(ballotOrder).map(({ text }) => text);
-  assert.deepEqual(sorted, ["1 of n9", "2 of n10", "2 of n2", "10 of n1"]);
+  assert.deepEqual(sorted, ["1.n9", "2.n10", "2.n2", "10.n1"]);
   assert.deepEqual(eraOf({ ballot: [1, "n1"], promised: [4, "n2"] }), ["ballot", 4]);
   assert.deepEqual(eraOf({ view: 0, ballot: 3 }), ["view", 0]);
   assert.equal(eraOf({ ballot: null }), null);
@@ -58,15 +58,15 @@ test("a value is chosen by a majority in one ballot, at the event of the last vo
   const at = (event) => ballotModel(trace, trace.frameAt(event), three);
   assert.deepEqual(at(3).ballots.map(({ value, count, chosen }) => [value, count, chosen]), [["x", 1, null]]);
   assert.deepEqual(at(5).chosen, []);
-  assert.deepEqual(at(6).chosen.map(({ ballot, chosen }) => [ballot.text, chosen]), [["2 of n2", { value: "y", event: 6 }]]);
-  assert.equal(at(8).chosen[0].ballot.text, "2 of n2", "accepting in a later ballot takes nothing back");
+  assert.deepEqual(at(6).chosen.map(({ ballot, chosen }) => [ballot.text, chosen]), [["2.n2", { value: "y", event: 6 }]]);
+  assert.equal(at(8).chosen[0].ballot.text, "2.n2", "accepting in a later ballot takes nothing back");
   const [first, second, third] = at(8).ballots;
   assert.deepEqual(first.marks.map(({ state }) => state), ["accepted", "closed", "closed"]);
   assert.equal(first.dead, true);
   assert.deepEqual(second.marks.map(({ state }) => state), ["open", "accepted", "accepted"]);
   assert.deepEqual(third.marks.map(({ state }) => state), ["open", "open", "accepted"]);
   assert.equal(third.dead, false);
-  assert.match(ballotSentence(at(8)).text, /`y` is chosen: 2 of 3 accepted it in ballot 2 of n2/);
+  assert.match(ballotSentence(at(8)).text, /`y` is chosen: 2 of 3 accepted it in ballot 2.n2/);
   assert.match(ballotSentence(at(3)).text, /2 of 3 must accept one ballot, and so far 1 did/);
 });
 
@@ -101,7 +101,7 @@ test("two values chosen, or two learned, are said as what is wrong", () => {
 test("ballots of a list that grows by changes of its items are found as well", () => {
   const trace = buildTrace([...begin.map(([node, fields]) => ({ at: 0, kind: "start", node, patch: Object.entries({ ...fields, promised: [1, "n1"] }) })),
     { at: 1, kind: "deliver", node: "n2", patch: [["promised", 0, 2, [2, "n3"]]] }], three);
-  assert.deepEqual(ballotHistory(trace).map(({ ballot }) => ballot.text), ["1 of n1", "1 of n1", "1 of n1", "2 of n3"]);
+  assert.deepEqual(ballotHistory(trace).map(({ ballot }) => ballot.text), ["1.n1", "1.n1", "1.n1", "2.n3"]);
 });
 
 test("a proposer is bound by the highest ballot among its promises", () => {
@@ -139,7 +139,7 @@ test("slots: equal ballots and values are counted, a value that differs from the
   assert.deepEqual(model.rows.map((row) => row.slots.get(2).conflicting), [false, false, true]);
   const it = view(createBallotsView, MULTI, trace);
   assert.deepEqual(it.text(".ds-slots tfoot td"), ["3 of 3, a quorum", "2 of 3, a quorum"]);
-  assert.match(it.text(".ds-slot-entry")[5], /c, ballot 1 of n1, not chosen, in conflict/);
+  assert.match(it.text(".ds-slot-entry")[5], /c, ballot 1.n1, not chosen, in conflict/);
 });
 
 const PBFT = specOf({ n1: ["view", "primary", "slots"], n2: ["view", "slots"], n3: ["view", "slots"], n4: ["view", "slots"] });

@@ -81,7 +81,7 @@ test("quorums that do not meet are told with their sizes, a request under way wi
   assert.match(quorumSentence(quorumModel(...at(three, going))), /The write waits: 1 of 2 have stored it/);
   const failed = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], state: "failed" } } }]];
   assert.match(quorumSentence(quorumModel(...at(three, failed))), /The write failed: 1 of 2 answered in time\. The replicas that stored the value still keep it/);
-  assert.equal(quorumSentence(quorumModel(...at(three, [["n1", {}], ["n2", {}], ["n3", {}]]))), "Nothing has been written or asked for yet.");
+  assert.equal(quorumSentence(quorumModel(...at(three, [["n1", {}], ["n2", {}], ["n3", {}]]))), "No client has written or read a key yet.");
 });
 
 test("the table: newest solid, older dashed, the shared row shaded, an arrow to whom the read repairs, a line at the quorum", () => {

@@ -125,7 +125,7 @@ def test_sequential_puzzles_keep_each_clients_order_and_not_real_time() -> None:
     assert HistoryChart(ops).verdict.verdict == "violation"
     chart = HistoryChart(ops, consistency="sequential", puzzle=True)
     assert chart.order(1, 0, 2).startswith("It works")
-    assert "something that comes later" in chart.order(2, 1, 0)
+    assert "did another operation first" in chart.order(2, 1, 0)
 
 
 def test_another_initial_value_is_that_of_checker_and_puzzle() -> None:

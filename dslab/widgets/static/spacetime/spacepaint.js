@@ -15,6 +15,7 @@ const CAP = 9;
 
 /**
  * @typedef {object} Look What stands out in the picture; null where nothing does.
+ * @property {boolean} [asking] a question is open, so nothing is judged
  * @property {number} event the cursor
  * @property {boolean} ranked time is logical
  * @property {number | null} message the selected one

@@ -43,7 +43,7 @@ export function ballotOf(value) {
   const [counter, owner] = parts;
   if (!Number.isInteger(counter)) return null;
   const by = owner === undefined || owner === null ? "" : valueText(owner);
-  return { counter, by, key: `${counter} ${by}`, text: by ? `${counter} of ${by}` : String(counter) };
+  return { counter, by, key: `${counter} ${by}`, text: by ? `${counter}.${by}` : String(counter) };
 }
 
 /** What a protocol calls its times of leadership, with the number in force at a node: ["term", 3]; null for none. */

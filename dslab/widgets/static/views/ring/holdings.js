@@ -19,6 +19,7 @@ export function ownedArcs(room, model, server, out = 0) {
 
 /**
  * Each server's arcs on a circle of its own. Its name stands on that circle, as near to the top as the arcs allow.
+ * @param {Document} doc
  * @param {RingScene} scene
  */
 export function ringLaneShapes(doc, { room, model, focus }) {
@@ -42,6 +43,7 @@ export function ringLaneShapes(doc, { room, model, focus }) {
 
 /**
  * Without a ring, each server has a row of the keys that it holds. Copies of one key stand above each other.
+ * @param {Document} doc
  * @param {RingScene} scene
  */
 export function keyRowShapes(doc, { room, model }) {

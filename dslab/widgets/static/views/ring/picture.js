@@ -33,7 +33,7 @@ export function createRingPicture(ctx, handlers, redraw) {
   const legend = h(doc, "div", { class: "ds-legend" });
   const el = h(doc, "div", { class: "ds-ring-picture" }, ground.canvas, svg, legend);
 
-  let size = { width: 640, mode: "wide", popover: false };
+  let size = { width: 640, mode: "wide" };
   /** @type {RingModel | null} */
   let model = null;
   /** @type {RingScene | null} */

@@ -12,6 +12,7 @@ const DIGIT = { wide: 12, high: 14 };
 
 /**
  * The branches with their bits. Those that the wanted key would take are thick.
+ * @param {Document} doc
  * @param {RingScene} scene
  */
 export function treeShapes(doc, { room, model: { marks, bits, size }, key, asking }) {
@@ -35,6 +36,7 @@ export function treeShapes(doc, { room, model: { marks, bits, size }, key, askin
 
 /**
  * Under each leaf its name, and its position where that has room.
+ * @param {Document} doc
  * @param {RingScene} scene
  */
 export function leafLabels(doc, { room, model, path, focus }) {
