@@ -126,7 +126,8 @@ def _as_violation(found: Any, prop: Callable[..., Any]) -> Violation:
 
 def _why(prop: Callable[..., Any], error: BaseException) -> str:
     if isinstance(error, AttributeError) and isinstance(error.obj, str):
-        return f"{prop.__name__} asks the name {error.obj!r} for {error.name!r}; world.servers are the nodes themselves"
+        return (f"{prop.__name__} reads {error.name!r} from {error.obj!r}, which is only a name; loop over "
+                "world.servers to get the nodes themselves")
     if isinstance(error, AttributeError) and error.name:
         return f"{prop.__name__} needs the attribute {error.name!r}, which a node does not show"
     return f"{prop.__name__} failed: {type(error).__name__}: {error}"

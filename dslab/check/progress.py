@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from dslab.sim import System, Trace, Violation
+from dslab.sim.wording import listed
 
 from .invariants import VIOLATED, Verdict
 
 TITLE = "Requests are answered"
-SENTENCE = "While a majority runs and can talk, every request of a client gets its answer."
+SENTENCE = "While a majority of the servers are running and can reach each other, every request gets a reply."
 
 
 def unanswered(trace: Trace) -> Verdict | None:
@@ -34,10 +35,10 @@ def unanswered(trace: Trace) -> Verdict | None:
 
 def _leaders(trace: Trace) -> str:
     states = trace.state_at(len(trace) - 1)
-    if not any("role" in states[name] for name in trace.servers):
+    if not any(states[name].get("role") in ("follower", "candidate", "leader") for name in trace.servers):
         return ""
     leading = [name for name in states if states[name].get("role") == "leader" and states[name]["status"] == "up"]
-    return f", and {' and '.join(leading)} leads" if leading else ", and no server leads"
+    return f", and {listed(leading)} lead{'s' * (len(leading) == 1)}" if leading else ", and no server leads"
 
 
 def settled(schedule: Sequence[dict[str, Any]], system: System, at: float) -> list[dict[str, Any]]:

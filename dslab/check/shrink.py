@@ -12,6 +12,7 @@ from dslab.sim.case import Case
 from dslab.sim.network import Exponential, LogNormal
 from dslab.sim.schedule import to_python, whole_ms
 from dslab.sim.topology import is_only_way
+from dslab.sim.wording import count
 
 from .explorer.counterexample import STEP_MS, replayed
 from .invariants import NOT_YET, Verdict, check_trace
@@ -91,10 +92,10 @@ class Minimised(NamedTuple):
                 f"Lab({self.system.code}, seed={self.case.seed}, schedule=schedule, until={self.case.until:g})\n")
 
     def __repr__(self) -> str:
-        parts = [f"{self.before[name]:g} {name} became {self.after[name]:g}" for name in self.before
-                 if self.before[name] != self.after[name]]
+        parts = [f"{f'{size:g} ms' if name == 'ms' else count(size, name[:-1])} became {self.after[name]:g}"
+                 for name, size in self.before.items() if size != self.after[name]]
         return (f'"{self.verdict.title}" still breaks: ' + (", ".join(parts) or "nothing could be left out")
-                + f" ({self.runs} runs{', ' + self.why if self.why else ''})")
+                + f" ({count(self.runs, 'run')}{', ' + self.why if self.why else ''})")
 
 
 NO_FAULTS = ("request", "deliver", "timeout")
@@ -121,7 +122,7 @@ class _Minimiser:
         if verdict is None or right is not None and self.judge(right, case) is not None:
             by_hand = not system.by_hand and right is None and self.judge(system.stepped(), case) is not None
             raise DslabError(f"this run does not violate {name!r}, " + (
-                "but with system.stepped() it does: give that, or the `system` of the search that found the case"
+                "but with system.stepped() it does: pass that, or the `system` of the search that found the case"
                 if by_hand else "so there is nothing to make smaller"))
         self.verdict = verdict
         # what only faults keep from happening must happen without them: a run without clients explains nothing

@@ -88,7 +88,7 @@ def _line(error: BaseException) -> dict[str, Any]:
 
 
 def _run(error: CheckFailed) -> dict[str, Any]:
-    """The property that a run breaks, and the shortest schedule found."""
+    """The property that a run breaks, and its schedule."""
     about: dict[str, Any] = {}
     verdict = error.verdict
     if verdict is not None:

@@ -206,7 +206,7 @@ def _reason(check: Data) -> str:
         return f"{call} {got}, and {wanted} is right."
     if "property" in check:
         broken = visible(check["property"], 120)
-        return f'your answer breaks the property "{broken}"; the shortest run that does it is below.'
+        return f'your answer breaks the property "{broken}"; a run that does it is below.'
     message = visible(_without_steps(check.get("message", ""), check.get("schedule", [])), 300).strip()
     if message:
         return message if message.endswith((".", "!", "?", "…")) else f"{message}."

@@ -87,7 +87,7 @@ def _output(check: Data) -> str:
     if "property" in check:
         parts.append(f"The property that is broken: {check['property']}: {check.get('sentence', '')}")
     if "seed" in check:
-        parts.append("The shortest run that breaks it:\n" + pages.replay(check))
+        parts.append("A run that breaks it:\n" + pages.replay(check))
     return pages.visible("\n".join(filter(None, parts)), LONGEST_OUTPUT)
 
 

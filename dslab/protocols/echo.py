@@ -31,7 +31,7 @@ class Server(Node):
 
 @title("The echo is the call")
 def echoes(world):
-    """What a server says is what it heard last."""
+    """A server replies with exactly the command that it received."""
     server = world.changed
     if server is None or getattr(server, "heard", None) == getattr(server, "said", None):
         return None
@@ -61,6 +61,8 @@ def echoing(answer, nodes=1, *, clients=1):
     class Echo(Server):
         """Sends back what the function makes of what it hears."""
 
+        named_in_task = ()
+
         def echo(self, command):
             return answer(command)
 
@@ -72,7 +74,7 @@ def echoing(answer, nodes=1, *, clients=1):
 CALLS = (
     Case(
         "two-calls",
-        "a client says two things and a number, one after the other.",
+        "A client sends two texts and a number, one after the other.",
         [
             {"at": 50, "do": "request", "command": "hello"},
             {"at": 150, "do": "request", "command": "is anybody there?"},

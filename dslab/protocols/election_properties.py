@@ -25,7 +25,7 @@ def electors(world):
 
 @title("One leader")
 def one_leader(world):
-    """At no time do two running servers lead."""
+    """Two running servers never lead at the same time."""
     server = world.changed
     if server is None or getattr(server, "role", None) != "leader" or server.status != "up":
         return None
@@ -57,13 +57,13 @@ def highest_leads(world):
         return None
     highest = max(electors(world), key=_number)
     if highest is not server:
-        return violation(f"{server.id}, number {_number(server)}, leads, and {highest.id} has number "
+        return violation(f"{server.id} leads with the number {_number(server)}, but {highest.id} has the number "
                          f"{_number(highest)}", nodes=[server.id, highest.id], expected=highest.id, found=server.id)
     return None
 
 
 @title("All follow the highest")
 def all_agree(world):
-    """All running servers follow the highest that runs."""
+    """All running servers follow the running server with the highest number."""
     up = [s for s in electors(world) if s.status == "up"]
     return bool(up) and all(s.leader == max(up, key=_number).id for s in up)

@@ -71,7 +71,7 @@ class Server(Node):
 
 @title("Entries are in their buckets")
 def entries_in_their_buckets(world):
-    """Every entry is in the bucket of its hash, every key is there once, and the size is their number."""
+    """Each key appears once, in the bucket of its hash. The table's size is the number of keys."""
     server = world.changed
     if server is None or not hasattr(server, "buckets"):
         return None
@@ -80,7 +80,7 @@ def entries_in_their_buckets(world):
         for key, _ in bucket:
             wanted = identifier(key, BITS) % len(server.buckets)
             if wanted != number:
-                return violation(f"{server.id} has {key!r} in bucket {number}; it belongs into {wanted}",
+                return violation(f"{server.id} has {key!r} in bucket {number}, but it belongs in bucket {wanted}",
                                  nodes=[server.id], expected=f"bucket {wanted}", found=f"bucket {number}")
     if len(set(keys)) < len(keys) or server.size != len(keys):
         return violation(f"{server.id} counts {server.size} entries and has {len(set(keys))} keys in {len(keys)} "

@@ -7,7 +7,8 @@ from dslab.sim.case import at as _at
 
 NEAREST = Case(
     "nearest",
-    "six servers of Kademlia with four bits; n1 is asked who is nearest to 8. For positions 1, 4, 7, 10, 12, 15.",
+    "Six Kademlia servers have the four-bit positions 1, 4, 7, 10, 12 and 15. A client asks n1 which server is nearest "
+    "to 8.",
     [_at(50, "request", command="#8", to="n1")],
     until=600,
     nodes=6,
@@ -16,8 +17,8 @@ NEAREST = Case(
 
 DELETED = Case(
     "deleted",
-    "three sites hold tea, and one takes it out of its store. For death_certificates.Erasing, "
-    "contents=(('tea', '1'), ('milk', '2')), cycle=(150, 250).",
+    "Three sites hold tea, and one takes it out of its store. For death_certificates.Erasing, contents=(('tea', '1'), "
+    "('milk', '2')), cycle=(150, 250).",
     [_at(100, "request", command="delete tea", to="n1"), _at(700, "request", command="tea", to="n1")],
     until=900,
     question="What does a site that compares with n1 see: that tea was deleted, or that it was never there?",
@@ -25,7 +26,7 @@ DELETED = Case(
 
 ON_ITS_WAY = Case(
     "on-its-way",
-    "a chain of three; x=2 has not reached the tail, which is asked for x. For latency=10, disk=0.",
+    "In a chain of three servers, a client reads x before x=2 has reached the tail. It needs latency=10 and disk=0.",
     [
         _at(300, "request", command="x=1", to="n1"),
         _at(580, "link", source="n2", target="n3", latency=60),     # slower than the tail's question to the master

@@ -10,7 +10,7 @@ class Case(NamedTuple):
 
     Attributes:
         name: lower case and hyphens.
-        shows: one sentence: what happens.
+        shows: what happens, in whole sentences. A check does not shorten a case that has this or a question.
         schedule: list of actions.
         until: simulated ms.
         nodes: how many servers.
@@ -18,7 +18,8 @@ class Case(NamedTuple):
         seed: any integer.
         progress: whether every request must be answered by the end.
         catalogue: the misconception that the case exposes, such as "C14"; empty if it was made for none.
-        question: what to ask somebody whose answer fails here; must not contain the remedy.
+        question: what to ask somebody whose answer fails here; must not contain the remedy. Without one, a
+            check asks about the property that broke.
     """
 
     name: str

@@ -669,7 +669,7 @@ my_actions = [
     {"at": 70, "do": "crash", "node": "a1"},
 ]
 
-# %% name="paxos-break-it-mutant-disk" tags=["mutant"] property="also break Paxos" catalogue="C28"
+# %% name="paxos-break-it-mutant-disk" tags=["mutant"] property="also break the correct protocol" catalogue="C28"
 my_actions = [
     {"at": 1, "do": "cut", "source": "p1", "target": "a3"},
     {"at": 42, "do": "crash", "node": "a2"},
@@ -1350,7 +1350,7 @@ my_schedule = [
     {"at": 480, "do": "crash", "node": "n1"},
 ]
 
-# %% name="raft-break-it-mutant-lost-disk" tags=["mutant"] property="also break Raft" catalogue="C9"
+# %% name="raft-break-it-mutant-lost-disk" tags=["mutant"] property="also break the correct protocol" catalogue="C9"
 my_schedule = [
     {"at": 400, "do": "cut", "source": "n1", "target": "n3"},
     {"at": 420, "do": "request", "command": "x=1", "to": "n1"},
@@ -2560,7 +2560,7 @@ class Restarting(raft.steps.Restarted):
         self.done = {}
         self.reset_election_timer()
 
-# %% name="steps-restart-mutant-still-leads" tags=["mutant"] property="in on_client_request" catalogue="C3"
+# %% name="steps-restart-mutant-still-leads" tags=["mutant"] property="the given code stops with KeyError" catalogue="C3"
 class Restarting(raft.steps.Committed):
     durable = {"term": 0, "voted_for": None, "log": [], "role": "follower"}
     def on_start(self):

@@ -1719,7 +1719,7 @@ my_actions = [
     {"at": 260, "do": "request", "client": "c3", "command": "x", "to": "n2"},
 ]
 
-# %% name="quorum-break-it-mutant-lost-disks" tags=["mutant"] property="also break Abd" catalogue="S7"
+# %% name="quorum-break-it-mutant-lost-disks" tags=["mutant"] property="also break the correct protocol" catalogue="S7"
 my_actions = [
     {"at": 150, "do": "crash", "node": "n2"},
     {"at": 151, "do": "crash", "node": "n3"},

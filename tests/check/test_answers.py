@@ -53,11 +53,11 @@ def failure(answer, **options):
 
 
 def test_right_answer_says_what_was_tried():
-    """One line names the cases, the runs and their seeds."""
+    """One line names the runs and their faults."""
     said = check_vote(right_vote, seeds=range(1, 7))
     assert said == (
-        "raft-vote: right. 12 cases and 6 runs with crashes, partitions and lost messages (seeds 1-6): "
-        "all safety properties held and every request was answered."
+        "raft-vote: right. We tried your answer in 12 prepared runs and 6 random runs with crashes, partitions, "
+        "lost messages and duplicates. Every property held."
     )
 
 
@@ -77,11 +77,11 @@ def test_failure_tells_property_seed_schedule_step_and_question():
     text = failure(longest_log)
     parts = [
         'raft-vote: the property "Commits are kept" is broken.',
-        "It says: An entry committed in a term",
+        "It says: Once an entry is committed",
         "The case: ",
         "seed 1",
         "   1. timeout(",
-        "The first step that Raft does not take",
+        "The first step that differs from a right answer",
         "Question: ",
     ]
     assert [text.index(part) for part in parts] == sorted(text.index(part) for part in parts)
@@ -110,7 +110,7 @@ def test_no_single_action_of_the_shortest_schedule_can_go():
     from dslab.check.exercises.answers import find
 
     with pytest.raises(CheckFailed) as caught:
-        check_vote(longest_log)
+        check_vote(longest_log, cases=[raft.cases.LONG_LOG._replace(shows="", question="")])
     failed = caught.value
     for number in range(len(failed.case.schedule)):
         less = [a for i, a in enumerate(failed.case.schedule) if i != number]
@@ -120,10 +120,11 @@ def test_no_single_action_of_the_shortest_schedule_can_go():
 
 def test_a_hidden_check_searches_for_no_shorter_schedule(monkeypatch):
     """Nobody reads what it says; the property is the one that a visible check names."""
-    shown = failure(longest_log)
+    plain = [raft.cases.LONG_LOG._replace(shows="", question="")]
+    shown = failure(longest_log, cases=plain)
     monkeypatch.setenv("DSLAB_HIDDEN_CHECK", "1")
     monkeypatch.setattr(answers, "shortest", None)  # whoever calls it fails
-    assert failure(longest_log).splitlines()[0] == shown.splitlines()[0]
+    assert failure(longest_log, cases=plain).splitlines()[0] == shown.splitlines()[0]
 
 
 class ComparesCommands(raft.steps.Replicated):
@@ -200,7 +201,8 @@ def test_untouched_stub_is_met_kindly(monkeypatch):
 
     monkeypatch.delenv("DSLAB_GRADING", raising=False)
     assert check_vote(grant_vote) == (
-        "raft-vote: not answered yet - fill in the cell above and run this cell again (about 15 minutes)."
+        "This exercise is not answered yet. It takes about 15 minutes.\n"
+        "Write your answer above, run its cell, and then run this cell again."
     )
 
 
@@ -233,7 +235,7 @@ def test_an_exception_comes_with_server_time_message_and_the_shortest_run():
     with pytest.raises(CheckFailed) as caught:
         verify("echo", shout, echo.echoing, like=echo.cluster, cases=echo.CALLS)
     failed, text = caught.value, " ".join(str(caught.value).split())
-    assert "Where: n1 in on_client_request at 2" in text and "command=7) from c1" in text and "1 action)" in text
+    assert "ms, n1 receives ClientRequest(" in text and "command=7) from c1" in text and "1 action)" in text
     with pytest.raises(NodeError, match="'int' object has no attribute 'lower'"):
         simulate(failed.system, seed=failed.case.seed, schedule=failed.case.schedule, until=failed.case.until)
 
@@ -316,7 +318,7 @@ def test_another_protocol_is_checked_by_the_same_code():
         return verify("start-echo", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
 
     assert check(lambda command: command) == (
-        "start-echo: right. 1 case: all safety properties held and every request was answered."
+        "start-echo: right. We tried your answer in 1 prepared run. Every property held."
     )
     with pytest.raises(CheckFailed, match="n1 heard 'hello' and said None"):
         check(lambda command: None)
@@ -334,9 +336,9 @@ def test_a_missing_earlier_step_is_what_is_named(monkeypatch):
         pass
 
     told = verify("step-2", Replicating, raft.steps.replicating, like=raft.steps.replicated, cases=(raft.cases.CALM,))
-    assert told == "step-2: it uses Electing, which is not answered yet - answer that first, and run this cell again."
+    assert told.startswith("This exercise uses Electing, which is not answered yet.\nAnswer that first")
     told = verify("step-1", Electing, raft.steps.replicating, like=raft.steps.replicated, cases=(raft.cases.CALM,))
-    assert told.startswith("step-1: not answered yet - fill in the cell above")
+    assert told.startswith("This exercise is not answered yet.")
 
 
 def test_nobody_is_blamed_for_what_the_right_system_does_not_manage_either():

@@ -29,16 +29,16 @@ def failure(schedule, **options):
 def test_shortest_known_schedule_is_right():
     """An old heartbeat that is overtaken erases a committed entry."""
     said = judge([CUT, WRITE], par=3)
-    assert 'right. "Commits are kept" is broken' in said and said.endswith(
-        "That took 2 actions, and par is 3."
+    assert 'right. Your schedule breaks "Commits are kept"' in said and said.endswith(
+        "with 2 actions. This check allows at most 3."
     )
 
 
 def test_schedule_that_breaks_nothing_is_told_what_was_watched():
     """All properties by name, the seed, how long, and the question."""
     text = failure([WRITE, DIE], question="who holds it?")
-    assert "2 actions break no property (seed 7, watched until 2480 ms)" in text
-    assert "State machines agree" in text and text.endswith("Question: who holds it?")
+    assert "2 actions break no property. The run has seed 7 and ends at 2480 ms" in text
+    assert "State machines agree" in text and text.endswith("Question: Who holds it?")
 
 
 def test_losing_a_disk_does_not_count():
@@ -47,14 +47,14 @@ def test_losing_a_disk_does_not_count():
         {"at": 600, "do": "crash", "node": "n2"},
         {"at": 610, "do": "restart", "node": "n2", "disk": False},
     ]
-    assert "also break Raft with all its guards" in failure([CUT, WRITE, *wipe])
+    assert "also break the correct protocol" in failure([CUT, WRITE, *wipe])
 
 
 def test_longer_than_par_is_valid_but_not_par():
     """The first check passes, the second one asks what could go."""
     long = [CUT, WRITE, {"at": 470, "do": "request", "command": "y=2"}, DIE]
     assert "right" in judge(long)
-    assert "That took 4 actions, and par is 3" in failure(long, par=3)
+    assert "with 4 actions, but this check allows at most 3" in failure(long, par=3)
 
 
 @pytest.mark.parametrize(
@@ -77,3 +77,8 @@ def test_empty_schedule_is_not_answered_yet(monkeypatch):
     assert "not answered yet" in judge([])
     monkeypatch.setenv("DSLAB_GRADING", "1")
     assert "not answered yet" in failure([])
+
+
+def test_the_check_with_par_does_not_repeat_a_mistake_in_the_input():
+    wrong = [{"at": 5, "do": "crash", "node": "n9"}]
+    assert "n9" in failure(wrong) and "n9" not in failure(wrong, par=3)

@@ -68,8 +68,8 @@ def test_a_stub_is_greeted_kindly_and_gets_no_points(monkeypatch):
     def stub(_):
         raise NotImplementedError
 
-    assert judged(stub).startswith("votes: not answered yet")
-    assert "it uses stub" in judged(lambda servers: stub(servers))
+    assert judged(stub).startswith("This exercise is not answered yet")
+    assert "This exercise uses stub" in judged(lambda servers: stub(servers))
     monkeypatch.setenv("DSLAB_GRADING", "1")
     assert "not answered yet" in told(stub, RuntimeError)
 

@@ -58,8 +58,8 @@ def test_a_property_that_takes_names_for_nodes_is_told_so():
     def loops_over_names(world):
         return any(node.n for node in world.nodes)
     verdict, = check_trace(simulate(SYSTEM, seed=1, until=12), [loops_over_names])
-    assert verdict.violation.text == ("loops_over_names asks the name 'n1' for 'n'; world.servers are the nodes "
-                                      "themselves")
+    assert verdict.violation.text == ("loops_over_names reads 'n' from 'n1', which is only a name; loop over "
+                                      "world.servers to get the nodes themselves")
 
 
 def test_a_case_of_the_explorer_is_made_smaller_on_its_own_system():

@@ -27,11 +27,11 @@ def recorded(*told):
 
 
 @pytest.mark.parametrize(("model", "told", "right", "why"), [
-    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2), ("drain", [1])], "ok", "all that went in"),
+    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2), ("drain", [1])], "ok", "element that went in"),
     ("total-queue", [("enqueue", 1), ("enqueue", 2), ("drain", [2])], "violation", "1 was put in and never came out"),
     ("total-queue", [("enqueue", 1), ("dequeue", 1), ("dequeue", 1)], "ok", "1 of it more often than it went in"),
     ("total-queue", [("enqueue", 1), ("dequeue", None)], "unknown", "1 did not come out, and may still be inside"),
-    ("total-queue", [("enqueue", 1), ("dequeue", None, "info"), ("drain", [])], "unknown", "never answered"),
+    ("total-queue", [("enqueue", 1), ("dequeue", None, "info"), ("drain", [])], "unknown", "got no reply"),
     ("total-queue", [("dequeue", 5), ("enqueue", 5)], "violation", "5 came out and had not been put in"),
     ("fifo-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 1), ("dequeue", 2), ("dequeue", None)], "ok", "order"),
     ("queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2)], "violation", "dequeue: 2` cannot be placed"),

@@ -147,7 +147,7 @@ def test_raft_without_a_durable_vote_elects_two_leaders():
     assert broken.system.code.endswith(".stepped()")
     sound = explore(raft.cluster(3, clients=0), timeouts={"election": 2})
     assert sound.result == "exhausted" and sound.goals == {"has_leader": True, "commits": False}
-    assert not sound.passed and "commits was met nowhere, so this is no pass" in repr(sound)
+    assert not sound.passed and "commits was met nowhere, so the search has not passed" in repr(sound)
 
 
 @pytest.mark.parametrize("maker", ["majority_commits", "changes_its_mind"])
@@ -517,7 +517,7 @@ def test_traitor_that_sends_while_it_starts_is_refused():
         def on_ping(self, sender, m):
             """Nothing."""
     assert explore(System(Early, 3), traitors={"n1": []}).result == "exhausted"
-    with pytest.raises(NodeError, match="n1 in on_start: it sends while it starts, and no schedule can make a traitor"):
+    with pytest.raises(NodeError, match="n1 in on_start: it sends while it starts, and a faulty server cannot lie"):
         explore(System(Early, 3), traitors={"n1": [{"number": 2}]})
 
 

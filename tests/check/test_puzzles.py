@@ -58,7 +58,7 @@ def test_the_key_is_right_and_the_opposite_wrong(difficulty):
         assert proof.right and proof.score == 1.0, (made, proof)
         assert judge_answer(made, made.answer).score == 0.5
         wrong = judge_answer(made, not made.answer)
-        assert not wrong.right and wrong.belief in made.separates and "Remember" in wrong.text
+        assert not wrong.right and wrong.belief in made.separates and "Remember" not in wrong.text
         if not made.answer:
             more = judge_answer(made, set(NAMES[:len(made.operations)]))
             assert more.right and more.score == (1.0 if len(made.bad) == len(made.operations) else 0.7)
@@ -91,11 +91,11 @@ def test_feedback_names_the_reason():
     made = next(made for made in (puzzle(seed, 2) for seed in range(100)) if made.answer)
     turned = judge_answer(made, made.order[::-1])
     assert turned.belief == "S1" and "was answered before" in turned.text
-    assert "stands in the order twice" in judge_answer(made, made.order + made.order[0]).text
+    assert "is in your order twice" in judge_answer(made, made.order + made.order[0]).text
     assert "needs a place in the order" in judge_answer(made, made.order[:-1]).text
     by_start = judge_answer(made, NAMES[:6])
-    assert by_start.belief == "S3" and "was told" in by_start.text
-    assert "nothing is wrong with none" in judge_answer(made, set()).text
+    assert by_start.belief == "S3" and "but C read 0" in by_start.text
+    assert "your set is empty" in judge_answer(made, set()).text
 
 
 def test_what_is_no_answer_or_no_puzzle():

@@ -224,7 +224,7 @@ def test_a_step_names_the_earlier_one_that_is_not_answered(remote, monkeypatch):
     """, "Restarting")
     monkeypatch.delenv("DSLAB_GRADING", raising=False)
     said = verify("restart", answer, raft.steps.restarting, like=raft.steps.restarted, cases=[raft.cases.CALM])
-    assert said.startswith("restart: it uses Electing, which is not answered yet")
+    assert said.startswith("This exercise uses Electing, which is not answered yet")
 
 
 def test_small_changes_in_place_reach_the_simulator(remote):
@@ -257,3 +257,16 @@ def test_a_topology_holds_here_and_there(remote):
     for make in (remote, local):
         with pytest.raises(DslabError, match=r"n0 in on_ping .* n0 has no link to n2; it has links only to n1"):
             run(make, SERVER.replace("send(sender, Pong", "send('n2', Pong"))
+
+
+def test_the_first_different_step_names_nothing_that_only_the_check_uses(remote):
+    """The skeleton's own record of the last append differs first."""
+    answer = remote("""
+        from dslab.protocols import raft
+        class Refusing(raft.steps.Replicated):
+            def follows(self, sender, term):
+                super().follows(sender, term)
+                return False
+    """, "Refusing")
+    with pytest.raises(AssertionError, match=r"With your answer: +n. sends Appended\(term=1, success=False"):
+        verify("x", answer, raft.steps.replicating, like=raft.steps.replicated, cases=[raft.cases.CALM])

@@ -14,6 +14,13 @@ _END = re.compile(r"""(?:(?<=[.?!])|(?<=[.?!]["”’)*]))(?<!e\.g\.)(?<!i\.e\.)
 _FORM = re.compile(r"(Given|Goal|Whoever|Whatever)\b")
 _NO_SUBJECT = re.compile(r"(Who|What)\b[^?]*\.\W*$")  # as in "Who misses the leader starts an election."
 _INTERNAL = re.compile(r"\b(?:[CFLSTX]\d{1,2}|Frozen(?:List|Dict|Set)|dslab_\w+)\b")
+_NOT_IN_A_REPLY = re.compile(
+    r"\b(?:sent_again|hasty_vote|last_vote|answerer|Quorum_handoff|[Tt]raitors?)\b"  # names that no task uses
+    r"|answer: (?:heard|ran|told|placed|named|informed|reads|writes|slots|lookups|exchange)\b"
+    r"|(?:becomes|is then|value|ballot) nobody|=nobody|\[\d+, \]"  # None and "" in disguise
+    r"|version \d+\.\w|\[\d+, [np]\d\]"  # the tasks write [1, 'n1']
+    r"|(?<![\w.,=])1 (?:\w+ runs|actions|servers|replicas|states|steps|runs|entries|hashes|times|minutes|messages)\b"
+)
 
 
 def paragraphs(markdown: str, headings: bool = True) -> list[str]:
@@ -41,6 +48,11 @@ def count_words(text: str) -> int:
 def internal_names(text: str) -> list[str]:
     """Codes of misconceptions, and names that only the package's authors know."""
     return _INTERNAL.findall(text)
+
+
+def reply_faults(reply: str) -> list[str]:
+    """What a check's reply to an answer must not contain."""
+    return internal_names(reply) + _NOT_IN_A_REPLY.findall(" ".join(reply.split()))
 
 
 def faults(markdown: str) -> list[str]:

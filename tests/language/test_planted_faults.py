@@ -102,3 +102,11 @@ def test_a_fault_of_an_error_is_found(source, fault):
     ((_, text),) = shown.errors(source)
     (found,) = shown.faults(text)
     assert fault in found
+
+
+@pytest.mark.parametrize("reply", [
+    "The case (S13)", "'FrozenList' and 'NoneType'", "sent_again becomes None", "With your answer:    heard is then 1",
+    "accepted_ballot nobody", "version [0, ]", "both have version 1.n1", "[1, n1]", "(3 servers, seed 1, 1 actions)",
+])
+def test_a_garbled_reply_is_found(reply):
+    assert prose.reply_faults(reply)

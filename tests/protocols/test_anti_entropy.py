@@ -241,11 +241,16 @@ def test_wrong_comparisons_fail_at_what_they_break(answer, title):
     """With a run to look at."""
     with pytest.raises(CheckFailed) as failed:
         check(answer)
-    assert failed.value.verdict.title == title and len(failed.value.case.schedule) <= 4
+    assert failed.value.verdict.title == title
+    with pytest.raises(CheckFailed) as short:  # a case is shortened only without its story
+        verify("x", answer, lambda *_, **__: failed.value.system, like=merkle_steps.compared,
+               cases=[failed.value.case._replace(shows="", question="")])
+    assert len(short.value.case.schedule) <= 4
     assert "sent_bytes" not in str(failed.value)
 
 
-@pytest.mark.parametrize(("result", "told"), [(None, "not None"), ([], "two lists"), (([], ["0"]), "leaves have 4"),
+@pytest.mark.parametrize(("result", "told"), [(None, "returned None"), ([], "two lists"),
+                                              (([], ["0"]), "leaves have 4"),
                                               ((["2"], []), "two lists"), (("", []), "two lists")])
 def test_what_is_no_answer_is_named(result, told):
     """And what to return instead."""

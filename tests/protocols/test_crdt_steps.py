@@ -171,9 +171,12 @@ def test_wrong_answers_fail_at_what_they_break(check, answer, title, catalogue):
     """The property, a short schedule, the first wrong step by its value, and a run to look at."""
     failed = failure(check, answer)
     assert failed.verdict.title == title and failed.case.catalogue == catalogue
-    assert len(failed.case.schedule) <= 8
+    with pytest.raises(CheckFailed) as short:  # a case is shortened only without its story
+        verify("x", answer, lambda *_, **__: failed.system, like=lambda *_, **__: failed.system,
+               cases=[failed.case._replace(shows="", question="")])
+    assert len(short.value.case.schedule) <= 8
     text = str(failed)
-    assert "Question:" in text and "state becomes" not in text and "state[" not in text
+    assert "Question:" in text and "state is then" not in text and "state[" not in text
     assert failed.system.code.startswith("crdt.steps.")
 
 

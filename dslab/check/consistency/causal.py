@@ -106,12 +106,12 @@ def check(operations: Sequence[Operation], model: str = "register", consistency:
     try:
         found = views(operations, kind, keeps, budget)
     except OutOfBudget:
-        why = f"no views were found, and not every choice was tried: {steps} ways were looked at"
+        why = f"the search stopped after {steps} steps without finding a valid view for every process"
         return HistoryVerdict(UNKNOWN, consistency, model, why=why, tried={"ways": steps})
     tried = {"ways": budget.spent}
     if found is not None:
         details = {"views": {str(process): list(view) for process, view in found.items()}}
-        why = "every process has a view that keeps what must be kept"
+        why = "every process has a view of the writes that this model allows"
         return HistoryVerdict(LEGAL, consistency, model, why=why, tried=tried, details=details)
 
     def fits(part: list[Operation]) -> bool:

@@ -53,9 +53,9 @@ def total_queue(operations: Sequence[Operation], model: str = "total-queue") -> 
     twice = sum(len(takers) > len(went_in[pair]) for pair, takers in came_out.items())
     details = {"came out": len(came_out), "missing": unsure, "too often": twice}
     if unsure:
-        why = f"{unsure:,} did not come out, and may still be inside or with somebody who was never answered"
+        why = f"{unsure:,} did not come out, and may still be inside or taken by a request that got no reply"
         return HistoryVerdict(UNKNOWN, model, model, why=why, details=details)
-    why = "all that went in came out" + (f"; {twice:,} of it more often than it went in" if twice else "")
+    why = "every element that went in came out" + (f"; {twice:,} of it more often than it went in" if twice else "")
     return HistoryVerdict(LEGAL, model, model, why=why, details=details)
 
 

@@ -106,7 +106,7 @@ def in_order(events: Sequence[Event]) -> tuple[list[Event], str]:
         (before, _), (after, event) = back
         doubt = doubt or (f"line {event.line}: the field `{name}` goes back from {before} to {after}, and "
                           + ("some events have none" if len(known) < len(events) else "some events share a number")
-                          + ", so nobody knows what came first: sort the lines, or give every event a time")
+                          + ", so their order is unknown: sort the lines, or give every event a time")
     if doubt:
         raise HistoryError(doubt)
     return list(events), ""

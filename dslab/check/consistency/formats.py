@@ -9,10 +9,12 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import Any, NamedTuple
 
+from dslab.sim.wording import count
+
 from .edn import LONGEST
 from .events import Pair, paired
 from .history import ANSWERS, FAILED, OK, UNKNOWN, HistoryError, Operation, hashable
-from .recording import Recording, by_key, count, recording
+from .recording import Recording, by_key, recording
 
 
 class Format(NamedTuple):

@@ -63,7 +63,7 @@ def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps
         which = several if len(searches) > 1 else "it"
         return asked._replace(why=f"{tried['steps']:,} steps did not decide {which}; allow more steps")
     orders = [[keys[key][i] for i in search.order()] for key, search in searches.items()]
-    return asked._replace(verdict=LEGAL, witness=_merged(history, orders), why="this order gives every answer")
+    return asked._replace(verdict=LEGAL, witness=_merged(history, orders), why="this order explains every result")
 
 
 def _in_turns(searches: list[Search], steps: int) -> Search | None:

@@ -169,5 +169,6 @@ def _of_transactions(found: Recording, operations: Sequence[Operation], kind: st
     if verdict.verdict == VIOLATION or weaker == level:
         return verdict
     missing = "invocations" if found.order == "process" or asked == "realtime" else "processes"
-    return verdict._replace(verdict=UNKNOWN, witness=None, why=f"the file has no {missing}, so nobody knows the order "
-                            f"that {level} asks for" + (f"; {weaker} is kept" if verdict.verdict == LEGAL else ""))
+    return verdict._replace(verdict=UNKNOWN, witness=None,
+                            why=f"the file has no {missing}, so the order that {level} asks for is unknown"
+                            + (f"; {weaker} is kept" if verdict.verdict == LEGAL else ""))

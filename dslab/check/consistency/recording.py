@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from dslab.sim import Trace, TraceError
+from dslab.sim.wording import count
 
 from .events import Event, in_order, of_clients, read_events
 from .history import HistoryError, Operation, hashable, operation_of
@@ -60,11 +61,6 @@ def recording(text: str | Recording, independent: bool | None = None) -> Recordi
     notes = [f"{count(number, 'event')} of {name} left out" for name, number in others.items()]
     events, note = in_order(events)
     return Recording(events, None, [*notes, *([note] if note else [])], independent)
-
-
-def count(number: int, what: str) -> str:
-    """A number of things, in words."""
-    return f"{number:,} {what}{'' if number == 1 else 's'}"
 
 
 def _own(text: str) -> list[Operation] | None:

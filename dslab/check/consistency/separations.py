@@ -117,7 +117,7 @@ BETWEEN: tuple[Separation, ...] = (
     Separation("stale", "linearizable", "eventual", STALE,
                "c2 misses a write that is over: it may, as long as every copy has the write in the end."),
     Separation("bounces", "monotonic reads", "eventual", BOUNCES,
-               "c2 reads 5, 3, 5 at two copies; after the last write all agree, as was promised.", "S10"),
+               "c2 reads 5, 3 and 5 at two copies. After the last write, all reads agree.", "S10"),
     Separation("crossed", "sequential", "causal", CROSSED,
                "Each writes and does not see the other's write: no cause is missed, but no one order explains both."),
     Separation("effect-first", "causal", "pram", EFFECT_FIRST,

@@ -45,7 +45,7 @@ def check(operations: Sequence[Operation], model: str = "register", steps: int =
         return HistoryVerdict(UNKNOWN, NAME, model, why=why, tried={"states": steps})
     tried = {"states": budget.spent}
     if order is not None:
-        why = "one order of all operations keeps each process's own"
+        why = "one order of all operations explains every result and keeps each process's own order"
         return HistoryVerdict(LEGAL, NAME, model, tuple(order), why=why, tried=tried)
 
     def fits(part: list[Operation]) -> bool:

@@ -186,7 +186,7 @@ def dirty(found: Sequence[Transaction], writers: Writers, kind: str) -> list[Ano
             for at, element in enumerate(elements):
                 wrote = writers.by.get((key, element), [])
                 if not wrote:
-                    why = f"`{reader}` reads {told(element)} of {told(key)}, which nobody wrote"
+                    why = f"`{reader}` reads {told(element)} of {told(key)}, which no transaction wrote"
                     anomalies.append(Anomaly("garbage-read", (reader.index,), why))
                 elif not writers.able(key, element):
                     aborted = found[wrote[0]]

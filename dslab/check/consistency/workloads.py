@@ -38,7 +38,7 @@ def bank(operations: Sequence[Operation], model: str = "bank", total: int | None
             if balance is None:
                 return _wrong("bank", i, (i,), f"account {told(account)} has no balance")
             if balance < 0 and not negative:
-                return _wrong("bank", i, (i,), f"account {told(account)} holds {balance}, less than nothing")
+                return _wrong("bank", i, (i,), f"account {told(account)} holds {balance}, which is below zero")
         if sum(balances.values()) != total:
             said = f"the balances add up to {sum(balances.values())}, not to {total}"
             return _wrong("bank", i, tuple(dict.fromkeys((reads[0], i))), said)

@@ -11,19 +11,23 @@ from typing import Any, NamedTuple
 
 from dslab.sim import DslabError, NodeError, System, Trace, simulate
 from dslab.sim.case import Case
+from dslab.sim.wording import count, listed
 
 from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import Verdict, first_violation
 from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule
 from ..shrink import shortest
-from .feedback import PACKAGE, CheckFailed, exception_text, failure_text, folded, student_line
+from .feedback import PACKAGE, CheckFailed, exception_text, failure_text, folded, stopped_lines, student_line
 from .printed import Printed, held_back
 
 FAULTS_MS = 2_000  # of a random run: crashes, partitions and losses in this time, then
 QUIET_MS = 3_000  # a time without faults in which every request must be answered
 LONG = 100_000  # events: a right answer makes a few thousand in a run
 SHORTENING = 100_000  # most events to simulate in all for a shorter schedule
+FAULT_WORDS = {"crash": "crashes", "reboot": "crashes", "partition": "partitions", "cut": "cut links",
+               "loss": "lost messages", "duplicate": "duplicates", "slow": "slow links", "pause": "pauses",
+               "skew": "wrong clocks"}
 
 
 class Pair(NamedTuple):
@@ -62,7 +66,7 @@ def verify(
         cases: tried first, in this order, because each has its own question.
         seeds: one run with random faults for each.
         faults: which kinds of dslab.check.random_faults may occur in these.
-        properties: what must always hold beside the promises of the systems, such as `linearizable()`.
+        properties: what must always hold beside the properties of the systems, such as `linearizable()`.
         minutes: expected time for the exercise.
 
     Returns:
@@ -88,27 +92,26 @@ def verify(
                 _try(name, case, systems[size], printed)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
-    return (
-        f"{name}: right. {_tried(cases, seeds, faults)}: all safety properties held and every request was answered."
-    )
+    return f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
 
 
-def not_answered(name: str, minutes: int, stub: str = "") -> str:
-    """The kind line for an untouched stub.
+def not_answered(name: str, minutes: int, stub: str = "", *, what: str = "This exercise") -> str:
+    """What a student reads about an untouched stub.
 
     Args:
         name, minutes: the exercise's id and its expected time.
         stub: an earlier answer, which this one uses and which is not there; "" if it is this one itself.
+        what: names the missing answer, where a check judges only a part of an exercise.
 
     Raises:
         CheckFailed: instead, while grading.
     """
-    what_to_do = "fill in the cell above and run this cell again"
-    text = f"{name}: not answered yet - {what_to_do} (about {minutes} minute{'s' if minutes > 1 else ''})."
+    text = (f"{what} is not answered yet. It takes about {count(minutes, 'minute')}.\n"
+            "Write your answer above, run its cell, and then run this cell again.")
     if stub:
-        text = f"{name}: it uses {stub}, which is not answered yet - answer that first, and run this cell again."
+        text = f"{what} uses {stub}, which is not answered yet.\nAnswer that first, and then run this cell again."
     if is_grading():
-        raise CheckFailed(text)
+        raise CheckFailed(f"{name}: {text}")
     return text
 
 
@@ -122,16 +125,11 @@ def stub_used(error: NotImplementedError, answer: Callable[..., Any]) -> str:
 
 
 def _tried(cases: Sequence[Case], seeds: list[int], faults: Sequence[str]) -> str:
-    parts = [f"{len(cases)} case{'s' if len(cases) > 1 else ''}"] if cases else []
+    parts = [count(len(cases), "prepared run")] if cases else []
     if seeds:
-        span = (
-            f"seeds {seeds[0]}-{seeds[-1]}"
-            if seeds == list(range(seeds[0], seeds[-1] + 1))
-            else f"{len(seeds)} seeds"
-        )
-        what = "crashes, partitions" if "crash" in faults else "partitions"
-        parts.append(f"{len(seeds)} runs with {what} and lost messages ({span})")
-    return " and ".join(parts)
+        kinds = list(dict.fromkeys(FAULT_WORDS[kind] for kind in faults if kind in FAULT_WORDS))
+        parts.append(count(len(seeds), "random run") + (f" with {listed(kinds)}" if kinds else ""))
+    return " and ".join(parts) or "no run"
 
 
 def random_case(system: System, seed: int, faults: Sequence[str] = KINDS) -> Case:
@@ -163,7 +161,8 @@ def _exception(name: str, case: Case, system: System, error: DslabError, printed
     trace = getattr(error, "trace", None)
     began = trace is not None and trace.until_us > 0
     if not isinstance(error, NodeError) or not began or is_hidden_check():
-        return CheckFailed(folded(f"{name}: {student_line(error)}"))  # a run without an end is not run again
+        lines = stopped_lines(name, error) if began and error.place else [f"{name}: {student_line(error)}"]
+        return CheckFailed(folded(*lines))  # a run without an end is not run again
     said, budget = printed.state(), 2 * len(error.trace) + 100
 
     def fault(one: DslabError) -> str:
@@ -188,14 +187,34 @@ def _exception(name: str, case: Case, system: System, error: DslabError, printed
 
 
 def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Printed) -> CheckFailed:
-    """What to tell about a run that breaks a property, after shortening its schedule."""
+    """What to tell about a run that breaks a property.
+
+    The story and the question of a case speak about its whole schedule. So only a case without them, such as a
+    random one, is shortened.
+    """
     if is_hidden_check():  # nobody reads what a hidden check says
         return CheckFailed(failure_text(name, case, broken.trace, broken.verdict, None))
     system, right = systems
+    if not (case.shows or case.question):
+        case, broken = _shortened(case, systems, broken, printed)
+    end = case.until
+    if broken.verdict.kind == "always" and broken.verdict.time_us is not None:
+        end = broken.verdict.time_us // 1000 + 1
+    reference = simulate(right, seed=case.seed, schedule=case.schedule, until=end)
+    if broken.trace.until_us < case.until * 1000 or all(action["at"] < end for action in case.schedule):
+        case = case._replace(until=end)  # otherwise the lab also shows the rest of the story
+    classes = [*system.classes.values(), *right.classes.values()]
+    private = [attribute for cls in classes for attribute in cls.private]
+    named = next((cls.named_in_task for cls in classes if hasattr(cls, "named_in_task")), None)
+    text = failure_text(name, case, broken.trace, broken.verdict, reference, private, named)
+    return CheckFailed(text, system=system, case=case, verdict=broken.verdict, start=start_of(broken))
+
+
+def _shortened(case: Case, systems: Pair, broken: Broken, printed: Printed) -> tuple[Case, Broken]:
+    """The case with as few actions as still break the same property, and its run."""
+    system, right = systems
     wanted = broken.verdict.name
-
     left, twice = SHORTENING, 2 * len(broken.trace.events)
-
     said = printed.state()
 
     def same(candidate: Case) -> Broken | None:
@@ -221,12 +240,7 @@ def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Prin
 
     small, shown = shortest(case, broken, same)
     printed.restore(said)
-    if shown.verdict.kind == "always" and shown.verdict.time_us is not None:
-        small = small._replace(until=shown.verdict.time_us // 1000 + 1)
-    reference = simulate(right, seed=small.seed, schedule=small.schedule, until=small.until)
-    private = [name for cls in system.classes.values() for name in cls.private]
-    text = failure_text(name, small, shown.trace, shown.verdict, reference, private)
-    return CheckFailed(text, system=system, case=small, verdict=shown.verdict, start=start_of(shown))
+    return small, shown
 
 
 def find(system: System, case: Case) -> Broken | None:

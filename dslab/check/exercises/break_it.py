@@ -7,12 +7,14 @@ from typing import Any
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
 from dslab.sim.schedule import check_schedule
+from dslab.sim.wording import count, listed
 
 from ..invariants import title_of
 from .answers import Broken, find, not_answered, start_of
 from .feedback import CheckFailed, folded, schedule_lines, sentence
 
 ENDS_MS = 2_000  # a run goes on for this long after the last action, so that its consequences show
+NOT_COUNTED = "this check counts your actions once your schedule passes the check above. Read its message first."
 
 
 def judge_schedule(
@@ -34,7 +36,8 @@ def judge_schedule(
         broken: lacks a guard.
         sound: has it; otherwise the same.
         seed: of both runs.
-        par: most actions for full points; None if any number will do.
+        par: most actions for full points; None if any number will do. A check with par follows one without, and
+            leaves it to that one to explain any other mistake.
         minutes: expected time for the exercise.
         question: asked when nothing is broken.
 
@@ -60,11 +63,9 @@ def judge_schedule(
         )
         mine, right = find(broken, case), find(sound, case)
     except DslabError as error:
-        raise CheckFailed(folded(f"{name}: {sentence(error)}")) from None
-    if mine is None and par is not None:
-        raise CheckFailed(
-            f"{name}: par counts once a schedule breaks something; the check above says what yours does."
-        )
+        raise CheckFailed(folded(f"{name}: {sentence(error) if par is None else NOT_COUNTED}")) from None
+    if par is not None and (mine is None or right is not None):
+        raise CheckFailed(folded(f"{name}: {NOT_COUNTED}"))
     if mine is None:
         raise _breaks_nothing(case, broken, question)
     if right is not None:
@@ -74,11 +75,11 @@ def judge_schedule(
 
 def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
     length, s = _length(case)
-    promises = ", ".join(f'"{title_of(prop)}"' for prop in broken.always)
+    titles = listed([f'"{title_of(prop)}"' for prop in broken.always])
     return CheckFailed(
         folded(
-            f"{case.name}: your {length} break{s} no property (seed {case.seed}, watched until {case.until:.0f} ms): "
-            f"{promises} all hold.",
+            f"{case.name}: your {length} break{s} no property.",
+            f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It keeps {titles}.",
             *_asking(question),
         ),
         system=broken,
@@ -89,14 +90,13 @@ def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
 
 def _breaks_both(case: Case, sound: System, right: Broken) -> CheckFailed:
     length, s = _length(case)
-    protocol = sound.name.capitalize()
     found = right.verdict.violation
     assert found is not None
     return CheckFailed(
         folded(
-            f'{case.name}: your {length} also break{s} {protocol} with all its guards: "{right.verdict.title}", '
-            f"because {found.text}.",
-            *_asking(f"which of your actions does something that {protocol} never promised to survive?"),
+            f"{case.name}: your {length} also break{s} the correct protocol. Only the flawed one should fail.",
+            f'  "{right.verdict.title}" is broken there: {found.text}.',
+            *_asking("Which of your actions causes a fault that even the correct protocol is not built to survive?"),
         ),
         system=sound,
         case=case,
@@ -111,22 +111,23 @@ def _against_par(case: Case, mine: Broken, par: int | None) -> str:
     length, _ = _length(case)
     found = mine.verdict.violation
     assert found is not None
-    what = f'"{mine.verdict.title}" is broken at {(mine.verdict.time_us or 0) / 1000:g} ms: {found.text}'
+    what = f'schedule breaks "{mine.verdict.title}" with {length}'
+    how = f"At {(mine.verdict.time_us or 0) / 1000:g} ms, {found.text}."
     if par is not None and len(actions) > par:
         raise CheckFailed(
             folded(
-                f"{name}: {what}. That took {length}, and par is {par}:",
+                f"{name}: your {what}, but this check allows at most {par}.",
                 *schedule_lines(case),
-                *_asking("which of these would have happened anyway, or did not matter?"),
+                *_asking("Which of these actions can you leave out, or replace together by a single one?"),
             )
         )
-    return f"{name}: right. {what}. That took {length}{f', and par is {par}' if par is not None else ''}."
+    return f"{name}: right. Your {what}. {how if par is None else f'This check allows at most {par}.'}"
 
 
 def _length(case: Case) -> tuple[str, str]:
     """The number of actions in words, and the ending of a verb that follows them."""
-    return (f"{len(case.schedule)} actions", "") if len(case.schedule) != 1 else ("1 action", "s")
+    return count(len(case.schedule), "action"), "s" * (len(case.schedule) == 1)
 
 
 def _asking(question: str) -> list[str]:
-    return ["", f"Question: {question}"] if question else []
+    return ["", f"Question: {question[0].upper()}{question[1:]}"] if question else []

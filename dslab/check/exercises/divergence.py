@@ -1,15 +1,31 @@
-"""Where two runs of the same schedule part: the first step that one system takes and the other does not."""
+"""Finds the first step in which the run of an answer differs from the run of a right answer.
+
+A student trusts this hint most, so it is left out unless it is true and uses names from the task. A node class can
+list those in `named_in_task`: attributes, types of messages, and timers as "@election". Without that list, every
+attribute that both systems show may be named, except the `private` ones.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from typing import Any
+from collections.abc import Collection, Iterator
+from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord, Trace
 
+_MISSING = object()
 
-def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = ()) -> str | None:
-    """The first event with another effect than in the reference, in words; None if there is none to compare.
+
+class Difference(NamedTuple):
+    """An attribute, timer or type of message, and what a step does with it in each of the two runs."""
+
+    name: str
+    mine: str
+    right: str
+
+
+def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (),
+                     named: Collection[str] | None = None) -> str | None:
+    """The first event with another effect than in the reference, in three lines; None if there is none to tell.
 
     Runs whose timers were drawn differently soon differ in every time, so the comparison ends there.
 
@@ -17,109 +33,107 @@ def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (
         mine: a run of the system in question.
         reference: a run of the right one with the same seed and schedule.
         private: attributes and fields of messages that each system writes in its own way; they are not compared.
+        named: the names that the student knows; None for all.
     """
-    mine_sent, reference_sent = _sent(mine, private), _sent(reference, private)
-    for i in range(min(len(mine), len(reference))):
-        here, there = _public(mine.events[i], private), _public(reference.events[i], private)
+    left_out = {*private, *(_attributes(mine) ^ _attributes(reference))}
+    my_sent, right_sent = _sent(mine, private), _sent(reference, private)
+    for here, there in zip(mine.events, reference.events):
         if here[:6] != there[:6]:
             return None
-        for effects in (_changes, _timers):
-            done, expected = effects(_narrowed(here, there)), effects(_narrowed(there, here))
-            name = next((name for name in [*done, *expected] if done.get(name) != expected.get(name)), None)
-            if name is not None:
-                usual = f"{name} stays as it is"
-                return _tell(mine, here, done.get(name, usual), expected.get(name, usual))
-        sent, expected = _messages(mine_sent.get(i, [])), _messages(reference_sent.get(i, []))
-        name = next((name for name in [*sent, *expected] if sent.get(name) != expected.get(name)), None)
-        if name is not None:
-            return _tell(
-                mine,
-                here,
-                sent.get(name, f"does not send {name}"),
-                expected.get(name, f"does not send {name}"),
-            )
+        found = [*_changes(mine, reference, here, left_out), *_timers(here, there)]
+        sent, expected = my_sent.get(here.id, []), right_sent.get(here.id, [])
+        if sent and not expected and _may_wait_for_disk(reference, there):
+            found += _sent_too_early(sent, right_sent.get(_write_after(reference, there), []))
+        elif sent or (expected and not _may_wait_for_disk(mine, here)):
+            found += _messages(sent, expected)
+        for one in found:
+            if named is None or one.name in named:
+                return (f"At {here.time_us / 1000:g} ms, {occasion(mine, here)}.\n"
+                        f"With your answer:    {one.mine}.\nWith a right answer: {one.right}.")
+        if found or len(sent) != len(expected):
+            return None  # any later difference may only be a consequence of this one
     return None
 
 
-def _public(event: Event, private: Collection[str]) -> Event:
-    return event._replace(patch=[change for change in event.patch if change[0] not in private])
+def occasion(trace: Trace, event: Event) -> str:
+    """What starts a step, in words."""
+    if event.kind == "deliver" and event.message is not None:
+        m = trace.messages[event.message]
+        return f"{event.node} receives {_message(m)} from {m.source}"
+    if event.kind == "timer":
+        return f"the {event.detail} timer of {event.node} runs out"
+    verbs = {"start": "starts", "restart": "restarts", "join": "joins", "write": "finishes writing to its disk"}
+    return f"{event.node or 'the system'} {verbs.get(event.kind, 'takes a step')}"
 
 
-def _tell(trace: Trace, event: Event, done: str, expected: str) -> str:
-    return (
-        f"at {event.time_us / 1000:g} ms {_occasion(trace, event)}. Here: {done}. It should be: {expected}."
-    )
+def _attributes(trace: Trace) -> set[str]:
+    return {change[0] for event in trace.events for change in event.patch}
 
 
-def _narrowed(event: Event, other: Event) -> Event:
-    """The event, but of a table in which only some entries differ from the other's only these, each as a field."""
-    theirs = {change[0]: change[1] for change in other.patch if len(change) == 2}
-    patch: list[Any] = []
-    for change in event.patch:
-        pairs = [(change[0], change[1], theirs.get(change[0]))] if len(change) == 2 else []
-        if not pairs or pairs[0][1] == pairs[0][2]:
-            patch.append(change)
-            continue
-        while any(isinstance(mine, dict) and isinstance(their, dict) for _, mine, their in pairs):
-            pairs = [pair for name, mine, their in pairs for pair in _entries(name, mine, their)]
-        patch += [[name, mine] for name, mine, _ in pairs]
-    return event._replace(patch=patch)
+def _changes(mine: Trace, reference: Trace, event: Event, left_out: Collection[str]) -> Iterator[Difference]:
+    """The attributes whose values differ after an event."""
+    here, there = ([change for change in run.events[event.id].patch if change[0] not in left_out
+                    and not change[0].startswith("@")] for run in (mine, reference))
+    if here == there or event.node is None:
+        return
+    my_state, right_state = (run.state_at(event.id)[event.node] for run in (mine, reference))
+    for name in dict.fromkeys(change[0] for change in [*here, *there]):
+        place, one, other = name, my_state.get(name, _MISSING), right_state.get(name, _MISSING)
+        while one != other and isinstance(one, dict) and isinstance(other, dict):
+            key = next(key for key in [*one, *other] if one.get(key, _MISSING) != other.get(key, _MISSING))
+            place, one, other = f"{place}[{key!r}]", one.get(key, _MISSING), other.get(key, _MISSING)
+        if one != other:
+            yield Difference(name, f"{place} is then {_show(one)}", f"{place} is then {_show(other)}")
 
 
-def _entries(name: str, mine: Any, theirs: Any) -> list[tuple[str, Any, Any]]:
-    if not (isinstance(mine, dict) and isinstance(theirs, dict)):
-        return [(name, mine, theirs)]
-    keys = [key for key in dict.fromkeys([*mine, *theirs]) if mine.get(key) != theirs.get(key)]
-    return [(f"{name}[{key}]", mine.get(key), theirs.get(key)) for key in keys]
+def _timers(here: Event, there: Event) -> Iterator[Difference]:
+    """The timers that only one of the events starts or stops; when they are due is left to chance."""
+    mine, right = ({change[0]: "is not running afterwards" if change[1] is None else "is restarted"
+                    for change in event.patch if change[0].startswith("@")} for event in (here, there))
+    for name in mine | right:
+        if mine.get(name) != right.get(name):
+            yield Difference(name, *(f"the {name[1:]} timer {run.get(name, 'is not changed')}"
+                                     for run in (mine, right)))
 
 
-def _changes(event: Event) -> dict[str, str]:
-    """What an event changed, a few words for each attribute."""
-    changes = {}
-    for change in event.patch:
-        if len(change) == 4:
-            field, start, removed, items = change
-            what = [f"loses {removed} from index {start + 1} on"] if removed else []
-            what += [f"gets {_show(items)} at index {start + 1}"] if items else []
-            changes[field] = f"{field} {' and '.join(what)}"
-        elif not change[0].startswith("@"):
-            changes[change[0]] = f"{change[0]} becomes {_show(change[1])}"
-    return changes
+def _messages(sent: list[MessageRecord], expected: list[MessageRecord]) -> Iterator[Difference]:
+    for source, target, kind in dict.fromkeys((m.source, m.target, m.type) for m in [*sent, *expected]):
+        mine, right = ([m for m in run if (m.target, m.type) == (target, kind)] for run in (sent, expected))
+        if [m.fields for m in mine] != [m.fields for m in right]:
+            yield Difference(kind, *(f"{source} sends {' and '.join(map(_message, run)) or f'no {kind}'} to {target}"
+                                     for run in (mine, right)))
 
 
-def _timers(event: Event) -> dict[str, str]:
-    """Which timers an event started or stopped; when they are due is left to chance."""
-    timers = {f"the {change[0][1:]} timer": change[1] for change in event.patch if change[0].startswith("@")}
-    return {timer: f"{timer} is {'stopped' if to is None else 'restarted'}" for timer, to in timers.items()}
+def _sent_too_early(sent: list[MessageRecord], after_write: list[MessageRecord]) -> Iterator[Difference]:
+    for m in sent:
+        if any((m.target, m.type, m.fields) == (later.target, later.type, later.fields) for later in after_write):
+            yield Difference(m.type, f"{m.source} sends its {m.type} to {m.target} at once",
+                             f"{m.source} sends the same {m.type}, but only after it has written to its disk")
 
 
-def _messages(sent: list[MessageRecord]) -> dict[str, str]:
-    return {f"{m.target} {_a(m.type)}": f"sends {m.target} {_a(m.type)} ({_fields(m)})" for m in sent}
+def _write_after(trace: Trace, event: Event) -> int:
+    """The event that ends a write which is under way after this event; -1 if there is none."""
+    return next((later.id for later in trace.events[event.id + 1:] if later.kind == "write"
+                 and later.node == event.node and (later.cause or 0) <= event.id), -1)
 
 
-def _a(noun: str) -> str:
-    return f"{'an' if noun[0] in 'AEIOU' else 'a'} {noun}"
-
-
-def _fields(m: MessageRecord) -> str:
-    return ", ".join(f"{name} {_show(value)}" for name, value in m.fields.items())
+def _may_wait_for_disk(trace: Trace, event: Event) -> bool:
+    """Whether a write may hold the event's messages back. A crash or the end of the run can hide such a write."""
+    following = next((later.kind for later in trace.events[event.id + 1:] if later.node == event.node), None)
+    return following in ("crash", None) or _write_after(trace, event) >= 0
 
 
 def _sent(trace: Trace, private: Collection[str]) -> dict[int | None, list[MessageRecord]]:
     sent: dict[int | None, list[MessageRecord]] = {}
     for message in trace.messages:
-        fields = {name: value for name, value in message.fields.items() if name not in private}
-        sent.setdefault(message.sent_event, []).append(message._replace(fields=fields))
+        if message.copy_of is None:
+            fields = {name: value for name, value in message.fields.items() if name not in private}
+            sent.setdefault(message.sent_event, []).append(message._replace(fields=fields))
     return sent
 
 
-def _occasion(trace: Trace, event: Event) -> str:
-    if event.kind == "deliver" and event.message is not None:
-        m = trace.messages[event.message]
-        return f"{event.node} gets {_a(m.type)} from {m.source} ({_fields(m)})"
-    if event.kind == "timer":
-        return f"the {event.detail} timer of {event.node} fires"
-    return f"{event.node}: {event.kind}" if event.node else event.kind
+def _message(m: MessageRecord) -> str:
+    return f"{m.type}({', '.join(f'{name}={_show(value)}' for name, value in m.fields.items())})"
 
 
 def _show(value: Any) -> str:
@@ -127,4 +141,4 @@ def _show(value: Any) -> str:
         return f"`{value['command']}` of term {value['term']}"
     if isinstance(value, list):
         return "[" + ", ".join(map(_show, value)) + "]"
-    return str(value) if value != "" else "''"
+    return "missing" if value is _MISSING else repr(value)

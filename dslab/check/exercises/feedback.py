@@ -1,7 +1,8 @@
-"""What a student reads when a check fails: property, shortest schedule, first wrong step, one question."""
+"""What a student reads when a check fails: property, schedule, first wrong step, one question."""
 
 from __future__ import annotations
 
+import re
 import textwrap
 import traceback
 from collections.abc import Collection
@@ -10,9 +11,11 @@ from pathlib import Path
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
 from dslab.sim.schedule import call
+from dslab.sim.wording import count
 
 from ..invariants import Verdict
-from .divergence import first_divergence
+from .divergence import first_divergence, occasion
+from .questions import ANY_QUESTION, QUESTIONS
 
 PACKAGE = str(Path(__file__).resolve().parents[2])
 WIDTH = 100
@@ -45,26 +48,26 @@ class CheckFailed(AssertionError):
 
 
 def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, reference: Trace | None,
-                 private: Collection[str] = ()) -> str:
+                 private: Collection[str] = (), named: Collection[str] | None = None) -> str:
     """The feedback for a run that breaks a property.
 
     Args:
         name: the exercise's id.
-        case: the shortest failing one.
+        case: a whole case with its story and question, or a shortened one without them.
         trace: its run.
         verdict: the property that it breaks.
         reference: the run of the right system under the same schedule, or None to leave the comparison out.
-        private: what the comparison leaves out, see first_divergence.
+        private, named: what the comparison leaves out and what it may name, see first_divergence.
     """
     found = verdict.violation
     assert found is not None
     lines = [f'{name}: the property "{verdict.title}" is broken.', f"  It says: {verdict.sentence}"]
     when = (
-        f"at {trace.events[verdict.event].time_us / 1000:g} ms"
+        f"At {trace.events[verdict.event].time_us / 1000:g} ms"
         if verdict.event is not None
-        else f"when the run ends at {trace.until_us / 1000:g} ms"
+        else f"When the run ends at {trace.until_us / 1000:g} ms"
     )
-    lines += [f"  What happens: {when} {found.text}."]
+    lines += [f"  What happens: {when}, {found.text}."]
     if found.index is not None:
         lines += [
             f"    expected at index {found.index}: {found.expected}",
@@ -72,41 +75,35 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
         ]
     if case.shows:
         lines += [f"  The case: {case.shows}"]
-    lines += _shortest_schedule(case, trace)
-    step = first_divergence(trace, reference, private) if reference is not None else None
+    lines += _schedule(case, trace, shortened=not (case.shows or case.question))
+    step = first_divergence(trace, reference, private, named) if reference is not None else None
     if step:
-        lines += ["", f"The first step that {trace.system.capitalize()} does not take: {step}"]
-    question = case.question or QUESTIONS.get(verdict.name, ANY_QUESTION)
-    lines += ["", f"Question: {question}"]
+        lines += ["", "The first step that differs from a right answer:", *(f"  {line}" for line in step.splitlines())]
+    lines += ["", f"Question: {case.question or QUESTIONS.get(verdict.title, ANY_QUESTION)}"]
     return folded(*lines)
 
 
 def exception_text(name: str, case: Case, error: DslabError) -> str:
     """The feedback for a run in which the answer raises: its line, the server, the time, the message, the schedule."""
-    first = student_line(error)
-    where = [] if error.place in first else [f"  Where: {error.place}."]
-    return folded(f"{name}: {first}", *where, *_shortest_schedule(case, error.trace))
+    return folded(*stopped_lines(name, error), *_schedule(case, error.trace, shortened=True))
 
 
-def _shortest_schedule(case: Case, trace: Trace) -> list[str]:
-    servers, actions = len(trace.servers), len(case.schedule)
-    size = f"{servers} server{'s' * (servers != 1)}, seed {case.seed}, {actions} action{'s' * (actions != 1)}"
-    return ["", f"The shortest schedule that does it ({size}):", *schedule_lines(case)]
+def stopped_lines(name: str, error: DslabError) -> list[str]:
+    """What has stopped a run, and in which step."""
+    last = error.trace.events[-1]
+    return [f"{name}: {re.sub('^it ', 'your answer ', without_place(error))}",
+            f"  When: At {last.time_us / 1000:g} ms, {occasion(error.trace, last)}."]
 
 
-ANY_QUESTION = "Which single step of this run should not have happened, and who could have refused it?"
-QUESTIONS = {
-    "requests_are_answered": "Which server could have answered, and what did it lack?",
-    "election_safety": "Which server helped both of them, and what did it know the second time?",
-    "leader_completeness": "Who voted for the new leader, and what did the voter's own log hold then?",
-    "state_machine_safety": "Which server took its entry for safe too early, and who could be elected then?",
-}
+def _schedule(case: Case, trace: Trace, shortened: bool) -> list[str]:
+    size = f"{count(len(trace.servers), 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}"
+    return ["", f"The {'shortest ' * shortened}schedule that does it ({size}):", *schedule_lines(case)]
 
 
 def schedule_lines(case: Case) -> list[str]:
     """The actions, numbered, as the calls that make them."""
     return [f"  {number:2}. {call(action)}" for number, action in enumerate(case.schedule, start=1)] or [
-        "  (none: it goes wrong while nothing fails)"
+        "  No action is needed. It goes wrong even if nothing fails."
     ]
 
 
@@ -123,6 +120,16 @@ def folded(*lines: str) -> str:
 
 def student_line(error: DslabError) -> str:
     """One sentence about an exception in a student's code: the line, if known, and what Python says."""
+    # the lists and dicts in messages have classes of their own, which a student has never seen
+    return re.sub(r"\bFrozen(List|Dict)\b", lambda found: found[1].lower(), _exception_line(error))
+
+
+def without_place(error: DslabError) -> str:
+    """As `student_line`, but without the handler and the time."""
+    return student_line(error).removeprefix(f"{error.place}: ").replace(f" ({error.place})", "")
+
+
+def _exception_line(error: DslabError) -> str:
     cause = error.__cause__
     if cause is None:
         return sentence(error)
@@ -135,6 +142,8 @@ def student_line(error: DslabError) -> str:
         frame for frame in traceback.extract_tb(cause.__traceback__) if not frame.filename.startswith(PACKAGE)
     ]
     if not frames:  # the call itself failed, or what came back is not of the right kind
+        if isinstance(cause, LookupError):  # its text is only a key
+            return f"the given code stops with {type(cause).__name__}: {cause}. It needs an entry that is missing."
         for told in (f": {type(cause).__name__}: {cause}", f": {cause}"):
             place, found, _ = str(error).partition(told)
             if found:

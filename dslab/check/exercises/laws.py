@@ -27,10 +27,10 @@ DEPTH = 3                    # steps of the executions that are all tried
 COMMANDS = 4                 # different commands in those
 RANDOM, LENGTH = 40, 7       # random executions, and their steps
 LAWS = {
-    "idempotent": "merging a state with itself changes nothing",
-    "commutative": "it does not matter which of two states is merged into the other",
-    "associative": "it does not matter which of three states are merged first",
-    "monotone": "an operation only adds to what a state says, so merging the state before it again changes nothing",
+    "idempotent": "Merging a state with itself must change nothing",
+    "commutative": "Merging two states must give the same result in either order",
+    "associative": "Merging three states must give the same result, whichever two are merged first",
+    "monotone": "After an operation, merging in the state from before that operation must change nothing",
 }
 
 Step = tuple[str, str, str]  # (replica, "merge" or "do", from whom or which command)
@@ -53,7 +53,7 @@ class BrokenLaw(NamedTuple):
     def text(self) -> str:
         """The law and the counterexample, several lines."""
         numbered = [f"  {number}. {step}" for number, step in enumerate(self.steps, 1)]
-        return "\n".join([f"the merge is not {self.law}: {LAWS[self.law]}.", *numbered,
+        return "\n".join([f"the merge is not {self.law}. {LAWS[self.law]}.", *numbered,
                           f"  But {self.sides[0]},", f"  and {self.sides[1]}."])
 
 
@@ -255,14 +255,15 @@ def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], A
         told.__cause__ = error
         raise CheckFailed(folded(f"{name}: {student_line(told)}")) from None
     if found is None:
-        return (f"{name}: right. Merging is idempotent, commutative, associative and monotone for all states that "
-                f"{DEPTH} steps of three replicas reach, and for those of {RANDOM} longer runs.")
+        return (f"{name}: right. Your merge was idempotent, commutative, associative and monotone. We tried all runs "
+                f"of {DEPTH} steps on three replicas, and {RANDOM} longer runs.")
     raise CheckFailed(folded(*f"{name}: {found.text}".splitlines(), "", f"Question: {QUESTIONS[found.law]}"))
 
 
 QUESTIONS = {
     "idempotent": "A network may deliver a state twice. What should a replica learn from the second copy?",
-    "commutative": "Two replicas send each other their states. Why must both end with the same?",
-    "associative": "A state may arrive through a third replica, merged already. What is lost or counted on that way?",
+    "commutative": "Two replicas send each other their states. Why must both end with the same state?",
+    "associative": "A state may arrive through a third replica, which has already merged it. What does your merge lose "
+                   "or count twice then?",
     "monotone": "An old state may arrive late. What keeps it from undoing what was done since?",
 }

@@ -180,12 +180,13 @@ def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes
     def slow_text(history: list[Operation]) -> str:
         mine, right = (search(history, possible_next, rule).steps for rule in (answer, _reads_only))
         return folded(f'{name}: the property "{QUICK}" is broken.',
-                      f"  Your checker places {mine} operations here, and {right} would do:", *_lines(history), "",
-                      "Question: where could another operation have come first without making any difference?")
+                      f"  Your checker needs {mine} steps for this history, but it could finish in "
+                      f"{right}:", *_lines(history), "",
+                      "Question: Which operation can your checker place at once, without trying any other one first?")
 
     seeds = list(seeds)
     said = _judged(name, wrong, wrong_text, seeds, minutes)
-    return _judged(name, slow, slow_text, seeds, minutes) if "right" in said else said
+    return _judged(name, slow, slow_text, seeds, minutes) if said.startswith(f"{name}: right") else said
 
 
 def _reads_only(operation: Plain, before: object, after: object) -> bool:
@@ -213,22 +214,23 @@ def _judged(name: str, fails: Callable[[list[Operation]], bool], text: Callable[
         told = DslabError(str(error))
         told.__cause__ = error
         raise CheckFailed(folded(f"{name}: {student_line(told)}")) from None
-    return f"{name}: right. {tried} histories, and each got its verdict."
+    return f"{name}: right. We tried your function on {tried} histories, and the checker judged each one correctly."
 
 
 def _order_text(name: str, history: list[Operation], found: Found) -> str:
     verdict = check_history(history)
     accepts = found.order is not None
     lines = [f'{name}: the property "{ACCEPTS if accepts else REFUSES}" is broken.',
-             f"  A checker with your rule {'accepts' if accepts else 'refuses'} this history:", *_lines(history)]
+             f"  A checker with your function {'accepts' if accepts else 'refuses'} this history:", *_lines(history)]
     if accepts:
         order = ", then ".join(str(operation) for operation in found.order or ())
-        lines += [f"  in the order {order}.", f"  But it is not linearizable: {verdict.why}."]
+        lines += [f"  It finds this order: {order}.", f"  But it is not linearizable: {verdict.why}."]
     else:
         order = ", then ".join(str(history[index]) for index in verdict.witness or ())
         lines += [f"  But it is linearizable: {order}."]
-    question = ("which two of these operations stand in an order that nobody could have seen in time?" if accepts
-                else "which operation of the legal order did your checker not try? Where did your rule prevent it?")
+    question = ("Compare this order with the start and end times. Which operation comes too early?" if accepts
+                else "Follow this order step by step. Where does your function stop the checker from taking the next "
+                     "operation?")
     return folded(*lines, "", f"Question: {question}")
 
 

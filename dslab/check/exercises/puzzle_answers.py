@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from dslab.sim.wording import listed
+
 from ..consistency.history import OK, HistoryError, told
 from ..consistency.smallest import Parts
 from ..consistency.wing_gong import Search
@@ -69,15 +71,15 @@ def _judge_word(made: Puzzle, answer: bool) -> Feedback:
     if answer == made.answer:
         more = 'an order that proves it, such as "BAC"' if answer else "operations that cannot all have happened"
         return Feedback(True, 0.5, f"{'Yes, it is' if answer else 'No, it is not'} linearizable. Now name {more}.")
-    belief = made.separates[-1]
-    return Feedback(False, 0.0, f"{answer} is not the right verdict. Remember: {EXPLAINED[belief]}.", belief)
+    return Feedback(False, 0.0, f"{answer} is not the right verdict. Can you place each operation between its start "
+                                "and its end so that every read gets its value?", made.separates[-1])
 
 
 def _judge_order(made: Puzzle, places: list[int]) -> Feedback:
     operations = made.operations
     twice = [i for k, i in enumerate(places) if i in places[:k]]
     if twice:
-        return Feedback(False, 0.0, f"{NAMES[twice[0]]} stands in the order twice, and it happened once.")
+        return Feedback(False, 0.0, f"{NAMES[twice[0]]} is in your order twice, but it happened only once.")
     missing = [i for i, o in enumerate(operations) if o.status == OK and i not in places]
     if missing:
         name = NAMES[missing[0]]
@@ -86,7 +88,7 @@ def _judge_order(made: Puzzle, places: list[int]) -> Feedback:
         for j in places[:k]:
             ended = operations[i].completed
             if ended is not None and ended < operations[j].invoked:
-                return Feedback(False, 0.0, f"{NAMES[j]} stands before {NAMES[i]}, and {NAMES[i]} was answered before "
+                return Feedback(False, 0.0, f"You put {NAMES[j]} before {NAMES[i]}, but {NAMES[i]} was answered before "
                                             f"{NAMES[j]} was asked. Remember: {EXPLAINED['S1']}.", "S1")
     wrong = misfit([operations[i] for i in places])
     if wrong is not None:
@@ -94,9 +96,10 @@ def _judge_order(made: Puzzle, places: list[int]) -> Feedback:
         name = NAMES[operations.index(o)]
         belief = "S3" if all(one < other for one, other in pairwise(places)) and made.answer else None
         more = f" Remember: {EXPLAINED['S3']}." if belief else ""
-        return Feedback(False, 0.0, f"In this order x holds {held} when {name} takes effect, and {name} was told "
+        return Feedback(False, 0.0, f"In this order x holds {held} when {name} takes effect, but {name} read "
                                     f"{told(o.result)}.{more}", belief)
-    return Feedback(True, 1.0, f"Right: {', '.join(named(places))} keeps to real time and gives every answer.")
+    return Feedback(True, 1.0, f"Right: the order {', '.join(named(places))} respects real time and explains every "
+                               "read.")
 
 
 def _judge_part(made: Puzzle, part: list[int]) -> Feedback:
@@ -105,18 +108,14 @@ def _judge_part(made: Puzzle, part: list[int]) -> Feedback:
         o = operations[i]
         if o.do == "read" and o.result != BEGIN and not any(
                 operations[j].do == "write" and operations[j].argument == o.result for j in part):
-            return Feedback(False, 0.0, f"{NAMES[i]} was told {o.result}, and nobody among {_listed(named(part))} "
+            return Feedback(False, 0.0, f"{NAMES[i]} read {o.result}, but no operation among {listed(named(part))} "
                                         f"writes {o.result}: add that write to your set.")
     parts = Parts(MODEL, operations, Search)
     if not part or not parts.fails(part):
-        why = "some order of them gives every answer" if part else "nothing is wrong with none"
+        why = "there is an order of them that explains every read" if part else "your set is empty"
         return Feedback(False, 0.0, f"These can all have happened: {why}.")
     if any((rest := parts.without(part, [i])) and parts.fails(rest) for i in part):
         return Feedback(True, 0.7, "Right, these cannot all have happened, but a smaller set proves it too. Which "
                                    "operation can you leave out?")
-    return Feedback(True, 1.0, f"Right: {_listed(named(part))} cannot all have happened, and without any of them the "
-                               f"rest can.")
-
-
-def _listed(names: str) -> str:
-    return names if len(names) < 2 else f"{', '.join(names[:-1])} and {names[-1]}"
+    return Feedback(True, 1.0, f"Right: {listed(named(part))} cannot all have happened. If you leave out any one of "
+                               "them, the rest can.")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from dslab.sim.wording import listed
+
 from ..consistency.history import HistoryError
 from .answers import not_answered
 from .feedback import CheckFailed, folded
@@ -31,16 +33,16 @@ def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]]
     Raises:
         CheckFailed: an answer is missing or wrong, or has no proof; says why for each such puzzle.
     """
-    subject = f"{name}: puzzle{'s' * (len(series) != 1)} {', '.join(series)}"
+    subject = f"puzzle{'s' * (len(series) != 1)} {listed(list(series))}"
     if answers is None or (isinstance(answers, Mapping) and all(answers.get(label) is None for label in series)):
-        return not_answered(subject, minutes)
+        return not_answered(name, minutes, what=f"Puzzle {min(series)}" if len(series) == 1 else "This exercise")
     if not isinstance(answers, Mapping):
         raise CheckFailed(folded(f"{name}: the answers must be a dictionary with one entry for each puzzle."))
     mistakes = [_mistake(f"{name}: puzzle {label}", puzzle(*which), answers.get(label), proofs)
                 for label, which in series.items()]
     if any(mistakes):
         raise CheckFailed("\n\n".join(filter(None, mistakes)))
-    return f"{subject}: right{', with a proof' if proofs else ''}."
+    return f"{name}: right. You gave the correct verdict on {subject}{', with a proof' if proofs else ''}."
 
 
 def _mistake(subject: str, made: Puzzle, answer: Any, proofs: bool) -> str:

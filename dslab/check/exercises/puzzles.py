@@ -112,10 +112,9 @@ def without_pending(operations: Sequence[Operation]) -> bool:
 BELIEFS: dict[str, Callable[[Sequence[Operation]], bool]] = {
     "S1": own_order_only, "S3": by_start, "S4": without_pending}
 EXPLAINED = {
-    "S1": "each client's own order is not enough: what was answered before something else was asked comes before it, "
-          "whoever asked",
+    "S1": "an operation that ends before another one begins must come first, even if they belong to different clients",
     "S3": "operations that overlap may take effect in any order, not only in the order in which they were asked",
-    "S4": "a write that was never answered may have taken effect all the same, at any time after it was asked",
+    "S4": "a write that got no reply may still have taken effect, at any time after it began",
 }
 
 

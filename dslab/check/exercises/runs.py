@@ -11,7 +11,7 @@ from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError
 
 from .answers import not_answered, stub_used
-from .feedback import CheckFailed, folded, student_line
+from .feedback import CheckFailed, folded, without_place
 from .printed import held_back
 
 MOST_EVENTS = 3_000  # of one run
@@ -85,7 +85,7 @@ def _goes_round(error: DslabError) -> bool:
 
 
 def _stopped(name: str, case: Case, error: DslabError, sending: str) -> CheckFailed:
-    told = student_line(error).removeprefix(f"{error.place}: ").replace(f" ({error.place})", "")
+    told = without_place(error)
     question = "What did your server expect here?"
     if isinstance(error, BudgetError):
         told, question = "does not finish", "Is there a loop that never ends?"

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 from dslab.sim import System
 from dslab.sim.case import Case
 from dslab.sim.errors import ScheduleError
+from dslab.sim.wording import count
 
 from ..invariants import Verdict
 from .space import Space
@@ -112,23 +113,23 @@ class Exploration:
         return " or ".join(wanted) or "crashes (crashes=1)"
 
     def __repr__(self) -> str:
-        seen = f"{self.states:,} states, {self.transitions:,} steps, up to {self.depth} deep"
+        seen = f"{count(self.states, 'state')}, {count(self.transitions, 'step')}, up to {self.depth} deep"
         if self.start is not None:
-            seen += f", from {len(self.start.states):,} states where {self.start.goal} was met"
+            seen += f", from {count(len(self.start.states), 'state')} where {self.start.goal} was met"
         if self.result == VIOLATED:
             assert self.verdict is not None and self.case is not None
             text = self.verdict.violation.text if self.verdict.violation else ""
-            return f'violated: "{self.verdict.title}" after {len(self.case.schedule)} actions: {text} ({seen})'
+            return f'violated: "{self.verdict.title}" after {count(len(self.case.schedule), "action")}: {text} ({seen})'
         unmet = [name for name, met in self.goals.items() if not met]
         if self.result == BUDGET_SPENT:
-            told = f"budget spent ({self.why}): nothing found in {seen}; this proves nothing about the rest"
+            told = f"budget spent ({self.why}): the search found nothing in {seen}; this proves nothing about the rest"
         elif not self.transitions:
             told = f"exhausted: nothing could happen, which proves nothing; allow {self._to_allow()}"
         else:
             told = f"exhausted: every property holds in all {seen}"
         if unmet:
             were = "was" if len(unmet) == 1 else "were"
-            told += f"; but {' and '.join(unmet)} {were} met nowhere, so this is no pass"
+            told += f"; but {' and '.join(unmet)} {were} met nowhere, so the search has not passed"
         if self.not_evaluable:
             told += "; could not be judged: " + ", ".join(f"{name} ({why})" for name, why in self.not_evaluable.items())
         return told

@@ -95,8 +95,8 @@ class Space:
             if name not in absent:
                 outcome, *lies = self.handlers.start(i)
                 if lies:
-                    raise NodeError(f"{name} in on_start: it sends while it starts, and no schedule can make a traitor "
-                                    f"lie then: let a timer of {name} run out first, or take another traitor")
+                    raise NodeError(f"{name} in on_start: it sends while it starts, and a faulty server cannot lie "
+                                    f"that early: let a timer of {name} run out first, or make another server faulty")
                 state = self.flights.send(state ^ outcome.delta, outcome.sent)
                 self.start_sent += outcome.sent
                 views = {**views, name: self.locals[i][self.number(state, i)].view}

@@ -9,9 +9,10 @@ from typing import Any
 from dslab.sim import NodeError, ScheduleError, System, Violation
 from dslab.sim.case import Case
 from dslab.sim.threads import in_order
-from dslab.sim.threads.properties import all_end, listed, lock_wait
+from dslab.sim.threads.properties import all_end, lock_wait
 from dslab.sim.threads.replay import NOT_WRITTEN
 from dslab.sim.threads.system import NODE
+from dslab.sim.wording import listed
 
 from ..invariants import Verdict, sentence_of, title_of
 from .counterexample import NO_HANDLER_FAILS, case_of

@@ -31,15 +31,17 @@ def differing(answer, nodes=2, **options):
     class Asking(Site):
         """A site whose comparison is decided outside."""
 
+        named_in_task = ()
+
         def descend(self, mine, theirs):
             found = answer(dict(mine), dict(theirs), self.depth)
             wanted = f"{answer.__name__} must return two lists of nodes: what to ask for next, and which leaves differ"
             if not isinstance(found, (tuple, list)) or len(found) != 2:
-                raise TypeError(f"{wanted}; not {found!r}")
+                raise TypeError(f"{wanted}. For the hashes {dict(theirs)!r} it returned {found!r}")
             below, leaves = found
             for given in (below, leaves):
                 if not isinstance(given, (list, tuple)) or any(node not in mine for node in given):
-                    raise TypeError(f"{wanted}; not {given!r}")
+                    raise TypeError(f"{wanted}. For the hashes {dict(theirs)!r} it returned {given!r} as one of them")
                 if len(set(given)) < len(given):
                     raise TypeError(f"{answer.__name__} returned {given!r}, which names a node twice")
             short = [node for node in leaves if len(node) != self.depth]
@@ -72,12 +74,13 @@ def _apart(name, shows, changes, question, **about):
     return Case(name, shows, schedule, 1_000, nodes=2, clients=2, question=question, **about)
 
 
-SAME = _apart("same", "nothing differs.", [], "Which hash says that all below it is the same?")
-ONE = _apart("one", "one entry differs.", [("n1", "k3=new")],
+SAME = _apart("same", "Both sites hold the same entries.", [],
+              "The two root hashes are equal. What does that tell you about the nodes below them?")
+ONE = _apart("one", "The two sites differ in one entry.", [("n1", "k3=new")],
              "The root's hashes differ. Which of the 31 hashes of the tree can differ, and which cannot?")
 VALUE = _apart("value", "n1 and n2 have given the same key different values.", [("n1", "k5=a"), ("n2", "k5=b")],
-               "Both hold the key. By what do their hashes differ?")
-SEVERAL = _apart("several", "five entries differ, at both sites.",
+               "Both sites hold the key. Why do their hashes differ?")
+SEVERAL = _apart("several", "The two sites differ in five entries, and each site has written some of them.",
                  [("n1", "k1=a"), ("n2", "k4=b"), ("n1", "k7=c"), ("n2", "new=d"), ("n1", "delete k9")],
                  "Two hashes came back and both differ. How many subtrees hold a difference?")
 MANY = _apart("many", "n2 has written ten entries that n1 lacks.", [("n2", f"m{i}={i}") for i in range(10)],
@@ -92,9 +95,10 @@ def others(first):
         first: any integer; different ones give different runs.
     """
     return (_apart("one-other", ONE.shows, [("n2", f"k{first % 12 + 1}=other")], ONE.question),
-            _apart("some", "some entries differ.", [(f"n{i % 2 + 1}", f"x{first}-{i}={i}") for i in range(6)],
+            _apart("some", "Some entries differ.", [(f"n{i % 2 + 1}", f"x{first}-{i}={i}") for i in range(6)],
                    SEVERAL.question),
-            _apart("three-sites", "three sites, whose trees have three levels below the root; two entries differ.",
+            _apart("three-sites", "Three sites have trees with three levels below the root. They differ in two "
+                                  "entries.",
                    [("n1", f"k{first % 9 + 2}=a"), ("n2", "k1=b")], ONE.question)._replace(nodes=3),
-            _apart("gone", "two entries are deleted.", [("n1", f"delete k{first % 11 + 1}"), ("n1", "delete k12")],
+            _apart("gone", "Two entries are deleted.", [("n1", f"delete k{first % 11 + 1}"), ("n1", "delete k12")],
                    VALUE.question))

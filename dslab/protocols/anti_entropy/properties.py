@@ -9,7 +9,7 @@ from .merkle import hashes_compared, leaf_of
 
 @title("No way back")
 def no_way_back(world):
-    """While it runs, no site replaces an entry by an older one, or shows again what it has shown as deleted."""
+    """A running site never replaces an entry by an older one, and never brings back an entry that it deleted."""
     site = world.changed
     if getattr(site, "store", None) is None or _crashed(world, site):
         return None
@@ -35,7 +35,7 @@ def _crashed(world, site):
 
 @title("Deletes last")
 def deletes_last(world):
-    """What was deleted somewhere is not shown everywhere again; only a newer value may be."""
+    """A deleted value never comes back at all sites. Only a newer value can take its place."""
     site = world.changed
     if getattr(site, "store", None) is None or _crashed(world, site):
         return None
@@ -79,7 +79,7 @@ def one_value_per_stamp(world):
 
 @title("Exchanges find what differs")
 def finds_what_differs(world):
-    """An exchange by hashes finds all leaves where the two stores differ, and no others, while nothing is written."""
+    """While nothing is written, an exchange finds exactly the leaves in which the two stores differ."""
     found = _exchange(world)
     if found is None:
         return None
@@ -89,7 +89,7 @@ def finds_what_differs(world):
     lost = [leaf for leaf in differ if leaf not in leaves and site.exchange["state"] != "hashes"]
     if not wrong and not lost:
         return None
-    what = (f"takes leaf {wrong[0]} for different from {partner.id}'s, and it is not" if wrong else
+    what = (f"reports that leaf {wrong[0]} differs from {partner.id}'s, but the two are equal" if wrong else
             f"has compared with {partner.id} and missed leaf {lost[0]}, which differs")
     return violation(f"{site.id} {what}", nodes=[site.id, partner.id], expected=" ".join(differ) or "none",
                      found=" ".join(leaves) or "none")
@@ -97,7 +97,7 @@ def finds_what_differs(world):
 
 @title("Few hashes")
 def few_hashes(world):
-    """An exchange asks for the root's hash, and for two below each inner node that differs, not for more."""
+    """An exchange asks only for the root's hash and for the two hashes below each inner node that differs."""
     found = _exchange(world)
     if found is None:
         return None
@@ -106,7 +106,7 @@ def few_hashes(world):
     if asked <= most:
         return None
     leaves = f"{len(differ)} leaves differ" if len(differ) > 1 else f"{'one' if differ else 'no'} leaf differs"
-    return violation(f"{site.id} has asked {partner.id} for {asked} hashes, and {most} would do: {leaves}",
+    return violation(f"{site.id} has asked {partner.id} for {asked} hashes. It needs only {most}, because {leaves}",
                      nodes=[site.id, partner.id], expected=f"at most {most}", found=f"{asked}")
 
 

@@ -15,7 +15,7 @@ def _slow(*links, by=400):
 
 CALM = Case(
     "calm",
-    "nothing fails; two of three begin with 0.",
+    "Nothing fails. Two of three begin with 0.",
     [_at(20, "request", command="what is decided?", to="n1")],
     until=1_000,
     question="Who decides in the first round, and what does it know then?",
@@ -32,7 +32,7 @@ ONE_DOWN = Case(
 
 SPLIT = Case(
     "split",
-    "four servers, two begin with 0 and two with 1: nobody hears a majority.",
+    "Two of four servers begin with 0, and two with 1. No server hears a majority.",
     [_at(20, "request", command="what is decided?", to="n1")],
     until=30_000,
     nodes=4,
@@ -42,18 +42,18 @@ SPLIT = Case(
 
 TWO_MAJORITIES = Case(
     "two-majorities",
-    "of four servers, n1 and n3 hear 0, 0 and 1; n2 and n4 hear 1, 1 and 0.",
+    "Of four servers, n1 and n3 hear 0, 0 and 1. n2 and n4 hear 1, 1 and 0.",
     _slow(("n4", "n1"), ("n4", "n3"), ("n3", "n2"), ("n3", "n4")),
     until=300,
     nodes=4,
     progress=False,
     catalogue="C32",
-    question="Two of three is more than half. Of whom?",
+    question="Two of the three values that n1 hears are 0. Is that a majority of all servers?",
 )
 
 ONE_PROPOSAL = Case(
     "one-proposal",
-    "n1 has heard a majority for 0 and proposes it; n2 and n3 hear nothing of that and toss coins.",
+    "n1 has heard a majority for 0 and proposes it. n2 and n3 hear nothing of that and toss coins.",
     _slow(("n2", "n1"), ("n1", "n2"), ("n1", "n3")),
     until=300,
     seed=2,                              # both coins show 1
@@ -64,7 +64,7 @@ ONE_PROPOSAL = Case(
 
 LEFT_BEHIND = Case(
     "left-behind",
-    "n1 and n3 decide in the first round; n2 has heard one proposal only, and needs another round.",
+    "n1 and n3 decide in the first round. n2 has heard one proposal only, and needs another round.",
     [
         *_slow(("n2", "n1"), ("n2", "n3"), by=50),
         *_slow(("n3", "n2"), by=60),

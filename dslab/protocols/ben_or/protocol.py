@@ -147,7 +147,7 @@ def agreement(world):
 
 @title("Validity")
 def validity(world):
-    """If all begin with the same value, nobody decides the other one."""
+    """If all servers begin with the same value, no server decides the other value."""
     server = world.changed
     if server is None or not hasattr(server, "decided"):
         return None

@@ -12,7 +12,7 @@ def _slow(at, source, target, latency):
 
 CALM = Case(
     "calm",
-    "nothing fails; n1, the lowest of five, calls an election.",
+    "Nothing fails. n1, the lowest of five, calls an election.",
     [],
     until=1_000,
     nodes=5,
@@ -22,7 +22,7 @@ CALM = Case(
 
 LEADER_DIES = Case(
     "leader-dies",
-    "n5 leads and crashes; a client's request to n4 goes unanswered.",
+    "n5 leads and crashes. A client's request to n4 goes unanswered.",
     [_at(300, "crash", node="n5"), _at(400, "request", command="x=1", to="n4")],
     until=2_000,
     nodes=5,
@@ -51,7 +51,7 @@ HIGHEST_RETURNS = Case(
 
 SLOW_ANSWER = Case(
     "slow-answer",
-    "n5's messages to n4 are slow; both lead, and a client of each has something written.",
+    "n5's messages to n4 are slow. Both lead, and a client of each has something written.",
     [
         _slow(1, "n5", "n4", 400),
         _at(150, "request", command="x=1", to="n5"),
@@ -61,7 +61,7 @@ SLOW_ANSWER = Case(
     nodes=5,
     clients=2,
     catalogue="C1",
-    question="n4 leads in good faith. Who could have stopped it?",
+    question="n4 does not know that n5 is still running. Which server could have refused the outdated write?",
 )
 
 CASES = (CALM, LEADER_DIES, ANSWERS_AND_DIES, HIGHEST_RETURNS, SLOW_ANSWER)

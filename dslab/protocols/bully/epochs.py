@@ -130,7 +130,7 @@ MUTANTS = (CarelessStore,)
 
 @title("The last leader writes")
 def epochs_grow(world):
-    """Once a leader has registered, no earlier one writes any more."""
+    """Once a leader has registered with the store, no earlier leader writes to it."""
     store = world.changed
     if store is None or not getattr(store, "written", None):
         return None

@@ -116,5 +116,5 @@ def _storm(seed, nodes, bursts, quiet_ms):
     schedule += [_at(at + quiet_ms + 200 * i, "request", command=key, to=name)
                  for i, (key, name) in enumerate((key, name) for key in keys for name in sorted(up))]
     until = schedule[-1]["at"] + 2_000
-    return Case(f"storm-{seed}", "servers join, leave, fail and come back in bursts.", schedule, until, nodes=nodes,
+    return Case(f"storm-{seed}", "Servers join, leave, fail and come back in bursts.", schedule, until, nodes=nodes,
                 seed=seed)

@@ -37,10 +37,10 @@ def disorder(world):
         found, wanted = list(server.successors), after[:server.list_length]
         if found != wanted:
             return violation(f"the servers after {server.id} on the ring are {', '.join(wanted)}, but it names "
-                             f"{', '.join(found) or 'nobody'}", nodes=[server.id],
+                             f"{', '.join(found) or 'no server'}", nodes=[server.id],
                              expected=", ".join(wanted), found=", ".join(found) or "nobody")
         if server.predecessor != after[-1]:
-            return violation(f"{after[-1]} stands before {server.id} on the ring, but {server.id} names "
+            return violation(f"{after[-1]} comes before {server.id} on the ring, but {server.id}'s predecessor is "
                              f"{server.predecessor}", nodes=[server.id], expected=after[-1],
                              found=str(server.predecessor))
     return None
@@ -62,7 +62,7 @@ def calm_ms(world):
 
 @title("Successors run clockwise")
 def successors_in_order(world):
-    """A list of successors runs clockwise from its server, names nobody twice and not the server itself."""
+    """A server lists its successors in clockwise order. The list names no server twice, and not the server itself."""
     server = world.changed
     if server is None or not getattr(server, "successors", None):
         return None
@@ -70,8 +70,8 @@ def successors_in_order(world):
     ways = [0, *(way(server.position, places[name], server.bits) for name in server.successors if name in places)]
     if all(near < far for near, far in pairwise(ways)):
         return None
-    return violation(f"{server.id} names {', '.join(server.successors)} as its successors, which is not the order in "
-                     f"which they stand", nodes=[server.id])
+    return violation(f"{server.id} names {', '.join(server.successors)} as its successors, which is not their order on "
+                     "the ring", nodes=[server.id])
 
 
 @title("Lookups find the owner")
@@ -112,7 +112,7 @@ def mends_within(ms):
 
     @title("The ring mends")
     def ring_mends(world):
-        """Some time after the last server joined, left or failed, the ring is one and in order."""
+        """Some time after the last server has joined, left or failed, all servers form one ring in the right order."""
         calm = calm_ms(world)
         return disorder(world) if calm is not None and calm > ms else None
 
@@ -143,7 +143,7 @@ def mends_within(ms):
 
 @title("Lookups are short")
 def hops_halve(world):
-    """With all fingers right, every hop of a lookup at least halves the way to the last server before the key."""
+    """If all fingers are right, each hop of a lookup at least halves the distance to the last server before the key."""
     server = world.changed
     if server is None or not getattr(server, "lookups", None) or disorder(world) or not fingers_right(world):
         return None
@@ -154,15 +154,16 @@ def hops_halve(world):
         for one, next_one in pairwise(path):
             before, after = (way(at.position, last, server.bits) for at in (one, next_one))
             if 2 * after > before:
-                return violation(f"the lookup of {lookup['key']} goes from {one.id} to {next_one.id} and comes from "
-                                 f"{before} to {after} before the last server that precedes the key: less than half",
+                return violation(f"the lookup of {lookup['key']} goes from {one.id} to {next_one.id}. Its distance to "
+                                 f"the last server before the key was {before} and is now {after}, which is more than "
+                                 "half",
                                  nodes=[one.id, next_one.id], expected=f"{before // 2} or less", found=str(after))
     return None
 
 
 @title("The ring is in order")
 def ring_forms(world):
-    """All running servers, two or more, are one ring in order."""
+    """At least two servers are running, and all running servers form one ring in the right order."""
     return len(running(world)) > 1 and all(hasattr(s, "successors") for s in running(world)) and not disorder(world)
 
 

@@ -48,6 +48,7 @@ def routing(answer, nodes, **options):
     class Asker(chord.Server):
         """A server whose lookups are sent on from outside."""
 
+        named_in_task = ()
         shows = (*chord.Server.shows, "named")
         private = ("named",)
 
@@ -79,7 +80,7 @@ def routing(answer, nodes, **options):
 
 @title("The closest one is named")
 def closest_named(world):
-    """Of all that a server knows, itself included, it names the last one before the key."""
+    """A server names the last server before the key among those that it knows, including itself."""
     if world.changed is None or hasattr(world.changed, "named"):
         return None                                      # first the lookup goes on: a long way tells more
     for server in (one for one in world.servers if hasattr(one, "named")):
@@ -89,8 +90,8 @@ def closest_named(world):
             if chosen != last:
                 here, there = (world.nodes[name].position for name in (chosen, last))
                 return violation(f"{server.id}, at {server.position}, is asked for {key} and names {chosen}, at "
-                                 f"{here}, but it knows {last}, at {there}", nodes=[server.id, chosen, last],
-                                 expected=last, found=chosen)
+                                 f"{here}, but {last}, at {there}, comes last before the key",
+                                 nodes=[server.id, chosen, last], expected=last, found=chosen)
     return None
 
 
@@ -108,36 +109,37 @@ def _lookups(*keys_and_servers):
 
 FAR = Case(
     "far",
-    "a client asks n2, which stands at 8, who owns 54, almost all the way round.",
+    "A client asks n2, at position 8, which server owns the key 54. That is almost all the way round the ring.",
     _lookups((54, "n2")),
     until=700,
     nodes=10,
-    question="Which of the fingers of n2 stand before 54, and which of them is the last?",
+    question="Go clockwise from the server that is asked to the key. Which of the servers that it knows do you pass "
+             "last?",
 )
 
 OVER_ZERO = Case(
     "over-zero",
-    "lookups start shortly before the end of the circle and look for keys shortly after its beginning.",
+    "Lookups start shortly before the end of the circle and look for keys shortly after its beginning.",
     _lookups((7, "n9"), (2, "n10"), (12, "n8")),
     until=1_700,
     nodes=10,
     catalogue="S13",
-    question="The server stands at 51 and the key at 7. Which identifiers lie between them?",
+    question="Suppose that the server is at 51 and the key at 7. Which positions lie between them?",
 )
 
 ON_A_SERVER = Case(
     "on-a-server",
-    "the keys are the identifiers of servers.",
+    "Each key has the same position as a server.",
     _lookups((48, "n2"), (14, "n5"), (1, "n4")),
     until=1_700,
     nodes=10,
     catalogue="S13",
-    question="A server stands exactly at the key. Does it come before the key?",
+    question="A server is exactly at the key's position. Does it come before the key?",
 )
 
 NEXT_DOOR = Case(
     "next-door",
-    "the keys lie between the asked server's neighbours.",
+    "The keys lie between the asked server's neighbours.",
     _lookups((20, "n1"), (36, "n3"), (4, "n5")),
     until=1_700,
     nodes=6,
@@ -146,11 +148,11 @@ NEXT_DOOR = Case(
 
 BETWEEN_FINGERS = Case(
     "between-fingers",
-    "the last server before the key is in the asked server's successor list, and no finger names it.",
+    "The last server before the key is in the asked server's successor list, and no finger names it.",
     _lookups((15, "n2"), (40, "n10")),
     until=1_300,
     nodes=16,
-    question="Which servers does the asked one know that are not among its fingers?",
+    question="Which other servers does a server know, apart from its fingers?",
 )
 
 ROUTING = (FAR, OVER_ZERO, ON_A_SERVER, NEXT_DOOR, BETWEEN_FINGERS)
@@ -168,6 +170,7 @@ OTHER_RINGS = (
 class Skeleton(chord.Server):
     """A server that joins, looks up and asks, but draws no conclusions: `reconcile` and `notify` are missing."""
 
+    named_in_task = ("successors", "predecessor", "Notify", "GetPredecessor")
     shows = (*chord.Server.shows, "informed", "answerer")
 
     def reset(self):
@@ -182,8 +185,8 @@ class Skeleton(chord.Server):
 
     def consider(self, name):
         if name == self.id:
-            raise TypeError(f"{self.id} is told to ask itself: ask only a server that stands between this one and its "
-                            f"successor, see precedes_successor")
+            raise TypeError(f"{self.id} is told to ask itself. Ask only a server between this one and its successor, "
+                            "which precedes_successor tests")
         super().consider(name)
 
     def reconcile(self, successor, predecessor, others):
@@ -201,7 +204,7 @@ class Stabilized(Skeleton):
 
 @title("Predecessors come nearer")
 def predecessors_come_nearer(world):
-    """A server gives a predecessor that runs up only for one that stands nearer before it."""
+    """A server replaces a running predecessor only by a nearer one."""
     server = world.changed
     if server is None or not hasattr(server, "predecessor"):
         return None
@@ -212,13 +215,13 @@ def predecessors_come_nearer(world):
     far, near = (way(world.nodes[name].position, server.position, server.bits) for name in (before, now))
     if near < far:
         return None
-    return violation(f"{server.id} gives up its predecessor {before}, {far} before it, for {now}, {near} before it",
+    return violation(f"{server.id} replaces its predecessor {before}, at distance {far}, by {now}, at distance {near}",
                      nodes=[server.id, before, now], expected=before, found=now)
 
 
 @title("A nearer successor has answered")
 def successors_have_answered(world):
-    """A server makes a nearer one its successor only when that one has answered: it may be dead."""
+    """A server takes a nearer server as its successor only after that server has answered."""
     server = world.changed
     if server is None or not hasattr(server, "answerer"):
         return None
@@ -229,8 +232,8 @@ def successors_have_answered(world):
     was, is_now = (way(server.position, world.nodes[name].position, server.bits) for name in (before, now))
     if was <= is_now:
         return None
-    return violation(f"{server.id} makes {now} its successor because {server.answerer} named it, and nobody knows "
-                     f"whether {now} lives", nodes=[server.id, now], expected=f"{before} until {now} answers",
+    return violation(f"{server.id} makes {now} its successor because {server.answerer} named it, without knowing "
+                     f"whether {now} is running", nodes=[server.id, now], expected=f"{before} until {now} answers",
                      found=now)
 
 
@@ -257,12 +260,11 @@ def stabilized(nodes, **options):
 
 JOINS = Case(
     "joins",
-    "n3 joins a ring of three; then a write, and a read from each server.",
+    "n3 joins a ring of three servers. Then a client writes a key and reads it at each server.",
     [_at(300, "join", node="n3", to="n1"), _at(3_000, "request", command="x=1", to="n4"),
      *[_at(3_500 + 400 * i, "request", command="x", to=f"n{i}") for i in (1, 2, 3, 4)]],
     until=8_000,
     nodes=4,
-    question="n3 knows its successor. Who tells the server before n3 that there is somebody between?",
 )
 
 THREE_AT_ONCE = Case(
@@ -273,7 +275,8 @@ THREE_AT_ONCE = Case(
     until=12_000,
     nodes=8,
     catalogue="S14",
-    question="All three have the same successor at first. Which of them may it believe, and what do the others learn?",
+    question="All three have the same successor at first. Which of them should become its predecessor, and how do the "
+             "others find out?",
 )
 
 ONE_FAILS = Case(
@@ -294,7 +297,7 @@ OVER_THE_END = Case(
     until=8_000,
     nodes=6,
     catalogue="S13",
-    question="n1 stands at 3 and its predecessor at 45. Does 60 lie between them?",
+    question="Suppose that n1 is at 3 and its predecessor at 45. Does 60 lie between them?",
 )
 
 STABILIZING = (JOINS, THREE_AT_ONCE, ONE_FAILS, OVER_THE_END)

@@ -28,19 +28,19 @@ def _puts(count, clients, servers, start=100):
 
 ONE_MORE = Case(
     "one-more",
-    "sixty keys are on five servers; then a sixth one joins, and some keys are read.",
+    "Sixty keys are on five servers. Then a sixth one joins, and some keys are read.",
     [*_puts(60, 4, 5), _at(3_000, "join", node="n6", to="n1"),
      *[_at(4_000 + 50 * i, "request", command=f"key{7 * i}", to=f"n{i % 6 + 1}") for i in range(8)]],
     until=6_500,
     nodes=6,
     clients=4,
     catalogue="S11",
-    question="Five of six keys had a good place. Where must they go when there are six servers, and why?",
+    question="Most keys could stay where they are. Where does each key go when there are six servers, and why?",
 )
 
 CROWDED = Case(
     "crowded",
-    "a hundred and twenty keys are put on eight servers.",
+    "A hundred and twenty keys are put on eight servers.",
     [*_puts(120, 4, 8), _at(4_500, "request", command="key0", to="n1")],
     until=5_500,
     nodes=8,
@@ -51,7 +51,7 @@ CROWDED = Case(
 
 TWO_HOSTS = Case(
     "two-hosts",
-    "n1 and n2 share a host, and n3 and n4 another; twenty keys with two copies each, then one host fails.",
+    "n1 and n2 share a host, and n3 and n4 another. Twenty keys with two copies each, then one host fails.",
     [*_puts(20, 4, 4), _at(2_000, "request", command="key0", to="n1"),
      _at(2_500, "crash", node="n1"), _at(2_500, "crash", node="n2"),
      *[_at(3_000 + 60 * i, "request", command=f"key{2 * i}", to="n3") for i in range(8)]],

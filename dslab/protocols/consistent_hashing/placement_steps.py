@@ -86,6 +86,7 @@ def clockwise(points, position):
 class Server(Node):
     """Puts a key on the nodes that `place` names and asks these for it."""
 
+    named_in_task = ()
     shows = ("bits", "tokens", "host", "copies", "keys", "table", "placed")
     shown_as = ("hash_ring",)
     bits, copies = BITS, 1
@@ -138,15 +139,16 @@ class Server(Node):
 
 @title("Every key is with its owner")
 def owned(world):
-    """A key lies on the node whose point one meets first on the way clockwise, its own position included."""
+    """A key belongs to the node with the first point at or after the key's position, going clockwise."""
     server = world.changed
     points = [(point, node.id) for node in world.servers for point in getattr(node, "tokens", ())]
     for position in getattr(server, "keys", None) or ():
         owner = clockwise(points, position)[0]
         if owner != server.id:
             point = min((p for p, node in points if node == owner), key=lambda p: (p - position) % 2**BITS)
-            return violation(f"{server.id} keeps position {position}, but clockwise from {position} the first point is "
-                             f"{point}, of {owner}", nodes=[server.id, owner], expected=owner, found=server.id)
+            return violation(f"{server.id} stores the key at position {position}. But the first point clockwise from "
+                             f"there is {point}, which belongs to "
+                             f"{owner}", nodes=[server.id, owner], expected=owner, found=server.id)
     return None
 
 
@@ -163,9 +165,9 @@ def on_different_hosts(world):
         for index, host in enumerate(hosts):
             if host in hosts[:index]:
                 twin = nodes[hosts.index(host)]
-                both = f"on {twin} and {nodes[index]}, both of host {host}"
+                both = f"on {twin} and {nodes[index]}, which are both on host {host}"
                 both = both if twin != nodes[index] else f"twice on {twin}"
-                return violation(f"position {position} is put {both}", nodes=[twin, nodes[index]],
+                return violation(f"the key at position {position} is stored {both}", nodes=[twin, nodes[index]],
                                  expected="different hosts", found=host)
     return None
 
@@ -177,14 +179,15 @@ def enough_copies(world):
     for position, nodes in _placements(world):
         wanted = min(world.changed.copies, hosts)
         if len(nodes) != wanted:
-            return violation(f"position {position} is put {len(nodes)} times instead of {wanted}",
+            return violation(f"the number of copies of the key at position {position} is {len(nodes)} instead of "
+                             f"{wanted}",
                              nodes=nodes, expected=f"{wanted} copies", found=f"{len(nodes)}")
     return None
 
 
 @title("Copies are the next ones")
 def nearest_copies(world):
-    """The copies of a key are on the first nodes clockwise whose host has none yet, in this order."""
+    """The copies of a key are on the next nodes clockwise, in that order. A node is skipped if its host has a copy."""
     points = [(point, node.id) for node in world.servers for point in getattr(node, "tokens", ())]
     for position, nodes in _placements(world):
         wanted: dict[str, str] = {}
@@ -192,7 +195,8 @@ def nearest_copies(world):
             wanted.setdefault(world.nodes[node].host, node)
         right = list(wanted.values())[:world.changed.copies]
         if list(nodes) != right:
-            return violation(f"position {position} is put on {', '.join(nodes)}; the next of different hosts are "
+            return violation(f"the key at position {position} is stored on {', '.join(nodes)}. But the next nodes on "
+                             "different hosts are "
                              f"{', '.join(right)}", nodes=nodes, expected=", ".join(right), found=", ".join(nodes))
     return None
 
@@ -211,7 +215,7 @@ def owning(answer, nodes=5, *, clients=1):
 
         def place(self, position):
             node = answer(list(self.points), position)
-            _check(answer, [node], self.points, f"the name of a node, and it returned {node!r}")
+            _check(answer, [node], self.points, f"the name of a node. For position {position} it returned {node!r}")
             return [node]
 
     return _system(Placer, nodes, clients, (owned,), f"owning({answer.__name__}, {nodes})")
@@ -231,7 +235,7 @@ def copying(answer, nodes=6, *, clients=1):
 
         def place(self, position):
             found = answer(list(self.points), dict(self.hosts), position, self.copies)
-            _check(answer, found, self.points, f"a list of nodes' names, and it returned {found!r}")
+            _check(answer, found, self.points, f"a list of nodes' names. For position {position} it returned {found!r}")
             return list(found)
 
     return _system(Placer, nodes, clients, SPREAD, f"copying({answer.__name__}, {nodes})")

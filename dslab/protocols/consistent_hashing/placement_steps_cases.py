@@ -11,17 +11,17 @@ def _asks(at, command, to="n1"):
 
 PAST_THE_LAST = Case(
     "past-the-last",
-    "a key lies between the last point of the ring and its first.",
+    "A key lies between the last point of the ring and its first.",
     [_asks(10, "#252=a"), _asks(80, "#252", "n2")],
     until=600,
     nodes=5,
     catalogue="S13",
-    question="Whose point does one meet first if one goes on clockwise from the key, over the end of the numbers?",
+    question="Go clockwise from the key, past the highest position. Which point do you meet first?",
 )
 
 ON_A_POINT = Case(
     "on-a-point",
-    "a key lies exactly on a point.",
+    "A key lies exactly on a point.",
     [_asks(10, "#95=a", "n4"), _asks(80, "#95", "n2")],
     until=600,
     nodes=5,
@@ -31,7 +31,7 @@ ON_A_POINT = Case(
 
 SECOND_POINT = Case(
     "second-point",
-    "keys between all the points, so that every point of every node is the right one for some key.",
+    "A client writes keys all around the ring, between the points of different nodes.",
     [_asks(10 + 60 * i, f"#{at}=a", f"n{1 + i % 5}") for i, at in enumerate((5, 25, 70, 100, 135, 170, 210))],
     until=1_200,
     nodes=5,
@@ -41,7 +41,7 @@ SECOND_POINT = Case(
 
 HASHED = Case(
     "hashed",
-    "four keys with names, which are hashed.",
+    "A client writes four keys. Their positions are the hashes of their names.",
     [_asks(10 + 60 * i, f"{key}=a", f"n{1 + i % 3}") for i, key in enumerate(("apple", "pear", "plum", "quince"))],
     until=1_000,
     catalogue="S11",
@@ -55,14 +55,14 @@ OTHER_OWNERS = (
         for i, position in enumerate((8, 55, 81, 100, 128, 135, 185, 200, 220, 240))]),
     PAST_THE_LAST._replace(name="past-the-last-of-seven", nodes=7,
                            schedule=[_asks(10, "#255=a"), _asks(80, "#241=b")]),
-    ON_A_POINT._replace(name="the-ends", shows="points stand at the first and at the last position.", nodes=4,
+    ON_A_POINT._replace(name="the-ends", shows="The ring has points at its first and at its last position.", nodes=4,
                         schedule=[_asks(10 + 60 * i, f"#{position}=a", f"n{1 + i % 4}")
                                   for i, position in enumerate((0, 1, 221, 230, 255))]),
 )
 
 NEIGHBOURS = Case(
     "neighbours",
-    "two nodes of one host stand side by side on the ring; then this host loses its power.",
+    "Two nodes on the same host are neighbours on the ring. A client writes a key, and then this host loses power.",
     [
         _asks(10, "#5=a", "n4"),
         {"at": 100, "do": "crash", "node": "n1"},
@@ -77,37 +77,38 @@ NEIGHBOURS = Case(
 
 OWN_POINT_AGAIN = Case(
     "own-point-again",
-    "keys whose way clockwise meets two points of one node, or of one host, before the third copy is found.",
+    "A client writes several keys. Going clockwise from them, you meet the same host twice before you find a third "
+    "one.",
     [_asks(10 + 70 * i, f"#{at}=a", f"n{1 + i % 6}") for i, at in enumerate((0, 95, 118, 150, 190, 212))],
     until=1_200,
     nodes=6,
     catalogue="S15",
-    question="Which points did the walk have to pass by, and how many copies did each host get?",
+    question="Go clockwise from the key. Which points must you skip, and which ones get a copy?",
 )
 
 OVER_THE_END = Case(
     "over-the-end",
-    "keys near the end of the numbers: the walk goes on at the beginning.",
+    "A client writes keys near the highest position of the ring.",
     [_asks(10, "#241=a"), _asks(80, "#250=b"), _asks(150, "#195=c")],
     until=1_000,
     nodes=6,
     catalogue="S13",
-    question="Where does the walk go on after the last point?",
+    question="Where does your function continue after the last point?",
 )
 
 FEWER_HOSTS = Case(
     "fewer-hosts",
-    "three copies are asked for, and there are two hosts.",
+    "Each key should have three copies, but there are only two hosts.",
     [_asks(10, "#100=a"), _asks(80, "#111=b", "n3"), _asks(150, "#230=c", "n2")],
     until=1_000,
     nodes=4,
     catalogue="S15",
-    question="Every host has its copy. For how long does the walk go on, and what ends it?",
+    question="What ends your loop when every host already has a copy?",
 )
 
 TWO_COPIES = Case(
     "two-copies",
-    "two copies are asked for, and there are three hosts.",
+    "Each key should have two copies, and there are three hosts.",
     [_asks(10, "#100=a"), _asks(80, "#150=b", "n3")],
     until=1_000,
     nodes=5,
@@ -117,12 +118,12 @@ TWO_COPIES = Case(
 
 WHOLE_ROUND = Case(
     "whole-round",
-    "three copies on three hosts, and the only point of the third host lies just before the key.",
+    "Each key should have a copy on all three hosts. The only point of the third host lies just before the key.",
     [_asks(10, "#91=a"), _asks(80, "#151=b", "n3")],
     until=1_000,
     nodes=3,
     catalogue="S13",
-    question="Which is the last point that somebody meets who walks round the whole ring, and did the walk get there?",
+    question="Go once round the whole ring from the key. Which point comes last, and does your function reach it?",
 )
 
 COPY = (NEIGHBOURS, OWN_POINT_AGAIN, OVER_THE_END, FEWER_HOSTS, TWO_COPIES, WHOLE_ROUND)

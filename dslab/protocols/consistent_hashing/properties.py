@@ -25,7 +25,7 @@ def settled(world):
 
 @title("Copies are on distinct hosts")
 def copies_on_distinct_hosts(world):
-    """Some time after the last change, the copies of a key stand on as many hosts as there are copies."""
+    """Some time after the last change, each copy of a key is on a different host."""
     members = settled(world)
     if members is None:
         return None
@@ -65,7 +65,7 @@ def few_keys_move(world):
 
 @title("Loads are even")
 def loads_are_even(world):
-    """With many keys, nobody has much more than the average."""
+    """With many keys, no server has much more than the average."""
     members = settled(world)
     if members is None or len({server.host for server in members}) < len(members):
         return None

@@ -34,19 +34,19 @@ def _each_sends(at, nodes=2, every=30):
 
 TWO_COUNT = Case(
     "two-count",
-    "n1 adds 3 and n2 adds 5; then n1 sends its state, then n2.",
+    "n1 adds 3 and n2 adds 5. Then n1 sends its state, then n2.",
     [_asks(10, "inc 3", "n1"), _asks(15, "inc 5", "n2", "c2"), _sends(60, "n1"), _sends(100, "n2"),
      _asks(140, "read", "n1")],
     until=200,
     nodes=2,
     clients=2,
     catalogue="S17",
-    question="n2 holds 5 and receives 3. Is the 3 part of the 5, or does it come on top? What would tell?",
+    question="n2 holds 5 and receives 3. How could it tell whether the 3 is already part of the 5?",
 )
 
 DELIVERED_TWICE = Case(
     "delivered-twice",
-    "n1 adds 3 and n2 adds 5; n2's state reaches n1 twice.",
+    "n1 adds 3 and n2 adds 5. n2's state reaches n1 twice.",
     [_at(1, "link", source="n2", target="n1", duplicate=1.0), _asks(10, "inc 3", "n1"), _asks(15, "inc 5", "n2", "c2"),
      _sends(60, "n2"), _asks(140, "read", "n1")],
     until=200,
@@ -58,14 +58,14 @@ DELIVERED_TWICE = Case(
 
 BOTH_SELL = Case(
     "both-sell",
-    "one piece is in stock, and both replicas know it; both sell it before they hear of each other.",
+    "One piece is in stock, and both replicas know it. Both sell it before they hear of each other.",
     [_asks(10, "inc 1", "n1"), _sends(40, "n1"), _asks(100, "dec 1", "n1"), _asks(100, "dec 1", "n2", "c2"),
      *_each_sends(150), _asks(300, "read", "n1")],
     until=400,
     nodes=2,
     clients=2,
     catalogue="S18",
-    question="Both replicas followed their rule, and they agree. Which of them could have known that it must not sell?",
+    question="Each replica checked the stock before it sold. Could either of them have known about the other sale?",
 )
 
 RIGHT_GIVEN = Case(
@@ -82,7 +82,7 @@ RIGHT_GIVEN = Case(
 
 TWO_CARTS = Case(
     "two-carts",
-    "a customer's cart is written at n1 and at n2 before they hear of each other.",
+    "A customer's cart is written at n1 and at n2 before they hear of each other.",
     [_asks(10, "write milk", "n1"), _asks(15, "write bread", "n2", "c2"), *_each_sends(60), _asks(220, "read", "n1")],
     until=300,
     nodes=2,
@@ -93,7 +93,7 @@ TWO_CARTS = Case(
 
 OVERWRITTEN = Case(
     "overwritten",
-    "n2 has seen n1's write and overwrites it; then an old state of n1 arrives.",
+    "n2 has seen n1's write and overwrites it. Then an old state of n1 arrives.",
     [_asks(10, "write milk", "n1"), _at(35, "link", source="n1", target="n2", latency=200), _sends(40, "n1"),
      _at(45, "link", source="n1", target="n2", latency=10), _sends(50, "n1"), _asks(80, "write bread", "n2", "c2"),
      _asks(280, "read", "n2", "c2")],
@@ -106,7 +106,7 @@ OVERWRITTEN = Case(
 
 ADDED_AGAIN = Case(
     "added-again",
-    "a client adds milk, removes it and adds it again.",
+    "A client adds milk, removes it and adds it again.",
     [_asks(10, "add milk", "n1"), _asks(40, "remove milk", "n1"), _asks(70, "add milk", "n1"), *_each_sends(100),
      _asks(260, "read", "n2", "c2")],
     until=320,
@@ -118,7 +118,8 @@ ADDED_AGAIN = Case(
 
 ADD_AND_REMOVE = Case(
     "add-and-remove",
-    "both hold milk; n2 adds it again, and n1, which adds bread meanwhile, removes it, before they hear of each other.",
+    "Both replicas hold milk. Before they hear from each other, n2 adds milk again, while n1 adds bread and removes "
+    "milk.",
     [_asks(10, "add milk", "n1"), *_each_sends(40), _asks(200, "add milk", "n2", "c2"), _asks(205, "add bread", "n1"),
      _asks(230, "remove milk", "n1"), *_each_sends(270), _asks(430, "read", "n1")],
     until=490,
@@ -130,7 +131,7 @@ ADD_AND_REMOVE = Case(
 
 SECOND_HAND = Case(
     "second-hand",
-    "n1 adds milk, n2 hears of it and removes it; a state that n1 sent before reaches n3 after n2's.",
+    "n1 adds milk, n2 hears of it and removes it. A state that n1 sent before reaches n3 after n2's.",
     [_asks(10, "add milk", "n1"), _at(35, "link", source="n1", target="n3", latency=200), _sends(40, "n1"),
      _asks(70, "remove milk", "n2", "c2"), _sends(100, "n2"), _sends(300, "n3"), _asks(340, "read", "n3", "c2")],
     until=400,
@@ -142,7 +143,7 @@ SECOND_HAND = Case(
 
 REMOVED_BEFORE_ADDED = Case(
     "removed-before-added",
-    "operations are sent: n1 adds milk, n2 removes it; at n3 the remove arrives before the add.",
+    "The replicas send operations. n1 adds milk, and n2 removes it. At n3, the remove arrives before the add.",
     [_at(1, "link", source="n1", target="n3", latency=100), _asks(10, "add milk", "n1"),
      _asks(60, "remove milk", "n2", "c2"), _asks(200, "read", "n3", "c2")],
     until=300,
@@ -154,7 +155,7 @@ REMOVED_BEFORE_ADDED = Case(
 
 COUNTED_TWICE = Case(
     "counted-twice",
-    "operations are sent: n1 adds 3, and the message to n2 arrives twice.",
+    "The replicas send operations. n1 adds 3, and its message to n2 arrives twice.",
     [_at(1, "link", source="n1", target="n2", duplicate=1.0), _asks(10, "inc 3", "n1"),
      _asks(100, "read", "n2", "c2")],
     until=200,
@@ -166,7 +167,7 @@ COUNTED_TWICE = Case(
 
 LOST_OPERATION = Case(
     "lost-operation",
-    "operations are sent: n1 adds milk, then bread; the first message to n2 is lost.",
+    "The replicas send operations. n1 adds milk and then bread. Its first message to n2 is lost.",
     [_at(1, "link", source="n1", target="n2", loss=1.0), _asks(10, "add milk", "n1"),
      _at(40, "link", source="n1", target="n2", loss=0.0), _asks(60, "add bread", "n1"), _sends(100, "n2"),
      _asks(200, "read", "n2", "c2")],
@@ -174,12 +175,12 @@ LOST_OPERATION = Case(
     nodes=2,
     clients=2,
     catalogue="S20",
-    question="n2 hears of bread. By what could it notice that something is missing, and who can send it again?",
+    question="n2 hears of the bread. How could it notice that an operation is missing?",
 )
 
 TWO_TYPE = Case(
     "two-type",
-    "n1 types a b, and n2, at the same place and the same time, x y.",
+    "n1 types a and b. At the same place and time, n2 types x and y.",
     [_asks(10, "insert 0 a", "n1"), _asks(15, "insert 0 x", "n2", "c2"), _asks(40, "insert 1 b", "n1"),
      _asks(45, "insert 1 y", "n2", "c2"), *_each_sends(80), _asks(240, "read", "n1")],
     until=300,

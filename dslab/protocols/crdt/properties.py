@@ -47,15 +47,15 @@ def strong_convergence(world):
             continue
         mine = {name: count for name, count in replica.seen.items() if count}
         if mine == {name: count for name, count in other.seen.items() if count} and replica.value != other.value:
-            return violation(f"{other.id} and {replica.id} include the same updates, and {other.id} shows "
-                             f"{other.value} and {replica.id} {replica.value}", nodes=[other.id, replica.id],
+            return violation(f"{other.id} and {replica.id} include the same updates, but {other.id} shows "
+                             f"{other.value} and {replica.id} shows {replica.value}", nodes=[other.id, replica.id],
                              expected=f"{other.value}", found=f"{replica.value}")
     return None
 
 
 @title("Every update counts, once")
 def follows_the_updates(world):
-    """A replica's value is what its type makes of the updates that it includes, each once, and of no others."""
+    """A replica's value is the result of exactly the updates that it has heard of, each counted once."""
     replica = world.changed
     if getattr(replica, "seen", None) is None or replica not in world.servers:
         return None
@@ -63,13 +63,14 @@ def follows_the_updates(world):
     wanted = None if updates is None else expected(replica.crdt, updates)
     if wanted is None or wanted.value == replica.value:
         return None
-    return violation(f"{replica.id} includes {_told(updates)}, and shows {replica.value} instead of {wanted.value}",
+    return violation(f"{replica.id} shows {replica.value} instead of {wanted.value}. It has heard of "
+                     f"{_told(updates)}",
                      nodes=[replica.id], expected=f"{wanted.value}", found=f"{replica.value}")
 
 
 @title("Never below zero")
 def never_below_zero(world):
-    """Nobody takes away what is not there: no counter that is bounded shows less than zero."""
+    """A bounded counter never shows less than zero."""
     replica = world.changed
     if getattr(replica, "crdt", None) != "bounded-counter" or replica.value >= 0:
         return None

@@ -130,6 +130,7 @@ def counting(answer, nodes=3, **options):
     class Counting(crdt.Replica):
         """A replica of this counter."""
 
+        named_in_task = ("value",)
         private = ("state",)
         payload = AnsweredCounter(answer)
 
@@ -147,6 +148,7 @@ def sets(answer, nodes=3, **options):
     class Holding(crdt.Replica):
         """A replica of this set."""
 
+        named_in_task = ("value",)
         private = ("state",)
         payload = AnsweredSet(answer)
 

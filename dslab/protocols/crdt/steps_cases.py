@@ -21,18 +21,19 @@ def _asks(at, command, to, client="c1"):
 
 TWO_ADD = Case(
     "two-add",
-    "n1 adds 3 and n2 adds 5 before they hear of each other; n1 reads.",
+    "n1 adds 3 and n2 adds 5 before they hear of each other. n1 reads.",
     [_asks(10, "inc 3", "n1"), _asks(20, "inc 5", "n2", "c2"), _asks(600, "read", "n1")],
     until=800,
     nodes=2,
     clients=2,
     catalogue="S17",
-    question="n2 receives 3 from n1 and holds 5. Which of the two numbers tells what the other has added?",
+    question="n2 has added 5 and receives a state in which n1 has added 3. How can it keep both amounts and count each "
+             "once?",
 )
 
 ARRIVES_TWICE = Case(
     "arrives-twice",
-    "n1 adds 3; every message of n1 arrives twice.",
+    "n1 adds 3. Every message of n1 arrives twice.",
     [
         _at(1, "link", source="n1", target="n2", duplicate=1.0),
         _asks(10, "inc 3", "n1"),
@@ -47,7 +48,7 @@ ARRIVES_TWICE = Case(
 
 ADDS_AGAIN = Case(
     "adds-again",
-    "n1 adds 1, then 2, then 4, while it is apart from n2 and n3.",
+    "n1 adds 1, then 2, then 4, while it is cut off from n2 and n3.",
     [
         _at(5, "partition", groups=[["n1"]]),
         *(_asks(10 + 100 * i, f"inc {2**i}", "n1") for i in range(3)),
@@ -57,12 +58,12 @@ ADDS_AGAIN = Case(
     ],
     until=1_200,
     clients=2,
-    question="n1 has added three times. What stands in its state, and what must n2 take from it?",
+    question="n1 adds several times. What must its state hold after each addition?",
 )
 
 OLDER_OVERTAKES = Case(
     "older-overtakes",
-    "a state that n1 sent early reaches n2 after a later one.",
+    "A state that n1 sent early reaches n2 after a later one.",
     [
         _at(1, "link", source="n1", target="n2", latency=[1, 250]),
         *(_asks(10 + 60 * i, "inc 1", "n1") for i in range(8)),
@@ -71,12 +72,12 @@ OLDER_OVERTAKES = Case(
     until=1_400,
     nodes=2,
     clients=2,
-    question="n2 holds n1's newest state and receives an older one. What must not happen to its counter?",
+    question="A replica receives a state that is older than its own. What must not happen to its counter?",
 )
 
 THROUGH_ANOTHER = Case(
     "through-another",
-    "n1 and n3 cannot talk; n2 can talk to both.",
+    "n1 and n3 cannot talk. n2 can talk to both.",
     [
         *(_at(1, "cut", source=source, target=target) for source, target in (("n1", "n3"), ("n3", "n1"))),
         _asks(10, "inc 3", "n1"),
@@ -86,12 +87,12 @@ THROUGH_ANOTHER = Case(
     ],
     until=1_200,
     clients=2,
-    question="n2 passes on what it has heard of n1. By what does n3 know that it is n1's?",
+    question="n2 passes on what it has heard from n1. How does n3 know which amount n1 has added?",
 )
 
 IN_TURN = TWO_ADD._replace(
     name="in-turn",
-    shows="n1 adds 3; n2 hears of it and then adds 5; n1 reads.",
+    shows="n1 adds 3. n2 hears of it and then adds 5. n1 reads.",
     schedule=[_asks(10, "inc 3", "n1"), _asks(300, "inc 5", "n2", "c2"), _asks(600, "read", "n1")],
     question="n2 knows of n1's 3 when it adds 5. How often does its state contain the 3 afterwards?",
 )
@@ -102,19 +103,19 @@ COUNTER = (ARRIVES_TWICE, TWO_ADD, ADDS_AGAIN, OLDER_OVERTAKES, THROUGH_ANOTHER,
 
 ADDED_AGAIN = Case(
     "added-again",
-    "a client adds milk, removes it, and adds it again.",
+    "A client adds milk, removes it, and adds it again.",
     [_asks(10, "add milk", "n1"), _asks(100, "remove milk", "n1"), _asks(200, "add milk", "n1"),
      _asks(700, "read", "n2", "c2")],
     until=900,
     nodes=2,
     clients=2,
     catalogue="S19",
-    question="Which add of milk had the remove seen, and which came after it?",
+    question="Which add of milk had the remove seen? How can every replica tell that add from a later one?",
 )
 
 ADD_AND_REMOVE = Case(
     "add-and-remove",
-    "both hold milk; while they are apart n1 removes it, and n2 adds it again.",
+    "n1 and n2 both hold milk. While they are cut off from each other, n1 removes it and n2 adds it again.",
     [
         _asks(10, "add milk", "n1"),
         _at(300, "partition", groups=[["n1"], ["n2"]]),
@@ -127,12 +128,12 @@ ADD_AND_REMOVE = Case(
     nodes=2,
     clients=2,
     catalogue="S19",
-    question="n1 had never heard of n2's add when it removed milk. What can its remove have been about?",
+    question="n1 had not heard of n2's add when it removed milk. Which add should its remove undo?",
 )
 
 STAYS_AWAY = Case(
     "stays-away",
-    "n1 adds milk, and n2, which has heard of it, removes it; n1 goes on sending that it has milk for a while.",
+    "n1 adds milk. n2 hears of it and removes it. For a while, n1 still sends states that contain milk.",
     [
         _asks(10, "add milk", "n1"),
         _at(300, "cut", source="n2", target="n1"),
@@ -165,7 +166,7 @@ REMOVED_UNSEEN = Case(
 
 TWO_ADD_ONE_REMOVES = Case(
     "two-add-one-removes",
-    "n1 and n2 both add milk while they are apart; n3 hears of both, and removes milk.",
+    "n1 and n2 both add milk while they are apart. n3 hears of both, and removes milk.",
     [
         _at(1, "partition", groups=[["n1"], ["n2", "n3"]]),
         _asks(10, "add milk", "n1"),
@@ -181,7 +182,7 @@ TWO_ADD_ONE_REMOVES = Case(
 
 OFTEN_REMOVED = Case(
     "often-removed",
-    "while they are apart n1 adds milk once, and n2 adds and removes it twice.",
+    "While n1 and n2 are cut off from each other, n1 adds milk once. n2 adds and removes it twice.",
     [
         _at(1, "partition", groups=[["n1"], ["n2"]]),
         _asks(10, "add milk", "n1"),
@@ -193,12 +194,12 @@ OFTEN_REMOVED = Case(
     nodes=2,
     clients=2,
     catalogue="S19",
-    question="n2 has done more, and later. Had any of its removes seen n1's add?",
+    question="n2 has made more changes, and made them later. But had any of its removes seen n1's add?",
 )
 
 BOTH_REMOVE = Case(
     "both-remove",
-    "both hold milk and bread; while they are apart n1 removes milk, and n2 bread.",
+    "n1 and n2 both hold milk and bread. While they are cut off from each other, n1 removes milk and n2 removes bread.",
     [
         _asks(10, "add milk", "n1"),
         _asks(30, "add bread", "n1"),
@@ -211,7 +212,7 @@ BOTH_REMOVE = Case(
     until=1_200,
     nodes=2,
     clients=2,
-    question="Each of the two knows of one remove. What must be left of both when they have met?",
+    question="Each replica knows of one remove. What should the set hold after they have merged their states?",
 )
 
 SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMOVES, OFTEN_REMOVED, BOTH_REMOVE)

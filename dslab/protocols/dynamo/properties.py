@@ -34,13 +34,14 @@ def nothing_added_is_lost(world):
 
 @title("Siblings are conflicts")
 def siblings_are_conflicts(world):
-    """Of two siblings neither has seen the other: each vector has an entry that is above the other's."""
+    """Two writes are siblings only if neither has seen the other: each vector is higher in some entry."""
     for key, siblings in getattr(world.changed, "siblings", {}).items():
         for i, (a, mine) in enumerate(siblings):
             for b, theirs in siblings[i + 1:]:
                 if _covers(a, b) or _covers(b, a):
-                    return violation(f"{world.changed.id} keeps {mine} {a} and {theirs} {b} of {key} as siblings, and "
-                                     f"one has seen the other", nodes=[world.changed.id], expected="one of them",
+                    return violation(f"{world.changed.id} keeps two siblings of {key}: {mine} with the vector {a}, and "
+                                     f"{theirs} with {b}. But one has seen the "
+                                     "other", nodes=[world.changed.id], expected="one of them",
                                      found="both")
     return None
 
@@ -62,7 +63,7 @@ def one_value_per_version(world):
 
 @title("A write stays until it is seen")
 def writes_stay(world):
-    """A replica that has stored a write holds it, or something that has seen it."""
+    """A replica keeps a write until it stores another write that has seen it."""
     node = world.changed
     for key, siblings in getattr(node, "siblings", {}).items():
         before = world.memory.get((node.id, key), [])
@@ -79,8 +80,8 @@ def writes_stay(world):
 
 
 def _gone(node, key, vector, value):
-    return violation(f"{node.id} has stored {value} {vector} of {key}, and holds neither that nor anything that has "
-                     f"seen it", nodes=[node.id], expected=f"{value} {vector}",
+    return violation(f"{node.id} has lost the write {value} of {key}, with the vector {vector}. It holds no write that "
+                     "has seen this one", nodes=[node.id], expected=f"{value} {vector}",
                      found=f"{node.siblings.get(key, [])}")
 
 

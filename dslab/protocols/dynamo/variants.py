@@ -77,12 +77,14 @@ def merging(answer, nodes=3, **options):
     class Merger(dynamo.Replica):
         """A replica whose siblings are decided outside."""
 
+        named_in_task = ("siblings",)
+
         def merged(self, siblings, vector, value):
             left = answer([[dict(v), one] for v, one in siblings], dict(vector), value)
             known = [*siblings, [vector, value]]
             if not isinstance(left, list) or any(list(sibling) not in known for sibling in left):
-                raise TypeError(f"{answer.__name__} returned {left!r}; it must return a list of [vector, value], each "
-                                f"one of the siblings or the new value")
+                raise TypeError(f"{answer.__name__}({siblings!r}, {vector!r}, {value!r}) returned {left!r}; it must "
+                                "return a list of [vector, value], each one of the siblings or the new value")
             return [list(sibling) for sibling in left]
 
     system = dynamo.cluster(nodes, server=Merger, **options)

@@ -19,7 +19,7 @@ CALM = _case("calm", "nobody lies.", [], question="Why do the lieutenants repeat
 
 COMMANDER_LIES = _case(
     "commander-lies",
-    "the commander n1, a traitor, says attack to n2 and n3, and retreat to n4.",
+    "The faulty commander n1 says attack to n2 and n3, and retreat to n4.",
     [_traitor("n1", "equivocate", fields=RETREAT, to=["n4"])],
     "C34",
     "n4 has heard retreat from n1. What have n2 and n3 told it?",
@@ -27,7 +27,7 @@ COMMANDER_LIES = _case(
 
 COMMANDER_SPLITS = _case(
     "commander-splits",
-    "the commander n1, a traitor, says attack to n2, retreat to n3, and nothing to n4.",
+    "The faulty commander n1 says attack to n2, retreat to n3, and nothing to n4.",
     [_traitor("n1", "equivocate", fields=RETREAT, to=["n3"]), _traitor("n1", "silent", to=["n4"])],
     "C34",
     "n4 has heard nothing. What must it say to n2 and n3, so that all three see the same?",
@@ -35,15 +35,15 @@ COMMANDER_SPLITS = _case(
 
 LIEUTENANT_LIES = _case(
     "lieutenant-lies",
-    "the commander is loyal and says attack; n4 tells the others that it was retreat.",
+    "The commander is loyal and says attack. n4 tells the others that it was retreat.",
     [_traitor("n4", "corrupt", fields=RETREAT)],
     "C33",
-    "n2 holds three words: of n1, n3 and n4. How many of them are true for sure?",
+    "n2 has three reports, from n1, n3 and n4. How many of them must be true?",
 )
 
 LATE_WORD = _case(
     "late-word",
-    "the commander n1, a traitor, says attack to n3, retreat to n4, and attack to n2 when the first round is over.",
+    "The faulty commander n1 says attack to n3, retreat to n4, and attack to n2 when the first round is over.",
     [_traitor("n1", "equivocate", fields=RETREAT, to=["n4"]), _traitor("n1", "delay", by=18, to=["n2"])],
     "C35",
     "n2 hears the order after it has told the others that it heard none. What do they believe that n2 believes?",
@@ -51,7 +51,7 @@ LATE_WORD = _case(
 
 FALSE_NAME = _case(
     "false-name",
-    "n4, a traitor, tells n2 that it is n3 and has heard retreat; n3's own word takes longer.",
+    "The faulty n4 tells n2 that it is n3 and has heard retreat. The real message from n3 takes longer.",
     [
         {"at": 1, "do": "link", "source": "n3", "target": "n2", "latency": 15},
         {"at": 1, "do": "link", "source": "n4", "target": "n2", "latency": 1},
@@ -63,25 +63,26 @@ FALSE_NAME = _case(
 
 THREE_LIEUTENANT = _case(
     "three-generals-lieutenant",
-    "three generals: the loyal commander n1 says attack, and n3 tells n2 that it was retreat.",
+    "There are three generals. The loyal commander n1 says attack, and n3 tells n2 that the order was retreat.",
     [_traitor("n3", "corrupt", fields=RETREAT)],
     "C32",
-    "n2 has one word for attack and one for retreat. Can it tell who lies?",
+    "n2 has one report of attack and one of retreat. Can it tell who lies?",
     nodes=3,
 )
 
 THREE_COMMANDER = _case(
     "three-generals-commander",
-    "three generals: the commander n1, a traitor, says attack to n2 and retreat to n3.",
+    "There are three generals. The faulty commander n1 says attack to n2 and retreat to n3.",
     [_traitor("n1", "equivocate", fields=RETREAT, to=["n3"])],
     "C32",
-    "n2 has one word for attack and one for retreat. Can it tell who lies?",
+    "n2 has one report of attack and one of retreat. Can it tell who lies?",
     nodes=3,
 )
 
 TWO_OF_SEVEN = _case(
     "two-of-seven",
-    "seven generals: the commander n1 says attack to n2, n3 and n4, but n2 tells n3 and n4 that it was retreat.",
+    "There are seven generals. The commander n1 says attack to n2, n3 and n4, but n2 tells n3 and n4 that it was "
+    "retreat.",
     [
         _traitor("n1", "equivocate", fields=RETREAT, to=["n5", "n6", "n7"]),
         _traitor("n2", "equivocate", fields=RETREAT, to=["n3", "n4"]),

@@ -40,7 +40,7 @@ def full(world):
 
 @title("Buckets are in order")
 def buckets_in_order(world):
-    """No bucket holds more than k servers, one twice, the server itself, or one whose prefix is of another length."""
+    """A bucket holds at most k other servers, each once, and only those whose shared prefix has the bucket's length."""
     server = world.changed
     if server is None or not hasattr(server, "buckets"):
         return None
@@ -59,7 +59,7 @@ def buckets_in_order(world):
 
 @title("Lookups find the closest")
 def lookups_find_the_closest(world):
-    """While nobody comes or goes and all buckets are full, a lookup ends with the k servers closest to the key."""
+    """While no server joins or leaves and all buckets are full, a lookup finds the k servers closest to the key."""
     memory, server = world.memory, world.changed
     statuses = [other.status for other in world.servers]
     if memory.get("statuses") != statuses:               # what is under way did not begin with these
@@ -79,8 +79,8 @@ def lookups_find_the_closest(world):
             wanted = [other.id for other in right][:server.k]
             named = list(lookup["closest"])
             if named != wanted and not _has_value(world, named, lookup["key"]):
-                return violation(f"the servers closest to {lookup['key']} are {', '.join(wanted)}, and the lookup of "
-                                 f"{server.id} ends with {', '.join(lookup['closest']) or 'nobody'}",
+                return violation(f"the servers closest to {lookup['key']} are {', '.join(wanted)}, but the lookup of "
+                                 f"{server.id} ends with {', '.join(lookup['closest']) or 'no server'}",
                                  nodes=[server.id], expected=", ".join(wanted), found=", ".join(lookup["closest"]))
     return None
 

@@ -13,7 +13,7 @@ FAR = [{"at": 1, "do": "link", "source": "n1", "target": "n3", "latency": [120, 
 
 OTHER_CLIENT = Case(
     "other-client",
-    "c1 writes and has its answer; then c2 reads at a copy that has not heard of it.",
+    "c1 writes and has its answer. Then c2 reads at a copy that has not heard of it.",
     [*FAR, _asks(10, "c1", "x=0", "n1"), _asks(200, "c1", "x=1", "n1"), _asks(240, "c2", "x", "n3")],
     until=500,
     clients=2,
@@ -23,7 +23,7 @@ OTHER_CLIENT = Case(
 
 IDENTITY = Case(
     "identity",
-    "two clients ask whether the version is what they believe, by a compare-and-set that changes nothing.",
+    "Two clients ask whether the version is what they believe, by a compare-and-set that changes nothing.",
     [
         *FAR,
         _asks(10, "c1", "v=119", "n1"),

@@ -19,7 +19,7 @@ def _asks(at, command, client="c1", to="n1"):
 
 CALM = Case(
     "calm",
-    "nothing fails; n1 leads and executes x=1.",
+    "Nothing fails. n1 leads and executes x=1.",
     [_stands("n1", 10), _asks(100, "x=1")],
     until=1_000,
     question="Which messages does a command take once there is a leader?",
@@ -27,7 +27,7 @@ CALM = Case(
 
 HOLE = Case(
     "hole",
-    "x=1 is chosen in slot 1 and z=3 in slot 3; y=2 for slot 2 has reached nobody when n1 crashes.",
+    "x=1 is chosen in slot 1 and z=3 in slot 3. y=2 for slot 2 has reached no other server when n1 crashes.",
     [
         _stands("n1", 10),
         _asks(70, "x=1"),
@@ -47,7 +47,7 @@ HOLE = Case(
 
 TAKEOVER = Case(
     "takeover",
-    "x=1 is chosen and executed by n1 alone, which crashes; n2 leads and is asked for y=2.",
+    "x=1 is chosen and executed by n1 alone, which crashes. n2 leads and is asked for y=2.",
     [
         _stands("n1", 10),
         _asks(45, "x=1"),
@@ -63,7 +63,7 @@ TAKEOVER = Case(
 
 LATE_ACCEPT = Case(
     "late-accept",
-    "n1's requests to accept x=1 are late; meanwhile n3 leads, and y=2 is chosen in slot 1.",
+    "n1's requests to accept x=1 are late. Meanwhile n3 leads, and y=2 is chosen in slot 1.",
     [
         _stands("n1", 10),
         _at(65, "link", source="n1", target="n2", latency=300),
@@ -82,7 +82,7 @@ LATE_ACCEPT = Case(
 
 RESTARTED = Case(
     "restarted",
-    "x=1 is chosen by n1 and n2; n1 crashes, n2 restarts, and n3 leads.",
+    "x=1 is chosen by n1 and n2. n1 crashes, n2 restarts, and n3 leads.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -102,7 +102,7 @@ RESTARTED = Case(
 
 STALE_SLOT = Case(
     "stale-slot",
-    "n1 alone has x=1 in slot 1; n2 leads, y=2 is chosen in slot 1, and n1 hears that slot 1 is chosen.",
+    "n1 alone has x=1 in slot 1. n2 leads, y=2 is chosen in slot 1, and n1 hears that slot 1 is chosen.",
     [
         _stands("n1", 10),
         _at(65, "partition", groups=[["n1"]]),
@@ -119,7 +119,7 @@ STALE_SLOT = Case(
 
 LOST_REPLY = Case(
     "lost-reply",
-    "n1 executes x=1, its reply is lost, and it crashes; the client asks again, and n2 leads.",
+    "n1 executes x=1, its reply is lost, and it crashes. The client asks again, and n2 leads.",
     [
         _stands("n1", 10),
         _asks(70, "x=1"),

@@ -19,7 +19,7 @@ def tell(value):
 
 @title("One value per slot")
 def slot_agreement(world):
-    """In each slot a single value is chosen: accepted by a majority of the servers under one ballot."""
+    """Only one value is chosen in each slot. A value is chosen when a majority accepts it under one ballot."""
     server = world.changed
     if server is None or not hasattr(server, "slots"):
         return None
@@ -44,7 +44,7 @@ def slot_agreement(world):
 
 @title("Learners agree")
 def learners_agree(world):
-    """No two servers hold different values to be chosen in one slot."""
+    """No two servers learn different values for the same slot."""
     server = world.changed
     if server is None or not hasattr(server, "slots"):
         return None
@@ -87,7 +87,7 @@ def at_most_once(world):
 
 @title("A leader")
 def has_leader(world):
-    """A server that is running leads."""
+    """A running server is the leader."""
     return any(s.status == "up" and getattr(s, "role", None) == "leader" for s in world.servers)
 
 

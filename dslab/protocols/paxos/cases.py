@@ -42,7 +42,7 @@ def _slow(at, source, *targets, by):
 
 CALM = Case(
     "calm",
-    "nothing fails; p1 gets v chosen in four message delays, and p2 hears of it when it asks.",
+    "Nothing fails. p1 gets v chosen in four message delays, and p2 hears of it when it asks.",
     [_proposes("p1", 10), _proposes("p2", 100)],
     until=300,
     question="Which message makes v chosen, and who knows it then?",
@@ -50,7 +50,7 @@ CALM = Case(
 
 OWN_MIND = Case(
     "own-mind",
-    "p1 gets v accepted by a1 and a2; then p2, which wants w, has the promises of a2 and a3.",
+    "p1 gets v accepted by a1 and a2. Then p2, which wants w, has the promises of a2 and a3.",
     [
         *_cut(1, "p1", "a3"),            # 1. ballot 1.p1 is promised by a1 and a2,
         _proposes("p1", 10),             # 2. and both accept v
@@ -59,12 +59,12 @@ OWN_MIND = Case(
     ],
     until=300,
     catalogue="C24",
-    question="p2 has two promises. What does a2's report, and what may have happened because of it?",
+    question="p2 has two promises. What does a2's promise report, and could that value already be chosen?",
 )
 
 COMMONEST = Case(
     "commonest",
-    "a1 and a2 have accepted v under 1.p1; a3, a4 and a5 have chosen w under 1.p2; p1 hears from a1, a2 and a3.",
+    "a1 and a2 have accepted v under 1.p1. a3, a4 and a5 have chosen w under 1.p2. p1 hears from a1, a2 and a3.",
     [
         *_cut(1, "p1", "a4", "a5"),
         *_slow(1, "a3", "p1", by=15),
@@ -83,7 +83,7 @@ COMMONEST = Case(
 
 LATE_ACCEPT = Case(
     "late-accept",
-    "w is chosen by a1 and a2 under 1.p2; then late requests to accept v under 1.p1 reach a2 and a3.",
+    "w is chosen by a1 and a2 under 1.p2. Then late requests to accept v under 1.p1 reach a2 and a3.",
     [
         _proposes("p1", 10),
         *_cut(25, "p1", "a1"),
@@ -98,16 +98,16 @@ LATE_ACCEPT = Case(
 
 SAME_NUMBER = Case(
     "same-number",
-    "p1 and p2 begin at the same moment; p1 reaches a1 and a2, p2 reaches a2 and a3.",
+    "p1 and p2 begin at the same moment. p1 reaches a1 and a2, p2 reaches a2 and a3.",
     [*_cut(1, "p1", "a3"), *_cut(1, "p2", "a1"), _proposes("p1", 10), _proposes("p2", 11)],
     until=300,
     catalogue="C27",
-    question="a2 hears from both. By what does it tell their ballots apart?",
+    question="a2 hears from both proposers. How does it tell their ballots apart?",
 )
 
 RESTARTED_ACCEPTOR = Case(
     "restarted-acceptor",
-    "a2 promises 1.p2 and restarts; then a late request of p1 reaches it, and then one of p2.",
+    "a2 promises 1.p2 and restarts. Then a late request of p1 reaches it, and then one of p2.",
     [
         *_cut(1, "p1", "a3"),
         *_cut(1, "p2", "a1"),
@@ -125,7 +125,7 @@ RESTARTED_ACCEPTOR = Case(
 
 SPLIT = Case(
     "split",
-    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot; then a2 stops for good.",
+    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot. Then a2 stops for good.",
     [
         _proposes("p1", 10),
         *_cut(35, "p1", "a2", "a3"),
@@ -144,7 +144,7 @@ SPLIT = Case(
 
 PATIENCE = Case(
     "patience",
-    "p1 has its promises, but nobody hears its request to accept v; meanwhile p2 gets w chosen.",
+    "p1 has its promises, but nobody hears its request to accept v. Meanwhile p2 gets w chosen.",
     [
         _proposes("p1", 10),
         *_cut(25, "p1", "a1", "a2", "a3"),
@@ -158,7 +158,7 @@ PATIENCE = Case(
 
 TWO_HALVES = Case(
     "two-halves",
-    "of four acceptors, p1 reaches a1 and a2, p2 reaches a3 and a4.",
+    "Of four acceptors, p1 reaches a1 and a2, p2 reaches a3 and a4.",
     [*_cut(1, "p1", "a3", "a4"), *_cut(1, "p2", "a1", "a2"), _proposes("p1", 10), _proposes("p2", 15)],
     until=300,
     nodes=4,
@@ -168,7 +168,7 @@ TWO_HALVES = Case(
 
 ONE_DOWN = Case(
     "one-down",
-    "a3 is down from the start; p1 proposes v.",
+    "a3 is down from the start. p1 proposes v.",
     [_at(5, "crash", node="a3"), _proposes("p1", 10)],
     until=300,
     catalogue="C35",
@@ -189,13 +189,13 @@ def duel(rounds):
         schedule,
         until=schedule[-1]["at"] + TURN_MS,
         catalogue="C29",
-        question="Each proposer did what it should. What must change so that one of them is left in peace?",
+        question="Both proposers follow the protocol. What must change so that one of them has time to finish?",
     )
 
 
 TWO_AT_ONCE = Case(
     "two-at-once",
-    "two clients ask two servers, which play all roles, for v and for w at the same moment.",
+    "Two clients ask two servers, which play all roles, for v and for w at the same moment.",
     [
         _at(10, "request", command="v", to="n1"),
         _at(10, "request", command="w", to="n2", client="c2"),
@@ -203,7 +203,7 @@ TWO_AT_ONCE = Case(
     until=3_000,
     clients=2,
     catalogue="C29",
-    question="Every few ms somebody is overtaken. What would have to happen for a ballot to last 40 ms?",
+    question="A higher ballot begins every few milliseconds. What would have to happen for a ballot to last 40 ms?",
 )
 
 # The ballots of two proposers, which a student's own actions come between.

@@ -8,6 +8,7 @@ functions, and so are servers that play all roles.
 from __future__ import annotations
 
 from dslab.sim import title, violation
+from dslab.sim.wording import listed
 
 
 def told(ballot):
@@ -30,7 +31,7 @@ def _vote(world):
 
 @title("One value chosen")
 def agreement(world):
-    """Only a single value is chosen: accepted by a majority of the acceptors under one ballot."""
+    """Only one value is ever chosen. A value is chosen when a majority of the acceptors accept it under one ballot."""
     vote = _vote(world)
     if vote is None:
         return None
@@ -42,15 +43,15 @@ def agreement(world):
     for (under, other), by in world.memory.items():
         if other != repr(value) and 2 * len(by) > len(acceptors(world)):
             first = next(iter(by.values()))
-            return violation(f"{first} was chosen by {' and '.join(by)} under ballot {under}, and {value} by "
-                             f"{' and '.join(voters)} under ballot {told(ballot)}", nodes=voters,
+            return violation(f"{first} was chosen by {listed(by)} under ballot {under}, but now {value} is chosen by "
+                             f"{listed(voters)} under ballot {told(ballot)}", nodes=voters,
                              expected=f"{first}, chosen first", found=f"{value}")
     return None
 
 
 @title("Only proposed values")
 def validity(world):
-    """Only a value that somebody wanted is accepted, and so only such a value can be chosen."""
+    """An acceptor accepts only values that a proposer or a client wanted."""
     node = world.changed
     for wish in (getattr(node, "wish", None), getattr(node, "command", None)):
         if wish is not None:
@@ -58,7 +59,7 @@ def validity(world):
     vote = _vote(world)
     if vote is None or not world.memory or repr(vote[2]) in world.memory:
         return None
-    return violation(f"{vote[0].id} accepted {vote[2]}, which nobody wanted", nodes=[vote[0].id],
+    return violation(f"{vote[0].id} accepted {vote[2]}, which no proposer or client wanted", nodes=[vote[0].id],
                      expected="a value that a proposer or a client wanted", found=f"{vote[2]}")
 
 
@@ -70,7 +71,7 @@ def learners_agree(world):
         return None
     for other in world.servers:
         if getattr(other, "chosen", None) not in (None, learner.chosen):
-            return violation(f"{other.id} has learned {other.chosen}, and {learner.id} {learner.chosen}",
+            return violation(f"{other.id} has learned {other.chosen}, but {learner.id} has learned {learner.chosen}",
                              nodes=[other.id, learner.id], expected=f"{other.chosen}", found=f"{learner.chosen}")
     return None
 

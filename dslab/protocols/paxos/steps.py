@@ -97,6 +97,8 @@ def proposing(answer, nodes=5, **options):
     class Chooser(Asked):
         """A proposer whose value is decided outside."""
 
+        named_in_task = ("value",)
+
         def pick(self, promises):
             return answer([tuple(promise) for promise in promises.values()], self.wish)
 

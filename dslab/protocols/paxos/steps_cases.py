@@ -26,7 +26,7 @@ def _asks(at, proposer, command):
 
 ONE_ASKS = Case(
     "one-asks",
-    "nothing fails; a client asks p1 for the value v.",
+    "Nothing fails. A client asks p1 for the value v.",
     [_asks(10, "p1", "v")],
     until=2_000,
     nodes=5,
@@ -35,30 +35,30 @@ ONE_ASKS = Case(
 
 PROPOSER_DIES = Case(
     "proposer-dies",
-    "p1 has its promises and dies; c2 asks p2 for the value w.",
+    "p1 has its promises and crashes. c2 asks p2 for the value w.",
     [*_fast("p1"), _asks(10, "p1", "v"), _at(24, "crash", node="p1"), _asks(60, "p2", "w")],
     until=4_000,
     nodes=5,
     clients=2,
     catalogue="C36",
-    question="The acceptors have promised p1 something. What, and does that keep them from promising p2?",
+    question="The acceptors have given p1 a promise. Does that stop them from giving p2 a promise too?",
 )
 
 SECOND_ASKS = Case(
     "second-asks",
-    "a1 and a2 have accepted v under ballot 1.p1, so it is chosen; p2 hears from a2 and a3 and wants w.",
+    "a1 and a2 have accepted v under ballot 1.p1, so it is chosen. p2 hears from a2 and a3 and wants w.",
     [*_cut(1, "p1", "a3"), *_cut(1, "p2", "a1"), _asks(10, "p1", "v"), _asks(150, "p2", "w")],
     until=500,
     nodes=5,
     clients=2,
     progress=False,
     catalogue="C24",
-    question="p2 hears from two acceptors. What has a2 to tell, and what must p2 ask for then?",
+    question="p2 hears from two acceptors. What must a2 report, and which value must p2 then ask for?",
 )
 
 LATE_ACCEPT = Case(
     "late-accept",
-    "p1's request to accept v is slow; meanwhile p2 gets w chosen; then the slow message reaches a2 and a3.",
+    "p1's request to accept v is slow. Meanwhile p2 gets w chosen. Then the slow message reaches a2 and a3.",
     [
         *_fast("p1"),
         _asks(10, "p1", "v"),
@@ -77,7 +77,7 @@ LATE_ACCEPT = Case(
 
 RESTARTED_ACCEPTOR = Case(
     "restarted-acceptor",
-    "v is chosen by a1 and a2; a2 restarts; then p2 hears from a2 and a3.",
+    "v is chosen by a1 and a2. a2 restarts. Then p2 hears from a2 and a3.",
     [
         *_cut(1, "p1", "a3"),
         *_cut(1, "p2", "a1"),
@@ -91,12 +91,13 @@ RESTARTED_ACCEPTOR = Case(
     clients=2,
     progress=False,
     catalogue="C28",
-    question="What did a2 still know after its restart, and what had others built on it?",
+    question="What does a2 still know after its restart, and what does p2 need to hear from it?",
 )
 
 FORGOTTEN_PROMISE = Case(
     "forgotten-promise",
-    "p1 asks a1 and, late, a2 to accept v; meanwhile p2 gets w chosen by a2 and a3, and a2 restarts.",
+    "p1 asks a1 and a2 to accept v, but its message to a2 is slow. Meanwhile a2 and a3 accept w from p2, and a2 "
+    "restarts.",
     [
         *_fast("p1"),
         *_cut(1, "p2", "a1"),
@@ -112,12 +113,12 @@ FORGOTTEN_PROMISE = Case(
     clients=2,
     progress=False,
     catalogue="C28",
-    question="a2 has given its word to p2 and restarts. What keeps it from taking v now?",
+    question="a2 gave p2 a promise and then restarted. What stops it from accepting v now?",
 )
 
 BETWEEN = Case(
     "between",
-    "a2 has promised 1.p2 and accepted nothing; p1's Accept under 1.p1 comes before p2's under 1.p2.",
+    "a2 has promised 1.p2 and accepted nothing. p1's Accept under 1.p1 comes before p2's under 1.p2.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -133,12 +134,13 @@ BETWEEN = Case(
     clients=2,
     progress=False,
     catalogue="C26",
-    question="a2 has accepted nothing yet. May it take v, and what did it tell p2?",
+    question="a2 has accepted nothing yet, but it has given p2 a promise. May it accept v?",
 )
 
 NEVER_ASKED = Case(
     "never-asked",
-    "a3 accepts w under 1.p2 without having promised it; then comes a late Accept of v under 1.p1; p1 asks anew.",
+    "a3 accepts w under 1.p2 without having promised that ballot. Then a late Accept of v under 1.p1 arrives, and p1 "
+    "tries again.",
     [
         *_fast("p1", 5),
         *_fast("p2", 5),
@@ -158,12 +160,13 @@ NEVER_ASKED = Case(
     clients=2,
     progress=False,
     catalogue="C26",
-    question="a3 has accepted w under 1.p2. What must it never do after that, though nobody asked it to promise?",
+    question="a3 has accepted w under 1.p2, though it never saw that Prepare. Which ballots must it refuse from now "
+             "on?",
 )
 
 LOWER_BALLOT = Case(
     "lower-ballot",
-    "a2 has promised 1.p2 when p1's Prepare under 1.p1 comes, late; p2's Accept is slow.",
+    "a2 has promised 1.p2 when a late Prepare under 1.p1 arrives. p2's Accept is slow.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -180,12 +183,12 @@ LOWER_BALLOT = Case(
     clients=2,
     progress=False,
     catalogue="C26",
-    question="a2 has given its word to p2 and is asked for another, under a lower ballot. What becomes of the first?",
+    question="a2 has given p2 a promise and now gets a Prepare with a lower ballot. What happens to its first promise?",
 )
 
 ASKED_ANEW = Case(
     "asked-anew",
-    "v is chosen by a1 and a2; p2 has promises of a2 and a3, its Accepts are lost, and it asks both once more.",
+    "v is chosen by a1 and a2. p2 has promises of a2 and a3, its Accepts are lost, and it asks both once more.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -202,12 +205,12 @@ ASKED_ANEW = Case(
     clients=2,
     progress=False,
     catalogue="C24",
-    question="a2 has told p2 already what it has accepted. What must it tell when it is asked again?",
+    question="a2 has already told p2 what it has accepted. What must it report when p2 asks again?",
 )
 
 OLD_PROMISE = Case(
     "old-promise",
-    "a1 has accepted v under 1.p1 and then promised 2.p1; a2 and a3 have accepted w under 1.p2; p1 asks a1 and a2.",
+    "a1 has accepted v under 1.p1 and then promised 2.p1. a2 and a3 have accepted w under 1.p2. p1 asks a1 and a2.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -229,7 +232,7 @@ OLD_PROMISE = Case(
 
 TWICE_THERE = Case(
     "twice-there",
-    "v is chosen by a1 and a2; p2's Prepare reaches a2 twice, before a3 answers.",
+    "v is chosen by a1 and a2. p2's Prepare reaches a2 twice, before a3 answers.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -250,7 +253,7 @@ TWICE_THERE = Case(
 
 NEVER_HEARD_OF = Case(
     "never-heard-of",
-    "p1 has promises of a1 and a2; a2 dies, and a3, which was down, is back when p1's Accept comes.",
+    "p1 has promises of a1 and a2. a2 crashes, and a3, which was down, is back when p1's Accept comes.",
     [
         *_fast("p1"),
         _at(2, "crash", node="a3"),
@@ -261,12 +264,12 @@ NEVER_HEARD_OF = Case(
     until=100,
     nodes=5,
     catalogue="C26",
-    question="a3 has promised nothing to anybody. What keeps it from accepting v?",
+    question="a3 has given no promise at all. Does it have any reason to refuse v?",
 )
 
 OLDER_PROMISE = Case(
     "older-promise",
-    "a3 has promised 1.p1 and missed 2.p1, which a1 and a2 have promised; a2 dies, and a3 gets the Accept of 2.p1.",
+    "a3 has promised 1.p1 and missed 2.p1, which a1 and a2 have promised. a2 crashes, and a3 gets the Accept of 2.p1.",
     [
         *_fast("p1"),
         _asks(10, "p1", "v"),
@@ -280,12 +283,12 @@ OLDER_PROMISE = Case(
     until=145,
     nodes=5,
     catalogue="C26",
-    question="a3's promise speaks of 1.p1. What does it forbid, and is 2.p1 among that?",
+    question="a3 has promised 1.p1. Which ballots does that promise forbid, and is 2.p1 one of them?",
 )
 
 SAME_COUNTER = Case(
     "same-counter",
-    "a1 has accepted v under 1.p1 and is asked to accept w under 1.p2; then p1 hears from a1 and a3 under 2.p1.",
+    "a1 has accepted v under 1.p1 and is asked to accept w under 1.p2. Then p1 hears from a1 and a3 under 2.p1.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -303,23 +306,23 @@ SAME_COUNTER = Case(
     clients=2,
     progress=False,
     catalogue="C27",
-    question="a1 tells p2 that it has accepted. What has it accepted last, by its own report to p1?",
+    question="a1 tells p2 that it has accepted w. Which value does it report to p1 afterwards?",
 )
 
 HIGHER_NAME = Case(
     "higher-name",
-    "p1 gets v chosen under 1.p1; then p2 asks under 1.p2, and its next ballot is not due before the end.",
+    "p1 gets v chosen under 1.p1. Then p2 asks under 1.p2, and its next ballot is not due before the end.",
     [*_fast("p1"), *_fast("p2"), _asks(10, "p1", "v"), _asks(80, "p2", "w")],
     until=170,
     nodes=5,
     clients=2,
     catalogue="C27",
-    question="The acceptors have promised 1.p1. Is 1.p2 higher, and what decides it?",
+    question="The acceptors have promised 1.p1. Is 1.p2 higher, and how does your code compare them?",
 )
 
 TWO_VALUES = Case(
     "two-values",
-    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot; then a2 dies.",
+    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot. Then a2 crashes.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -336,7 +339,7 @@ TWO_VALUES = Case(
     nodes=5,
     clients=2,
     catalogue="C36",
-    question="Neither value was chosen. Which of the two acceptors that run must change its mind, and may it?",
+    question="Neither value was chosen, and only a1 and a3 are running. May one of them accept another value now?",
 )
 
 FIVE = [
@@ -352,19 +355,20 @@ FIVE = [
 
 COMMONEST = Case(
     "commonest",
-    "a1 and a2 have accepted v under 1.p1, a3, a4 and a5 w under 1.p2; p1 hears from a1, a2 and a3.",
+    "a1 and a2 have accepted v under 1.p1. a3, a4 and a5 have accepted w under 1.p2. p1 hears from a1, a2 and a3.",
     FIVE,
     until=300,
     nodes=7,
     clients=2,
     progress=False,
     catalogue="C25",
-    question="p1 hears v, v and w. Which of them can have been chosen already, and what says so?",
+    question="Two promises report v, and one reports w. How can p1 tell which value may already be chosen?",
 )
 
 HIGHEST_FIRST = COMMONEST._replace(
     name="highest-first",
-    shows="the same, and the answer of a3 is the first to arrive.",
+    shows="a1 and a2 have accepted v under 1.p1. a3, a4 and a5 have accepted w under 1.p2. p1 hears from a3 first, and "
+          "then from a1 and a2.",
     schedule=[*FIVE[:-1], *[_at(96, "link", source=a, target="p1", latency=[9, 9]) for a in ("a1", "a2")], FIVE[-1]],
 )
 
@@ -375,7 +379,8 @@ def _tries(proposer, *times):
 
 TENTH_BALLOT = Case(
     "tenth-ballot",
-    "a1 and a2 have accepted w under 9.p2, a3, a4 and a5 a under 10.p1; p2 hears from a1, a2 and a3.",
+    "a1 and a2 have accepted w under 9.p2. a3, a4 and a5 have accepted the value a under 10.p1. p2 hears from a1, a2 "
+    "and a3.",
     [
         *_fast("p1", 5),
         *_fast("p2", 5),
@@ -398,12 +403,12 @@ TENTH_BALLOT = Case(
     clients=2,
     progress=False,
     catalogue="C25",
-    question="p2 hears of the ballots 9.p2 and 10.p1. Which is the newer, and what makes it so?",
+    question="p2 hears of the ballots 9.p2 and 10.p1. Which is higher, and what does your code compare?",
 )
 
 TENTH_PREPARE = Case(
     "tenth-prepare",
-    "p1's ninth ballot is the first to reach the acceptors, and its Accepts are lost; then comes the tenth.",
+    "p1's ninth ballot is the first to reach the acceptors, and its Accepts are lost. Then comes the tenth.",
     [
         *_fast("p1"),
         *_cut(1, "p1", "a1", "a2", "a3"),
@@ -418,12 +423,13 @@ TENTH_PREPARE = Case(
     until=160,
     nodes=5,
     catalogue="C27",
-    question="The acceptors have promised 9.p1 and are asked under 10.p1. Which is the higher, and what decides it?",
+    question="The acceptors have promised 9.p1 and get a Prepare under 10.p1. Which is higher, and how does your code "
+             "compare them?",
 )
 
 ITS_OWN = Case(
     "its-own",
-    "a1 and a2 have accepted v under 2.p1, and p1 has not heard of it; a3 has w under 1.p2; p1 asks a1 and a3.",
+    "a1 and a2 have accepted v under 2.p1, and p1 has not heard of it. a3 has w under 1.p2. p1 asks a1 and a3.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -443,12 +449,12 @@ ITS_OWN = Case(
     clients=2,
     progress=False,
     catalogue="C24",
-    question="p1 hears of v, which it wanted itself, and of w. Which of the two can have been chosen already?",
+    question="p1 hears of v, which it wanted itself, and of w. Which of the two may already be chosen?",
 )
 
 ONLY_A_PROMISE = Case(
     "only-a-promise",
-    "a2 has promised 1.p2 and accepted nothing when it restarts; then p1's slow Accept arrives, and then p2's.",
+    "a2 has promised 1.p2 and accepted nothing when it restarts. Then p1's slow Accept arrives, and then p2's.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -471,7 +477,7 @@ ONLY_A_PROMISE = Case(
 
 SAME_VALUE_AGAIN = Case(
     "same-value-again",
-    "a1 accepts v under 1.p1, and a3 w under 1.p2; a1 and a2 accept v under 2.p1; then p2 asks a1 and a3.",
+    "a1 accepts v under 1.p1, and a3 w under 1.p2. a1 and a2 accept v under 2.p1. Then p2 asks a1 and a3.",
     [
         *_fast("p1"),
         *_fast("p2"),

@@ -22,7 +22,7 @@ def _asks(client, command, at=10, to="n1"):
 
 CALM = Case(
     "calm",
-    "nothing fails; a client writes x=1.",
+    "Nothing fails. A client writes x=1.",
     [_asks("c1", X)],
     until=1_000,
     nodes=4,
@@ -31,7 +31,7 @@ CALM = Case(
 
 PRIMARY_CRASHES = Case(
     "primary-crashes",
-    "the primary n1 crashes after it has executed x=1, and another client asks for y=2.",
+    "The primary n1 crashes after it has executed x=1, and another client asks for y=2.",
     [_asks("c1", X), _at(100, "crash", node="n1"), _asks("c2", Y, at=110, to="n2")],
     until=3_000,
     nodes=4,
@@ -42,7 +42,7 @@ PRIMARY_CRASHES = Case(
 
 PRIMARY_SILENT = Case(
     "primary-silent",
-    "the primary n1 says nothing any more; a client asks for x=1.",
+    "The primary n1 says nothing any more. A client asks for x=1.",
     [_traitor("n1", "silent"), _asks("c1", X)],
     until=3_000,
     nodes=4,
@@ -52,7 +52,7 @@ PRIMARY_SILENT = Case(
 
 ONE_SILENT = Case(
     "one-silent",
-    "n4 says nothing; a client asks for x=1.",
+    "n4 says nothing. A client asks for x=1.",
     [_traitor("n4", "silent"), _asks("c1", X)],
     until=3_000,
     nodes=4,
@@ -62,7 +62,7 @@ ONE_SILENT = Case(
 
 TWO_STORIES = Case(
     "two-stories",
-    "the primary n1 gives number 1 to x=1 when it talks to n2, and to y=2 when it talks to n3 and n4.",
+    "The primary n1 gives number 1 to x=1 when it talks to n2, and to y=2 when it talks to n3 and n4.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n3", "n4"]), _asks("c1", X), _asks("c2", Y, at=12)],
     until=3_000,
     nodes=4,
@@ -74,7 +74,7 @@ TWO_STORIES = Case(
 
 TWO_LIARS = Case(
     "two-liars",
-    "n1 and n2, more than the one liar that four replicas can stand, tell n4 that number 1 is y=2.",
+    "Four replicas can tolerate one faulty replica, but here there are two. n1 and n2 tell n4 that number 1 is y=2.",
     [
         _traitor("n1", "equivocate", fields=SAYS_Y, to=["n4"]),
         _traitor("n2", "equivocate", fields=SAYS_Y, to=["n4"]),
@@ -91,31 +91,32 @@ TWO_LIARS = Case(
 
 ONE_MORE_NODE = Case(
     "one-more-node",
-    "five replicas; the primary n1 says x=1 to n2 and n3, and y=2 to n4 and n5.",
+    "There are five replicas. The primary n1 says x=1 to n2 and n3, and y=2 to n4 and n5.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n4", "n5"]), _asks("c1", X), _asks("c2", Y, at=12)],
     until=3_000,
     nodes=5,
     clients=2,
     progress=False,
     catalogue="C33",
-    question="Two groups of three of the five: how many replicas must they share, and who may that be?",
+    question="Take any two groups of three of the five replicas. How many replicas must they share, and could those be "
+             "faulty?",
 )
 
 HALF_AND_HALF = Case(
     "half-and-half",
-    "four replicas; the primary n1 says x=1 to n2 and n3, and y=2 to n4.",
+    "There are four replicas. The primary n1 says x=1 to n2 and n3, and y=2 to n4.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n4"]), _asks("c1", X), _asks("c2", Y, at=12)],
     until=3_000,
     nodes=4,
     clients=2,
     progress=False,
     catalogue="C32",
-    question="Two groups of two of the four: must they share anybody?",
+    question="Take any two groups of two of the four replicas. Must they share a replica?",
 )
 
 HASTY = Case(
     "hasty",
-    "only n3 prepares x=1; the primary n1, a traitor, commits and then denies that it ever prepared anything.",
+    "Only n3 prepares x=1. The faulty primary n1 commits and then denies that it ever prepared anything.",
     [
         _traitor("n1", "corrupt", fields={"prepared": []}),
         _at(2, "cut", source="n1", target="n2"),
@@ -135,7 +136,7 @@ HASTY = Case(
 
 NEW_PRIMARY_LIES = Case(
     "new-primary-lies",
-    "n2, the next primary, is a traitor: it leaves x=1 out of its new view and gives number 1 to y=2.",
+    "The next primary, n2, is faulty. It leaves x=1 out of its new view and gives number 1 to y=2.",
     [
         _traitor("n2", "corrupt", fields={"proposals": [], "sequence": 1}),
         _asks("c1", X),
@@ -148,12 +149,12 @@ NEW_PRIMARY_LIES = Case(
     clients=2,
     progress=False,
     catalogue="C34",
-    question="A new view comes with the words of a quorum. What follows from these for number 1?",
+    question="A new view comes with the reports of a quorum. What do they say about number 1?",
 )
 
 STOLEN_NUMBERS = Case(
     "stolen-numbers",
-    "n1, a traitor that n2 cannot hear, sends its proposals as if they were of view 1, whose primary is n2.",
+    "The faulty n1 sends its proposals as if they belonged to view 1. n2, the primary of that view, cannot hear n1.",
     [
         _traitor("n1", "corrupt", fields={"view": 1}),
         _at(2, "cut", source="n1", target="n2"),
@@ -170,7 +171,7 @@ STOLEN_NUMBERS = Case(
 
 GAP = Case(
     "gap",
-    "what n1, n2 and n3 say about the first request reaches n4 late, after the second one.",
+    "The messages about the first request reach n4 late, after those about the second one.",
     [
         *[_at(2, "link", source=node, target="n4", latency=90) for node in ("n1", "n2", "n3")],
         _asks("c1", X),
@@ -186,7 +187,7 @@ GAP = Case(
 
 FALSE_CHECKPOINT = Case(
     "false-checkpoint",
-    "n4, a traitor, says at the first checkpoint that it has executed 800 requests.",
+    "The faulty n4 says at the first checkpoint that it has executed 800 requests.",
     [
         _traitor("n4", "corrupt", fields={"sequence": 800, "digest": "made up"}),
         *[_asks("c1", f"x={i}", at=10 * i) for i in range(1, 7)],
@@ -199,7 +200,7 @@ FALSE_CHECKPOINT = Case(
 
 FALSE_ANSWER = Case(
     "false-answer",
-    "n1, a traitor, answers with a lie; the true answers travel longer.",
+    "The faulty n1 answers with a lie. The true answers travel longer.",
     [
         _traitor("n1", "equivocate", fields={"result": "lie"}, to=["c1"]),
         *[_at(2, "link", source=node, target="c1", latency=60) for node in ("n2", "n3", "n4")],

@@ -24,7 +24,7 @@ def prepared_agree(world):
 
 @title("Only the primary proposes")
 def primary_proposes(world):
-    """What a loyal replica takes up in a view is what the primary of that view, if loyal, has proposed."""
+    """If the primary of a view is loyal, loyal replicas accept only its proposals in that view."""
     replica = world.changed
     if replica is None or replica.traitor or not hasattr(replica, "slots"):
         return None
@@ -36,8 +36,8 @@ def primary_proposes(world):
         elif not world.nodes[replica.primary].traitor and int(sequence) > world.nodes[replica.primary].low_mark:
             digest = world.memory.get((replica.view, sequence))
             if digest != slot["digest"]:
-                return violation(f"{replica.id} takes up number {sequence} in view {replica.view} as its primary "
-                                 f"{replica.primary} has not proposed it", nodes=[replica.id, replica.primary],
+                return violation(f"{replica.id} accepts a request as number {sequence} in view {replica.view}, but its "
+                                 f"primary {replica.primary} has not proposed it", nodes=[replica.id, replica.primary],
                                  index=int(sequence), expected=f"`{digest}`", found=f"`{slot['digest']}`")
     return None
 
@@ -61,7 +61,7 @@ def same_state(world):
 
 @title("Answers are true")
 def answers_are_true(world):
-    """What a client believes is what a loyal replica answered."""
+    """A client believes a result only if a loyal replica has sent it."""
     client = world.changed
     accepted = getattr(client, "accepted", None)
     if accepted is None or client.traitor or world.memory.get(client.id) == accepted:

@@ -21,6 +21,8 @@ def counting(answer, nodes=4, **options):
     class Counter(pbft.Replica):
         """A replica whose quorum is decided outside."""
 
+        named_in_task = ()
+
         @property
         def quorum(self):
             n = len(self.replicas)
@@ -42,13 +44,14 @@ Y = {"digest": "c2.1 y=2", "client": "c2", "number": 1, "command": "y=2"}
 def _silent(nodes, *names):
     return Case(
         f"silent-{'-'.join(names)}",
-        f"{' and '.join(names)} of {nodes} replicas say nothing; a client writes x=1.",
+        f"There are {nodes} replicas. {' and '.join(names)} {'are' if len(names) > 1 else 'is'} faulty and silent. A "
+        "client writes x=1.",
         [*[_at(1, "turn_traitor", node=name, behaviour="silent") for name in names],
          _at(10, "request", command="x=1", to="n1")],
         until=3_000,
         nodes=nodes,
         catalogue="C35",
-        question="How many replicas can you hear from, when those that lie choose to say nothing?",
+        question="How many replicas can still answer if all the faulty ones stay silent?",
     )
 
 
@@ -56,8 +59,8 @@ def _two_faced(nodes, liars, fooled):
     told, who = " and ".join(fooled), " and ".join(liars)
     return Case(
         f"two-faced-{nodes}",
-        f"of {nodes} replicas, {who} {'say' if len(liars) > 1 else 'says'} x=1 to some and y=2 to {told}, for the same "
-        f"number; n1 is the primary.",
+        f"There are {nodes} replicas, and n1 is the primary. For the same sequence number, {who} "
+        f"{'send' if len(liars) > 1 else 'sends'} y=2 to {told}, and x=1 to the others.",
         [*[_at(1, "turn_traitor", node=liar, behaviour="equivocate", fields=Y, to=list(fooled)) for liar in liars],
          _at(10, "request", command="x=1", to="n1"),
          _at(10, "request", command="y=2", to=fooled[0], client="c2")],
@@ -72,7 +75,7 @@ def _two_faced(nodes, liars, fooled):
 
 NOBODY_LIES = Case(
     "nobody-lies",
-    "four replicas, none of which lies; a client writes x=1.",
+    "None of the four replicas is faulty. A client writes x=1.",
     [_at(10, "request", command="x=1", to="n1")],
     until=2_000,
     nodes=4,

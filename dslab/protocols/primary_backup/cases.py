@@ -17,7 +17,7 @@ FIRST = [_at(600, "request", command="x=0", to="n1")]
 
 STILL_PRIMARY = Case(
     "still-primary",
-    "n1, primary, is cut off from the servers; n2 takes over and x becomes 1; then c3 reads x at n1.",
+    "The primary n1 is cut off from the other servers. n2 takes over, and x becomes 1. Then c3 reads x at n1.",
     [
         *FIRST,
         _at(800, "partition", groups=[["n1"], ["n2", "n3", "v"]]),
@@ -28,12 +28,12 @@ STILL_PRIMARY = Case(
     until=4_000,
     clients=3,
     catalogue="T4",
-    question="n1 has heard nothing of another primary. Whom can it ask, before it answers, who would know?",
+    question="n1 has not heard of the new primary. Which server could it ask before it answers?",
 )
 
 ACKNOWLEDGED_AND_GONE = Case(
     "acknowledged-and-gone",
-    "n1, primary, cannot reach its backup; x=1 is asked for; n1 crashes, n2 takes over, and c2 reads x.",
+    "The primary n1 cannot reach its backup when a client writes x=1. Then n1 crashes, n2 takes over, and c2 reads x.",
     [
         *FIRST,
         _at(800, "link", source="n1", target="n2", loss=1),
@@ -51,7 +51,7 @@ ACKNOWLEDGED_AND_GONE = Case(
 
 EMPTY_BACKUP = Case(
     "empty-backup",
-    "n2, backup, crashes; n3 is named in its place, but what n1 sends it is lost; then n1 crashes, and c2 reads x.",
+    "The backup n2 crashes. n3 takes its place, but n1's messages to it are lost. Then n1 crashes, and c2 reads x.",
     [
         *FIRST,
         _at(800, "link", source="n1", target="n3", loss=1),
@@ -65,12 +65,13 @@ EMPTY_BACKUP = Case(
     until=5_000,
     clients=2,
     catalogue="T9",
-    question="n3 is the backup, by name. What must it have been given before it may become primary, and who knows?",
+    question="n3 has been named as the backup. What must it receive before it may become primary?",
 )
 
 STILL_TAIL = Case(
     "still-tail",
-    "n3, tail, is cut off from the servers; the chain goes on without it and x becomes 1; then c3 reads x at n3.",
+    "The tail n3 is cut off from the other servers. The chain goes on without it, and x becomes 1. Then c3 reads x at "
+    "n3.",
     [
         *FIRST,
         _at(800, "partition", groups=[["n3"], ["n1", "n2", "m"]]),
@@ -86,7 +87,7 @@ STILL_TAIL = Case(
 
 HEAD_FAILS = Case(
     "head-fails",
-    "what n1, the head, passes on is lost; x=1 is asked for, n1 crashes, and c2 reads x.",
+    "A client writes x=1, but the messages of the head n1 are lost. Then n1 crashes, and c2 reads x.",
     [
         *FIRST,
         _at(800, "link", source="n1", target="n2", loss=1),
@@ -104,7 +105,7 @@ HEAD_FAILS = Case(
 
 MIDDLE_FAILS = Case(
     "middle-fails",
-    "n2 crashes with x=1 on its way to it: n1 has it, n3 has not; later c2 reads x.",
+    "n2 crashes with x=1 on its way to it: n1 has it, n3 has not. Later c2 reads x.",
     [
         *FIRST,
         _asks(820, "c1", "x=1", "n1"),
@@ -120,7 +121,7 @@ MIDDLE_FAILS = Case(
 
 TAIL_FAILS = Case(
     "tail-fails",
-    "n3 crashes before x=1 reaches it; n2, which has it, becomes the tail; then c2 reads x.",
+    "n3 crashes before x=1 reaches it. n2, which has it, becomes the tail. Then c2 reads x.",
     [
         *FIRST,
         _at(800, "link", source="n2", target="n3", loss=1),
@@ -137,7 +138,7 @@ TAIL_FAILS = Case(
 
 READ_IN_THE_MIDDLE = Case(
     "read-in-the-middle",
-    "x=1 is slow on its way from n2 to n3, the tail; meanwhile c2 reads at n1, and after that c3 at n3.",
+    "x=1 is slow on its way from n2 to n3, the tail. Meanwhile c2 reads at n1, and after that c3 at n3.",
     [
         *FIRST,
         _at(800, "link", source="n2", target="n3", latency=[300, 300]),

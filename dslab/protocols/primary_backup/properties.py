@@ -20,7 +20,7 @@ def one_primary_per_view(world):
 
 @title("The backup is ahead")
 def the_backup_is_ahead(world):
-    """What a primary that is ready has run, its backup has run too."""
+    """Once a primary is ready, its backup has run every operation that the primary has run."""
     for node in world.servers:
         if getattr(node, "role", "") == "primary" and node.ready and node.view[2]:
             backup = world.nodes[node.view[2]]

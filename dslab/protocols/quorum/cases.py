@@ -32,7 +32,8 @@ def _asks(at, client, command, to):
 
 HALF_WRITTEN = Case(
     "half-written",
-    "x=0 is everywhere; the write of 1 has reached n1 only and is still running; c2 reads at n1, later c3 at n2.",
+    "All replicas hold x=0. A write of x=1 is still running and has reached only n1. c2 reads at n1, and later c3 "
+    "reads at n2.",
     [
         _asks(10, "c1", "x=0", "n1"),
         *_slow(220, "n1", "n2", "n3"),
@@ -46,12 +47,13 @@ HALF_WRITTEN = Case(
     until=1_500,
     clients=3,
     catalogue="S6",
-    question="c2 has read 1, and c3 asks after that. Which replicas answer c3's read, and who made sure they have 1?",
+    question="c2 has read 1 before c3 asks. Which replicas answer c3's read, and has anything made sure that they hold "
+             "1?",
 )
 
 UNKNOWN_WRITE = Case(
     "unknown-write",
-    "the write of 1 reaches n1 only, then n1 is cut off, and c1 is told that it failed; later c2 and c3 read.",
+    "The write of 1 reaches only n1, then n1 is cut off, and c1 is told that it failed. Later c2 and c3 read.",
     [
         _asks(10, "c1", "x=0", "n1"),
         _asks(200, "c1", "x=1", "n1"),
@@ -71,7 +73,7 @@ UNKNOWN_WRITE = Case(
 
 HOMES_CUT_OFF = Case(
     "homes-cut-off",
-    "n1, n2, n3 keep b; n1 and n2 are cut off; n3 writes b=1, n4 stands in; all is mended, and c2 reads at n1.",
+    "n1, n2, n3 keep b. n1 and n2 are cut off. n3 writes b=1, n4 stands in. All is mended, and c2 reads at n1.",
     [
         _asks(10, "c1", "b=0", "n1"),
         _at(200, "partition", groups=[["n1", "n2"], ["n3", "n4"]]),
@@ -91,7 +93,7 @@ HOMES_CUT_OFF = Case(
 
 BOUNCING = Case(
     "bouncing",
-    "x=3 is everywhere and x=5 at n1 only; c2 reads at n1, at n3, and at n1 again. R = W = 1.",
+    "x=3 is everywhere and x=5 at n1 only. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
     [
         _asks(10, "c1", "x=3", "n1"),
         *_slow(150, "n1", "n2", "n3", ms=600),
@@ -109,7 +111,7 @@ BOUNCING = Case(
 
 SLOW_CLOCK = Case(
     "slow-clock",
-    "n2's clock is half a second behind; c1 writes x=1 at n1, then c2 x=2 at n2, and c3 reads x.",
+    "n2's clock is half a second behind. c1 writes x=1 at n1, then c2 x=2 at n2, and c3 reads x.",
     [
         _at(2, "skew", node="n2", offset=-500),
         _asks(600, "c1", "x=1", "n1"),
@@ -124,7 +126,7 @@ SLOW_CLOCK = Case(
 
 TWO_CARTS = Case(
     "two-carts",
-    "c1 puts milk into an empty cart at n1, and c2 bread at n3, at the same time; then c3 looks into it.",
+    "At the same time, c1 puts milk into an empty cart at n1, and c2 puts bread into it at n3. Then c3 uses the cart.",
     [
         _asks(10, "c1", "cart+milk", "n1"),
         _asks(12, "c2", "cart+bread", "n3"),
@@ -135,19 +137,18 @@ TWO_CARTS = Case(
     until=1_500,
     clients=3,
     catalogue="S9",
-    question="Two clients got an empty cart and put one item back. Which of the two puts has seen the other?",
 )
 
 SAME_DOOR = TWO_CARTS._replace(
     name="same-door",
-    shows="the same, and both puts go through n1.",
+    shows="At the same time, c1 puts milk into an empty cart and c2 puts bread into it. Both writes go through n1.",
     schedule=[{**act, "to": "n1"} if act["do"] == "request" else act for act in TWO_CARTS.schedule],
     question="n1 counts its writes 1 and 2. Had the client of the second seen the first?",
 )
 
 FAST_CLOCK = TWO_CARTS._replace(
     name="fast-clock",
-    shows="n1's clock is half a second ahead; c1 adds milk there, then c2, who finds milk, adds bread at n3.",
+    shows="n1's clock is half a second ahead. c1 adds milk there, then c2, who finds milk, adds bread at n3.",
     schedule=[
         _at(2, "skew", node="n1", offset=500),
         _asks(10, "c1", "cart+milk", "n1"),
@@ -159,18 +160,18 @@ FAST_CLOCK = TWO_CARTS._replace(
 
 THREE_CARTS = TWO_CARTS._replace(
     name="three-carts",
-    shows="c1 puts milk, c2 bread and c3 eggs into an empty cart at the same time.",
+    shows="At the same time, three clients each put one item into an empty cart: milk, bread and eggs.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(11, "c2", "cart+bread", "n2"),
               _asks(12, "c3", "cart+eggs", "n3"), _asks(300, "c1", "cart", "n2")],
-    question="How many writes are there of which none has seen another?",
+    question="None of the three writes has seen another one. How many of them must a replica keep?",
 )
 
 COMES_LATE = TWO_CARTS._replace(
     name="comes-late",
-    shows="c1 puts milk; c2 has found it and adds bread; after that the first write reaches n3.",
+    shows="c1 puts milk into the cart. c2 sees it and adds bread. Only then does the first write reach n3.",
     schedule=[*_slow(25, "n1", "n3", ms=300), _asks(10, "c1", "cart+milk", "n1"), _asks(150, "c2", "cart+bread", "n2"),
               _asks(600, "c3", "cart", "n3")],
-    question="n3 holds milk and bread, and milk alone arrives. Has what n3 holds seen that write?",
+    question="A replica receives a write that it already knows of. How can it tell this from the vectors?",
 )
 
 COMES_TWICE = TWO_CARTS._replace(
@@ -178,20 +179,19 @@ COMES_TWICE = TWO_CARTS._replace(
     shows="c1 puts milk, and every message of n1 arrives twice.",
     schedule=[*[_at(1, "link", source="n1", target=other, duplicate=1.0) for other in ("n2", "n3")],
               _asks(10, "c1", "cart+milk", "n1"), _asks(300, "c2", "cart", "n2")],
-    question="The same vector arrives again. Has one that is equal seen it?",
+    question="A write arrives again, with the same vector. Should the replica keep it twice?",
 )
 
 SAME_MILK = TWO_CARTS._replace(
     name="same-milk",
     shows="c1 and c2 both put milk into an empty cart at the same time, at n1 and n3.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(12, "c2", "cart+milk", "n3"), _asks(300, "c3", "cart", "n2")],
-    question="Both carts hold the same. Has one of the two writes seen the other, and which of them has a later write "
-             "seen that knows only one of them?",
+    question="The two writes have the same value. Does that mean that one has seen the other?",
 )
 
 BOTH_AGAIN = TWO_CARTS._replace(
     name="both-again",
-    shows="c1 puts milk, then c2 adds bread; later both add one more item at the same time.",
+    shows="c1 puts milk, then c2 adds bread. Later both add one more item at the same time.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(150, "c2", "cart+bread", "n3"),
               _asks(300, "c1", "cart+eggs", "n1"), _asks(302, "c2", "cart+tea", "n3"), _asks(600, "c3", "cart", "n2")],
     question="Two vectors name the same clients. What must hold for each entry if one write has seen the other?",
@@ -199,11 +199,11 @@ BOTH_AGAIN = TWO_CARTS._replace(
 
 ONE_OF_TWO = TWO_CARTS._replace(
     name="one-of-two",
-    shows="only n3 holds c2's bread; c1 adds three items at n1, and the first of these writes reaches n3 last.",
+    shows="Only n3 holds c2's bread. c1 adds three items at n1, and the first of these writes reaches n3 last.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(12, "c2", "cart+bread", "n3"), *_slow(30, "n3", "n1", "n2"),
               *_slow(30, "n1", "n3", ms=300), *_fast(100, "n1", "n3"), _asks(120, "c1", "cart+eggs", "n1"),
               _asks(220, "c1", "cart+tea", "n1"), *_fast(400, "n3", "n1", "n2"), _asks(700, "c3", "cart", "n2")],
-    question="n3 holds two siblings. How does the write that arrives compare with each of them?",
+    question="How does the write that arrives at n3 compare with each sibling that n3 holds?",
 )
 
 # What is written before a student's own actions begin.
@@ -230,6 +230,6 @@ def _busy_cart(seed):
     schedule += [_asks(10 + 25 * i + random.randint(0, 20), f"c{random.randint(1, 4)}",
                        "cart" if random.random() < 0.3 else f"cart+i{i}", random.choice(servers)) for i in range(30)]
     schedule += [_asks(2_500 + 100 * i, f"c{i}", "cart", server) for i, server in enumerate(servers, 1)]
-    return Case(f"busy-{seed}", "four clients fill one cart; messages come late, and twice.",
+    return Case(f"busy-{seed}", "Four clients fill one cart. Messages come late, and twice.",
                 sorted(schedule, key=lambda act: act["at"]), 5_000, clients=4, seed=seed, catalogue="S9",
                 question="Of the writes that met at this replica, which had seen which?")

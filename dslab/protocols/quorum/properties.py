@@ -34,7 +34,7 @@ def _told(world):
 
 @title("Reads are fresh")
 def reads_are_fresh(world):
-    """A read returns nothing older than the newest write that was acknowledged before it was asked."""
+    """A read returns nothing older than the newest write that was acknowledged before the read began."""
     told = _told(world)
     if told is None or told[1] != "read":
         return None
@@ -48,7 +48,7 @@ def reads_are_fresh(world):
 
 @title("Reads never go back")
 def reads_never_go_back(world):
-    """A read returns nothing older than what another read had returned before it was asked."""
+    """A read returns nothing older than the result of any read that ended before it began."""
     told = _told(world)
     if told is None or told[1] != "read":
         return None
@@ -62,13 +62,13 @@ def reads_never_go_back(world):
 
 @title("Writes are newer")
 def writes_are_newer(world):
-    """A write has a newer version than every write that was acknowledged before it was asked."""
+    """A write has a newer version than every write that was acknowledged before it began."""
     return _newer_than(world, "write", "acknowledged")
 
 
 @title("Writes pass what was read")
 def writes_pass_reads(world):
-    """A write has a newer version than all that reads had returned before it was asked."""
+    """A write has a newer version than the result of any read that ended before it began."""
     return _newer_than(world, "read", "read")
 
 
@@ -87,7 +87,7 @@ def _newer_than(world, kind, what):
 
 @title("One value per version")
 def one_value_per_version(world):
-    """No two writes of a key have the same version: neither at the replicas nor where they are coordinated."""
+    """No two writes of a key have the same version."""
     if world.changed is None or not hasattr(world.changed, "versions"):
         return None
     values: dict[tuple, tuple] = {}
@@ -105,7 +105,7 @@ def one_value_per_version(world):
 
 @title("What is acknowledged is stored")
 def what_is_acknowledged_is_stored(world):
-    """Of the replicas of a key, as many as a write needs hold its version or a newer one once it is acknowledged."""
+    """Once a write is acknowledged, at least W replicas hold its version or a newer one."""
     if world.changed is None or not hasattr(world.changed, "versions"):
         return None
     for node in world.servers:
@@ -114,8 +114,8 @@ def what_is_acknowledged_is_stored(world):
                 key, version = write["key"], list(write["version"])
                 has = [name for name in write["asked"] if _held(world.nodes[name], key) >= version]
                 if len(has) < write["need"]:
-                    return violation(f"{node.id} has acknowledged version {_say(version)} of {key}, which "
-                                     f"{len(has)} of its replicas store", nodes=[node.id, *has],
+                    return violation(f"{node.id} has acknowledged version {_say(version)} of {key}, but it is stored "
+                                     f"on {len(has)} of the replicas", nodes=[node.id, *has],
                                      expected=f"{write['need']} replicas", found=", ".join(has) or "none")
     return None
 

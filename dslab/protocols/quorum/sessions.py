@@ -86,7 +86,7 @@ MUTANTS = (Forgetful,)
 
 @title("No client goes back")
 def no_client_goes_back(world):
-    """Whatever a client is told about a key is no older than what it was told about it before."""
+    """A client never sees an older version of a key than it has seen before."""
     client, memory = world.changed, world.memory
     if client is None or not getattr(client, "told", None) or memory.get((client.id, "told")) == client.told[0]:
         return None
@@ -96,7 +96,7 @@ def no_client_goes_back(world):
     memory[client.id, key] = max(before, list(version))
     if list(version) >= before:
         return None
-    before, now = (f"{counter}.{writer}" if counter else "none" for counter, writer in (before, version))
+    now = list(version)
     return violation(f"{client.id}'s {kind} of {key} has version {now}, and it had seen version {before}",
                      nodes=[client.id], expected=f"version {before} or a newer one", found=f"version {now}")
 

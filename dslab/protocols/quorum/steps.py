@@ -31,6 +31,7 @@ class Skeleton(quorum.Coordinator):
     """
 
     versions = requests = counter = reads = writes = latest = _UNSET
+    named_in_task = ("versions", "counter", "requests", "ClientReply", "Write", "Stored")
 
     def on_start(self):
         """Starts empty, except for the attributes that the class declares durable."""
@@ -43,8 +44,8 @@ class Skeleton(quorum.Coordinator):
         missing = [name for name in ("versions", "requests", "counter", "reads", "writes", "latest")
                    if getattr(self, name) is None]
         if missing:
-            raise TypeError(f"{type(self).__name__} has started and has no {', '.join(missing)}; self.forget() sets "
-                            f"reads, writes and latest, all others must be durable or be set in on_start")
+            raise TypeError(f"{type(self).__name__} has started and has no {', '.join(missing)}. self.forget() sets "
+                            "reads, writes and latest. Every other attribute must be durable or be set in on_start")
         super().on_client_request(sender, m)
 
     def held(self, key):
@@ -68,7 +69,7 @@ class Skeleton(quorum.Coordinator):
         operation = self.operation(name)
         if name in self.reads and operation["version"] is None:
             answers = {**operation["answers"], replica: [version, value]}
-            _must_be_an_answer(self, self.newest(dict(answers)), list(answers.values()))
+            _must_be_an_answer(self, self.newest(dict(answers)), answers)
         super().heard(name, replica, version, value)
         if isinstance(self.counter, Integral):
             self.counter = int(self.counter)             # numpy's numbers can be neither stored nor sent
@@ -95,9 +96,9 @@ class Skeleton(quorum.Coordinator):
 
 
 def _must_be_an_answer(server, found, answers):
-    if found is not None and (not isinstance(found, (list, tuple)) or list(found) not in answers):
-        raise TypeError(f"{type(server).__name__}.newest returned {found!r}; it must return one of the answers, such "
-                        f"as {answers[0]!r}, or None")
+    if found is not None and (not isinstance(found, (list, tuple)) or list(found) not in answers.values()):
+        raise TypeError(f"{type(server).__name__}.newest({answers!r}) returned {found!r}; it must return one of the "
+                        f"answers, such as {next(iter(answers.values()))!r}, or None")
 
 
 def _must_be_a_version(server, version):

@@ -17,11 +17,10 @@ LAST_FOUR = ("n4", "n5", "n6", "n7")
 
 ONE_AFTER_THE_OTHER = Case(
     "one-after-the-other",
-    "nothing fails; c1 writes x=1 at n1, then c2 x=2 at n2.",
+    "Nothing fails. c1 writes x=1 at n1, and then c2 writes x=2 at n2.",
     [_asks(10, "c1", "x=1", "n1"), _asks(200, "c2", "x=2", "n2")],
     until=1_000,
     clients=2,
-    question="What must a server have heard, and from how many, before it can give a write a version?",
 )
 
 SAME_TIME = Case(
@@ -31,19 +30,21 @@ SAME_TIME = Case(
     until=1_000,
     clients=2,
     catalogue="F8",
-    question="Both servers hear of the same versions. In what do the two new ones differ?",
+    question="Both servers hear of the same old versions. How do their new versions differ, and which one should every "
+             "replica keep?",
 )
 
 ONE_DOOR = SAME_TIME._replace(
     name="one-door",
     shows="c1 writes x=1 and c2 writes x=2, both at n1, at the same time.",
     schedule=[_asks(10, "c1", "x=1", "n1"), _asks(12, "c2", "x=2", "n1")],
-    question="n1 asks for both before it has stored one. What does it know of the first when it numbers the second?",
+    question="n1 starts both writes before it has stored either. What does it know about the first when it chooses the "
+             "second version?",
 )
 
 BEHIND = Case(
     "behind",
-    "x=1 and x=2 are written at n1, and n3 hears nothing of them; then c2 writes x=3 at n3.",
+    "x=1 and x=2 are written at n1, and n3 hears nothing of them. Then c2 writes x=3 at n3.",
     [
         *_deaf(2, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -54,12 +55,12 @@ BEHIND = Case(
     until=1_500,
     clients=2,
     catalogue="F11",
-    question="n3 holds nothing of x. Who can tell it which versions there are, and how many does it have to ask?",
+    question="n3 holds no version of x. How many replicas must it ask to be sure that it hears of the newest one?",
 )
 
 OVERTAKEN = Case(
     "overtaken",
-    "n3 stores x=2, then the old message with x=1 arrives; n1 has heard nothing of x=2.",
+    "n3 stores x=2, then the old message with x=1 arrives. n1 has heard nothing of x=2.",
     [
         *_slow(25, "n1", "n3", ms=300),
         _asks(10, "c1", "x=1", "n1"),
@@ -70,12 +71,12 @@ OVERTAKEN = Case(
     until=1_500,
     clients=2,
     catalogue="F11",
-    question="Two messages reach n3 in the wrong order. What does the later one say about which is newer?",
+    question="Two writes reach n3 in the wrong order. How can n3 tell which one to keep?",
 )
 
 STUCK = Case(
     "stuck",
-    "n1 has asked for versions and given its write one; then nothing that it sends arrives, for a while.",
+    "n1 has chosen a version for its write. Then none of its messages arrive for a while.",
     [_asks(10, "c1", "x=1", "n1"), *_deaf(25, "n1", "n2", "n3"),
      *_deaf(500, "n1", "n2", "n3", loss=0)],
     until=1_500,
@@ -85,27 +86,27 @@ STUCK = Case(
 
 FIVE_STUCK = Case(
     "five-stuck",
-    "five servers, R=2 and W=4; n4 and n5 hear of the write late.",
+    "There are five servers, with R=2 and W=4. n4 and n5 hear of the write late.",
     [_asks(10, "c1", "x=1", "n1"), *_slow(25, "n1", "n4", "n5", ms=150),
      *_fast(250, "n1", "n4", "n5")],
     until=1_500,
     nodes=5,
     catalogue="C32",
-    question="Two servers answer a read. How many must have stored a write, so that one of any two has it?",
+    question="Any two servers may answer a read. How many must store a write, so that one of those two has it?",
 )
 
 ONE_DOWN = Case(
     "one-down",
-    "n3 has crashed; c1 writes x=1 and reads it.",
+    "n3 has crashed. c1 writes x=1 and reads it.",
     [_at(5, "crash", node="n3"), _asks(10, "c1", "x=1", "n1"), _asks(300, "c1", "x", "n1")],
     until=1_500,
     catalogue="C35",
-    question="Who answers n1, and for whom does it wait?",
+    question="How many replicas can answer n1, and how many does it wait for?",
 )
 
 SEVEN_BEHIND = Case(
     "seven-behind",
-    "seven servers, R=5 and W=3; n4 to n7 are not reached by x=1 and x=2; then c2 writes x=3 at n4.",
+    "There are seven servers, with R=5 and W=3. n4 to n7 are not reached by x=1 and x=2. Then c2 writes x=3 at n4.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_deaf(25, "n1", *LAST_FOUR),
@@ -127,28 +128,29 @@ SEVEN_BEHIND = Case(
 
 LATE_TIE = SAME_TIME._replace(
     name="late-tie",
-    shows="x=1 and x=2 are written at the same time, as 1.n1 and 1.n2; x=1 reaches the other replicas last.",
+    shows="x=1 and x=2 are written at the same time, with the versions [1, 'n1'] and [1, 'n2']. x=1 reaches the other "
+          "replicas last.",
     schedule=[*SAME_TIME.schedule, *_slow(25, "n1", "n2", "n3", ms=100)],
     question="Two versions have the same number. Does a replica keep the same one in whichever order they arrive?",
 )
 
 SAME_VALUE = ONE_AFTER_THE_OTHER._replace(
     name="same-value",
-    shows="nothing fails; c1 writes x=1 at n1, then c2 writes x=1 again at n2.",
+    shows="Nothing fails. c1 writes x=1 at n1, then c2 writes x=1 again at n2.",
     schedule=[_asks(10, "c1", "x=1", "n1"), _asks(200, "c2", "x=1", "n2")],
     question="The second write does not change the value. What else does a replica store?",
 )
 
 CLOCK_AHEAD = ONE_AFTER_THE_OTHER._replace(
     name="clock-ahead",
-    shows="n1's clock is half a second ahead; c1 writes x=1 at n1, then c2 x=2 at n2.",
+    shows="n1's clock is half a second ahead. c1 writes x=1 at n1, and then c2 writes x=2 at n2.",
     schedule=[_at(2, "skew", node="n1", offset=500), *ONE_AFTER_THE_OTHER.schedule],
     question="The two clocks disagree. How else can n2 learn which version its write has to exceed?",
 )
 
 ELEVENTH = Case(
     "eleventh",
-    "c1 writes x ten times at n3, and n1 does not hear of the last write in time; then c2 writes x at n1.",
+    "c1 writes x ten times at n3, and n1 does not hear of the last write in time. Then c2 writes x at n1.",
     [
         *[_asks(10 + 60 * i, "c1", f"x={i + 1}", "n3") for i in range(10)],
         *_slow(565, "n3", "n1"),
@@ -161,7 +163,7 @@ ELEVENTH = Case(
 
 TWO_DOWN = Case(
     "two-down",
-    "seven servers, R=5 and W=3; n6 and n7 have crashed; c1 writes x=1.",
+    "There are seven servers, with R=5 and W=3. n6 and n7 have crashed. c1 writes x=1.",
     [_at(5, "crash", node="n6"), _at(5, "crash", node="n7"), _asks(10, "c1", "x=1", "n1")],
     until=1_500,
     nodes=7,
@@ -175,7 +177,7 @@ WRITE = (ONE_AFTER_THE_OTHER, SAME_TIME, ONE_DOOR, BEHIND, OVERTAKEN, STUCK, FIV
 
 READ_BACK = Case(
     "read-back",
-    "nothing fails; c1 writes x=1 at n1, c2 reads x at n2, and y, which nobody has written.",
+    "Nothing fails. c1 writes x=1 at n1. Then c2 reads x at n2, and also reads y, which was never written.",
     [_asks(10, "c1", "x=1", "n1"), _asks(200, "c2", "x", "n2"), _asks(300, "c2", "y", "n2")],
     until=1_000,
     clients=2,
@@ -184,7 +186,7 @@ READ_BACK = Case(
 
 LATE_REPLICA = Case(
     "late-replica",
-    "x=1 is acknowledged by n1 and n2, and on its way to n3; c2 reads at n3.",
+    "x=1 is acknowledged by n1 and n2, and on its way to n3. c2 reads at n3.",
     [
         *_slow(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -194,12 +196,13 @@ LATE_REPLICA = Case(
     until=1_500,
     clients=2,
     catalogue="S1",
-    question="x=1 was acknowledged before c2 asked. Which replicas have it, and how many must n3 hear to meet one?",
+    question="x=1 was acknowledged before c2 asked. How many answers does n3 need, and which of them must it choose?",
 )
 
 OLD_ANSWER_LAST = LATE_REPLICA._replace(
     name="old-answer-last",
-    shows="x=9 is everywhere and x=10 at n1 and n2 only; c2 reads at n1, which n3 answers first.",
+    shows="All replicas have stored x=9, but the later x=10 has reached only n1 and n2. c2 reads at n1, and n3 answers "
+          "n1 first.",
     schedule=[
         _asks(10, "c1", "x=9", "n1"),
         *_slow(125, "n1", "n3", ms=500),
@@ -209,12 +212,13 @@ OLD_ANSWER_LAST = LATE_REPLICA._replace(
         _asks(170, "c2", "x", "n1"),
         *_fast(300, "n1", "n2"),
     ],
-    question="n1 has 10 itself, and n3 answers 9. Which of the two is it, and what tells?",
+    question="n1 holds 10, and n3 answers 9. How can n1 tell which value is newer?",
 )
 
 SEVEN = Case(
     "seven",
-    "seven servers, R=5 and W=3; x=2 is acknowledged by n1, n2 and n3, the others still have x=1; c2 reads at n4.",
+    "There are seven servers, with R=5 and W=3. x=2 is acknowledged by n1, n2 and n3, the others still have x=1. c2 "
+    "reads at n4.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_slow(125, "n1", *LAST_FOUR),
@@ -231,12 +235,12 @@ SEVEN = Case(
     nodes=7,
     clients=2,
     catalogue="S1",
-    question="Four of the five answers say 1. Is that a vote?",
+    question="Four of the seven replicas still hold 1. How many answers does the read need, and which of them counts?",
 )
 
 TWO_LEFT = Case(
     "two-left",
-    "x=1 is acknowledged by n1 and n2, and n3 never hears of it; n2 crashes; c2 reads at n3.",
+    "x=1 is acknowledged by n1 and n2, and n3 never hears of it. n2 crashes. c2 reads at n3.",
     [
         *_deaf(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -252,7 +256,8 @@ TWO_LEFT = Case(
 
 SAME_COUNT = Case(
     "same-count",
-    "x=1 and x=2 were written at the same time, at n1 and n2, as 1.n1 and 1.n2; later c1 and c2 read at n1 and n3.",
+    "x=1 and x=2 are written at the same time, with the versions [1, 'n1'] and [1, 'n2']. Later c1 and c2 read at n1 "
+    "and n3.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_slow(32, "n2", "n1", ms=300),
@@ -264,12 +269,12 @@ SAME_COUNT = Case(
     until=1_500,
     clients=2,
     catalogue="F8",
-    question="Two versions have the same number. Which of them does every server take for the newer?",
+    question="Two versions have the same number. How can all servers agree on which one is newer?",
 )
 
 TENTH = Case(
     "tenth",
-    "c1 writes x ten times at n1, and n3 does not hear of the last one in time; c2 reads at n3.",
+    "c1 writes x ten times at n1, and n3 does not hear of the last one in time. c2 reads at n3.",
     [
         *[_asks(10 + 60 * i, "c1", f"x={20 - i}", "n1") for i in range(9)],
         *_slow(565, "n1", "n3"),
@@ -285,7 +290,7 @@ TENTH = Case(
 
 SMALLER_NAME = LATE_REPLICA._replace(
     name="smaller-name",
-    shows="x=1 is written at n2, then x=2 at n1, which n3 does not hear of in time; c2 reads at n3.",
+    shows="x=1 is written at n2, then x=2 at n1, which n3 does not hear of in time. c2 reads at n3.",
     schedule=[
         _asks(10, "c1", "x=1", "n2"),
         _asks(110, "c1", "x=2", "n1"),
@@ -297,7 +302,8 @@ SMALLER_NAME = LATE_REPLICA._replace(
 
 SMALLER_VALUE = SAME_COUNT._replace(
     name="smaller-value",
-    shows="x=3 and x=2 were written at the same time, as 1.n1 and 1.n2; later c1 and c2 read at n1 and n3.",
+    shows="x=3 and x=2 are written at the same time, with the versions [1, 'n1'] and [1, 'n2']. Later c1 and c2 read "
+          "at n1 and n3.",
     schedule=[_asks(10, "c1", "x=3", "n1"), *SAME_COUNT.schedule[1:]],
 )
 
@@ -308,7 +314,8 @@ READ = (READ_BACK, LATE_REPLICA, OLD_ANSWER_LAST, SEVEN, TWO_LEFT, SAME_COUNT, T
 
 AT_ONCE = Case(
     "at-once",
-    "x=1 is on its way to n3; c2 reads at n1, where both answers agree, then c3 at n3; the run ends 100 ms later.",
+    "x=1 is on its way to n3. c2 reads at n1, where both answers agree. Then c3 reads at n3, and the run ends 100 ms "
+    "later.",
     [
         *_slow(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -318,12 +325,13 @@ AT_ONCE = Case(
     ],
     until=330,
     clients=3,
-    question="`found` has returned. Which of the two calls that end a read has it made, and is there a case with none?",
+    question="Two calls can end a read. Does your `found` make one of them on every path?",
 )
 
 AGREED = Case(
     "agreed",
-    "five servers, R=2 and W=4; x=1 has reached n1 and n2 only; c2 reads at n1, later c3 at n4.",
+    "There are five servers, with R=2 and W=4. x=1 has reached only n1 and n2. c2 reads at n1, and later c3 reads at "
+    "n4.",
     [
         _asks(10, "c1", "x=0", "n1"),
         *_slow(220, "n1", "n3", "n4", "n5"),
@@ -343,7 +351,7 @@ AGREED = Case(
 
 FIVE_HALF_WRITTEN = Case(
     "five-half-written",
-    "five servers, R=2 and W=4; x=1 has reached n1 only; c2 reads at n1, later c3 at n4.",
+    "There are five servers, with R=2 and W=4. x=1 has reached only n1. c2 reads at n1, and later c3 reads at n4.",
     [
         _asks(10, "c1", "x=0", "n1"),
         *_slow(220, "n1", "n2", "n3", "n4", "n5"),
@@ -359,12 +367,12 @@ FIVE_HALF_WRITTEN = Case(
     nodes=5,
     clients=3,
     catalogue="S6",
-    question="c2's read has made n2 store 1. Which two replicas can another read hear that have not?",
+    question="c2's read has made n2 store 1. Can a later read still get two answers without it?",
 )
 
 MEANWHILE = Case(
     "meanwhile",
-    "c2 reads 1 at n3, which lacks it, and has it stored; meanwhile c3 writes x=2 at n1, and reads it back.",
+    "c2 reads 1 at n3, which lacks it and writes it back. Meanwhile c3 writes x=2 at n1 and reads it.",
     [
         *_slow(25, "n1", "n3", ms=600),
         _asks(10, "c1", "x=1", "n1"),
@@ -377,12 +385,13 @@ MEANWHILE = Case(
     until=1_500,
     clients=3,
     catalogue="S6",
-    question="What c2 reads is stored once more. Is it newer than it was, and newer than x=2?",
+    question="The value that c2 reads is stored again. Should that make it newer than x=2?",
 )
 
 ONE_NUMBER = Case(
     "one-number",
-    "x=1 and x=2 are written at the same time, as 1.n1 and 1.n2; x=2 is stuck at n2; c3 reads at n2, c4 at n1.",
+    "x=1 and x=2 are written at the same time, with the versions [1, 'n1'] and [1, 'n2']. x=2 reaches only n2. c3 "
+    "reads at n2, and c4 reads at n1.",
     [
         _asks(10, "c1", "x=1", "n1"),
         _asks(12, "c2", "x=2", "n2"),
@@ -401,7 +410,8 @@ ONE_NUMBER = Case(
 
 OLD_VALUE_AGAIN = Case(
     "old-value-again",
-    "x=1 is everywhere, then x=2 at n1 and n2; x=1 is written once more and stuck at n1; c2 reads at n1, c3 at n2.",
+    "All replicas store x=1, and then n1 and n2 store x=2. A second write of x=1 reaches only n1. c2 reads at n1, and "
+    "c3 reads at n2.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_slow(125, "n1", "n3", ms=1_000),
@@ -419,12 +429,12 @@ OLD_VALUE_AGAIN = Case(
     until=1_800,
     clients=3,
     catalogue="S6",
-    question="n3 holds 1, as it should be now. Since when does it hold it, and would it tell others that it is new?",
+    question="n1 and n3 both hold the value 1. Do they hold the same version?",
 )
 
 READER_LACKS_IT = Case(
     "reader-lacks-it",
-    "x=0 is everywhere; the write of 1 has reached n2 only; c2 reads at n1, which lacks it, later c3 at n3.",
+    "All replicas hold x=0. A write of x=1 has reached only n2. c2 reads at n1, and later c3 reads at n3.",
     [
         _asks(10, "c1", "x=0", "n2"),
         *_slow(220, "n2", "n1", "n3"),
@@ -442,7 +452,7 @@ READER_LACKS_IT = Case(
     until=1_800,
     clients=3,
     catalogue="S6",
-    question="n1 has told c2 that x is 1. Does n1 itself hold 1 by then, and who counted it?",
+    question="n1 has told c2 that x is 1. Which replicas did it count, and do they all hold 1?",
 )
 
 REPAIR = (READ_BACK, AT_ONCE, HALF_WRITTEN, AGREED, FIVE_HALF_WRITTEN, MEANWHILE, SAME_COUNT, ONE_NUMBER,
@@ -452,7 +462,7 @@ REPAIR = (READ_BACK, AT_ONCE, HALF_WRITTEN, AGREED, FIVE_HALF_WRITTEN, MEANWHILE
 
 ALL_RESTART = Case(
     "all-restart",
-    "x=1 is acknowledged; all servers crash and restart; then c2 reads x.",
+    "x=1 is acknowledged. All servers crash and restart. Then c2 reads x.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *[_at(200, "crash", node=f"n{i}") for i in (1, 2, 3)],
@@ -462,12 +472,13 @@ ALL_RESTART = Case(
     until=1_500,
     clients=2,
     catalogue="C28",
-    question="Who has told c1 that x=1 is stored, and where is it when the power is back?",
+    question="c1 was told that x=1 is stored. What do the replicas hold after their restart?",
 )
 
 ASKED_AGAIN = Case(
     "asked-again",
-    "n1 crashes when x=1 is stored and c1 not told; c2 reads 1 and writes x=2; n1 restarts, and c1 asks again.",
+    "n1 crashes after x=1 is stored, but before it replies to c1. c2 reads 1 and writes x=2. Then n1 restarts, and c1 "
+    "asks again.",
     [
         _asks(10, "c1", "x=1", "n1"),
         _at(45, "crash", node="n1"),
@@ -480,12 +491,12 @@ ASKED_AGAIN = Case(
     until=1_500,
     clients=3,
     catalogue="F4",
-    question="c1 asks for the same write again. Which version had it, and does n1 still know that?",
+    question="c1 asks for the same write again. Which version did that write get, and does n1 still know it?",
 )
 
 ONLY_DOOR = Case(
     "only-door",
-    "c1 reaches n1 only; n1 crashes while it reads for c1, and comes back; c1 asks again.",
+    "c1 reaches only n1. n1 crashes while it reads for c1, and comes back. c1 asks again.",
     [
         *[_at(1, "cut", source="c1", target=other) for other in ("n2", "n3")],
         _asks(10, "c2", "x=1", "n2"),
@@ -498,7 +509,7 @@ ONLY_DOOR = Case(
     until=3_000,
     clients=2,
     catalogue="F4",
-    question="What does n1 still know of c1's read, and who goes on with it after the restart?",
+    question="What does n1 still know about c1's read after the restart, and what does it do when c1 asks again?",
 )
 
 RESTART = (READ_BACK, ALL_RESTART, ASKED_AGAIN, ONLY_DOOR, HALF_WRITTEN, OVERTAKEN, ONE_DOOR)

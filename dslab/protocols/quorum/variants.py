@@ -140,7 +140,7 @@ class BelievesFailure(Customer):
 
 @title("What was not written is not read")
 def not_written_is_not_read(world):
-    """No replica holds a value of which a client says that it was not written."""
+    """If a client says that its write did not happen, no replica holds that value."""
     for client in world.clients:
         for command in getattr(client, "not_written", ()):
             key, _, value = command.partition("=")

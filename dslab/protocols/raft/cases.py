@@ -16,15 +16,14 @@ def _stands(node, at):
 
 CALM = Case(
     "calm",
-    "nothing fails; a client writes x=1.",
+    "Nothing fails. A client writes x=1.",
     [_at(600, "request", command="x=1", to="n1")],
     until=2_500,
-    question="What does a candidate, or a leader, wait for in this run, and from whom?",
 )
 
 LEADER_DIES = Case(
     "leader-dies",
-    "the leader n1 crashes, and a client asks the others to write y=2.",
+    "The leader n1 crashes, and a client asks the others to write y=2.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -34,7 +33,7 @@ LEADER_DIES = Case(
     until=4_000,
     seed=2,
     catalogue="C5",
-    question="n2 and n3 have both voted before. In which term, and what does that say about a later one?",
+    question="n2 and n3 have both voted in an earlier term. Does that stop them from voting in a new one?",
 )
 
 TWO_CANDIDATES = Case(
@@ -44,7 +43,7 @@ TWO_CANDIDATES = Case(
     until=200,
     progress=False,
     catalogue="C9",
-    question="n3 hears from n1 and from n2 in the same term. What must it remember between the two?",
+    question="n1 and n2 ask n3 in the same term. What must n3 remember from the first request?",
 )
 
 RESTARTED_VOTER = Case(
@@ -66,7 +65,7 @@ RESTARTED_VOTER = Case(
 
 SHORT_LOG = Case(
     "short-log",
-    "n3 misses a committed entry, then asks for votes when the leader has died.",
+    "n3 misses a committed entry. Then the leader crashes, and n3 asks for votes.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -79,12 +78,13 @@ SHORT_LOG = Case(
     until=600,
     progress=False,
     catalogue="C8",
-    question="n2 and n3 end with the same term, at different lengths. Which holds all that was committed?",
+    question="The logs of n2 and n3 end with the same term but differ in length. Which one holds all committed "
+             "entries?",
 )
 
 LONG_LOG = Case(
     "long-log",
-    "n1 gathers entries that nobody else has, while n2 and n3 go on without it in a newer term.",
+    "n1 collects entries that no other server has, while n2 and n3 go on without it in a newer term.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -100,12 +100,12 @@ LONG_LOG = Case(
     progress=False,
     clients=3,
     catalogue="C7",
-    question="n1 has two entries, n3 has one. Which of the three had a majority, and what says so?",
+    question="n1 has two entries, and n3 has one. How can a voter tell which log may hold a committed entry?",
 )
 
 LONG_LOG_GOES_ON = LONG_LOG._replace(
     name="long-log-goes-on",
-    shows="the same, and n1 and n3 stay alone: one log is longer, the other newer.",
+    shows="n1 has a longer log, and n3 has a log that ends with a newer term. They have to elect a leader without n2.",
     until=5_000,
     progress=True,
     question="n1 and n3 are a majority. Which of the two can lead, and why must the other vote for it?",
@@ -113,7 +113,7 @@ LONG_LOG_GOES_ON = LONG_LOG._replace(
 
 IMPATIENT = Case(
     "impatient",
-    "n3 has an old log and a clock that runs three times too fast; the leader dies.",
+    "n3 has an old log and a clock that runs three times too fast. The leader crashes.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -125,12 +125,12 @@ IMPATIENT = Case(
     ],
     until=6_000,
     catalogue="C6",
-    question="n2 could win, n3 cannot. What keeps n2 from ever standing for election?",
+    question="n2 could win an election, but n3 cannot. Why does n2's election timer never run out?",
 )
 
 ASKED_IN_VAIN = Case(
     "asked-in-vain",
-    "n3, with an old log, asks n2 in term 2 and is refused; then n1, with all that n2 has, stands in term 2 too.",
+    "n3 has an old log and asks n2 for its vote in term 2. Then n1, whose log is up to date, asks in the same term.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -145,12 +145,12 @@ ASKED_IN_VAIN = Case(
     ],
     until=450,
     catalogue="C5",
-    question="n2 is in term 2 and has given nobody its vote there. What speaks against n1, which asks for it?",
+    question="n2 has not granted a vote in term 2. Does it have any reason to refuse n1?",
 )
 
 OLD_REQUEST = Case(
     "old-request",
-    "n1's request of term 1 reaches n2 when n2 is in term 2; after it comes n3's, of term 2.",
+    "n1's request from term 1 reaches n2 when n2 is in term 2. Then n3's request from term 2 arrives.",
     [
         _at(1, "cut", source="n3", target="n1"),
         _at(1, "link", source="n1", target="n2", latency=[75, 75]),
@@ -166,12 +166,12 @@ OLD_REQUEST = Case(
     ],
     until=420,
     catalogue="C4",
-    question="n1 asked in term 1, and n2 is in term 2. What is that vote good for, and what does giving it cost?",
+    question="n1 asked in term 1, but n2 is in term 2. If n2 votes for n1, what can it still answer to n3?",
 )
 
 ASKED_AGAIN = Case(
     "asked-again",
-    "two of five servers are down; each of n1's requests for a vote reaches n2 and n3 twice.",
+    "Two of five servers are down. Each of n1's requests for a vote reaches n2 and n3 twice.",
     [
         _at(1, "link", source="n1", target="n2", duplicate=1, latency=[5, 5]),
         _at(1, "link", source="n2", target="n1", latency=[5, 5]),
@@ -210,21 +210,21 @@ LEADER_IS_ASKED = Case(
     ],
     until=530,
     catalogue="C5",
-    question="n1 leads term 1 and is asked in term 2. What is it in term 2?",
+    question="n1 leads term 1 and gets a request from term 2. What is its role in term 2?",
 )
 
 ONE_DOWN = Case(
     "one-down",
-    "n3 is down from the start; n1 leads, and a client writes x=1.",
+    "One of three servers, n3, is down from the start. A client writes x=1.",
     [_at(5, "crash", node="n3"), _stands("n1", 10), _at(100, "request", command="x=1", to="n1")],
     until=3_000,
     catalogue="C35",
-    question="n1 and n2 both hold the entry. How many of the three servers is that, n1 included?",
+    question="Two of the three servers are running. How many does n1 wait for, including itself?",
 )
 
 TWO_OF_FIVE_DOWN = Case(
     "two-of-five-down",
-    "n4 and n5 of five servers are down from the start; n1 leads, and a client writes x=1.",
+    "Two of five servers, n4 and n5, are down from the start. A client writes x=1.",
     [
         _at(5, "crash", node="n4"),
         _at(5, "crash", node="n5"),
@@ -234,12 +234,12 @@ TWO_OF_FIVE_DOWN = Case(
     until=3_000,
     nodes=5,
     catalogue="C35",
-    question="How many of the five servers hold the entry, n1 included? How many does it take?",
+    question="Three of the five servers are running. How many does n1 wait for, including itself?",
 )
 
 THREE_OF_SEVEN_DOWN = Case(
     "three-of-seven-down",
-    "n5, n6 and n7 of seven servers are down from the start; n1 leads, and a client writes x=1.",
+    "Three of seven servers, n5, n6 and n7, are down from the start. A client writes x=1.",
     [
         *[_at(5, "crash", node=node) for node in ("n5", "n6", "n7")],
         _stands("n1", 10),
@@ -248,12 +248,12 @@ THREE_OF_SEVEN_DOWN = Case(
     until=3_000,
     nodes=7,
     catalogue="C35",
-    question="How many of the seven servers hold the entry, n1 included? How many does it take?",
+    question="Four of the seven servers are running. How many does n1 wait for, including itself?",
 )
 
 ONE_BEHIND = Case(
     "one-behind",
-    "n4 and n5 are down; n2 has answered for x=1 and y=2 when n3 answers for x=1.",
+    "n4 and n5 are down. n2 has answered for x=1 and y=2 when n3 answers for x=1.",
     [
         *[_at(1, "link", source=a, target=b, latency=[5, 5]) for a, b in (("n1", "n2"), ("n2", "n1"))],
         _at(5, "crash", node="n4"),
@@ -272,7 +272,7 @@ ONE_BEHIND = Case(
 
 BOTH_AT_ONCE = ONE_BEHIND._replace(
     name="both-at-once",
-    shows="n4 and n5 are down; n3 misses x=1, then gets it together with y=2, and answers once for both.",
+    shows="n4 and n5 are down. n3 misses x=1, then gets it together with y=2, and answers once for both.",
     schedule=[
         *ONE_BEHIND.schedule[:5],
         _at(60, "cut", source="n1", target="n3"),
@@ -285,14 +285,14 @@ BOTH_AT_ONCE = ONE_BEHIND._replace(
 
 ONE_OF_FOUR_DOWN = ONE_DOWN._replace(
     name="one-of-four-down",
-    shows="n3 of four servers is down from the start; n1 leads, and a client writes x=1.",
+    shows="One of four servers, n3, is down from the start. A client writes x=1.",
     nodes=4,
-    question="How many of the four servers hold the entry, n1 included? How many does it take?",
+    question="Three of the four servers are running. How many does n1 wait for, including itself?",
 )
 
 OLD_ENTRY_FIRST = Case(
     "old-entry-first",
-    "n1 leads again after a restart, with an entry of its first term before the one it gets now.",
+    "n1 restarts and leads again. Its log holds an entry from its first term, and now it gets a second entry.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -306,12 +306,13 @@ OLD_ENTRY_FIRST = Case(
     until=3_000,
     clients=2,
     catalogue="C14",
-    question="Index 1 is of term 1, index 2 of n1's own term 2. If index 2 is safe, what about index 1?",
+    question="Index 1 is from term 1, and index 2 is from n1's current term. What must happen to both once a majority "
+             "holds index 2?",
 )
 
 LEADER_ALONE = Case(
     "leader-alone",
-    "n1 leads, is cut off, and gets a request; the others elect n2.",
+    "n1 leads, is cut off, and gets a request. The others elect n2.",
     [
         _stands("n1", 10),
         _at(80, "partition", groups=[["n1"]]),
@@ -326,18 +327,18 @@ LEADER_ALONE = Case(
 
 HALF = Case(
     "half",
-    "four servers are split into two halves; n1 and n3 stand for election.",
+    "Four servers are split into two halves. n1 and n3 stand for election.",
     [_at(5, "partition", groups=[["n1", "n2"], ["n3", "n4"]]), _stands("n1", 10), _stands("n3", 10)],
     until=300,
     progress=False,
     nodes=4,
     catalogue="C32",
-    question="How many of the four servers voted for each leader? Is there a server that could have noticed?",
+    question="How many of the four servers voted for each leader? Did the two groups have a server in common?",
 )
 
 FIGURE_8 = Case(
     "figure-8",
-    "Figure 8 of the paper: an entry of an old term reaches three of five servers; then n5 is elected.",
+    "As in Figure 8 of the paper, an entry from an old term reaches three of five servers. Then n5 is elected.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2"]]),
@@ -362,22 +363,25 @@ FIGURE_8 = Case(
     nodes=5,
     clients=2,
     catalogue="C14",
-    question="n1 leads term 3 and calls an entry of term 1 committed. Who can still win without that entry?",
+    question="n1 leads term 3 and commits an entry from term 1. Which server can still win an election without that "
+             "entry?",
 )
 
 FIGURE_8_WIDER = FIGURE_8._replace(
     name="figure-8-wider",
-    shows="Figure 8 with one more copy: an entry of an old term reaches four of five servers; then n5 is elected.",
+    shows="An entry from an old term reaches four of five servers, one more than in Figure 8. Then n5 is elected.",
     schedule=[
         {**action, "groups": [["n1", "n2", "n3", "n4"]]} if action.get("groups") == [["n1", "n2", "n3"]] else action
         for action in FIGURE_8.schedule
     ],
-    question="Four of five hold an entry of term 1. Whose last entry is of a newer term, and who may vote for it?",
+    question="Four of five servers hold an entry from term 1. Which log ends with a newer term, and which servers may "
+             "vote for its owner?",
 )
 
 FIGURE_8_REPAIRED = FIGURE_8._replace(
     name="figure-8-repaired",
-    shows="Figure 8 with an entry of n1's own newer term behind the old one; then n5 stands, and cannot win.",
+    shows="The run begins as in Figure 8, but an entry from n1's current term follows the old one. Then n5 stands for "
+          "election.",
     schedule=[
         *FIGURE_8.schedule[:12],
         _at(290, "request", command="z=3", to="n1", client="c3"),
@@ -390,7 +394,8 @@ FIGURE_8_REPAIRED = FIGURE_8._replace(
 
 FIGURE_8_OWN_ENTRY = FIGURE_8._replace(
     name="figure-8-own-entry",
-    shows="Figure 8, where n1 also holds an entry of its own newer term, which reaches nobody; then n5 is elected.",
+    shows="The run begins as in Figure 8. n1 also has an entry from its current term, which reaches no other server. "
+          "Then n5 is elected.",
     schedule=[
         *FIGURE_8.schedule[:9],
         _at(230, "restart", node="n1"),
@@ -408,12 +413,12 @@ FIGURE_8_OWN_ENTRY = FIGURE_8._replace(
     ],
     until=700,
     clients=3,
-    question="n1 holds an entry of term 3. Who else does, when the entry of term 1 is on three servers?",
+    question="Three servers hold the entry from term 1. How many hold n1's entry from term 3?",
 )
 
 LATE_LEADER = Case(
     "late-leader",
-    "an append of n1's, of term 1, reaches n3 after y=2 was committed there in term 2; then n2 dies.",
+    "An append of n1's, of term 1, reaches n3 after y=2 was committed there in term 2. Then n2 crashes.",
     [
         _at(2, "link", source="n1", target="n3", latency=[170, 170]),
         _stands("n1", 10),
@@ -435,7 +440,7 @@ LATE_LEADER = Case(
 
 EMPTY_APPEND = Case(
     "empty-append",
-    "the append with x=1 is lost; the heartbeats after it arrive; then the leader dies.",
+    "The append with x=1 is lost. The heartbeats after it arrive. Then the leader crashes.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -453,7 +458,7 @@ EMPTY_APPEND = Case(
 
 OLDER_APPEND = Case(
     "older-append",
-    "n2 has acknowledged two entries when an older append, with the first alone, arrives; then the leader dies.",
+    "n2 has acknowledged two entries when an older append, with the first alone, arrives. Then the leader crashes.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -470,12 +475,12 @@ OLDER_APPEND = Case(
     progress=False,
     clients=2,
     catalogue="C12",
-    question="What n2 acknowledged, n1 has committed. Does anything in the late message contradict it?",
+    question="n1 has committed the entries that n2 acknowledged. Does anything in the late message contradict them?",
 )
 
 FIRST_OF_TWO = Case(
     "first-of-two",
-    "n2's answer to the append with x=1 comes when n1 holds y=2 as well, which n2 never gets; then n1 dies.",
+    "n2's answer to the append with x=1 comes when n1 holds y=2 as well, which n2 never gets. Then n1 crashes.",
     [
         _stands("n1", 10),
         _at(50, "link", source="n2", target="n1", latency=[40, 40]),
@@ -496,7 +501,7 @@ FIRST_OF_TWO = Case(
 
 ASKED_TWICE = Case(
     "asked-twice",
-    "x=1 is applied and its answer lost; the leader dies; c2 writes x=2; then c1 asks the new leader for x=1 again.",
+    "x=1 is applied and its answer lost. The leader crashes. c2 writes x=2. Then c1 asks the new leader for x=1 again.",
     [
         _at(55, "cut", source="n1", target="c1"),
         _stands("n1", 10),
@@ -514,7 +519,8 @@ ASKED_TWICE = Case(
 
 REISSUED = Case(
     "reissued",
-    "x=1 stands on two of five when the leader dies; the other of the two wins; c1 hears nothing and asks again.",
+    "Two of five servers hold x=1 when the leader crashes. The other of the two is elected. c1 gets no reply and asks "
+    "again.",
     [
         _stands("n1", 10),
         _at(55, "partition", groups=[["n1", "n2"]]),
@@ -531,7 +537,7 @@ REISSUED = Case(
     nodes=5,
     clients=2,
     catalogue="C16",
-    question="When c1's time is up, where does its first x=1 stand, and what becomes of it?",
+    question="Which logs hold c1's first x=1 when c1 asks again, and what happens to that entry?",
 )
 
 MAJORITY = (CALM, ONE_DOWN, HALF, TWO_OF_FIVE_DOWN, THREE_OF_SEVEN_DOWN)

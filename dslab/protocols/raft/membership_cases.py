@@ -11,7 +11,7 @@ FIVE = "members=n1 n2 n3 n4 n5"
 
 GROWS = Case(
     "grows",
-    "n1 leads three servers; a client asks for five; then it writes x=1.",
+    "n1 leads three servers. A client asks for five. Then it writes x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command=FIVE, to="n1"),
@@ -24,7 +24,7 @@ GROWS = Case(
 
 TWO_MAJORITIES = Case(
     "two-majorities",
-    "n3 leads and is asked for five servers when n1 and n2, who have not heard of it, are cut off; n1 stands.",
+    "n3 leads and is asked for five servers when n1 and n2, who have not heard of it, are cut off. n1 stands.",
     [
         _stands("n3", 10),
         _at(95, "partition", groups=[["n1", "n2"], ["n3", "n4", "n5"]]),
@@ -41,7 +41,7 @@ TWO_MAJORITIES = Case(
 
 LEADER_LEAVES = Case(
     "leader-leaves",
-    "n1 leads n1, n2 and n3, and is asked for n2, n3 and n4; then a client writes x=1.",
+    "n1 leads n1, n2 and n3, and is asked for n2, n3 and n4. Then a client writes x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command="members=n2 n3 n4", to="n1"),
@@ -54,7 +54,7 @@ LEADER_LEAVES = Case(
 
 LEADER_DIES_BETWEEN = Case(
     "leader-dies-between",
-    "n1 leads a change to five servers and dies when C_old,new is committed and C_new is not.",
+    "n1 leads a change to five servers and crashes when C_old,new is committed and C_new is not.",
     [
         _stands("n1", 10),
         _at(200, "request", command=FIVE, to="n1"),
@@ -67,7 +67,7 @@ LEADER_DIES_BETWEEN = Case(
 
 REMOVED_RETURNS = Case(
     "removed-returns",
-    "n3 is removed while it is cut off, so it does not know; its term grows; then it can be heard again.",
+    "n3 is removed while it is cut off, so it does not know. Its term grows. Then it can be heard again.",
     [
         _stands("n1", 10),
         _at(150, "partition", groups=[["n3"]]),

@@ -85,7 +85,7 @@ class Server(Attentive):
 
 @title("A followed leader stays")
 def leader_stays(world):
-    """While a majority follows a leader, nobody starts an election."""
+    """While a majority follows a leader, no server starts an election."""
     server = world.changed
     if server is None or not hasattr(server, "role"):
         return None

@@ -45,7 +45,7 @@ def leader_append_only(world):
 
 @title("Logs match")
 def log_matching(world):
-    """Logs that agree on the term of an entry agree on everything up to it."""
+    """If two logs have an entry with the same index and term, they are equal up to that entry."""
     server = world.changed
     if server is None or not hasattr(server, "log") or world.memory.get(server.id) is server.log:
         return None
@@ -68,7 +68,7 @@ def log_matching(world):
 
 @title("Commits are kept")
 def leader_completeness(world):
-    """An entry committed in a term stands in the log of every leader of a later term."""
+    """Once an entry is committed, the leader of every later term has it in its log."""
     server = world.changed
     if server is None or not hasattr(server, "commit_index"):
         return None
@@ -112,7 +112,7 @@ def state_machine_safety(world):
 
 @title("Commands take effect once")
 def takes_effect_once(world):
-    """A server's store is what its committed commands make of it, each taken once."""
+    """A server's store is the result of running each of its committed commands once."""
     server = world.changed
     if server is None or not hasattr(server, "store"):
         return None
@@ -137,7 +137,7 @@ def takes_effect_once(world):
 
 @title("Answers are true")
 def answers_are_true(world):
-    """A client is told that its write is done only when this very write is committed."""
+    """A client is told that its write is done only after that write is committed."""
     node = world.changed
     if node is None:
         return None
@@ -159,7 +159,7 @@ def answers_are_true(world):
 
 @title("A leader")
 def has_leader(world):
-    """A server that is running leads."""
+    """A running server is the leader."""
     return any(s.status == "up" and getattr(s, "role", None) == "leader" for s in world.servers)
 
 

@@ -117,7 +117,7 @@ class Server(Opening):
 
 @title("Reads are fresh")
 def reads_are_fresh(world):
-    """A read that a server answers from its store sees all that was committed when the client asked."""
+    """A read sees every write that was committed before the client asked."""
     node = world.changed
     if node is None:
         return None

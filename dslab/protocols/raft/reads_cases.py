@@ -9,7 +9,7 @@ from .cases import _stands
 
 NOT_YET_KNOWN = Case(
     "not-yet-known",
-    "x=1 is acknowledged; n2 holds it and does not know that it is committed; n2 wins, and c2 reads x there.",
+    "x=1 is acknowledged. n2 holds it and does not know that it is committed. n2 wins, and c2 reads x there.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=0", to="n1"),
@@ -26,7 +26,7 @@ NOT_YET_KNOWN = Case(
 
 TWO_TRUTHS = NOT_YET_KNOWN._replace(
     name="two-truths",
-    shows="the same; then n2 writes x=2, and c4 reads x at n1, which nobody has told that it leads no more.",
+    shows="n2 takes over from n1 and writes x=2. Then c4 reads x at n1, which still believes that it leads.",
     schedule=[
         *NOT_YET_KNOWN.schedule,
         _at(400, "request", command="x=2", to="n2", client="c3"),
@@ -39,7 +39,7 @@ TWO_TRUTHS = NOT_YET_KNOWN._replace(
 
 PAUSED_LEADER = Case(
     "paused-leader",
-    "n1 leads, is cut off and paused for two seconds; the others write x=2; then c3 reads x at n1.",
+    "n1 leads, is cut off and paused for two seconds. The others write x=2. Then c3 reads x at n1.",
     [
         _stands("n1", 151),
         _at(300, "request", command="x=1", to="n1"),
@@ -52,12 +52,12 @@ PAUSED_LEADER = Case(
     until=4_000,
     clients=3,
     seed=1,
-    question="n1 wakes up with a lease and a question. What tells it that the lease is over?",
+    question="n1 wakes up and gets a read. How can it tell that its lease has ended?",
 )
 
 STOPPED_CLOCK = PAUSED_LEADER._replace(
     name="stopped-clock",
-    shows="the same, and n1's clock stood still while it was paused, as that of a suspended virtual machine.",
+    shows="The leader n1 is cut off and paused, and its clock stops too. The others write x=2. Then c3 reads x at n1.",
     schedule=[*PAUSED_LEADER.schedule[:-1], _at(2_499, "skew", node="n1", offset=-2_000), PAUSED_LEADER.schedule[-1]],
     question="How long is n1's lease by its own clock, and by the clock on the wall?",
 )

@@ -45,6 +45,7 @@ class Skeleton(Node):
     """A Raft server without its decisions: by itself it stands for nothing, stores nothing and forgets everything."""
 
     shows = (*raft.Server.shows, "ran", "heard")
+    private = ("ran", "heard")
     shown_as = ("election", "log")
     election_timeout, heartbeat = raft.ELECTION_TIMEOUT, raft.HEARTBEAT
 
@@ -257,6 +258,7 @@ class Customer(Client):
     """A client that shows the number and the result of what it was told last."""
 
     shows = (*Client.shows, "told")
+    private = ("told",)
 
     def on_start(self):
         super().on_start()

@@ -26,27 +26,26 @@ from .cases import (
 
 WHO_LEADS = CALM._replace(
     name="who-leads",
-    shows="nothing fails; a client asks who leads.",
-    question="What does a server do when its election timer runs out, and what does it need to lead?",
+    shows="Nothing fails. A client asks who leads.",
 )
 
 BOTH_STAND = TWO_CANDIDATES._replace(
     name="both-stand",
-    question="n1 and n2 are candidates of the same term. Whom has each of them voted for?",
+    question="n1 and n2 are candidates in the same term. Which votes does each get, and what should the loser do?",
 )
 
 REFUSED = Case(
     "refused",
-    "n2 has voted for n1 when n3 stands in the same term; both others refuse.",
+    "n2 has voted for n1 when n3 stands in the same term. Both others refuse.",
     [_at(2, "cut", source="n1", target="n3"), _stands("n1", 10), _stands("n3", 11)],
     until=200,
     progress=False,
-    question="n3 has three answers, its own among them. What do they say?",
+    question="n3 has three answers, including its own. How many of them are votes for n3?",
 )
 
 OLD_VOTE = Case(
     "old-vote",
-    "n3's vote for n1 is slow; meanwhile n1 stands again, and n3 votes for n2 in that new term.",
+    "n3's vote for n1 is slow. Meanwhile n1 stands again, and n3 votes for n2 in that new term.",
     [
         _at(2, "link", source="n3", target="n1", latency=[80, 80]),
         _at(2, "cut", source="n1", target="n2"),
@@ -60,12 +59,12 @@ OLD_VOTE = Case(
     until=300,
     progress=False,
     catalogue="C4",
-    question="n1 gets a vote while it stands in term 2. For which term was it given?",
+    question="n1 gets a vote while it is a candidate in term 2. In which term was that vote given?",
 )
 
 OLD_LEADER = Case(
     "old-leader",
-    "n1 leads term 1 and is cut off; n2 wins term 2; then a late heartbeat of n1's arrives.",
+    "n1 leads term 1 and is cut off. n2 wins term 2. Then a late heartbeat of n1's arrives.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -76,12 +75,12 @@ OLD_LEADER = Case(
     until=400,
     progress=False,
     catalogue="C4",
-    question="n3 has followed n2 in term 2 and hears from n1, of term 1. What does the term tell it?",
+    question="n3 follows n2 in term 2 and gets a heartbeat from term 1. What does that term tell it about the sender?",
 )
 
 SPLIT_VOTE = Case(
     "split-vote",
-    "all four servers stand at the same moment, so nobody has three votes.",
+    "All four servers stand for election at the same moment, so none of them gets three votes.",
     [
         *[_stands(f"n{i}", 10) for i in range(1, 5)],
         _at(600, "request", command="x=1", to="n1"),
@@ -89,14 +88,14 @@ SPLIT_VOTE = Case(
     until=4_000,
     nodes=4,
     catalogue="C10",
-    question="Every server has voted for itself. Who will do something next, and when?",
+    question="Every server has voted for itself. What starts the next election?",
 )
 
 ANOTHER_TERM = LEADER_DIES._replace(name="another-term")
 
 TWO_TERMS_OF_VOTES = Case(
     "two-terms-of-votes",
-    "n1 gets n2's vote in term 1 and n3's in term 2; n5 stands in term 2 as well, with n2 and n4.",
+    "n1 gets n2's vote in term 1 and n3's vote in term 2. n5 also stands in term 2, and gets the votes of n2 and n4.",
     [
         _at(2, "partition", groups=[["n1", "n2"]]),
         _stands("n1", 10),
@@ -109,12 +108,12 @@ TWO_TERMS_OF_VOTES = Case(
     progress=False,
     nodes=5,
     catalogue="C4",
-    question="n1 has heard yes from n2 and from n3. In how many terms, and how many votes is that in the last one?",
+    question="n2 and n3 have both voted for n1. How many of these votes count in term 2?",
 )
 
 COUNTED_AGAIN = Case(
     "counted-again",
-    "n1 wins with the first vote that comes; the other one, and copies of both, come later.",
+    "n1 wins with the first vote that arrives. The other vote and copies of both arrive later.",
     [*[_at(2, "link", source=voter, target="n1", duplicate=1) for voter in ("n2", "n3")], _stands("n1", 10)],
     until=100,
     progress=False,
@@ -124,7 +123,7 @@ COUNTED_AGAIN = Case(
 
 IN_PEACE = Case(
     "in-peace",
-    "n1 leads and its heartbeats arrive; a client that can reach n1 only asks for a second who leads.",
+    "n1 leads, and its heartbeats arrive. A client that can reach only n1 keeps asking who leads.",
     [
         *[_at(2, "cut", source="c1", target=other) for other in ("n2", "n3")],
         _stands("n1", 10),
@@ -132,12 +131,12 @@ IN_PEACE = Case(
     ],
     until=1_700,
     catalogue="C10",
-    question="n2 hears from its leader every 75 ms. What keeps it from standing for election?",
+    question="n2 hears from its leader every 75 ms. What should stop it from starting an election?",
 )
 
 FAR_AHEAD = Case(
     "far-ahead",
-    "n2 is in term 20 and its clock is slow; n1 is down; n3, in an early term, must win.",
+    "n1 is down. n2 is many terms ahead and has a slow clock, so n3 has to win the election.",
     [
         _at(2, "partition", groups=[["n2"]]),
         _at(3, "skew", node="n2", rate=0.05),
@@ -148,12 +147,12 @@ FAR_AHEAD = Case(
     ],
     until=1_500,
     catalogue="C4",
-    question="n3 asks n2 in a term that n2 left long ago. How does n3 get to know which term it must pass?",
+    question="n3 asks for a vote in a term that n2 left long ago. How does n3 learn the current term?",
 )
 
 SAID_TWICE = Case(
     "said-twice",
-    "n1 can reach n2 only, whose vote arrives twice; n3 stands in the same term, with n4 and n5.",
+    "n1 can reach only n2, whose vote arrives twice. n3 stands in the same term and gets the votes of n4 and n5.",
     [
         _at(2, "partition", groups=[["n1", "n2"]]),
         _at(2, "link", source="n2", target="n1", duplicate=1),
@@ -164,12 +163,12 @@ SAID_TWICE = Case(
     progress=False,
     nodes=5,
     catalogue="C32",
-    question="n1 has heard yes twice. How many servers said it?",
+    question="n1 has received two votes. How many different servers sent them?",
 )
 
 TWO_OF_FIVE_ARE_DOWN = Case(
     "two-of-five-are-down",
-    "n4 and n5 of five servers are down; a client asks who leads.",
+    "Two of five servers, n4 and n5, are down. A client asks who leads.",
     [
         _at(5, "crash", node="n4"),
         _at(5, "crash", node="n5"),
@@ -183,7 +182,7 @@ TWO_OF_FIVE_ARE_DOWN = Case(
 
 ONE_REFUSES = Case(
     "one-refuses",
-    "n1 and n5 stand together; n5's no reaches n1 before all others have said yes.",
+    "n1 and n5 stand for election at the same time. n5's refusal reaches n1 before the votes of the others.",
     [
         *[_at(2, "link", source=a, target=b, latency=[5, 5]) for a, b in (("n1", "n5"), ("n5", "n1"))],
         *[_at(2, "cut", source="n5", target=other) for other in ("n2", "n3", "n4")],
@@ -194,12 +193,12 @@ ONE_REFUSES = Case(
     until=145,
     nodes=5,
     catalogue="C10",
-    question="One of five has said no. What can the other four still make of n1?",
+    question="One of the five servers has refused. Can n1 still win?",
 )
 
 OLD_HEARTBEATS = Case(
     "old-heartbeats",
-    "n1 leads term 1, hears nobody and goes on sending; n2 and n3 are in term 2, without a leader.",
+    "n1 leads term 1. It receives no messages but keeps sending. n2 and n3 are in term 2 and have no leader.",
     [
         _stands("n1", 10),
         _at(60, "cut", source="n2", target="n1"),
@@ -212,12 +211,13 @@ OLD_HEARTBEATS = Case(
     ],
     until=2_000,
     catalogue="C6",
-    question="n2 and n3 hear from n1 every 75 ms. Is it the leader of their term, and should that keep them quiet?",
+    question="n2 and n3 get a heartbeat from an old term every 75 ms. Should that stop them from starting an election?",
 )
 
 LATE_CANDIDATE = Case(
     "late-candidate",
-    "n1 and n2 stand together; n3 votes for n1 and hears its heartbeat; then n2's request arrives.",
+    "n1 and n2 stand for election at the same time. n3 votes for n1 and hears its heartbeat. Then n2's request "
+    "arrives.",
     [
         _at(2, "cut", source="n1", target="n2"),
         _at(2, "link", source="n2", target="n3", latency=[70, 70]),
@@ -235,7 +235,8 @@ def _two_logs(name: str, candidate: str, voter: str, catalogue: str) -> Case:
     """A candidate asks a voter; both are handed a log first, written as the terms of its entries."""
     return Case(
         name,
-        f"the entries of n1 have the terms {candidate}, and those of n2 the terms {voter}; n1 stands for election.",
+        f"The entries in n1's log have the terms {candidate}, and those in n2's log have the terms {voter}. n1 stands "
+        "for election.",
         [
             _at(2, "partition", groups=[["n3"]]),
             _at(2, "request", command=f"log {candidate}", to="n1"),
@@ -262,7 +263,7 @@ TWO_LOGS = (
 
 REQUESTS_OUT_OF_ORDER = Case(
     "requests-out-of-order",
-    "n1's request of term 2 reaches n2 twice; its request of term 1 arrives after that.",
+    "n1's request of term 2 reaches n2 twice. Its request of term 1 arrives after that.",
     [
         _at(2, "partition", groups=[["n3"]]),
         _at(2, "cut", source="n2", target="n1"),
@@ -284,12 +285,12 @@ LEADER_VOTES = Case(
     until=110,
     progress=False,
     catalogue="C5",
-    question="n1 leads term 1 and is asked in term 2. What is it in term 2?",
+    question="n1 leads term 1 and gets a request from term 2. What is its role in term 2?",
 )
 
 KEEPS_ASKING = Case(
     "keeps-asking",
-    "n1 is down; n3 has an empty log and a clock that runs three times too fast; only n2 holds an entry.",
+    "n1 is down. n3 has an empty log and a clock that runs three times too fast. Only n2 holds an entry.",
     [
         _at(2, "crash", node="n1"),
         _at(2, "request", command="log 1", to="n2"),
@@ -299,7 +300,7 @@ KEEPS_ASKING = Case(
     ],
     until=2_500,
     catalogue="C6",
-    question="n2 could win, n3 cannot. What keeps n2 from ever standing for election?",
+    question="n2 could win an election, but n3 cannot. Why does n2's election timer never run out?",
 )
 
 ELECTION = (
@@ -327,7 +328,7 @@ ELECTION = (
 
 LEFT_BEHIND = Case(
     "left-behind",
-    "n3 misses an entry; then the leader dies, and n2 has nobody but n3.",
+    "n3 misses an entry. Then the leader crashes, and n2 needs n3 for a majority.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -339,12 +340,12 @@ LEFT_BEHIND = Case(
         _at(300, "request", command="y=2", to="n2"),
     ],
     until=4_000,
-    question="n2 sends the entry after index 1 first. What does n3 lack, and how does n2 get to know?",
+    question="n2 first sends the entry after index 1. How does it find out that n3 lacks an earlier entry?",
 )
 
 LATE_APPEND = Case(
     "late-append",
-    "two appends are under way to n2, and the older and shorter one comes last.",
+    "Two appends are on their way to n2. The older one has fewer entries and arrives last.",
     [
         _stands("n1", 10),
         _at(60, "link", source="n1", target="n2", latency=[60, 60]),
@@ -357,12 +358,12 @@ LATE_APPEND = Case(
     progress=False,
     clients=3,
     catalogue="C12",
-    question="n2 has told n1 what it holds, and then gets an older message with less. Which entries may go?",
+    question="n2 has confirmed its entries, and then gets an older message with fewer of them. May it delete any?",
 )
 
 ONLY_HEARTBEATS = Case(
     "only-heartbeats",
-    "n3 misses an entry, then hears the heartbeats of the next leader, which carry none.",
+    "n3 misses an entry. Then it gets heartbeats, which carry no entries.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -374,7 +375,7 @@ ONLY_HEARTBEATS = Case(
     until=600,
     progress=False,
     catalogue="C11",
-    question="n2's heartbeat says which entry stands before its end. Does n3 hold that entry?",
+    question="A heartbeat names an entry by prev_index and prev_term. Does n3 hold that entry?",
 )
 
 NOT_RECEIVED = Case(
@@ -389,7 +390,7 @@ NOT_RECEIVED = Case(
 
 TWO_IN_FLIGHT = Case(
     "two-in-flight",
-    "a second request comes while the answers to the first are under way; then the link to n2 is cut.",
+    "A second request comes while the answers to the first are under way. Then the link to n2 is cut.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -400,17 +401,17 @@ TWO_IN_FLIGHT = Case(
     progress=False,
     clients=2,
     catalogue="C18",
-    question="n2 answers an append with one entry; n1's own log has two by now. What does the answer prove?",
+    question="n2 confirms an append with one entry, but n1's log has two by now. What does the reply prove?",
 )
 
 TWO_HISTORIES = LONG_LOG._replace(
     name="two-histories",
-    question="n1 and n3 both have an entry at index 1. What must be equal before n3's next entry may stand after it?",
+    question="n1 and n3 both have an entry at index 1. What must n1 compare before it accepts the entries that follow?",
 )
 
 NOT_ASKED_AGAIN = Case(
     "not-asked-again",
-    "n3 misses x=1 and the first heartbeat of n2, the next leader; then it gets y=2, alone.",
+    "n3 misses x=1 and the first heartbeat of n2, the next leader. Then it gets y=2, alone.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -426,12 +427,12 @@ NOT_ASKED_AGAIN = Case(
     ],
     until=480,
     catalogue="C17",
-    question="n3 says no to y=2, and no client asks for anything more. What makes n2 send again?",
+    question="n3 refuses y=2, and no further request arrives. What makes n2 send again?",
 )
 
 ANSWER_OF_TERM_1 = Case(
     "answer-of-term-1",
-    "n2's answer to n1's append of term 1 is slow; y=2 of term 2 takes the place of what n2 held; n1 leads term 3.",
+    "n2's reply to an append from term 1 is slow. In term 2, y=2 replaces n2's entries. Then n1 leads term 3.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2"]]),
@@ -451,12 +452,12 @@ ANSWER_OF_TERM_1 = Case(
     nodes=5,
     clients=4,
     catalogue="C18",
-    question="n1 leads term 3 and is told by n2, in term 1, that index 2 is there. What has become of it since?",
+    question="What should happen to n2's old entries in term 2, and what does its reply from term 1 still prove?",
 )
 
 SAME_WISH = Case(
     "same-wish",
-    "n1, cut off, holds c1's x=1 of term 1; c2 wants x=1 as well, and n2 writes it down in term 2.",
+    "n1 is cut off and holds c1's x=1 from term 1. c2 also writes x=1, and n2 appends that in term 2.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -474,7 +475,7 @@ SAME_WISH = Case(
 
 IN_THE_WAY = Case(
     "in-the-way",
-    "n1 alone holds x=1 of term 1; n2 leads term 2; then n3 dies, and n2 has nobody but n1.",
+    "Only n1 holds x=1 from term 1. n2 leads term 2. Then n3 crashes, and n2 needs n1 for a majority.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -487,12 +488,13 @@ IN_THE_WAY = Case(
     until=3_000,
     clients=2,
     catalogue="C12",
-    question="n2's append begins where n1 has an entry of its own. Does it fit there, and what becomes of that entry?",
+    question="n2 sends entries for an index where n1 has a different one. What must n1's log hold afterwards?",
 )
 
 BETWEEN_HEARTBEATS = Case(
     "between-heartbeats",
-    "n1 leads and sends a heartbeat every 75 ms; two clients ask just after one, and the run ends before the next.",
+    "n1 leads and sends a heartbeat every 75 ms. Two clients write just after a heartbeat, and the run ends before the "
+    "next one.",
     [
         *[_at(2, "link", source=a, target=b, latency=[5, 5])
           for other in ("n2", "n3", "c1", "c2") for a, b in (("n1", other), (other, "n1"))],
@@ -503,12 +505,12 @@ BETWEEN_HEARTBEATS = Case(
     until=165,
     clients=2,
     catalogue="C17",
-    question="Nothing is slow here. What did n1 wait for before it had an answer, and for whom?",
+    question="No message is slow or lost. What is n1 still waiting for when the run ends?",
 )
 
 LOST_ONCE = Case(
     "lost-once",
-    "n1 leads; the appends with x=1 are lost; heartbeats go on; the client does not ask again before the end.",
+    "n1 leads. The appends with x=1 are lost. Heartbeats go on. The client does not ask again before the end.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "c1"]]),
@@ -517,12 +519,12 @@ LOST_ONCE = Case(
     ],
     until=355,
     catalogue="C17",
-    question="n2 and n3 answer the heartbeats. What do they lack, and from what can n1 know it?",
+    question="n2 and n3 answer the heartbeats but lack x=1. How can n1 notice that?",
 )
 
 TERM_20 = Case(
     "term-20",
-    "n1 leads term 1 and needs n3, which is in term 20 and has a slow clock; n2 is down.",
+    "n1 leads term 1, and n2 is down. n1 needs n3, which is many terms ahead and has a slow clock.",
     [
         _at(2, "partition", groups=[["n3"]]),
         _at(3, "skew", node="n3", rate=0.05),
@@ -534,12 +536,12 @@ TERM_20 = Case(
     ],
     until=2_500,
     catalogue="C4",
-    question="n3 says no to n1's appends, and names a term. What is n1 in that term?",
+    question="n3 refuses n1's appends and names a newer term. What is n1's role in that term?",
 )
 
 TWO_WRONG_ENTRIES = Case(
     "two-wrong-entries",
-    "n1 alone holds a=1 and b=2 of term 1; n2 commits c=3 and d=4 in term 2; n3, with both, leads term 3.",
+    "n1 alone holds a=1 and b=2 of term 1. n2 commits c=3 and d=4 in term 2. n3, with both, leads term 3.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -556,12 +558,12 @@ TWO_WRONG_ENTRIES = Case(
     progress=False,
     clients=4,
     catalogue="C11",
-    question="n1 says no to n3's first append. What does its answer prove about the entries before?",
+    question="n1 refuses an append. Does that prove anything about the entries that it holds?",
 )
 
 FIVE_SERVERS = Case(
     "five-servers",
-    "n1 leads five servers and can reach n2 only; a client asks it to write.",
+    "n1 leads five servers and can reach only n2. A client asks it to write.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2", "c1"]]),
@@ -593,7 +595,7 @@ REFUSED_TWICE = Case(
 
 LATE_REFUSAL = REFUSED_TWICE._replace(
     name="late-refusal",
-    shows="n3 lacks an entry of n2, the new leader; its first refusal arrives after it has caught up.",
+    shows="n3 lacks an entry of n2, the new leader. Its first refusal arrives after it has caught up.",
     schedule=[
         *REFUSED_TWICE.schedule[:3],
         _at(145, "cut", source="n1", target="n3"),
@@ -625,7 +627,7 @@ OVERTAKEN_REPLY = Case(
 
 NEWER_AND_WRONG = Case(
     "newer-and-wrong",
-    "n1 alone holds x=1 of term 1, and n2 alone holds y=2 of term 2; n1 wins a later term and reaches n2 again.",
+    "n1 alone holds x=1 of term 1, and n2 alone holds y=2 of term 2. n1 wins a later term and reaches n2 again.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -669,7 +671,7 @@ REPLICATION = (
 
 STALE_TAIL = Case(
     "stale-tail",
-    "n1 holds an entry of its own term 1 at index 1 that nobody else has; n2 commits another one there.",
+    "Only n1 holds its entry from term 1 at index 1. n2 commits a different entry at that index.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -685,12 +687,12 @@ STALE_TAIL = Case(
     progress=False,
     clients=4,
     catalogue="C13",
-    question="n2 tells n1 how far is committed. Up to which index does that message prove that n1's log is n2's?",
+    question="n2 sends its commit index to n1. Up to which index does this message prove that their logs are equal?",
 )
 
 OTHER_COMMAND = Case(
     "other-command",
-    "n1 has c1's request at index 1 and is cut off; n2 commits c2's at that index.",
+    "n1 has c1's request at index 1 and is cut off. n2 commits c2's at that index.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1"]]),
@@ -718,7 +720,7 @@ TOLD_TOO_EARLY = Case(
 
 HEIR = Case(
     "heir",
-    "n1 commits x=1 and dies before anybody hears of it; n2 wins, and gets another request.",
+    "n1 commits x=1 and crashes before the others hear of the commit. n2 is elected and gets another request.",
     [
         _stands("n1", 10),
         _at(50, "request", command="x=1", to="n1"),
@@ -729,20 +731,20 @@ HEIR = Case(
     until=3_000,
     clients=2,
     catalogue="C15",
-    question="n2 holds x=1 and never heard that it is committed. May it go?",
+    question="n2 holds x=1 but never heard that it is committed. May n2 delete it?",
 )
 
 HEIR_ANSWERS = HEIR._replace(
     name="heir-answers",
-    shows="n1 commits x=1 and dies before it answers; n2 wins and commits y=2; c1 does not ask again by the end.",
+    shows="n1 commits x=1 and crashes before it answers. n2 wins and commits y=2. c1 does not ask again by the end.",
     schedule=[HEIR.schedule[0], _at(45, "cut", source="n1", target="c1"), *HEIR.schedule[1:]],
     until=340,
-    question="n2 applies x=1, which n1 had taken in. Who can still answer c1?",
+    question="c1 sent x=1 to n1, which has crashed. Which server can still reply to c1?",
 )
 
 FIGURE_8_CUT = Case(
     "figure-8-cut",
-    "Figure 8 of the paper, with links that fail in place of servers; n5 stands last.",
+    "The run follows Figure 8 of the paper, but links fail instead of servers. At the end, n5 stands for election.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2"]]),
@@ -761,19 +763,23 @@ FIGURE_8_CUT = Case(
     nodes=5,
     clients=2,
     catalogue="C14",
-    question="n1 leads term 3 and calls an entry of term 1 committed. Who can still win without that entry?",
+    question="n1 leads term 3 and commits an entry from term 1. Which server can still win an election without that "
+             "entry?",
 )
 
 FIGURE_8_CUT_WIDER = FIGURE_8_CUT._replace(
     name="figure-8-cut-wider",
-    shows="Figure 8 with one more copy: an entry of an old term reaches four of five servers; n5 stands last.",
+    shows="An entry from an old term reaches four of five servers, one more than in Figure 8. Then n5 stands for "
+          "election.",
     schedule=[*FIGURE_8_CUT.schedule[:5], _at(170, "partition", groups=[["n5"]]), *FIGURE_8_CUT.schedule[6:]],
-    question="Four of five hold an entry of term 1. Whose last entry is of a newer term, and who may vote for it?",
+    question="Four of five servers hold an entry from term 1. Which log ends with a newer term, and which servers may "
+             "vote for its owner?",
 )
 
 FIGURE_8_CUT_OWN_ENTRY = Case(
     "figure-8-cut-own-entry",
-    "the same, where n1 also holds an entry of its own newer term, which reaches nobody; n5 stands last.",
+    "The run begins as in Figure 8. n1 also has an entry from its current term, which reaches no other server. Then n5 "
+    "stands for election.",
     [
         *FIGURE_8_CUT.schedule[:5],
         _at(170, "heal"),
@@ -794,7 +800,7 @@ FIGURE_8_CUT_OWN_ENTRY = Case(
     nodes=5,
     clients=3,
     catalogue="C14",
-    question="n1 holds an entry of term 3. Who else does, when the entry of term 1 is on three servers?",
+    question="Three servers hold the entry from term 1. How many hold n1's entry from term 3?",
 )
 
 READ = Case(
@@ -807,7 +813,7 @@ READ = Case(
 
 ONE_IS_HEARD = Case(
     "one-is-heard",
-    "n1 leads four servers; nothing that n2, n3 and n4 send reaches the client.",
+    "n1 leads four servers. Nothing that n2, n3 and n4 send reaches the client.",
     [
         *[_at(2, "cut", source=f"n{i}", target="c1") for i in (2, 3, 4)],
         _stands("n1", 10),
@@ -816,7 +822,7 @@ ONE_IS_HEARD = Case(
     until=1_500,
     nodes=4,
     catalogue="C15",
-    question="n1 has applied the entry, and later the others do. Whom can the client hear?",
+    question="All four servers apply the entry. Which of them can reach the client with a reply?",
 )
 
 COMMITMENT = (CALM, FIGURE_8_CUT, FIGURE_8_CUT_OWN_ENTRY, TOLD_TOO_EARLY, HEIR, OTHER_COMMAND, STALE_TAIL, LEFT_BEHIND,
@@ -824,7 +830,7 @@ COMMITMENT = (CALM, FIGURE_8_CUT, FIGURE_8_CUT_OWN_ENTRY, TOLD_TOO_EARLY, HEIR, 
 
 EVERYBODY_RESTARTS = Case(
     "everybody-restarts",
-    "x=1 is committed; then all servers lose their power and come back.",
+    "x=1 is committed. Then all servers crash and restart.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -834,12 +840,12 @@ EVERYBODY_RESTARTS = Case(
         _at(300, "request", command="y=2", to="n2"),
     ],
     until=3_000,
-    question="A majority held x=1. Where does it stand after the restart?",
+    question="What is left of x=1 after the restart, and how does it get back into each store?",
 )
 
 REPLAY = Case(
     "replay",
-    "x=1 is applied everywhere; n2 restarts and hears from the leader again.",
+    "x=1 is applied everywhere. n2 restarts and hears from the leader again.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -854,7 +860,7 @@ REPLAY = Case(
 
 LOST_ANSWER = Case(
     "lost-answer",
-    "x=1 is applied, the leader dies before the client hears of it, and the client asks the next one again.",
+    "x=1 is applied, the leader crashes before the client hears of it, and the client asks the next one again.",
     [
         _stands("n1", 10),
         _at(60, "cut", source="n1", target="c1"),
@@ -865,12 +871,13 @@ LOST_ANSWER = Case(
     ],
     until=2_000,
     catalogue="C23",
-    question="The request stands in the log twice. Who knows, at n3, that it has run already?",
+    question="The request is in the log twice. How can a server know that it has already run, and what should it "
+             "reply?",
 )
 
 SAME_NUMBER = Case(
     "same-number",
-    "c1 writes x=1, c2 writes y=2; each is the first request of its client.",
+    "c1 writes x=1, c2 writes y=2. Each is the first request of its client.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -884,7 +891,7 @@ SAME_NUMBER = Case(
 
 SAME_COMMAND = Case(
     "same-command",
-    "c1 writes x=1, c2 writes x=2, c1 writes x=1 once more because it wants so, and c2 reads x.",
+    "c1 writes x=1, and c2 writes x=2. Then c1 writes x=1 in a new request, and c2 reads x.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -895,17 +902,17 @@ SAME_COMMAND = Case(
     until=500,
     clients=2,
     catalogue="C16",
-    question="c1 asks for x=1 twice, under two numbers. How often is it to run?",
+    question="c1 sends x=1 twice, with different request numbers. How often should it run?",
 )
 
 TOLD_THE_SAME = ASKED_TWICE._replace(
     name="told-the-same",
-    question="c1's x=1 gave 1, which c1 never heard. c1 asks again when x is 2 by now. What is the answer?",
+    question="c1's x=1 returned 1, but the reply was lost. When c1 asks again, x is 2. Which result should c1 get?",
 )
 
 LATE_REQUEST = Case(
     "late-request",
-    "c1's x=1 is slow; c1 asks again, is answered and writes x=2; then the slow one arrives.",
+    "c1's x=1 is slow. c1 asks again, is answered and writes x=2. Then the slow one arrives.",
     [
         _stands("n1", 10),
         _at(60, "link", source="c1", target="n1", latency=[500, 500]),
@@ -915,12 +922,13 @@ LATE_REQUEST = Case(
     ],
     until=800,
     catalogue="C16",
-    question="Request 1 stands in the log before request 2 and behind it. How does n1 know that the last one is old?",
+    question="Request 1 is in the log both before and after request 2. How can n1 tell that the last entry is an old "
+             "request?",
 )
 
 READ_AFTER = Case(
     "read-after",
-    "x=1 is applied everywhere; all servers restart; then c2 reads x.",
+    "x=1 is applied everywhere. All servers restart. Then c2 reads x.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -932,12 +940,13 @@ READ_AFTER = Case(
     until=3_000,
     clients=2,
     catalogue="C21",
-    question="All logs hold x=1, and no store does. What may a server not remember, so that it fills its store again?",
+    question="After the restart, all logs hold x=1, but the stores are empty. What must a server forget so that it "
+             "fills its store again?",
 )
 
 BACK_AT_ONCE = Case(
     "back-at-once",
-    "the leader loses its power, is back at once, and a client asks it for more.",
+    "The leader crashes and restarts at once. Then a client sends it another request.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),
@@ -947,7 +956,7 @@ BACK_AT_ONCE = Case(
     ],
     until=3_000,
     catalogue="C3",
-    question="n1 led before it lost its power. Who has told it since that it still leads?",
+    question="n1 led before it crashed. Can it know that it still leads?",
 )
 
 RESTART = (

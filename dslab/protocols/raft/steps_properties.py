@@ -9,22 +9,23 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Violation, title, violation
+from dslab.sim.wording import listed
 
 
 @title("Who votes waits")
 def who_votes_waits(world):
-    """A server that gives its vote waits for a whole time-out before it stands for election itself (Figure 2)."""
+    """A server that grants a vote waits for a whole election timeout before it becomes a candidate (Figure 2)."""
     server = world.changed
     if server is None or getattr(server, "hasty_vote", None) is None:
         return None
     candidate, term = server.hasty_vote
-    return violation(f"{server.id} gives {candidate} its vote in term {term}, and its own time-out runs on",
+    return violation(f"{server.id} votes for {candidate} in term {term}, but its old election timer keeps running",
                      nodes=[server.id], expected="a whole time-out from now on", found="what was left of the old one")
 
 
 @title("What is safe is committed")
 def commits_what_is_safe(world):
-    """A leader's commit index is no lower than what its match_index proves to be safe for ever."""
+    """A leader commits an entry as soon as its match_index proves that the entry is safe."""
     server = world.changed
     if server is None or getattr(server, "role", None) != "leader":
         return None
@@ -33,8 +34,8 @@ def commits_what_is_safe(world):
     if index <= server.commit_index or server.log[index - 1].term != server.term:
         return None
     holders = [server.id, *[peer for peer, match in server.match_index.items() if match >= index]]
-    return violation(f"{server.id} leads term {server.term}, has proof that {', '.join(holders)} hold its index "
-                     f"{index} of this term, and calls no more than index {server.commit_index} committed",
+    return violation(f"{server.id} leads term {server.term} and knows that {listed(holders)} hold index {index} "
+                     f"from this term. But its commit index is only {server.commit_index}",
                      nodes=holders,
                      expected=f"commit index {index}", found=f"commit index {server.commit_index}")
 
@@ -55,15 +56,15 @@ def nobody_follows_the_past(world):
     if server.role == "leader":
         world.memory[server.term] = server.id
     elif server.leader is not None and world.memory.get(server.term, server.leader) != server.leader:
-        return violation(f"{server.id} is in term {server.term}, which {world.memory[server.term]} leads, and follows "
-                         f"{server.leader}", nodes=[server.id, server.leader],
+        return violation(f"{server.id} follows {server.leader} in term {server.term}, but the leader of that term is "
+                         f"{world.memory[server.term]}", nodes=[server.id, server.leader],
                          expected=f"{server.id} follows {world.memory[server.term]}", found=server.leader)
     return None
 
 
 @title("Who follows is no candidate")
 def who_follows_is_no_candidate(world):
-    """A server that hears from the leader of its term, and follows it, stands no more."""
+    """A server that follows the leader of its term is no longer a candidate."""
     server = world.changed
     if server is None or not hasattr(server, "leader"):
         return None
@@ -71,13 +72,13 @@ def who_follows_is_no_candidate(world):
     world.memory[server.id] = server.leader
     if server.role != "candidate" or server.leader in (None, server.id, before):
         return None
-    return violation(f"{server.id} follows {server.leader} in term {server.term}, and is a candidate still",
+    return violation(f"{server.id} follows {server.leader} in term {server.term}, but is still a candidate",
                      nodes=[server.id, server.leader], expected="follower", found="candidate")
 
 
 @title("Elected once")
 def elected_once(world):
-    """Who leads a term is not elected again in it."""
+    """A leader is not elected a second time in the same term."""
     server = world.changed
     if server is None or getattr(server, "role", None) != "leader":
         return None
@@ -85,13 +86,14 @@ def elected_once(world):
     world.memory[server.id, server.term] = server.votes
     if not before or server.votes:
         return None
-    return violation(f"{server.id} led term {server.term} already when late votes elected it again", nodes=[server.id],
-                     expected="late votes are no news", found=f"votes of {', '.join(before)}, counted anew")
+    return violation(f"late votes elect {server.id} again, although it already leads term "
+                     f"{server.term}", nodes=[server.id],
+                     expected="late votes change nothing", found=f"votes of {', '.join(before)}, counted anew")
 
 
 @title("What a leader counts is there")
 def counted_is_there(world):
-    """Up to match_index a follower's log is the leader's, as long as both are in the leader's term."""
+    """While a follower is in the leader's term, its log equals the leader's log up to its match_index."""
     server = world.changed
     if server is None or not hasattr(server, "match_index"):
         return None
@@ -140,7 +142,7 @@ def next_index_in_log(world: Any) -> Violation | None:
 
 @title("Committed is stored")
 def committed_is_stored(world):
-    """What a leader calls committed is in the logs of a majority, and others learn of it from a leader."""
+    """A leader commits only entries that a majority holds. Other servers commit only what a leader has committed."""
     server = world.changed
     if server is None or not hasattr(server, "commit_index"):
         return None
@@ -151,27 +153,28 @@ def committed_is_stored(world):
     if server.role != "leader":
         if index <= world.memory.get("leaders", 0):
             return None
-        return violation(f"{server.id}, which does not lead, calls index {index} committed, and no leader has done so",
+        return violation(f"{server.id} commits index {index}, but it does not lead, and no leader has committed that "
+                         "index",
                          nodes=[server.id], index=index, expected="a leader that called it committed", found="none")
     world.memory["leaders"] = max(world.memory.get("leaders", 0), index)
     holders = [s.id for s in world.servers if hasattr(s, "log") and (
         s.term > server.term or s.log[:index] == server.log[:index])]     # a newer leader may have replaced it since
     if 2 * len(holders) > len(world.servers):
         return None
-    return violation(f"leader {server.id} calls index {index} committed, which only {' and '.join(holders)} "
+    return violation(f"the leader {server.id} commits index {index}, which only {listed(holders)} "
                      f"hold{'s' if len(holders) == 1 else ''}", nodes=holders, index=index,
                      expected=f"{len(world.servers) // 2 + 1} servers that hold it", found=f"{len(holders)}")
 
 
 @title("What is known is applied")
 def hears_what_is_committed(world):
-    """A follower has applied all that the last append of its leader proves to be committed and in its log."""
+    """A follower applies an entry once an append proves that the entry is committed and is in the follower's log."""
     server = world.changed
     heard = getattr(server, "heard", None)
     if heard is None or server.commit_index >= heard[3]:
         return None
-    return violation(f"{server.id} has heard that index {heard[3]} is committed, holds it, and calls no more than "
-                     f"index {server.commit_index} committed", nodes=[server.id], index=heard[3],
+    return violation(f"{server.id} holds index {heard[3]} and has heard that it is committed. But its commit index is "
+                     f"only {server.commit_index}", nodes=[server.id], index=heard[3],
                      expected=f"commit index {heard[3]}", found=f"commit index {server.commit_index}")
 
 
@@ -183,14 +186,15 @@ def applied_once(world):
     if not ran or len(ran) <= server.last_applied:
         return None
     client, number = ran[-1]
-    return violation(f"{server.id} has applied {server.last_applied} entries and run {len(ran)} commands, the last of "
-                     f"them request {number} of {client}", nodes=[server.id], expected=f"{server.last_applied}",
+    return violation(f"{server.id} has applied its log up to index {server.last_applied}, but has run more commands "
+                     f"than that. The last was request {number} of "
+                     f"{client}", nodes=[server.id], expected=f"{server.last_applied}",
                      found=f"{len(ran)}")
 
 
 @title("Answered is committed")
 def answered_is_committed(world):
-    """When a client has its answer, a server has applied its request."""
+    """A client gets its reply only after a server has applied its request."""
     node = world.changed
     if node is None:
         return None
@@ -203,14 +207,14 @@ def answered_is_committed(world):
         world.memory[node.id] = node.number, node.command
         done = command is not None and (number, command) != (node.number, node.command)
         if done and (node.id, number) not in world.memory:
-            return violation(f"{node.id} was told by {node.contact} that `{command}` is done, and no server has "
-                             f"applied it", nodes=[node.id, node.contact])
+            return violation(f"{node.id} was told by {node.contact} that `{command}` is done, but no server has "
+                             "applied it", nodes=[node.id, node.contact])
     return None
 
 
 @title("Answers are results")
 def told_what_it_returned(world):
-    """What a client is told is what its request returned, at a place where it stands in an applied log."""
+    """A client gets the result that its request returned when a server applied it."""
     node = world.changed
     if node is None:
         return None
@@ -245,7 +249,7 @@ def runs_once(world):
 
 @title("Stores follow the log")
 def stores_follow_the_log(world):
-    """The store is what the applied commands make of an empty one, each run once, and a restart loses none of it."""
+    """A server's store is the result of running each applied request once, even after a restart."""
     server = world.changed
     if server is None or not hasattr(server, "store"):
         return None
@@ -261,7 +265,7 @@ def stores_follow_the_log(world):
 
 @title("Answers are results")
 def answers_are_results(world):
-    """A client is told what its request gave when it ran for the first time, however often it had to ask."""
+    """A client gets the result of the first run of its request, however often it has to ask."""
     node = world.changed
     if node is None:
         return None
@@ -271,7 +275,8 @@ def answers_are_results(world):
         number, result = node.told
         right = world.memory.get("applied", ([], {}))[1].get((node.id, number), result)
         if result != right:
-            return violation(f"{node.id} was told by {node.contact} that its request {number} gave {result}",
+            return violation(f"{node.id} was told by {node.contact} that its request {number} returned {result!r}. "
+                             f"It first returned {right!r}",
                              nodes=[node.id, node.contact], expected=right, found=result)
     return None
 

@@ -51,7 +51,7 @@ def watched(server: Any) -> type[Node]:
 
 @title("Only up-to-date candidates get votes")
 def votes_for_the_up_to_date(world: Any) -> Violation | None:
-    """A server votes for no candidate whose term or log is older than its own."""
+    """A server never votes for a candidate whose term or log is older than its own."""
     theirs = _candidates_end(world)
     if theirs is None:
         return None
@@ -81,7 +81,7 @@ def withholds_no_vote(world: Any) -> Violation | None:
 
 @title("The noted vote is the given vote")
 def notes_what_it_gives(world: Any) -> Violation | None:
-    """A server notes no vote for a candidate that it refuses, and none for another than the one that it grants."""
+    """A server sets voted_for only to a candidate to which it grants its vote."""
     if _candidates_end(world) is None:
         return None
     server = world.changed

@@ -307,6 +307,8 @@ def counting(answer, nodes=5, **options):
     class Counter(raft.Server):
         """A Raft server whose quorum is decided outside."""
 
+        named_in_task = ()
+
         @property
         def quorum(self):
             servers = len(self.peers) + 1
@@ -333,6 +335,7 @@ def voting(answer, nodes=5, **options):
     class Voter(raft.Server):
         """A Raft server whose votes are decided outside."""
 
+        named_in_task = ("term", "voted_for", "role", "@election", "Vote")
         shows = (*raft.Server.shows, "hasty_vote")
         private = ("hasty_vote",)
 
@@ -366,13 +369,15 @@ def committing(answer, nodes=5, **options):
     class Committer(Pipelining):
         """A Raft server whose commit index is decided outside."""
 
+        named_in_task = ("commit_index",)
+
         def committable(self):
             index = answer(self)
             lowest, highest = self.commit_index, self.last_index
             if not is_whole(index, lowest, highest):
                 raise TypeError(
-                    f"{answer.__name__} returned {index!r}; it must return an index from {lowest}, up to which the log "
-                    f"is committed already, to {highest}, its end"
+                    f"{answer.__name__} returned {index!r}, but it must return an index from {lowest} to {highest}. Up "
+                    f"to index {lowest} the log is committed already, and it ends at index {highest}"
                 )
             return int(index)
 

@@ -36,6 +36,7 @@ def passing(answer, nodes, **options):
     class Passer(ring.Server):
         """A server of the ring whose messages are decided outside."""
 
+        named_in_task = ("Election",)
         shows = (*ring.Server.shows, "sent_again")
 
         def on_start(self):
@@ -59,7 +60,7 @@ def passing(answer, nodes, **options):
 
 @title("Nothing twice")
 def nothing_twice(world):
-    """A server whose number, or a higher one, is on its way does not send its number on again."""
+    """A server does not send its own number once that number, or a higher one, is already on its way."""
     server = world.changed
     if server is None or getattr(server, "sent_again", None) is None:
         return None
@@ -69,17 +70,18 @@ def nothing_twice(world):
 
 ALL_START = Case(
     "all-start",
-    "all servers start at once, and a client asks who leads.",
+    "All servers start at once, and a client asks who leads.",
     [_at(200, "request", command="?", to="n2")],
     until=2_000,
     nodes=5,
     catalogue="C2",
-    question="A number comes back to its owner. What has it passed on its way, and what does that prove?",
+    question="A server leads when its own number comes back to it. Which numbers need to travel on, and which can "
+             "stop?",
 )
 
 ASKED_LATER = Case(
     "asked-later",
-    "three servers, all of which start; a client asks the first.",
+    "All three servers start an election, and a client asks n1 who leads.",
     [_at(5, "request", command="?", to="n1")],
     until=2_000,
     question="Which number should come all the way round, and which should not?",
@@ -87,11 +89,11 @@ ASKED_LATER = Case(
 
 ONE_STARTS = Case(
     "one-starts",
-    "n2, whose number is not the highest, is the only one that starts; then a client asks it who leads.",
+    "n2, whose number is not the highest, is the only one that starts. Then a client asks it who leads.",
     [_at(20, "request", command="?", to="n2")],
     until=310,
     nodes=6,
-    question="n4 has the highest number and has not started. How does the ring get to know of it?",
+    question="n4 has the highest number but has not started an election. How does its number get into the ring?",
 )
 
 RING = (ALL_START, ASKED_LATER, ONE_STARTS)

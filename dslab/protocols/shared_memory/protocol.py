@@ -8,8 +8,9 @@ from typing import Any
 from dslab.sim import NodeError, System, World, title
 from dslab.sim.threads import Threads
 from dslab.sim.threads import in_order as in_order
-from dslab.sim.threads.properties import listed, no_deadlock
+from dslab.sim.threads.properties import no_deadlock
 from dslab.sim.threads.system import as_code
+from dslab.sim.wording import listed
 
 Function = Callable[..., Any]
 

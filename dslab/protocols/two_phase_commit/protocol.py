@@ -105,7 +105,7 @@ class TransactionManager(Node):
 
 @title("All or nothing")
 def consistent(world):
-    """No two resource managers end differently: one committed and one aborted (TCConsistent)."""
+    """It never happens that one resource manager commits and another aborts (TCConsistent)."""
     ends = {getattr(s, "state", None): s for s in world.servers if s.id != "tm"}
     if "committed" in ends and "aborted" in ends:
         committed, aborted = ends["committed"].id, ends["aborted"].id

@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..properties import World, title
+from ..wording import listed
 
 Property = Callable[[World], Any]
-
-
-def listed(words: Iterable[str]) -> str:
-    """As in "p0, p1 and p2"."""
-    *first, last = words
-    return f"{', '.join(first)} and {last}" if first else last
 
 
 def lock_wait(memory: Any, name: str) -> str:
