@@ -31,6 +31,7 @@ from .sentences.replication import Replication
 from .sentences.rings import Rings, bits_of
 from .sentences.rounds import Rounds
 from .sentences.snapshots import Snapshots
+from .sentences.tables import Tables
 from .sentences.threads import tell_step
 from .sentences.vectors import Vectors
 from .words import Said, in_words, number_word, say
@@ -58,7 +59,7 @@ def narrate(reading: Reading) -> dict[int, Said]:
 
 
 class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merges, Chains, Chats, Counters, Rings,
-               Graphs, Snapshots, Vectors, Plain):
+               Graphs, Snapshots, Tables, Vectors, Plain):
     """Follows a run and finds words; keeps what a sentence needs to know about the time before an event."""
 
     def __init__(self, reading: Reading) -> None:
@@ -66,6 +67,7 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
         # The tellers, each with the words of `shown_as` that it serves; the first that has a sentence counts.
         self.tellers = (
             (self._ring, {"hash_ring"}),
+            (self._hash_table, {"buckets"}),
             (self._tree, {"tree"}),
             (self._chain, {"chain", "primary_backup"}),
             (self._view, {"agreement"}),

@@ -1,0 +1,39 @@
+"""The words for a hash table on one server: which bucket a key goes into, and how many keys move when it grows."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from dslab.sim import Event
+
+from ..scene import NodeScene
+from ..words import Said, as_written, counted, say, shorten
+from .teller import Teller
+
+
+class Tables(Teller):
+    """Tells changes of `buckets`, a list of lists of [key, value]."""
+
+    def _hash_table(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        was, now = old.get("buckets"), node.fields.get("buckets")
+        if not isinstance(was, list) or not isinstance(now, list):
+            return None
+        before, after = _entries(was), _entries(now)
+        if len(now) > len(was):
+            moved = sum(key in after and after[key][0] != bucket for key, (bucket, _) in before.items())
+            return say(f"The table grows from {len(was)} to {len(now)} buckets",
+                       f"It had {counted(len(before), 'key')}, and it moves {counted(moved, 'key')} to another bucket.")
+        size = f"The table has {counted(len(after), 'key')} in {counted(len(now), 'bucket')}."
+        for key, (bucket, value) in (before | after).items():
+            if key not in after:
+                return say(f"{node.id} deletes `{shorten(key, 16)}` from bucket {bucket}", size)
+            if after[key] != before.get(key):
+                return say(f"{node.id} puts `{shorten(f'{key}={value}', 16)}` into bucket {bucket}", size)
+        return None
+
+
+def _entries(buckets: list[Any]) -> dict[str, tuple[int, str]]:
+    """{key: (its bucket, its value)}; anything of another shape is left out."""
+    return {as_written(entry[0]): (number, as_written(entry[1]))
+            for number, bucket in enumerate(buckets) if isinstance(bucket, list)
+            for entry in bucket if isinstance(entry, list) and len(entry) == 2}
