@@ -19,7 +19,7 @@ const COMMON = gzipSync("const parts = []; export default { render: () => parts 
 function widgetOn(page) {
   const model = new FakeModel({ _program: gzipSync("parts.push('ring');"), _common: "IPY_MODEL_c", _common_copy: null });
   model.widget_manager = { get_model: async (id) => page[id] ?? Promise.reject(new Error("widget model not found")) };
-  return { model, el: {} };
+  return { model, el: { style: {} } };
 }
 
 test("a lab whose page has the common program draws without a word to the kernel", async () => {
@@ -33,7 +33,8 @@ test("a lab whose page has missed it says that it waits, holds up no other, and 
   const drawn = loadAndRender("missed", widget);
   assert.deepEqual(await loadAndRender("missed", widgetOn({ c: new FakeModel({ program: COMMON }) })), ["ring"]);
   assert.match(widget.el.textContent, /waiting for the kernel/);
+  assert.equal(widget.el.style.minHeight, "560px");
   assert.deepEqual(widget.model.saved, [{ _common_missed: true }]);
   widget.model.set("_common_copy", COMMON);
-  assert.deepEqual([await drawn, widget.el.textContent], [["ring"], ""]);
+  assert.deepEqual([await drawn, widget.el.textContent, widget.el.style.minHeight], [["ring"], "", ""]);
 });

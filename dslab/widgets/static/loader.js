@@ -2,6 +2,7 @@
 
 // A page never forgets what it has imported, so all widgets of one program share it.
 const programs = (globalThis.dslabPrograms ??= {});
+const USUAL_HEIGHT = "560px";
 
 function unpack(packed) {
   return new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
@@ -49,8 +50,13 @@ export async function loadAndRender(name, widget) {
     return undefined;
   }
   widget.el.addEventListener?.("keydown", passSaveKey, true);
+  // A lab takes about its height at once, so that the page below it does not jump when it is drawn.
+  const { style } = widget.el;
+  if (widget.model.get("_common")) style.minHeight = USUAL_HEIGHT;
   // Each widget waits by itself: one whose kernel never answers must not hold up the others.
   const common = !programs[name] && widget.model.get("_common") ? [await commonProgram(widget)] : [];
   programs[name] ??= importPieces([...common, widget.model.get("_program")]);
-  return (await programs[name]).render(widget);
+  const program = await programs[name];
+  style.minHeight = "";
+  return program.render(widget);
 }
