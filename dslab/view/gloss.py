@@ -154,6 +154,15 @@ def _word(name: str, value: Any) -> str:
     return shorten(in_words(value), 60)
 
 
+def carried(record: MessageRecord, clients: list[str]) -> str:
+    """What a message carries, in a few letters: a client's command or its result, its only field, or its type."""
+    fields = record.fields
+    answered = record.target in clients and fields.get("ok") is not False
+    name = "command" if record.source in clients else "result" if answered else ""
+    values = [fields[name]] if name in fields else list(fields.values())
+    return shorten(as_written(values[0]) if len(values) == 1 else record.type, 16)
+
+
 def short_name(record: MessageRecord) -> str:
     """ "n2's vote", "n1's `RequestVote`": a message in a few words."""
     plain = len(WORD.split(record.type)) == 1

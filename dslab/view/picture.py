@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import math
-from itertools import combinations
+import re
+from itertools import combinations, product, takewhile
 from typing import Any
 
 from dslab.sim import MessageRecord
 
-from .gloss import message_classes
-from .places import graph_places
+from .gloss import carried, message_classes
+from .places import ellipse_places, graph_places
 from .ringpicture import ring
 from .scene import LEADING, STANDING, NodeScene, Reading, Scene, granted, term_of
 from .sentences.chats import lines_of
@@ -22,13 +23,16 @@ LOG_X, LOG_H, CELL_W, CELL_H, CELLS = 220, 140, 14, 13, 6
 MOST_MESSAGES, MOST_LOGS, MOST_LINKED = 24, 9, 9
 VALUES_X, VALUES_R = 153, 43                        # a narrower ring in the middle leaves room on both sides
 VALUE_H, VALUE_LETTERS, MOST_WITH_VALUES = 10.5, 17, 9
+MANY_X, MANY_Y, MANY_W, MANY_H, MOST_NAMED = 153, 84, 120, 54, 28
+CLIENT_R, FOOT_Y = 9, 178
 
 GRAPH_X, GRAPH_W, GRAPH_W_WITH_LOGS, GRAPH_H = 26, 250, 144, 124
 
-Places = dict[str, tuple[float, float, float]]      # server -> x, y, scale
+Places = dict[str, tuple[float, float, float]]      # node -> x, y, scale
 
 
-def cluster(reading: Reading, scene: Scene, event: int, answers: frozenset[str]) -> str:
+def cluster(reading: Reading, scene: Scene, event: int, answers: frozenset[str], said: str = "",
+            beside: str | None = None) -> str:
     """The ring and, for protocols with logs, the logs beside it; about 300 × 175.
 
     Args:
@@ -36,29 +40,63 @@ def cluster(reading: Reading, scene: Scene, event: int, answers: frozenset[str])
         scene: the state after the event.
         event: which one; messages are drawn where they are at its time.
         answers: message types that are replies.
+        said: the caption; the clients that it names are drawn.
+        beside: a field to write beside every server.
     """
     if any(bits_of(scene.nodes[server].fields) is not None for server in scene.servers):
         return ring(scene, reading.events[event].node)
     servers, logs = [scene.nodes[server] for server in scene.servers], _logs(scene)
-    if spots := graph_places(scene.topology):
+    flying, spots = _flying(reading, event), graph_places(scene.topology)
+    line = len(servers) <= 2 and bool(scene.clients) and not spots
+    values = not (logs or spots) and len(servers) <= MOST_WITH_VALUES and any(_values(s, beside) for s in servers)
+    if spots:
         places = _spread(spots, GRAPH_W_WITH_LOGS if logs else GRAPH_W)
-        return "".join([*_graph_links(scene, places), *_messages(reading, event, places, answers),
-                        *(_graph_node(scene, server, *places[server.id]) for server in servers), *logs])
-    values = not logs and len(servers) <= MOST_WITH_VALUES and any(map(_values, servers))
-    places = _places(scene, VALUES_X, VALUES_R) if values else _places(scene, RING_X, RING_R)
-    name = _name_and_values if values else _name
-    nodes = (_node(server, name(scene, server, *places[server.id][:2]), *places[server.id]) for server in servers)
-    messages = _messages(reading, event, places, answers)
-    return "".join([*_links(scene, places), *messages, *nodes, *logs])
+        places |= _column(scene.clients, 4, RING_Y, 22)
+    elif line:
+        places = _column(scene.servers, 125 if logs else 190, RING_Y, 76) | _column(scene.clients, 30, RING_Y, 44)
+    else:
+        places = _places(scene, values)
+    parts = _graph_links(scene, places) if spots else _links(scene, places, line)
+    parts += _messages(reading, event, flying, places, answers, line or bool(_successors(scene)))
+    for server in servers:
+        x, y, size = places[server.id]
+        remark = _remark(scene, server) if values else _chosen(server, beside) or _remark(scene, server)
+        if spots:
+            parts.append(_graph_node(server, remark, x, y, size))
+        elif len(servers) > MOST_LINKED:
+            parts.append(_node(server, x, y, size) + _among_many(scene, server, _chosen(server, beside), x, y))
+        else:
+            parts += [_node(server, x, y, size), _name_and_values(scene, server, beside, x, y) if values
+                      else _name(server, remark, x, y, line or len(servers) == 1)]
+    wanted = {*re.findall(r"[\w-]+", said), *(end for record in flying for end in (record.source, record.target))}
+    parts += [_client(client, *places[client][:2]) for client in scene.clients if line or client in wanted]
+    if beside and not values:
+        parts.append(text(302, FOOT_Y, f"with `{shorten(beside, 14)}`", 9, INK2, anchor="end"))
+    return "".join([*parts, *logs])
 
 
-def _places(scene: Scene, middle: float, half_width: float) -> Places:
+def _column(nodes: list[str], x: float, y: float, pitch: float) -> Places:
+    return {node: (x, y + (i - (len(nodes) - 1) / 2) * min(pitch, 160 / len(nodes)), 1) for i, node in enumerate(nodes)}
+
+
+def _places(scene: Scene, values: bool) -> Places:
+    """Clients stand before a gap on the left of a small ring, or else in the middle, where no names are."""
     count = len(scene.servers)
-    size = 1 if count <= 7 else max(0.25, 7 / count)
-    across, down = (half_width, RING_R) if count > 1 else (0, 0)
-    angles = [2 * math.pi * i / count - math.pi / 2 for i in range(count)]
-    return {server: (middle + across * math.cos(angle), RING_Y + down * math.sin(angle), size)
-            for server, angle in zip(scene.servers, angles, strict=True)}
+    if count > MOST_LINKED:
+        size = max(0.25, min(0.7, 14 / count))
+        at = zip(scene.servers, ellipse_places(count, MANY_W, MANY_H), strict=True)
+        return {s: (MANY_X + x, MANY_Y + y, size) for s, (x, y) in at} | _column(scene.clients, MANY_X, MANY_Y, 20)
+    middle, across = (VALUES_X, VALUES_R) if values else (RING_X, RING_R)
+    across, down = (across, RING_R) if count > 1 else (0, 0)
+    angles = [2 * math.pi * i / count - (math.pi if count == 2 else math.pi / 2) for i in range(count)]
+    places = {server: (middle + across * math.cos(angle), RING_Y + down * math.sin(angle), min(1, 7 / count))
+              for server, angle in zip(scene.servers, angles, strict=True)}
+    gap = None if values else {3: 55, 4: 140, 5: 116}.get(count)
+    return places | _column(scene.clients, 14 if gap else middle, gap or RING_Y, 20)
+
+
+def _client(name: str, x: float, y: float) -> str:
+    return rect(x - CLIENT_R, y - CLIENT_R, 2 * CLIENT_R, 2 * CLIENT_R, PAPER) + label(x, y, name, 9.5, INK)
 
 
 def _spread(spots: dict[str, tuple[float, float]], width: float) -> Places:
@@ -96,43 +134,48 @@ def _arrowhead(places: Places, source: str, target: str) -> str:
     return "".join(f"{tip}l{n(-7 * ux - side * uy)} {n(-7 * uy + side * ux)}" for side in (4, -4))
 
 
-def _graph_node(scene: Scene, node: NodeScene, x: float, y: float, size: float) -> str:
+def _graph_node(node: NodeScene, remark: str, x: float, y: float, size: float) -> str:
     """Links may leave on every side, so a name stands inside its circle if there is room."""
     inside = len(node.id) <= 3 and not (node.role or node.term or node.status == "crashed")
-    words = ", ".join(filter(None, ["" if inside else node.id, _remark(scene, node)]))
+    words = ", ".join(filter(None, ["" if inside else node.id, remark]))
     name = label(x, y, node.id, round(12.5 * size, 1), INK) if inside and size > 0.5 else ""
     beside = y - NODE_R * size - 4 if y < RING_Y - 10 else y + NODE_R * size + 11
-    return _node(node, words and text(x, beside, words, 9.5, INK, 600, "middle"), x, y, size) + name
+    outside = text(x, beside, words, 9.5, INK, 600, "middle") if words and size > 0.5 else ""
+    return _node(node, x, y, size) + outside + name
 
 
-def _links(scene: Scene, places: Places) -> list[str]:
-    if len(places) > MOST_LINKED:
-        return []
+def _successors(scene: Scene) -> list[tuple[str, str]]:
+    """(server, the next one) where servers pass their messages round a ring."""
+    pairs = ((server, scene.nodes[server].fields.get("successor")) for server in scene.servers)
+    return [(a, str(b)) for a, b in pairs if b != a and b in scene.servers]
+
+
+def _links(scene: Scene, places: Places, with_clients: bool) -> list[str]:
+    onward = _successors(scene)
+    pairs = onward or list(combinations(scene.servers, 2) if len(scene.servers) <= MOST_LINKED else ())
     whole, cut = "", ""
-    for i, a in enumerate(scene.servers):
-        for b in scene.servers[i + 1:]:
-            line = f"M{n(places[a][0])} {n(places[a][1])}L{n(places[b][0])} {n(places[b][1])}"
-            if scene.is_cut(a, b) or scene.is_cut(b, a):
-                cut += line
-            else:
-                whole += line
-    return [path(whole, LINE)] * bool(whole) + [path(cut, DANGER, dash="2 4")] * bool(cut)
+    for a, b in [*pairs, *(product(scene.clients, scene.servers) if with_clients else ())]:
+        line = f"M{n(places[a][0])} {n(places[a][1])}L{n(places[b][0])} {n(places[b][1])}"
+        if scene.is_cut(a, b) or (scene.is_cut(b, a) and (a, b) not in onward):
+            cut += line
+        else:
+            whole += line + (_arrowhead(places, a, b) if (a, b) in onward else "")
+    return [path(whole, MARK if onward else LINE)] * bool(whole) + [path(cut, DANGER, dash="2 4")] * bool(cut)
 
 
-def _node(node: NodeScene, name: str, x: float, y: float, size: float) -> str:
-    r, named = NODE_R * size, size > 0.5
-    parts = [name] if named else []
+def _node(node: NodeScene, x: float, y: float, size: float) -> str:
+    r = NODE_R * size
     if node.status == "crashed":
         a, b, c, d = n(x - 0.42 * r), n(x + 0.42 * r), n(y - 0.42 * r), n(y + 0.42 * r)
         cross = path(f"M{a} {c}L{b} {d}M{b} {c}L{a} {d}", DANGER, 2.4)
-        return "".join([circle(x, y, r, WASH2, MARK), cross, *parts])
+        return circle(x, y, r, WASH2, MARK) + cross
     fill, ink = term_fill(node.term)
-    parts.append(_star(x, y, r, fill) if node.traitor else circle(x, y, r, fill, width=1.3))
+    parts = [_star(x, y, r, fill) if node.traitor else circle(x, y, r, fill, width=1.3)]
     if node.role in LEADING or node.role in STANDING:
         parts.append(circle(x, y, r + 3.6 * size, width=1.7, dash="3.6 2.3" if node.role in STANDING else ""))
-    if named:
+    if size >= 0.5:
         letter = str(node.role)[0].upper() if node.role else ""
-        parts.append(label(x, y, f"{letter}{node.term or ''}", 10.5, ink))
+        parts.append(label(x, y, f"{letter}{node.term or ''}", round(min(10.5, r), 1), ink))
     return "".join(parts)
 
 
@@ -148,21 +191,28 @@ def _remark(scene: Scene, node: NodeScene) -> str:
     if node.status == "paused":
         return "paused"
     if node.traitor:
-        return "traitor" if node.shown_as else "faulty"
-    if node.role in STANDING and node.status == "up":
-        return f"{granted(node.fields.get('votes'))} of {len(scene.servers)}"
+        return "faulty"
+    if node.role in STANDING and node.status == "up" and "votes" in node.fields:
+        return f"{granted(node.fields['votes'])} of {len(scene.voters)}"
     return ""
 
 
-def _values(node: NodeScene) -> dict[str, object]:
-    """All values of a class that declares nothing; of a peer in a chat, the lines of its window."""
+def _chosen(node: NodeScene, beside: str | None) -> str:
+    """The value of the chosen field, where there is no room for its name."""
+    running = node.status in ("up", "paused")
+    return shorten(as_written(node.state[beside]), 5) if running and beside and beside in node.state else ""
+
+
+def _values(node: NodeScene, beside: str | None) -> dict[str, object]:
+    """The chosen field; then all values of a class that declares nothing, or the lines of a chat's window."""
     lines = {str(place): line["text"] for place, line in enumerate(lines_of(node.fields), start=1)}
-    return lines if node.shown_as else node.state
+    first = {name: value for name, value in node.state.items() if name == beside}
+    return first | (lines if node.shown_as else node.state)
 
 
-def _name_and_values(scene: Scene, node: NodeScene, x: float, y: float) -> str:
+def _name_and_values(scene: Scene, node: NodeScene, beside: str | None, x: float, y: float) -> str:
     """A node's name on its outer side and as many of its values as fit below."""
-    state = _values(node) if node.status in ("up", "paused") else {}
+    state = _values(node, beside) if node.status in ("up", "paused") else {}
     most = {1: 8, 2: 4, 3: 4, 4: 3, 5: 3}.get(len(scene.servers), 1)
     lines = [_value_line(name, value) for name, value in list(state.items())[:most]]
     name = ", ".join(filter(None, [node.id, _remark(scene, node)]))
@@ -181,49 +231,70 @@ def _value_line(name: str, value: Any) -> str:
     return shorten(f"{shorten(name, VALUE_LETTERS - 2 - min(len(written), 7))}: {written}", VALUE_LETTERS)
 
 
-def _name(scene: Scene, node: NodeScene, x: float, y: float) -> str:
+def _among_many(scene: Scene, node: NodeScene, value: str, x: float, y: float) -> str:
+    """A name outside the ellipse; inside it the chosen value, or else a dot more for each side of a partition."""
+    if len(scene.servers) > MOST_NAMED:
+        return ""
+    angle = math.atan2((y - MANY_Y) / MANY_H**2, (x - MANY_X) / MANY_W**2)
+    dx, dy = 21 * math.cos(angle), 18 * math.sin(angle)
+    sides = scene.sides()
+    inner = value or "".join("•" * i for i, side in enumerate(sides, 1) if node.id in side and len(sides) > 1)
+    name = text(x + dx, y + dy + 3, node.id, 9, INK, anchor="middle")
+    return name + (inner and text(x - dx, y - dy + 3, inner, 7.5, INK2, anchor="middle"))
+
+
+def _name(node: NodeScene, more: str, x: float, y: float, in_line: bool) -> str:
     """A node's name and remark, on its outer side."""
-    more = _remark(scene, node)
-    if abs(x - RING_X) < 8 or y > RING_Y + 20:
-        above = y <= RING_Y and len(scene.servers) > 1
+    if in_line or abs(x - RING_X) < 8:
         name = f"{node.id}, {more}" if more else node.id
-        return text(x, y - 23 if above else y + 30, name, 10.5, INK, 600, "middle")
+        return text(x, y - 23 if y < RING_Y else y + 30, name, 10.5, INK, 600, "middle")
+    y += 9 if y > RING_Y + 40 else -9 if y < RING_Y - 40 else 0      # clear of the neighbour
     side, anchor = (22, "start") if x > RING_X else (-22, "end")
     name = text(x + side, y + 4, node.id, 10.5, INK, 600, anchor)
     return name + text(x + side, y + 16, more, 9.5, INK2, 600, anchor) if more else name
 
 
-def _messages(reading: Reading, event: int, places: Places, answers: frozenset[str]) -> list[str]:
+def _flying(reading: Reading, event: int) -> list[MessageRecord]:
     """What is in the air after the event, and what it dropped."""
+    sent = takewhile(lambda record: (record.sent_event or 0) <= event, reading.messages)
+    return [m for m in sent
+            if m.end_event is None or m.end_event > event or (m.end_event == event and m.fate == "dropped")]
+
+
+def _messages(reading: Reading, event: int, flying: list[MessageRecord], places: Places, answers: frozenset[str],
+              worded: bool) -> list[str]:
+    """The marks of messages; if `worded`, each with what it carries, unless another's text stands there."""
     time, classify = reading.events[event].time_us, message_classes(reading, answers)
     drawn: list[str] = []
-    for record in reading.messages:
-        if record.sent_event is not None and record.sent_event > event:
-            break
-        end = record.end_event
-        dropped = end == event and record.fate == "dropped"
-        flying = end is None or end > event or dropped
-        if flying and record.source in places and record.target in places and len(drawn) < MOST_MESSAGES:
-            shape, term = classify(record)
-            drawn.append(_message(record, time, dropped, places, shape, term))
+    taken = [(x, y, 13.0, 18) for x, y, _ in places.values()]       # middle, half a width, least distance above
+    for record in flying[:MOST_MESSAGES]:
+        (ax, ay, size), (bx, by, _) = places[record.source], places[record.target]
+        way = math.hypot(bx - ax, by - ay) or 1
+        ux, uy = (bx - ax) / way, (by - ay) / way
+        gone = min(1, max(0, (time - record.sent_us) / max(1, record.due_us - record.sent_us)))
+        along = 20 * size + (way - 40 * size) * gone
+        # messages keep to one side of their way, so that a reply does not hide a request
+        x, y = ax + ux * along - uy * 3, ay + uy * along + ux * 3
+        drawn.append(_message(x, y, ux, uy, record.end_event == event, *classify(record)))
+        if not worded:
+            continue
+        words = carried(record, reading.trace.clients)
+        half = 2.75 * len(words)
+        x, y = x + ux * half * (1 - 2 * gone) - uy * (7 + half), y + ux * 11
+        if all(abs(x - u) > half + wide or abs(y - v) > high for u, v, wide, high in taken):
+            taken.append((x, y, half, 11))
+            drawn.append(text(x, y + 3, f"`{words}`", 9, anchor="middle"))
     return drawn
 
 
-def _message(record: MessageRecord, time: int, dropped: bool, places: Places, shape: str, term: int) -> str:
-    (ax, ay, size), (bx, by, _) = places[record.source], places[record.target]
-    way = math.hypot(bx - ax, by - ay) or 1
-    ux, uy = (bx - ax) / way, (by - ay) / way
-    gone = min(1, max(0, (time - record.sent_us) / max(1, record.due_us - record.sent_us)))
-    along = 20 * size + (way - 40 * size) * gone
-    # messages keep to one side of their way, so that a reply does not hide a request
-    x, y = ax + ux * along - uy * 3, ay + uy * along + ux * 3
+def _message(x: float, y: float, ux: float, uy: float, dropped: bool, shape: str, term: int) -> str:
     if dropped:
         return path(f"M{n(x - 3)} {n(y - 3)}l6 6m0 -6l-6 6", DANGER, 1.6)
     if shape == "forged":
         return path(f"M{n(x)} {n(y - 5.5)}L{n(x + 5)} {n(y + 3.5)}h-10z", width=1.2, fill=PAPER)
     if shape == "entry":
         fill, ink = term_fill(term)
-        return rect(x - 5, y - 5, 10, 10, fill) + label(x, y, term, 8, ink)
+        return rect(x - 5, y - 5, 10, 10, fill) + label(x, y, term or "", 8, ink)
     left = f"{n(x + ux * 5 - uy * 2.2)} {n(y + uy * 5 + ux * 2.2)}"
     right = f"{n(x + ux * 5 + uy * 2.2)} {n(y + uy * 5 - ux * 2.2)}"
     arrow = path(f"M{n(x + ux * 8.5)} {n(y + uy * 8.5)}L{left}L{right}z", "", fill=INK)

@@ -1,14 +1,15 @@
-"""Where the servers of a topology stand, so that neighbours are near each other and few links cross.
+"""Where servers stand: on an ellipse, or for a topology so that neighbours are near each other and few links cross.
 
-The method is stress majorisation: distances on the page come close to distances in the graph. It can get stuck, so
+A graph is laid out by stress majorisation: distances on the page come close to those in it. That can get stuck, so
 the best of several seeded starts counts. networkx.kamada_kawai_layout has the same aim, but needs scipy.
 """
 
 from __future__ import annotations
 
 import math
+from bisect import bisect_left
 from functools import lru_cache
-from itertools import combinations
+from itertools import accumulate, combinations, pairwise
 from random import Random
 
 from dslab.sim.topology import Topology, both_ways, hops
@@ -17,6 +18,13 @@ ROUNDS, STARTS = 60, 8
 MOST = 100                # servers; the time grows with the square of their number
 
 Point = tuple[float, float]
+
+
+def ellipse_places(count: int, across: float, down: float) -> list[Point]:
+    """Points around (0, 0), clockwise from the top, with equal ways between them."""
+    curve = [(across * math.sin(math.pi * i / 360), -down * math.cos(math.pi * i / 360)) for i in range(721)]
+    walked = [0, *accumulate(math.dist(a, b) for a, b in pairwise(curve))]
+    return [curve[bisect_left(walked, walked[-1] * i / count - 1e-6)] for i in range(count)]
 
 
 def graph_places(topology: Topology | None) -> dict[str, Point] | None:
