@@ -6,7 +6,7 @@ import math
 from textwrap import wrap
 
 from .colours import LIGHT
-from .picture import _node as node_mark
+from .picture import node_mark
 from .scene import Scene
 from .storyboard import Storyboard
 from .storyboard import _sheet as sheet
@@ -42,5 +42,5 @@ def _servers(scene: Scene) -> str:
         left, anchor = (x + 24 * size, "start") if x > -1 else (x - 24 * size, "end")
         role = "crashed" if node.status == "crashed" else str(node.role or "")
         name = text(left, y - 1, server, 6.5, INK, 600, anchor) + text(left, y + 7, role, 6, INK2, 400, anchor)
-        shapes.append(node_mark(node, name, x, y, size))
+        shapes.append(node_mark(node, x, y, size) + name)
     return "".join(shapes)

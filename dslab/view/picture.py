@@ -64,9 +64,9 @@ def cluster(reading: Reading, scene: Scene, event: int, answers: frozenset[str],
         if spots:
             parts.append(_graph_node(server, remark, x, y, size))
         elif len(servers) > MOST_LINKED:
-            parts.append(_node(server, x, y, size) + _among_many(scene, server, _chosen(server, beside), x, y))
+            parts.append(node_mark(server, x, y, size) + _among_many(scene, server, _chosen(server, beside), x, y))
         else:
-            parts += [_node(server, x, y, size), _name_and_values(scene, server, beside, x, y) if values
+            parts += [node_mark(server, x, y, size), _name_and_values(scene, server, beside, x, y) if values
                       else _name(server, remark, x, y, line or len(servers) == 1)]
     wanted = {*re.findall(r"[\w-]+", said), *(end for record in flying for end in (record.source, record.target))}
     parts += [_client(client, *places[client][:2]) for client in scene.clients if line or client in wanted]
@@ -141,7 +141,7 @@ def _graph_node(node: NodeScene, remark: str, x: float, y: float, size: float) -
     name = label(x, y, node.id, round(12.5 * size, 1), INK) if inside and size > 0.5 else ""
     beside = y - NODE_R * size - 4 if y < RING_Y - 10 else y + NODE_R * size + 11
     outside = text(x, beside, words, 9.5, INK, 600, "middle") if words and size > 0.5 else ""
-    return _node(node, x, y, size) + outside + name
+    return node_mark(node, x, y, size) + outside + name
 
 
 def _successors(scene: Scene) -> list[tuple[str, str]]:
@@ -163,7 +163,8 @@ def _links(scene: Scene, places: Places, with_clients: bool) -> list[str]:
     return [path(whole, MARK if onward else LINE)] * bool(whole) + [path(cut, DANGER, dash="2 4")] * bool(cut)
 
 
-def _node(node: NodeScene, x: float, y: float, size: float) -> str:
+def node_mark(node: NodeScene, x: float, y: float, size: float) -> str:
+    """A server without its name. A small follower has no letters, so that the others stand out."""
     r = NODE_R * size
     if node.status == "crashed":
         a, b, c, d = n(x - 0.42 * r), n(x + 0.42 * r), n(y - 0.42 * r), n(y + 0.42 * r)
@@ -173,7 +174,7 @@ def _node(node: NodeScene, x: float, y: float, size: float) -> str:
     parts = [_star(x, y, r, fill) if node.traitor else circle(x, y, r, fill, width=1.3)]
     if node.role in LEADING or node.role in STANDING:
         parts.append(circle(x, y, r + 3.6 * size, width=1.7, dash="3.6 2.3" if node.role in STANDING else ""))
-    if size >= 0.5:
+    if size >= 0.5 and (size > 0.6 or node.role != "follower"):
         letter = str(node.role)[0].upper() if node.role else ""
         parts.append(label(x, y, f"{letter}{node.term or ''}", round(min(10.5, r), 1), ink))
     return "".join(parts)
@@ -275,8 +276,10 @@ def _messages(reading: Reading, event: int, flying: list[MessageRecord], places:
         along = 20 * size + (way - 40 * size) * gone
         # messages keep to one side of their way, so that a reply does not hide a request
         x, y = ax + ux * along - uy * 3, ay + uy * along + ux * 3
-        drawn.append(_message(x, y, ux, uy, record.end_event == event, *classify(record)))
-        if not worded:
+        dropped = record.end_event == event
+        dot = len(reading.trace.servers) > 12 and not (dropped or reading.trace.topology)
+        drawn.append(circle(x, y, 1.6, MARK, "") if dot else _message(x, y, ux, uy, dropped, *classify(record)))
+        if dot or not worded:
             continue
         words = carried(record, reading.trace.clients)
         half = 2.75 * len(words)

@@ -30,7 +30,8 @@ class Storyboard(NamedTuple):
 
 
 def storyboard(
-    reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False
+    reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
+    beside: str | None = None,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -40,6 +41,7 @@ def storyboard(
         also: events that must be shown, such as violations.
         note: a sentence to add, such as why the run stopped early.
         asking: a prediction is open, so captions have no reasons and nothing is summed up.
+        beside: a field to write beside every server.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -68,7 +70,8 @@ def storyboard(
         x, y = PAD + (number % columns) * (FRAME_W + gap), HEAD + (number // columns) * (FRAME_H + 10)
         time = reading.events[event].time_us
         body += [f'<g transform="translate({n(x)} {n(y)})">', _heading(number + 1, time, caption),
-                 '<g transform="translate(0 74)">', cluster(reading, scene, event, answers), "</g></g>"]
+                 '<g transform="translate(0 74)">', cluster(reading, scene, event, answers, " ".join(caption), beside),
+                 "</g></g>"]
     line, height = line_map(reading, facts, frames, HEAD + -(-len(frames) // columns) * (FRAME_H + 10), width)
     return Storyboard(_sheet(width, height, paragraph, "".join([*body, line])), paragraph)
 

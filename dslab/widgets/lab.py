@@ -58,6 +58,7 @@ class Lab(Served):
         predict: a question that must be answered before the run can be played.
         guide: steps that lead a beginner through the lab, such as `raft_guides.FIRST_MINUTE`; see widgets/guide.py.
         title: a name for the run.
+        beside: a field that servers show, such as "term"; its value is written beside each of them.
 
     Raises:
         DslabError: an input is not what it must be.
@@ -84,6 +85,7 @@ class Lab(Served):
         predict: Prediction | None = None,
         guide: Steps | None = None,
         title: str | None = None,
+        beside: str | None = None,
     ) -> None:
         _check_system(system)
         check_number("until", until, 0, LONGEST_MS, "ms")
@@ -92,7 +94,7 @@ class Lab(Served):
         tree = Branches(actions, whole_ms(until if last <= until else last + AHEAD_MS))
         runs = Runs(system, seed, tuple(properties), hide_properties)
         self._predict = predict
-        self._open(tree, runs, start, until, speed, verbs, guide=guide, title=title)
+        self._open(tree, runs, start, until, speed, verbs, guide=guide, title=title, beside=beside)
 
     @classmethod
     def recorded(
@@ -103,6 +105,7 @@ class Lab(Served):
         title: str | None = None,
         start: float = 0,
         speed: Speed = "auto",
+        beside: str | None = None,
     ) -> Lab:
         """A Lab over a trace that exists: it plays and can be asked about, but nothing else can happen in it.
 
@@ -110,6 +113,7 @@ class Lab(Served):
             trace: what was recorded, such as a run of real processes.
             system: what ran; its properties are judged on the trace.
             title: a name for the run.
+            beside: a field whose value is written beside each server.
             start: where the cursor stands at first, ms.
             speed: recorded seconds per second, 0.001 to 100, or "auto".
 
@@ -124,7 +128,7 @@ class Lab(Served):
         lab = cls.__new__(cls)
         lab._predict = None
         tree = Branches(list(trace.schedule), until)
-        lab._open(tree, runs, start, until, speed, None, title=title, recorded=RECORDED)
+        lab._open(tree, runs, start, until, speed, None, title=title, beside=beside, recorded=RECORDED)
         return lab
 
     def _open(
@@ -137,13 +141,15 @@ class Lab(Served):
         verbs: Sequence[str] | None,
         *,
         title: str | None,
+        beside: str | None,
         guide: Steps | None = None,
         recorded: str | None = None,
     ) -> None:
         check_number("start", start, 0, until, "ms")
         if speed != "auto":
             check_number("speed", speed, 0.001, 100, 'simulated seconds per second, or "auto"')
-        more = {"title": title, "predict": self._predict.spec() if self._predict else None, "recorded": recorded}
+        more = {"title": title, "predict": self._predict.spec() if self._predict else None, "recorded": recorded,
+                "beside": beside}
         spec = lab_spec(runs, runs.of(tree[MAIN]).trace, verbs, start_us=to_us(start), speed=speed, **more)
         self._answered: dict[str, Any] | None = None
         history = bool(runs.system.clients) and not runs.hidden
@@ -300,9 +306,10 @@ class Lab(Served):
         lines = ["# " + SIMULATED] if self.spec["recorded"] else []
         own = [prop for prop in self.spec["properties"] if "code" in prop]
         judged = f", properties=[{', '.join(prop['code'] for prop in own)}]" if own else ""
+        beside = f", beside={literal(self.spec['beside'])}" if self.spec["beside"] else ""
         imports = [*self.spec["imports"].splitlines(), *(prop["imports"] for prop in own)]
         lines += ["from dslab import Lab", *dict.fromkeys(imports), "", *([defined, ""] if defined else [])]
-        lines += [f"lab = Lab({self.spec['code']}, seed={self._runs.seed}{until}{judged})"]
+        lines += [f"lab = Lab({self.spec['code']}, seed={self._runs.seed}{until}{judged}{beside})"]
         return "\n".join([*lines, *(f"lab.{call(action)}" for action in chosen.actions), "lab"])
 
     def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
@@ -407,5 +414,6 @@ class Lab(Served):
         broken = [v.event for v in verdicts if v.status == VIOLATED and v.event is not None]
         note = f"The run stopped early: {run.stopped}." if run.stopped else ""
         if self._predict and not self._answered:
-            return storyboard(run.reading, self.spec["title"], note=f"Predict: {self._predict.question}", asking=True)
-        return storyboard(run.reading, self.spec["title"], broken, note)
+            return storyboard(run.reading, self.spec["title"], note=f"Predict: {self._predict.question}", asking=True,
+                              beside=self.spec["beside"])
+        return storyboard(run.reading, self.spec["title"], broken, note, beside=self.spec["beside"])

@@ -83,7 +83,7 @@ def test_a_picture_shows_a_star_and_a_triangle_while_somebody_lies() -> None:
     drawn = cluster(reading, scene_at(reading, lying), lying, answers)
     last = reading.events[-1].id
     later = cluster(reading, scene_at(reading, last), last, answers)
-    assert drawn.count(">traitor<") == 1 and drawn.count("h-10z") == 2 and later.count("traitor") == 0
+    assert drawn.count(">faulty<") == 1 and drawn.count("h-10z") == 2 and later.count("faulty") == 0
 
 
 def test_a_class_that_declares_no_protocol_gets_everyday_words() -> None:

@@ -36,11 +36,12 @@ function untilText({ until_us: us }) {
 export function scriptText(spec, branch) {
   const own = (spec.properties ?? []).filter(({ code }) => code);
   const judged = own.length ? `, properties=[${own.map(({ code }) => code).join(", ")}]` : "";
+  const beside = spec.beside ? `, beside=${pythonLiteral(spec.beside)}` : "";
   const imports = [...(spec.imports ?? "").split("\n"), ...own.map((property) => property.imports)];
   return [
     ...(spec.recorded ? ["# the recorded actions, in the simulator"] : []), "from dslab import Lab", ...new Set(imports.filter(Boolean)), "",
     ...(spec.definitions ? [spec.definitions, ""] : []),
-    `lab = Lab(${spec.code}, seed=${pythonLiteral(spec.seed)}${untilText(branch)}${judged})`,
+    `lab = Lab(${spec.code}, seed=${pythonLiteral(spec.seed)}${untilText(branch)}${judged}${beside})`,
     ...branch.actions.map((action) => `lab.${actionCall(action, spec.verb_table)}`),
     "lab",
   ].join("\n");

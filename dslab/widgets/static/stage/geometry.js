@@ -56,14 +56,15 @@ function clientsInside(x, y, count) {
 }
 
 // Clients stand to the left, before a gap between two servers. From seven servers on the gaps are narrow and the middle is wide.
-function ringPlan({ width, height, floor, mode, tools }, n, clients) {
+function ringPlan({ width, height, floor, mode, tools }, n, clients, spec) {
   const largest = Math.min(n <= 6 ? 1 : n === 7 ? 0.85 : 0.75, 0.85 + (0.15 * (height - LEAST_STAGE_HEIGHT)) / 52);
   const top = n > 7 ? (tools ? 66 : 52) : 54 * largest;
   const room = floor - top - (n > 7 ? 50 : (n === 5 ? 40 : 50) * largest);
   const down = n % 2 ? 1 + Math.cos(Math.PI / n) : 2;
   const left = clients && n < 7 ? 90 : 50;
-  const across = (width - left - 50) / 2;
-  const ry = Math.min({ wide: 124, one: 112, small: 100 }[mode], room / down, across * 1.15);
+  const besideWords = mostValues(spec) && mode !== "small" ? Math.max(68, width / 2 - 140) : Math.max(86, width / 2 - 106);
+  const across = Math.min((width - left - 50) / 2, n < 7 ? besideWords : width);
+  const ry = Math.min({ wide: 124, one: 112, small: 100 }[mode], room / down, across * 1.1);
   const rx = Math.min(across, ry * (n <= 5 ? 1 : n === 6 ? 1.15 : n === 7 ? 1.35 : 1.7));
   const [cx, cy] = [Math.max(width / 2, left + rx), top + ry + (room - ry * down) / 2];
   const at = ellipse(cx, cy, n, rx, ry);
@@ -135,6 +136,9 @@ function gridPlan(frame, n, clients) {
   }));
   return { at, scale, client: clientsBelow(frame, clients) };
 }
+
+/** How many values a server has to show, if its class declares nothing. */
+export const mostValues = (spec) => Math.max(...spec.servers.map((id) => (spec.shown_as?.[id].length === 0 ? spec.shows[id]?.length ?? 0 : 0)));
 
 /** Whether the servers pass their messages round a ring, each to its `successor`. */
 export const passesRound = (spec) => !spec.places && spec.servers.length > 2 && spec.servers.every((id) => spec.fields?.[id]?.includes("successor"));

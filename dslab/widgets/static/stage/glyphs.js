@@ -53,12 +53,6 @@ export function eraOf(fields) {
   return numbers.length ? ["ballot", Math.max(...numbers)] : null;
 }
 
-/** Letter of the group a node is in, or null while nothing is partitioned. */
-export function groupLetter(groups, id) {
-  const index = groups ? groups.findIndex((group) => group.includes(id)) : -1;
-  return index < 0 ? null : String.fromCharCode(65 + index);
-}
-
 /** The side of a partition that a node is on, from 1; null if it is on none. */
 export function sideOf(groups, id) {
   return (groups ?? []).findIndex((group) => group.includes(id)) + 1 || null;
@@ -189,7 +183,7 @@ export function nodeView(node, frame, trace, spec) {
   const [era, term] = eraOf(node.fields) ?? ["term", null];
   const votes = votesOf(node, frame, trace);
   const up = node.status === "up" || node.status === "paused";
-  const text = node.kind === "client" ? node.id : roleLetter(spec, role) + (term || (era === "view" ? term : ""));
+  const text = node.kind === "client" ? node.id : roleLetter(spec, role) + (term || "");
   const line = nodeLine(node, frame, votes, spec);
   const values = plainValues(node);
   return {

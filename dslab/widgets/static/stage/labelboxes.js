@@ -71,7 +71,8 @@ export function labelBoxes(layout, spec, wanted) {
     let allowed = mostRoutes;
     for (const box of boxesAround(place, place.reach ?? layout.reach, w, h)) {
       if (allowed < 0 || box.turn > mostTurn) return;
-      if (!free(id, box)) continue;
+      const nearer = (other) => other !== place && !other.gap && boxDistance(box, other) < boxDistance(box, place) + 6;
+      if (!free(id, box) || (h > LABEL_ROW && !layout.many && places.some(nearer))) continue;
       const crossed = routes.filter((way) => liesOnRoute(box, way, margin)).length;
       if (crossed > allowed) continue;
       boxes.set(id, { ...box, crossed });

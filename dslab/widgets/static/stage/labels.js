@@ -1,7 +1,7 @@
 // The words beside each server of the cluster diagram: its name, the chosen field, its line, its votes, its values.
 
 import { s } from "../shared/format.js";
-import { fix } from "./geometry.js";
+import { fix, mostValues } from "./geometry.js";
 import { nodeMarks, quorumAt, quorumMeter, tally } from "./glyphs.js";
 import { LABEL_ROW, labelWidth } from "./labelboxes.js";
 import { VALUE_CHAR, besideValue, hasRoomOf, valueLine, valuesStandBeside } from "./values.js";
@@ -13,7 +13,7 @@ import { VALUE_CHAR, besideValue, hasRoomOf, valueLine, valuesStandBeside } from
  * @param {Layout} layout
  */
 export function labelWishes({ many, kind, pips }, spec, beside) {
-  const values = Math.max(...spec.servers.map((id) => (spec.shown_as?.[id].length === 0 ? spec.shows[id]?.length ?? 0 : 0)));
+  const values = mostValues(spec);
   if (many || kind === "graph") return { rows: 2, width: beside ? 96 : 52 };
   return { rows: 2 + values + Number(pips) + Number(Boolean(beside)), width: values || beside ? 220 : 150 };
 }

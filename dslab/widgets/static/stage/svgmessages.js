@@ -55,7 +55,7 @@ export function createSvgMessages(ctx, handlers) {
       const item = drawn.get(k);
       item.text ??= item.g.appendChild(s(doc, "text", { class: "ds-t12 ds-halo ds-carried ds-mono", "aria-hidden": "true" }, carriedText(store.trace, k)));
       const w = item.text.textContent.length * VALUE_CHAR;
-      const box = { x: x - way.uy * (12 + w / 2) - w / 2, y: y + way.ux * 20 - LABEL_ROW / 2, w, h: LABEL_ROW };
+      const box = { x: x - way.uy * (17 + w / 2) - w / 2, y: y + way.ux * 20 - LABEL_ROW / 2, w, h: LABEL_ROW };
       if (Math.abs(way.x2 - way.x1) > 2 * Math.abs(way.y2 - way.y1) && way.length > w) {
         box.x = Math.max(Math.min(way.x1, way.x2), Math.min(box.x, Math.max(way.x1, way.x2) - w));
       }
