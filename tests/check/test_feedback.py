@@ -55,3 +55,11 @@ def test_a_list_from_a_message_is_called_a_list():
 
     text, _ = failure(pick, paxos.steps.proposing, paxos.steps.asked, *paxos.steps_cases.VALUE)
     assert "'list'" in text and "Frozen" not in text
+
+
+def test_a_long_case_is_listed_in_order_of_time_and_without_its_middle():
+    heals = [{"at": ms, "do": "heal"} for ms in range(30, 0, -1)]
+    case = raft.cases.CALM._replace(schedule=[*raft.cases.CALM.schedule, *heals])
+    text, failed = failure(lambda server: 0, raft.variants.committing, raft.variants.pipelining, case)
+    assert " 1. heal(at=1) " in text and "9 more actions" in text and " 31. request(" in text
+    assert failed.case.schedule == case.schedule

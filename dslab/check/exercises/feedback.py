@@ -19,6 +19,7 @@ from .questions import ANY_QUESTION, QUESTIONS
 
 PACKAGE = str(Path(__file__).resolve().parents[2])
 WIDTH = 100
+MOST_ACTIONS = 24  # that are listed of a whole case, so that its question stays in sight
 
 
 class CheckFailed(AssertionError):
@@ -97,12 +98,16 @@ def stopped_lines(name: str, error: DslabError) -> list[str]:
 
 def _schedule(case: Case, trace: Trace, shortened: bool) -> list[str]:
     size = f"{count(len(trace.servers), 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}"
-    return ["", f"The {'shortest ' * shortened}schedule that does it ({size}):", *schedule_lines(case)]
+    lines, ends = schedule_lines(case), MOST_ACTIONS // 2 - 1
+    if len(lines) > MOST_ACTIONS and not shortened:
+        lines[ends:-ends] = [f"      ... The lab shows {len(lines) - 2 * ends} more actions here."]
+    return ["", f"The {'shortest ' * shortened}schedule that does it ({size}):", *lines]
 
 
 def schedule_lines(case: Case) -> list[str]:
-    """The actions, numbered, as the calls that make them."""
-    return [f"  {number:2}. {call(action)}" for number, action in enumerate(case.schedule, start=1)] or [
+    """The actions, numbered in order of time, as the calls that make them."""
+    actions = sorted(case.schedule, key=lambda action: action["at"])
+    return [f"  {number:2}. {call(action)}" for number, action in enumerate(actions, start=1)] or [
         "  No action is needed. It goes wrong even if nothing fails."
     ]
 
