@@ -31,7 +31,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
 
     answer(page, right[0], "A guess")
     expect(play).to_be_focused()
-    expect(root).not_to_contain_text("answer first", use_inner_text=True)
+    expect(page.locator("p.ds-notice:visible")).to_have_count(0)
     press(page, "Change")
     answer(page, "yes")
     page.get_by_role("tab", name="Space-time").click()

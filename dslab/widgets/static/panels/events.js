@@ -14,7 +14,7 @@ export function typeWords(type) {
 const EVENT_WORDS = {
   start: (node) => `${node} starts`,
   timer: (node, name) => `${node}’s ${name} timer runs out`,
-  timeout: (node, detail) => `${node}’s ${detail?.timer ?? "timer"} is made to run out`,
+  timeout: (node, detail) => `${node}’s ${detail?.timer ? `${detail.timer} ` : ""}timer is made to run out`,
   write: (node) => `${node}’s disk has the write`,
   crash: (node) => `${node} crashes`,
   restart: (node, detail) => `${node} restarts${detail?.disk === false ? " without its disk" : ""}`,
@@ -29,7 +29,7 @@ const EVENT_WORDS = {
   turn_loyal: (node) => `${node} is correct again`,
   lose_disk: (node) => `${node} loses its disk`,
   invoke: (node, detail) => `${node} asks ${valueText(detail?.command)}`,
-  complete: (node, detail) => `${node} is answered ${valueText(detail?.result)}`,
+  complete: (node, detail) => `${node} gets the reply ${valueText(detail?.result)}`,
   request: (node, detail) => `a request for ${valueText(detail?.command)}`,
   partition: (node, detail) => `partition ${(detail?.groups ?? []).map((group) => group.join(" ")).join(" | ")}`,
   heal: () => "every link is whole again",

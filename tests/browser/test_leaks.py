@@ -1,0 +1,134 @@
+"""No open prediction of any notebook gives its answer away: not in words, not by a mark, not by showing what follows.
+
+The list of words is a floor. Whoever adds a question reads once what its lab shows, beside the right answer.
+"""
+
+from __future__ import annotations
+
+import html
+import re
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page
+
+from dslab import Lab
+from dslab.authoring.folders import sources_in
+from dslab.view.narrate import narrate
+from dslab.view.words import plain_text
+from dslab.widgets import bundle, stream
+
+from .course_labs import course_questions
+
+JUDGES = re.compile(r"\b(so(?! far)|because|therefore|(un)?safe|need(s|ed)|must|should|quorums?|majority(?!, minority)|"
+                    r"enough|stale|wrong(?! time)|uncommitted|violat\w+|linearizable|event \d+ of)\b", re.IGNORECASE)
+PLANS = re.compile(r"\b(crash_after|drop_next|delay_next|load_dice)\(")  # actions that say what is going to happen
+VERDICTS = ".dslab-chip, .ds-chip, .ds-flag, .ds-bar-violation, .ds-reply, .ds-th-result, tr.ds-later"
+TRAITS = ("spec", "branches", "cursor", "prediction", "feedback", "chart", "cuts")
+
+
+class Student:
+    """Looks at widgets in one page; `planted` is a change (old, new) of their program."""
+
+    def __init__(self, page: Page, planted: tuple[str, str] = ("^", "")) -> None:
+        self.page, self.planted, self.programs = page, planted, set()
+        page.set_content(f"<!doctype html><style>{bundle.css((*bundle.STYLES, 'stream'))}</style><main></main>")
+        page.add_script_tag(path=Path(__file__).with_name("look_around.js"))
+
+    def look(self, widget, earlier=()) -> dict:
+        state = {name: getattr(widget, name) for name in TRAITS if widget.has_trait(name)}
+        if isinstance(widget, Lab):
+            state["chunks"] = {name: chunk.decode() for name, chunk in widget.chunks.items()}
+            program, source = str(widget._parts), bundle.source(bundle.modules_of(widget._parts))
+        else:
+            program, source = "stream", bundle.source(stream.MODULES, "render: renderStream")
+        if program not in self.programs:
+            assert re.search(self.planted[0], source)
+            self.page.evaluate("(both) => addProgram(...both)", [program, re.sub(*self.planted, source)])
+            self.programs.add(program)
+        return self.page.evaluate("(what) => lookAround(what)",
+                                  {"program": program, "state": state, "earlier": list(earlier), "verdicts": VERDICTS})
+
+
+def captions_of(widget) -> dict[int, tuple[str, str]]:
+    """(fact, reason) of each event up to the question."""
+    if not isinstance(widget, Lab):
+        return {}
+    if strip := widget.branches[0].get("strip"):
+        return {now["event"]: now["says"] for now in strip["moments"]}
+    return {event: said for event, said in narrate(widget._run(None).reading).items()
+            if event <= widget.cursor["event"]}
+
+
+def saved_texts(widget) -> dict[str, str]:
+    """What a notebook shows without the widget."""
+    data, _ = widget._repr_mimebundle_()
+    pieces = re.findall(r"<(?:text|title)\b.*?</(?:text|title)>", data["image/svg+xml"], re.DOTALL)
+    texts = [data["text/plain"], *(html.unescape(re.sub("<.*?>", "", piece)) for piece in pieces)]
+    name = f"{widget.spec['system']}, " if isinstance(widget, Lab) else ""  # one protocol is called "quorum"
+    return {text.removeprefix(name).replace(widget._predict.question, ""): "the saved output" for text in texts}
+
+
+def leaks(student: Student, widget, visited: set[str]) -> list[str]:
+    """Earlier moments are drawn once for each form of caption; `visited` has the forms that were drawn before."""
+    question, captions = widget._predict, captions_of(widget)
+    forms = {re.sub(r"\d+", "", fact): event for event, (fact, _) in captions.items()}
+    earlier = [event for form, event in forms.items() if form not in visited]
+    visited.update(forms)
+    found = student.look(widget, earlier)
+    assert found["question"] == plain_text(question.question).replace("*", "")
+    if isinstance(widget, Lab) and not widget.branches[0].get("strip"):
+        assert {"tab Space-time", "a chosen server", "Script", *(f"event {e}" for e in earlier)} <= set(found["places"])
+    facts = {plain_text(fact): f"the caption of event {event}" for event, (fact, _) in captions.items()}
+    secrets = [plain_text(reason) for _, reason in captions.values()] + [plain_text(o[2]) for o in question.options]
+    secrets = [secret for secret in secrets if len(secret) > 30]
+    texts = {**facts, **saved_texts(widget), **found["texts"]}
+    return [*(f"{place}: {text}" for text, place in texts.items()
+              if JUDGES.search(text) or PLANS.search(text) or any(secret in text for secret in secrets)),
+            *found["marks"], *(f"right of the playhead: {shape}" for shape in found["future"])]
+
+
+def news_after_answering(student: Student, lab: Lab) -> list[str]:
+    """The page has the whole run now. Until Play is pressed, it shows no number that it did not show before."""
+    def numbers(text):
+        return tuple(re.findall(r"\d+", text))
+
+    before = set(map(numbers, student.look(lab)["texts"]))
+    lab.answer(lab._predict.right, 3)
+    found = student.look(lab)
+    return [*(f"{place}: {text}" for text, place in found["texts"].items()
+              if numbers(text) not in before or JUDGES.search(text)), *found["marks"], *found["future"]]
+
+
+def test_no_open_prediction_of_any_notebook_leaks(page: Page):
+    errors = []
+    page.on("pageerror", lambda error: errors.append(str(error)))
+    student, visited, widgets = Student(page), set(), list(course_questions())
+    assert len(widgets) == sum(path.read_text("utf-8").count("Prediction(") for path in sources_in()) > 0
+    found = [f"{name}, {leak}" for name, widget in widgets for leak in leaks(student, widget, visited)]
+    one_of_each_kind = {widget._parts: (name, widget) for name, widget in widgets if isinstance(widget, Lab)}
+    found += [f"{name}, answered, {leak}" for name, lab in one_of_each_kind.values()
+              for leak in news_after_answering(student, lab)]
+    assert not found and not errors, "\n".join([*found, *errors])
+
+
+@pytest.fixture
+def figure_8() -> Lab:
+    ((_, lab),) = course_questions("raft-predict-commit")
+    return lab
+
+
+def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
+    """Here no view knows that a question is open, and the title judges."""
+    figure_8.spec = {**figure_8.spec, "title": "It is not safe"}
+    found = "\n".join(leaks(Student(page, (r"store\.asking ?= ?!", "store.unheard=!")), figure_8, set()))
+    reason = plain_text(list(captions_of(figure_8).values())[-1][1])
+    for leak in (reason[-20:], "the saved output: It is not safe", "tab Log: ", "dslab-chip", "\nevent "):
+        assert leak in found
+
+
+def test_a_planted_future_is_found(page: Page, figure_8: Lab):
+    """Here the views get the whole run as soon as the page has it."""
+    found = "\n".join(news_after_answering(Student(page, (r"return new Proxy\(", "return store||(")), figure_8))
+    for leak in ('data-fault="n1 down"', "tab Events: ", "tab Space-time: "):
+        assert leak in found
