@@ -7,9 +7,16 @@ import html
 from IPython.display import display
 from ipywidgets import HTML
 
+from .onpage import InCell
 from .shell import notebook_shell
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
+
+
+class _Note(InCell, HTML):
+    def _leave(self) -> None:
+        super()._leave()
+        self.style.close()
 
 
 def show_note(text: str) -> None:
@@ -21,5 +28,5 @@ def show_note(text: str) -> None:
         print(text)
         return
     style = "margin:0;line-height:1.45;white-space:pre-wrap;overflow-wrap:anywhere"
-    note = HTML(f'<p role="status" style="{style}">{html.escape(str(text))}</p>')
+    note = _Note(value=f'<p role="status" style="{style}">{html.escape(str(text))}</p>')
     display({WIDGET: {"version_major": 2, "version_minor": 0, "model_id": note.model_id}}, raw=True)

@@ -15,7 +15,7 @@ from .bundle import loader
 
 MISSED = {"do": "missed"}  # a page says this if it was too busy to listen when the widget opened
 
-_shown: WeakSet[OnPage] = WeakSet()
+_shown: WeakSet[InCell] = WeakSet()
 
 
 class _Common(ipywidgets.Widget):
@@ -33,12 +33,37 @@ def _holder_of(program: bytes) -> _Common:
     return _Common(program=program)
 
 
-class OnPage(anywidget.AnyWidget):
+class InCell(ipywidgets.DOMWidget):
     """A widget that is on the page as long as the latest run of some cell has made or shown it.
 
     Without a notebook it stays until it is closed. One that has left is as good as before: it comes back,
     as it is then, when it is shown again.
     """
+
+    def __init__(self, **traits: Any) -> None:
+        self._cells: dict[str, str] = {}  # id of a cell -> its run that made or showed this widget
+        super().__init__(**traits)
+
+    @property
+    def model_id(self) -> str:
+        """Its name in the page; whoever asks for it while a cell runs is about to show it there."""
+        self.open()
+        cell, run = _running()
+        if cell:
+            self._cells[cell] = run
+            _shown.add(self)
+            InteractiveShell.instance().events.register("post_run_cell", _leave_page)  # once, however often
+        return str(super().model_id)
+
+    def _leave(self) -> None:
+        """Takes it off the page until it is shown again."""
+        self.close()
+        self.layout.close()
+        self.__dict__.pop("_repr_mimebundle_", None)  # ipywidgets hides it, so that a closed widget is not shown
+
+
+class OnPage(InCell, anywidget.AnyWidget):
+    """Such a widget that a program of `static/` draws."""
 
     _program = traitlets.Bytes().tag(sync=True)
     _common = traitlets.Instance(_Common, allow_none=True).tag(sync=True, **ipywidgets.widget_serialization)
@@ -48,7 +73,6 @@ class OnPage(anywidget.AnyWidget):
     _ipython_display_ = None
 
     def __init__(self, **traits: Any) -> None:
-        self._cells: dict[str, str] = {}  # id of a cell -> its run that made or showed this widget
         self._changed: set[str] = set()  # traits that a page with the state of the opening does not know
         super().__init__(**traits)
         self.observe(lambda change: self._changed.add(change["name"]), self.keys)
@@ -63,17 +87,6 @@ class OnPage(anywidget.AnyWidget):
         if self._common:
             self._common_copy = self._common.program
 
-    @property
-    def model_id(self) -> str:
-        """Its name in the page; whoever asks for it while a cell runs is about to show it there."""
-        self.open()
-        cell, run = _running()
-        if cell:
-            self._cells[cell] = run
-            _shown.add(self)
-            InteractiveShell.instance().events.register("post_run_cell", _leave_page)  # once, however often
-        return str(super().model_id)
-
     def open(self) -> None:
         """Puts it on the page; `model_id` does so when it is needed."""
         if self.comm is None:
@@ -82,12 +95,6 @@ class OnPage(anywidget.AnyWidget):
             if self._common:
                 self._common.open()  # `Widget.close_all` may have closed it
             super().open()
-
-    def _leave(self) -> None:
-        """Takes it off the page until it is shown again."""
-        self.close()
-        self.layout.close()
-        self.__dict__.pop("_repr_mimebundle_", None)  # ipywidgets hides it, so that a closed widget is not shown
 
     def _catch_up(self) -> None:
         """Sends what has changed since it opened."""

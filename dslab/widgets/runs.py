@@ -9,7 +9,7 @@ from copy import copy
 from functools import cached_property
 from typing import Any
 
-from dslab.check.exercises.printed import NewlyPrinted, held_back
+from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.invariants import VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
 from dslab.sim.schedule import to_us
@@ -215,6 +215,16 @@ class Runs:
     def forget(self) -> None:
         """Keeps no run; each is run again when it is needed."""
         self._kept, self._packed = {}, {}
+
+    def foresee(self, tree: Tree) -> dict[str, tuple[dict[str, Any], bytes]] | None:
+        """Describes branches that may never be asked for; None if nodes print, which they must do only then."""
+        before = dict(self._kept), dict(self._packed), self._printed
+        with captured() as printed:
+            described = {name: self.describe(branch, tree) for name, branch in tree.items()}
+        if printed.characters:
+            self._kept, self._packed, self._printed = before
+            return None
+        return described
 
     def of(self, branch: Branch) -> Run:
         """The run of a branch.

@@ -30,6 +30,7 @@ from .spec import check_number
 LATER = "later"  # in place of a branch: the reply comes from elsewhere
 TELL_EVERY_S = 0.1
 MOST_AHEAD_MS = 60_000  # how much more of a run one request of the browser may ask for
+MOST_FORESEEN = 5_000  # events; a longer run would hold up a click on something else
 
 Change = Callable[[Branches], str | None]
 
@@ -72,6 +73,13 @@ class Served(OnPage):
         with self._lock:
             super()._leave()
             self._runs.forget()
+            self.chunks = {}  # IPython's `Out` keeps every lab that a cell has ended with
+
+    def open(self) -> None:
+        """Puts it on the page, with all that it forgot when it left."""
+        if not self.chunks:
+            self._sign()
+        super().open()
 
     @property
     def branch(self) -> str:
@@ -286,11 +294,26 @@ class Served(OnPage):
         until = min(until_us / 1000, self._tree[branch].until + MOST_AHEAD_MS)
         self._change(lambda tree: tree.extend(branch, until), sign=False)
 
-    def _clicked(self, c: dict[str, Any]) -> str | None:
+    def _click(self, c: dict[str, Any]) -> str:
         at, args = whole_ms(int(c["at_us"]) / 1000), dict(c.get("args") or {})
-        return self._step(
-            lambda tree: self._do(c["branch"], c["verb"], (), args, at, int(c.get("seen_us", 0)))
-        )
+        return self._do(c["branch"], c["verb"], (), args, at, int(c.get("seen_us", 0)))
+
+    def _foresee(self, c: dict[str, Any]) -> str | None:
+        """Replies with what a click would publish, and changes nothing; see static/shared/foresight.js."""
+        if len(self._run(c["branch"]).trace) > MOST_FORESEEN:
+            return None
+        before = self._tree.save()
+        try:
+            target = self._click(c)
+            described = self._runs.foresee({name: self._shown(branch) for name, branch in self._tree.tree.items()})
+        finally:
+            self._tree.restore(before)
+        if described is None:
+            return None
+        chunks = {name: chunk.decode() for name, (_, chunk) in described.items() if chunk != self.chunks.get(name)}
+        branches = [description for description, _ in described.values()]
+        self.send({"id": c["id"], "ok": True, "branch": target, "branches": branches, "chunks": chunks})
+        return LATER
 
     def _step(self, change: Change) -> str | None:
         return self._change(change, sign=False)
@@ -319,7 +342,8 @@ def _suffice(n: int, words: str) -> str:
 
 
 COMMANDS: dict[str, Callable[[Any, dict[str, Any]], str | None]] = {
-    "act": Served._clicked,
+    "act": lambda lab, c: lab._step(lambda tree: lab._click(c)),
+    "foresee": Served._foresee,
     "extend": lambda lab, c: lab._extend(c["branch"], c["until_us"]),
     "fork": lambda lab, c: lab._step(lambda tree: tree.fork(c["branch"], whole_ms(c["at_us"] / 1000))),
     "move": lambda lab, c: lab._step(

@@ -19,7 +19,7 @@ from playwright.sync_api import Browser, Page
 
 ROOT = Path(__file__).parents[2]
 WARM_UP, RUNS = 2, 50
-THINK_MS = 400  # between two clicks, as a person would; what the first one has caused is over by then
+THINK_MS = 400  # between two clicks, as a quick person would
 READY = """async () => {
   const { context, sessionContext } = jupyterapp.shell.currentWidget;
   await context.ready; await sessionContext.ready; await sessionContext.session.kernel.info;
@@ -32,9 +32,9 @@ RUN = """async ([i, source]) => {
   return cell.toJSON().outputs.map((output) => output.text ?? output.evalue ?? '').join('');
 }"""
 # A message that is posted in an animation frame arrives when that frame has been painted.
-STOPWATCH = """(node) => {
+STOPWATCH = """([node, input]) => {
   window.taken = null;
-  addEventListener('click', ({ timeStamp }) => {
+  addEventListener(input, ({ timeStamp }) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = () => { window.taken = performance.now() - timeStamp; };
     const watch = new MutationObserver(() => {
@@ -45,9 +45,16 @@ STOPWATCH = """(node) => {
     watch.observe(document.querySelector('.dslab-lab'), { attributes: true });
   }, { capture: true, once: true });
 }"""
-IMPORTS = "import dslab, gc, psutil\nfrom dslab import Lab\nfrom dslab.protocols import raft\n"
+IMPORTS = "import dslab, gc, psutil\nfrom dslab import Lab\nfrom dslab.protocols import echo, raft\n"
 WIDGETS = {
     "lab": "Lab(raft.cluster(5), seed=7)",
+    "threads": "from dslab.protocols.shared_memory import add, two_threads\nLab(two_threads(add))",
+    "history": "from dslab.check.consistency.history import Operation\nfrom dslab.widgets.history import HistoryChart\n"
+               "HistoryChart([Operation('c1', 'write', 'x', '1', None, 0, 5)])",
+    "stream": "from dslab.widgets.stream import show_reads\nshow_reads([b'add 1'])",
+    "note": "from dslab.widgets.note import show_note\nshow_note('The port is taken.')",
+    "failed check": "def back(command): return 'no'\n"
+                    "dslab.verify('echo', back, echo.echoing, like=echo.cluster, cases=echo.CALLS)",
 }
 KERNEL_BYTES = "gc.collect(); print(psutil.Process().memory_info().rss)"
 
@@ -91,31 +98,38 @@ def _notebook(browser: Browser, home: Path, address: dict[str, str], tree: Path)
     return page
 
 
-def crash(page: Page) -> float:
-    """Crashes the leader in the past of a new lab; returns the ms from the click to the painted picture."""
+def crash(page: Page, by_key: bool = False) -> float:
+    """Crashes the leader in the past of a new lab; returns the ms from the input to the painted picture."""
     cell = "lab = Lab(raft.cluster(5), seed=7, start=1000); display(lab)\n"
     leader = page.evaluate(RUN, [1, cell + "print(*(n for n, s in lab.state().items() if s.get('role') == 'leader'))"])
     node = f".dslab-node[data-node={leader.strip()}]"
     for control in ("step", "stepback"):  # so that the crash makes a branch
         page.click(f".dslab-lab[data-branch=A] [data-control={control}]")
-    page.click(node)
-    button = page.locator(".dslab-lab [data-verb=crash]:visible")
-    button.hover()
-    page.evaluate(STOPWATCH, node)
+    if by_key:
+        page.focus(node)
+    else:
+        page.click(node)
+        page.hover(".dslab-lab [data-verb=crash]:visible")
+    page.evaluate(STOPWATCH, [node, "keydown" if by_key else "click"])
     page.wait_for_timeout(THINK_MS)
-    page.mouse.down()
-    page.wait_for_timeout(THINK_MS / 5)
-    page.mouse.up()
+    if by_key:
+        page.keyboard.press("k")
+    else:
+        page.mouse.down()
+        page.wait_for_timeout(THINK_MS / 5)
+        page.mouse.up()
+    page.wait_for_timeout(THINK_MS)
     return page.wait_for_function("() => window.taken", polling=THINK_MS, timeout=10_000).json_value()
 
 
-def crashes(open_notebook: Open, commit: str, rounds: int) -> dict[str, Any]:
+def crashes(open_notebook: Open, commit: str, rounds: int, by_key: bool) -> dict[str, Any]:
     """Times the click in this tree and in a commit, in turns."""
     with tempfile.TemporaryDirectory() as old:
         archive = subprocess.run(["git", "archive", commit, "dslab"], cwd=ROOT, check=True, stdout=subprocess.PIPE)
         subprocess.run(["tar", "x"], cwd=old, input=archive.stdout, check=True)
         pages = [open_notebook(ROOT), open_notebook(Path(old))]
-        now, before = zip(*[[crash(page) for page in pages] for _ in range(WARM_UP + rounds)][WARM_UP:], strict=True)
+        turns = [[crash(page, by_key) for page in pages] for _ in range(WARM_UP + rounds)]
+    now, before = zip(*turns[WARM_UP:], strict=True)
     for page in pages:
         page.close()
     figures = {name: {f.__name__: round(f(times), 1) for f in (statistics.median, min, max)}
@@ -130,7 +144,7 @@ def memory(page: Page, cell: str) -> dict[str, list[float]]:
     for runs in (5, RUNS):
         for _ in range(runs):
             page.evaluate(RUN, [1, cell])
-            page.locator(".jp-OutputArea .ds").first.wait_for(state="attached")
+            page.locator(".jp-OutputArea :is(.ds, .widget-html)").first.wait_for(state="attached")
         held["kernel_mb"].append(round(int(page.evaluate(RUN, [0, KERNEL_BYTES])) / 1e6, 1))
         page.wait_for_timeout(2500)  # anywidget's timer holds each new widget for two seconds
         devtools.send("HeapProfiler.collectGarbage")

@@ -4,13 +4,17 @@
 - `seek_ms`: from a new cursor to the laid out page, over random events of a trace of 50,000 with hundreds of entries.
 - `pan`: panning the space-time diagram of 100,000 messages, in frames per second, and the script's time per frame.
 - `ring`: playing a lookup on a ring of 8,000 nodes: frames per second, and the bundle of such a lab.
-- `fork_visible_ms`: from the click on a verb in the past to the frame that shows the new branch. Python answers over
-  local HTTP as a kernel does over its socket: traits first, then the reply.
 
-The page holds the bundle as it is shipped and labs of real runs. Close other programs first: software rendering
-competes with them.
+For these (`drawing`), a plain page holds the bundle as it is shipped and labs of real runs. The others use JupyterLab:
 
-Run: python tests/benchmarks/widget.py
+- `crash`: ms from the click on Crash to the painted new branch, in this tree and in an earlier commit, in turns.
+  Python works that crash out as soon as the server is chosen.
+- `crash-key`: the same with the key K and no server chosen, so that nothing is worked out beforehand.
+- `memory`: of kernel and page, before and after 50 runs of one cell, for each kind of widget.
+
+Close other programs first: software rendering competes with them.
+
+Run: python tests/benchmarks/widget.py [crash | crash-key | memory | drawing]
 """
 
 from __future__ import annotations
@@ -28,7 +32,8 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from playwright.sync_api import Page, sync_playwright
+from jupyter_page import ROOT, WIDGETS, crashes, jupyterlab, memory
+from playwright.sync_api import Browser, Page, sync_playwright
 
 from dslab import Lab, Network, Node, System, message
 from dslab.protocols import raft
@@ -69,6 +74,7 @@ window.model = {
   on: (event, handler) => handlers.set(event, (handlers.get(event) ?? new Set()).add(handler)),
   off: (event, handler) => handlers.get(event)?.delete(handler),
   async send(command) {
+    if (!command.id) return;                 // it has no reply
     const { traits, reply } = await post("/send", command);
     adopt(traits);
     heard("msg:custom", reply);
@@ -98,7 +104,8 @@ SEEK = """(events) => {
   const { cursor, branches } = { cursor: model.get("cursor"), branches: model.get("branches") };
   return events.map((us) => {
     const begun = performance.now();
-    model.set("cursor", { branch: branches[0].id, time_us: us, event: null });
+    const stamp = model.get("cursor").stamp + 1;
+    model.set("cursor", { branch: branches[0].id, time_us: us, event: null, stamp });
     root.getBoundingClientRect();
     return performance.now() - begun;
   });
@@ -122,14 +129,6 @@ PAN = """async ([px, forMs]) => {
     requestAnimationFrame(frame);
   });
   return [frames, draws];
-}"""
-FORK = """async (verb) => {
-  const root = document.querySelector(".dslab-lab");
-  const begun = performance.now();
-  document.querySelector(`.ds-pop [data-verb=${verb}]`).click();
-  while (root.dataset.branch !== "B") await new Promise((frame) => requestAnimationFrame(frame));
-  await new Promise((frame) => requestAnimationFrame(frame));
-  return performance.now() - begun;
 }"""
 
 
@@ -350,54 +349,50 @@ def pan(page: Page) -> dict[str, float]:
             "script_p95_ms": round(p95, 2), "messages": len(lab.trace().messages)}
 
 
-def fork(page: Page) -> float:
-    """Crashes a node in the past of a run."""
-    kernel = Kernel(Lab(raft.cluster(5), seed=7))
-    kernel.open(page)
-    page.click("[data-control=end]")
-    page.click("[data-control=start]")
-    for _ in range(3):
-        page.click("[data-control=next]")
-    page.wait_for_timeout(600)
-    page.click(".dslab-node[data-node=n3]")
-    taken = page.evaluate(FORK, "crash")
-    kernel.close()
-    return round(taken, 1)
+def drawing(browser: Browser) -> dict[str, Any]:
+    def fresh(work: Any, *args: Any) -> Any:
+        page = browser.new_page(viewport=ROOM)
+        result = work(page, *args)
+        page.close()
+        return result
+
+    few, many = fresh(frames, 25), fresh(frames, 200)
+    return {
+        "fps": {"25/100": few["fps"], "200/1000": many["fps"]},
+        "frame_p95_ms": {"25/100": few["p95"], "200/1000": many["p95"]},
+        "stages": [few["stage"], many["stage"]],
+        "seek_ms": fresh(seeks),
+        "pan": fresh(pan),
+        "ring": fresh(ring_frames),
+        "bundle_kb": round(len(program(modules_of(("log",)))) / 1000, 1),
+    }
+
+
+def measure(browser: Browser, options: argparse.Namespace) -> dict[str, Any]:
+    if options.what == "drawing":
+        return drawing(browser)
+    with jupyterlab(browser) as open_notebook:
+        if options.what == "memory":
+            page = open_notebook(ROOT)
+            return {name: memory(page, cell) for name, cell in WIDGETS.items()}
+        return crashes(open_notebook, options.against, options.rounds, by_key=options.what == "crash-key")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("--rounds", type=int, default=3, help="how often a fork is timed (default 3)")
-    rounds = parser.parse_args().rounds
-    names = ("chromium", "chromium-browser", "google-chrome")
+    parser.add_argument("what", nargs="?", default="crash", choices=("crash", "crash-key", "memory", "drawing"))
+    parser.add_argument("--rounds", type=int, default=30, help="how often a crash is timed (default 30)")
+    parser.add_argument("--against", default="d98dc54", help="the commit to compare with (default d98dc54)")
+    options = parser.parse_args()
+    names = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
     chromium = next((path for name in names if (path := shutil.which(name))), None)
     if chromium is None:
         sys.exit("No Chromium found; install it (Debian: apt-get install chromium) and run this again.")
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=FLAGS)
-
-        def fresh(work: Any, *args: Any) -> Any:
-            page = browser.new_page(viewport=ROOM)
-            result = work(page, *args)
-            page.close()
-            return result
-
-        few, many = fresh(frames, 25), fresh(frames, 200)
-        seek, panned, ringed = fresh(seeks), fresh(pan), fresh(ring_frames)
-        forks = [fresh(fork) for _ in range(rounds)]
-        version = browser.version
+        found = {**measure(browser, options), "chromium": browser.version}
         browser.close()
-    print(json.dumps({
-        "fps": {"25/100": few["fps"], "200/1000": many["fps"]},
-        "frame_p95_ms": {"25/100": few["p95"], "200/1000": many["p95"]},
-        "stages": [few["stage"], many["stage"]],
-        "seek_ms": seek,
-        "pan": panned,
-        "ring": ringed,
-        "fork_visible_ms": {"median": statistics.median(forks), "max": max(forks)},
-        "bundle_kb": round(len(program(modules_of(("log",)))) / 1000, 1),
-        "chromium": version, "python": platform.python_version(), "machine": platform.machine(),
-    }))
+    print(json.dumps({**found, "python": platform.python_version(), "machine": platform.machine()}))
 
 
 if __name__ == "__main__":

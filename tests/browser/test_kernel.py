@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import re
+import signal
 
 from playwright.sync_api import Locator, Page, expect
 
@@ -21,6 +23,10 @@ asked = Prediction("Who leads?", [("n1", "n1", ""), ("n2", "n2", "")], "n1", 900
 SYSTEMS = [*["raft.cluster(3), seed=7"] * 4, "chord.cluster(4)", "chord.cluster(4)", "crdt.cluster(3)",
            *["raft.cluster(3), predict=asked, start=300"] * 3]
 PUZZLE = "chart = HistoryChart([Operation('c1', 'write', 'x', '1', None, 0, 5)], puzzle=True)\nchart"
+FAILS = """import dslab
+from dslab.protocols import echo
+def back(command): return "no"
+dslab.verify("echo", back, echo.echoing, like=echo.cluster, cases=echo.CALLS)"""
 RUN = """async (i) => {
   const app = window.jupyterapp, notebook = app.shell.currentWidget.content;
   notebook.activeCellIndex = i;
@@ -48,7 +54,8 @@ def expect_crashed(lab: Locator, node: str) -> None:
 
 def test_every_lab_answers_however_slow_the_page_is(page: Page, write_notebook, run_notebook):
     """Ten labs and a chart are run on a page that is too slow for anywidget; then each is asked for something."""
-    write_notebook("slow.ipynb", IMPORTS, *(f"Lab({system})" for system in SYSTEMS), PUZZLE, "chart.place('A', 2)")
+    write_notebook("slow.ipynb", IMPORTS, *(f"lab = Lab({system})\nlab.seek(300)\nlab" for system in SYSTEMS),
+                   PUZZLE, "chart.place('A', 2)")
     page.add_init_script(NO_PATIENCE)
     cells = page.locator(".jp-Notebook .jp-CodeCell")
     speed = page.context.new_cdp_session(page)
@@ -62,6 +69,7 @@ def test_every_lab_answers_however_slow_the_page_is(page: Page, write_notebook, 
     speed.send("Emulation.setCPUThrottlingRate", {"rate": 1})
     for i in range(len(SYSTEMS)):
         lab = cells.nth(i + 1).locator(".dslab-lab")
+        expect(lab).to_have_attribute("data-time-us", "300000")
         if "asked" in SYSTEMS[i]:
             answer(lab, "n1")
             see_outcome(lab)
@@ -69,6 +77,37 @@ def test_every_lab_answers_however_slow_the_page_is(page: Page, write_notebook, 
         expect(lab).not_to_have_attribute("data-pending", "crash")
         expect(lab.locator("p.ds-notice").first).to_be_hidden()
     expect(page.locator(".dslab-history .ds-hist-point")).to_have_count(1)
+
+
+def test_a_kernel_that_is_held_back_then_saving_then_failed_checks(page: Page, write_notebook, run_notebook):
+    """Play waits for the rest of the run. Ctrl+S saves. Neither kernel nor page keeps the labs of earlier checks."""
+    write_notebook("held.ipynb", f"{IMPORTS}\nimport gc, os\nprint(os.getpid())", f"Lab({SYSTEMS[-1]}, speed=1)",
+                   "gc.collect(); print(sum(Lab in type(it).__mro__ for it in gc.get_objects()))", FAILS)
+    run_notebook("held.ipynb")
+    kernel, lab = int(page.evaluate(RUN, 0)), page.locator(".dslab-lab").first
+    expect(lab).to_be_visible()
+    os.kill(kernel, signal.SIGSTOP)
+    try:
+        answer(lab, "n1")
+        for control in ("step", "end", "play"):
+            lab.locator(f"[data-control={control}]").click()
+            expect(lab.locator("p.ds-notice").first).to_contain_text("waiting for the kernel")
+            expect(lab).to_have_attribute("data-time-us", "300000")
+    finally:
+        os.kill(kernel, signal.SIGCONT)
+    expect(lab).to_have_attribute("data-time-us", "900000")
+    expect(lab.locator("p.ds-notice").first).to_be_hidden()
+
+    with page.expect_request(lambda request: request.method == "PUT" and "contents/held.ipynb" in request.url):
+        lab.locator("[data-control=play]").press("Control+s")
+
+    for _ in range(5):
+        page.evaluate(RUN, 3)
+        page.locator(".dslab-lab").nth(1).wait_for(state="attached")
+        page.evaluate("() => (window.labs ??= []).push(new WeakRef(document.querySelectorAll('.dslab-lab')[1]))")
+    assert page.evaluate(RUN, 2) == "2\n"
+    page.request_gc()
+    assert page.evaluate("() => labs.filter((lab) => lab.deref()).length") <= 2
 
 
 def test_a_restarted_kernel_and_cells_that_run_again(page: Page, write_notebook, run_notebook):

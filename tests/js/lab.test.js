@@ -140,27 +140,54 @@ test("a move that waits is taken back by a move backwards, and by a run that doe
   assert.match(never.find(".ds-notice").textContent, /did not arrive/);
 });
 
+/** Each drawing ends by writing its time. */
+function countDraws({ window, root }) {
+  let draws = 0;
+  new window.MutationObserver((records) => { draws += records.length; }).observe(root, { attributeFilter: ["data-time-us"] });
+  return () => draws;
+}
+
 test("a click on a server, on Crash or on Step draws the lab once", async () => {
   const it = lab();
-  let draws = 0;                                              // each drawing ends by writing its time
-  new it.window.MutationObserver((records) => { draws += records.length; }).observe(it.root, { attributeFilter: ["data-time-us"] });
+  const draws = countDraws(it);
   it.find(".dslab-node[data-node=n1]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
   it.model.set("selection", { kind: "node", id: "n1" });
   await it.settle();
-  assert.equal(draws, 1);
+  assert.equal(draws(), 1);
   it.find("[data-verb=crash]").click();
   const [main] = it.model.get("branches");
   const child = { ...main, id: "B", parent: "A", fork_us: 1_000_000, digest: null };
   update(it.model, { branches: [main, child], chunks: { A: it.run.chunk(), B: it.run.chunk() }, cursor: { branch: "B", time_us: 1_000_000, stamp: 1 } });
   await it.settle();
-  it.model.reply({ id: it.model.sent[0].id, ok: true, branch: "B" });
+  it.model.reply({ id: it.model.sent.at(-1).id, ok: true, branch: "B" });
   await it.settle();
   update(it.model, { branches: [main, { ...child, digest: "d1" }] });
   await it.settle();
-  assert.deepEqual([draws, it.root.dataset.branch, it.root.dataset.digest], [2, "B", "d1"]);
+  assert.deepEqual([draws(), it.root.dataset.branch, it.root.dataset.digest], [2, "B", "d1"]);
   it.control("step").click();
   await it.settle();
-  assert.equal(draws, 3);
+  assert.equal(draws(), 3);
+});
+
+test("a foreseen crash is drawn at the click and not again; if Python refuses it, it is taken back", async () => {
+  for (const ok of [true, false]) {
+    const it = lab();
+    const asked = new Promise((heard) => { it.model.onsend = heard; });
+    it.find(".dslab-node[data-node=n1]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
+    const [main] = it.model.get("branches");
+    const branches = [main, { ...main, id: "B", parent: "A", fork_us: 1_000_000 }];
+    it.model.reply({ id: (await asked).id, ok: true, branch: "B", branches, chunks: { B: new TextDecoder().decode(it.run.chunk()) } });
+    await it.settle();
+    assert.equal(it.root.dataset.branch, "A");
+    const draws = countDraws(it);
+    it.find("[data-verb=crash]").click();
+    assert.equal(it.root.dataset.branch, "B");
+    if (ok) update(it.model, { branches, chunks: { A: it.run.chunk(), B: it.run.chunk() }, cursor: { branch: "B", time_us: 1_000_000, stamp: 1 } });
+    it.model.reply({ id: it.model.sent[1].id, ok, branch: "B" });
+    await it.settle();
+    assert.deepEqual([it.root.dataset.branch, draws()], ok ? ["B", 1] : ["A", 2]);
+    it.stop();
+  }
 });
 
 test("near the computed end it asks for more, once", () => {

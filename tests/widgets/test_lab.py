@@ -233,6 +233,30 @@ def test_the_browser_may_ask_for_more_of_a_run_but_not_without_bound(lab: Lab) -
     assert run_again(lab.code()).digest() == lab.digest() == lab.branches[0]["digest"]
 
 
+@pytest.mark.parametrize("seen_us", [0, 1_400_000])
+def test_what_is_foreseen_is_what_the_click_publishes(short: Lab, seen_us: int) -> None:
+    browser, before = Browser(short), short.get_state()
+    click = {"branch": "A", "at_us": 1_000_000, "seen_us": seen_us, "verb": "crash", "args": {"node": "n2"}}
+    foreseen = browser("foresee", **click)
+    assert short.get_state() == before and not browser("undo")["ok"]
+    short._runs.forget()
+    short.digest()
+    assert browser("act", **click)["branch"] == foreseen["branch"] and short.branches == foreseen["branches"]
+    assert short.chunks == before["chunks"] | {name: text.encode() for name, text in foreseen["chunks"].items()}
+
+
+def test_nodes_print_at_the_click_and_not_when_it_is_foreseen(capsys: pytest.CaptureFixture[str]) -> None:
+    class Talker(raft.Server):
+        def on_election_timeout(self):
+            print(self.id, "stands")
+            super().on_election_timeout()
+
+    browser = Browser(Lab(System(Talker, nodes=3), until=1000))
+    click = {"branch": "A", "at_us": 500_000, "verb": "crash", "args": {"node": capsys.readouterr().out[:2]}}
+    assert "branches" not in browser("foresee", **click) and not capsys.readouterr().out
+    assert browser("act", **click)["ok"] and "stands" in capsys.readouterr().out
+
+
 def test_a_fork_sends_nothing_but_its_own_part_before_it_answers(lab: Lab) -> None:
     """The digest takes as long as the run, so it follows after the answer."""
     digests = []

@@ -9,12 +9,14 @@ from weakref import ref
 import pytest
 from IPython.core.formatters import DisplayFormatter
 from ipywidgets import HBox, Widget
+from ipywidgets.widgets.widget import _instances
 
 from dslab import Lab
 from dslab.check.consistency.history import Operation
 from dslab.protocols import raft
-from dslab.widgets import onpage
+from dslab.widgets import note, onpage
 from dslab.widgets.history import HistoryChart
+from dslab.widgets.stream import show_reads
 
 Run = Callable[[str, Callable[[], object]], object]
 
@@ -83,6 +85,26 @@ def test_a_cell_that_runs_again_takes_the_widgets_of_its_last_run_off_the_page(r
     run("a", make)
     gc.collect()
     assert gone() is None, "nothing holds on to it"
+
+
+@pytest.mark.parametrize("make", [lab, chart, lambda: show_reads([b"add 1"]), lambda: note.show_note("Taken.")])
+def test_runs_of_one_cell_leave_no_widget_behind(run: Run, make, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(note, "notebook_shell", object)
+    monkeypatch.setattr(note, "display", lambda data, raw: None)
+    counts = set()
+    for _ in range(5):
+        run("a", make)
+        counts.add(len(_instances))
+    assert len(counts) == 1
+
+
+def test_a_lab_that_has_left_keeps_no_events_and_gets_them_back(run: Run) -> None:
+    """IPython's `Out` holds on to it."""
+    kept = run("a", lab)
+    chunks = kept.chunks
+    run("a", lab)
+    assert not kept.chunks and not kept._runs._kept
+    assert run("b", lambda: kept).chunks == chunks
 
 
 def test_a_lab_stays_where_another_cell_shows_it(run: Run) -> None:

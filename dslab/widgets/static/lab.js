@@ -109,6 +109,7 @@ export function createLab(model, doc) {
       panels.glossary.update(frame);
       if (store.guided) guide.update(frame);
     });
+    if (selection.popover() === "node") commands.foresee(store.selection.id);
   }
 
   function drawInstant(stageDone = false) {

@@ -38,7 +38,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, r
     if (mode !== "small" && !head.querySelector(".is-open")) fold(head, USUAL_ROWS.head, HEAD_FOLDS);
     fold(tabRow, USUAL_ROWS.tabs, ["is-dense", "is-tight"]);
     const least = stageHeight(room()) + 1 + (mode === "wide" ? 0 : heightOf(tabRow));
-    root.style.setProperty("--ds-room", `${least === Infinity ? 999 : share(height, least) / 13}em`);
+    body.style.setProperty("--ds-room", `${least === Infinity ? 999 : share(height, least) / 13}em`);
   }
 
   /** The height that is left for the body. Remarks stand under the time line if it can make room, else beside the stage. */
@@ -62,7 +62,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, r
   function reset() {
     head.classList.remove(...HEAD_FOLDS);
     tabRow.classList.remove("is-dense", "is-tight");
-    root.style.removeProperty("--ds-room");
+    body.style.removeProperty("--ds-room");
     if (remarks.parentNode === body) timeline.el.after(remarks);
     timeline.fit(Infinity);
   }

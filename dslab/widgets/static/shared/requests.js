@@ -33,7 +33,7 @@ export function createRequests(model, win, on) {
         const wanted = [args.verb ?? what, args.args?.node].filter(Boolean).join(" ");
         return resolve(reply ?? { ok: false, error: ["extend", "predict"].includes(what) ? "" : `Not done: ${wanted}.` });
       });
-      busy = win.setTimeout(late, BUSY_AFTER_MS);
+      if (what !== "foresee") busy = win.setTimeout(late, BUSY_AFTER_MS);
       tell?.({}, id);
       python.send({ id, do: what, cursor: on.cursor(), ...args }, () => heard || python.unknown());
     });

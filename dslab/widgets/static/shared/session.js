@@ -2,6 +2,7 @@
 
 import { speedState } from "../time/pace.js";
 import { branchUntil, followQuestion } from "./asking.js";
+import { createForesight } from "./foresight.js";
 import { createRequests } from "./requests.js";
 import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
 /** @import { Store } from "./context.js" */
@@ -14,7 +15,7 @@ const LOOK_AHEAD = 0.25;
 // When one chunk changes, all of them arrive again.
 function sameBytes(one, other) {
   if (one === other) return true;
-  if (!one.buffer || one.byteLength !== other.byteLength) return false;
+  if (!one.buffer || one.byteLength !== other?.byteLength) return false;
   const [a, b] = [one, other].map((view) => new Uint8Array(view.buffer, view.byteOffset, view.byteLength));
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
@@ -48,11 +49,11 @@ function listenTo(model, handlers) {
 
 /** Whether the model has anything to draw that it did not have at the last `read()`. Digests are not drawn. */
 function newsOf(model) {
-  const look = () => [model.get("chunks"), model.get("spec"), JSON.stringify([
+  const look = () => [model.get("spec"), JSON.stringify([
     model.get("prediction"), model.get("feedback"), model.get("branches").map((branch) => ({ ...branch, digest: null })),
-  ])];
+  ]), ...Object.values(model.get("chunks"))];
   let known = [];
-  return { read: () => { known = look(); }, any: () => look().some((value, i) => value !== known[i]) };
+  return { read: () => { known = look(); }, any: () => look().some((value, i) => !sameBytes(value, known[i])) };
 }
 
 /** Python sends the rest of the run when it has the prediction. Until then, the latest move forwards waits here. */
@@ -96,11 +97,12 @@ function firstStore(model, spec) {
 export function createSession(model, win, on) {
   const spec = model.get("spec");
   const store = firstStore(model, spec);
-  const chunksOf = chunkReader(model);
+  const foresight = createForesight(model, win, (what, args) => command(what, args));
+  const chunksOf = chunkReader(foresight);
   const assembled = new Map();
   const seen = new Map();
   const asked = new Map();
-  const news = newsOf(model);
+  const news = newsOf(foresight);
   let extending = 0;
   let flushTimer = 0;
   let signTimer = 0;
@@ -113,7 +115,7 @@ export function createSession(model, win, on) {
     news.read();
     spec.properties = model.get("spec").properties;      // all else is known from the beginning
     store.locked = Boolean(spec.predict) && !model.get("prediction")?.choice;
-    store.branches = (model.get("branches") ?? []).map((item) => (store.locked ? branchUntil(item, start) : item));
+    store.branches = (foresight.get("branches") ?? []).map((item) => (store.locked ? branchUntil(item, start) : item));
     const branch = store.branches.find((item) => item.id === id) ?? store.branches[0];
     const chunks = chunksOf(store.branches, branch.id);
     store.branch = branch;
@@ -123,7 +125,7 @@ export function createSession(model, win, on) {
     placeCursor({ us: store.cursor.time_us });
   }
 
-  const ready = (id) => Boolean(model.get("chunks")?.[id]) && (model.get("branches") ?? []).some((branch) => branch.id === id);
+  const ready = (id) => Boolean(foresight.get("chunks")?.[id]) && (foresight.get("branches") ?? []).some((branch) => branch.id === id);
 
   /** The trace of another branch, or null where it may not be known yet. */
   function traceOf(id) {
@@ -179,9 +181,20 @@ export function createSession(model, win, on) {
   const waitingMove = createWaitingMove(model, command, on);
 
   /** A verb at `atUs`: Python forks when that time, or later, was already on show. */
-  function act(verb, args, atUs = store.cursor.time_us) {
+  function actionAt(verb, args, atUs = store.cursor.time_us) {
     const at = Math.floor(atUs);
-    return command("act", { branch: store.branch.id, at_us: at, seen_us: Math.max(at, seen.get(store.branch.id) ?? 0), verb, args });
+    return { branch: store.branch.id, at_us: at, seen_us: Math.max(at, seen.get(store.branch.id) ?? 0), verb, args };
+  }
+
+  async function act(verb, args, atUs) {
+    const action = actionAt(verb, args, atUs);
+    const sent = command("act", action);
+    const branch = foresight.show(action);
+    if (branch) on.cursor({ branch, time_us: store.cursor.time_us });
+    const reply = await sent;
+    foresight.forget();
+    if (branch) onData();
+    return reply;
   }
 
   /** Ask for more of the run when the playhead nears its computed end; once per end, and never without bound. */
@@ -235,6 +248,7 @@ export function createSession(model, win, on) {
 
   return {
     store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush, lookAhead, extend,
+    foresee: (verb, args) => foresight.prepare(actionAt(verb, args)),
     traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, extending: () => extending > 0,
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
@@ -246,6 +260,7 @@ export function createSession(model, win, on) {
     destroy() {
       win.clearTimeout(flushTimer);
       win.clearTimeout(signTimer);
+      foresight.forget();
       requests.stop();
       stopListening();
     },
