@@ -550,7 +550,7 @@ test("without a kernel it plays to the end, and whatever would change the run sa
   it.key(node, "k");
   await it.settle();
   assert.equal(it.root.dataset.branch, "A");
-  assert.match(it.find(".ds-notice").textContent, /^crash unavailable: this page has no kernel/);
+  assert.match(it.find(".ds-notice").textContent, /^You cannot do that now: this page has no kernel/);
   assert.match(it.find("div.ds-links").textContent, /Links cannot be changed: this page has no kernel/);
 });
 

@@ -52,7 +52,7 @@ export function createLab(model, doc) {
     session, narration, settings, refresh, drawInstant, closePopover, paced: (ms) => stage.crowded() && cluster.guard.note(ms),
   });
   const { pause, seek } = playback;
-  const commands = createCommands({ session, narration, refresh, shownFrame, pause, closePopover, showPending });
+  const commands = createCommands({ session, narration, refresh, shownFrame, pause, showPending, closeAfter: (change) => selection.closeAfter(change) });
   const { send, reason, command, work } = commands;
 
   /** @type {Context} */
@@ -109,7 +109,7 @@ export function createLab(model, doc) {
       panels.glossary.update(frame);
       if (store.guided) guide.update(frame);
     });
-    if (selection.popover() === "node") commands.foresee(store.selection.id);
+    if (selection.popover() === "node" && !root.dataset.pending) commands.foresee(store.selection.id);
   }
 
   function drawInstant(stageDone = false) {

@@ -18,10 +18,10 @@ const STATUS_WORDS = { crashed: "is already down", absent: "is absent", paused: 
  * @param {Refresh} needs.refresh
  * @param {() => any} needs.shownFrame
  * @param {() => void} needs.pause
- * @param {() => void} needs.closePopover
+ * @param {<T>(change: () => T) => T} needs.closeAfter closes the panel of what is selected
  * @param {(pending: {verb: string, node: string | null} | null) => void} needs.showPending
  */
-export function createCommands({ session, narration, refresh, shownFrame, pause, closePopover, showPending }) {
+export function createCommands({ session, narration, refresh, shownFrame, pause, closeAfter, showPending }) {
   const { store, spec } = session;
   const { say, notice } = narration;
   let choices = 0;                                           // how many branches have been opened by hand
@@ -51,16 +51,14 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
   async function send(verb, args, atUs) {
     const why = reason(verb, args.node);
     if (why) {
-      notice(`${verb} unavailable: ${why}.`);
+      notice(`You cannot do that now: ${why}.`);
       return { ok: false, error: why };
     }
     pause();
     const before = where();
-    const asked = session.act(verb, args, atUs);             // first, so that the kernel works while the page does
     notice("");
     showPending({ verb, node: args.node ?? null });
-    closePopover();
-    const reply = await asked;
+    const reply = await closeAfter(() => session.act(verb, args, atUs));
     showPending(null);
     return settle(reply, before, atUs);
   }
@@ -73,7 +71,7 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
   /** Commands of the panels. A prediction is not sent: it is a trait, so it survives without a kernel. */
   function command(what, args) {
     if (what !== "answer") return ask(what, args);
-    if (narration.ended()) return Promise.resolve(notice(`Not recorded: ${noKernel()}.`));
+    if (narration.ended()) return Promise.resolve(notice(`Your answer was not recorded: ${noKernel()}.`));
     notice("");
     session.setAnswer(args);
     return Promise.resolve({ ok: true });

@@ -110,7 +110,7 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     event.stopPropagation();
     if (action.startsWith("group") && action !== "group") return assignGroup(Number(action.slice(5)));
     const why = controls.reason(action);
-    if (why) return notice(`Unavailable: ${why}.`);
+    if (why) return notice(`You cannot do that now: ${why}.`);
     return action === "escape" ? leave(doc.activeElement) : keyActions[action]();
   }
 

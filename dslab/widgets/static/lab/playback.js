@@ -135,7 +135,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const list = interestingEvents(store.branch, store.interesting, store.trace.kind);
     const here = store.cursor.event;
     const next = way > 0 ? list.find((event) => event > here) : list.findLast((event) => event < here);
-    if (next === undefined) say(way > 0 ? "Nothing interesting follows." : "Nothing interesting before.");
+    if (next === undefined) say(way > 0 ? "No interesting event follows." : "No interesting event comes before this one.");
     else seek({ event: next });
   }
 

@@ -19,6 +19,8 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   /** @type {Record<string, View>} */
   const popovers = { node: createNodePopover(ctx), message: createMessageInspector(ctx) };
   let popover = null;            // the kind that is open
+  let closing = false;
+  const panelView = (view) => ({ ...view, update: (frame, why) => closing || view.update(frame, why) });
 
   function select(selection) {
     applySelection(selection);
@@ -29,7 +31,7 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   function applySelection(selection) {
     store.selection = selection ?? null;
     if (popover && store.selection?.kind !== popover) closePopover();
-    if (popover) ctx.addPanel(popover, { title: popover === "node" ? selection.id : "Message", view: popovers[popover], close: closePopover });
+    if (popover) ctx.addPanel(popover, { title: popover === "node" ? selection.id : "Message", view: panelView(popovers[popover]), close: closePopover });
     refresh("selection");
   }
 
@@ -54,8 +56,17 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
     arrangement.holdFocus();
   }
 
+  /** Closes the panel after `change`, which need not draw it any more. The view behind it is then drawn only once. */
+  function closeAfter(change) {
+    closing = true;
+    const result = change();
+    closing = false;
+    closePopover();
+    return result;
+  }
+
   return {
-    select, apply: applySelection, openPopover, closePopover, popover: () => popover,
+    closeAfter, select, apply: applySelection, openPopover, closePopover, popover: () => popover,
     destroy: () => Object.values(popovers).forEach((view) => view.destroy?.()),
   };
 }

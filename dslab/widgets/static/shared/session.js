@@ -81,6 +81,36 @@ function createWaitingMove(model, command, on) {
   return { forwards, resume: () => waiting && forwards(waiting), cancel: () => { waiting = null; } };
 }
 
+/** A run goes on as one watches it. */
+function createExtension(model, store, requests, on) {
+  const asked = new Map();
+  let extending = 0;
+
+  /** Ask for more of the run when the playhead nears its computed end; once per end, and never without bound. */
+  function lookAhead() {
+    const until = store.branch.until_us ?? store.trace.endUs;
+    if (asked.get(store.branch.id) === until || store.cursor.time_us < until * (1 - LOOK_AHEAD) || !mayExtend()) return;
+    asked.set(store.branch.id, until);
+    extend();
+  }
+
+  const mayExtend = () => requests.live() && !model.get("spec").recorded && !store.branch.truncated && (store.branch.until_us ?? store.trace.endUs) < MAX_RUN_US;
+
+  /** Ask for more of the run; resolves with whether there will be any. */
+  async function extend() {
+    if (!mayExtend()) return false;
+    const { id } = store.branch;
+    const until = store.branch.until_us ?? store.trace.endUs;
+    extending += 1;
+    const reply = await requests.command("extend", { branch: id, until_us: Math.min(MAX_RUN_US, until + Math.max(2_000_000, Math.round(until / 2))) });
+    extending -= 1;
+    if (!reply.ok) on.refused(reply.error);
+    return reply.ok && (model.get("branches") ?? []).some((branch) => branch.id === id && branch.until_us > until);
+  }
+
+  return { lookAhead, extend, extending: () => extending > 0 };
+}
+
 /** @returns {Store} */
 function firstStore(model, spec) {
   const cursor = model.get("cursor") ?? {};
@@ -101,9 +131,7 @@ export function createSession(model, win, on) {
   const chunksOf = chunkReader(foresight);
   const assembled = new Map();
   const seen = new Map();
-  const asked = new Map();
   const news = newsOf(foresight);
-  let extending = 0;
   let flushTimer = 0;
   let signTimer = 0;
   let unsent = {};
@@ -197,28 +225,6 @@ export function createSession(model, win, on) {
     return reply;
   }
 
-  /** Ask for more of the run when the playhead nears its computed end; once per end, and never without bound. */
-  function lookAhead() {
-    const until = store.branch.until_us ?? store.trace.endUs;
-    if (asked.get(store.branch.id) === until || store.cursor.time_us < until * (1 - LOOK_AHEAD) || !mayExtend()) return;
-    asked.set(store.branch.id, until);
-    extend();
-  }
-
-  const mayExtend = () => requests.live() && !spec.recorded && !store.branch.truncated && (store.branch.until_us ?? store.trace.endUs) < MAX_RUN_US;
-
-  /** Ask for more of the run; resolves with whether there will be any. */
-  async function extend() {
-    if (!mayExtend()) return false;
-    const { id } = store.branch;
-    const until = store.branch.until_us ?? store.trace.endUs;
-    extending += 1;
-    const reply = await command("extend", { branch: id, until_us: Math.min(MAX_RUN_US, until + Math.max(2_000_000, Math.round(until / 2))) });
-    extending -= 1;
-    if (!reply.ok) on.refused(reply.error);
-    return reply.ok && (model.get("branches") ?? []).some((branch) => branch.id === id && branch.until_us > until);
-  }
-
   function onCursor() {
     const next = model.get("cursor") ?? {};
     if (!(next.stamp > stamp)) return;             // an echo, or what Python knew before it heard of the latest move
@@ -247,9 +253,9 @@ export function createSession(model, win, on) {
   });
 
   return {
-    store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush, lookAhead, extend,
+    store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush,
     foresee: (verb, args) => foresight.prepare(actionAt(verb, args)),
-    traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, extending: () => extending > 0,
+    traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
     setAnswer(answer) {
