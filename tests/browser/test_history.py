@@ -186,7 +186,7 @@ def test_the_lattice_of_states(page: Page, pages: Path):
     expect(page.locator(".ds-card.is-join")).to_have_count(1)
     expect(page.locator(".ds-inset-note")).to_contain_text("each seen an update that the other has not")
     expect(page.locator(".ds-lattice")).to_have_attribute(
-        "aria-label", re.compile("all merged, which nobody holds yet includes")
+        "aria-label", re.compile("all merged, which no replica holds yet includes")
     )
 
 

@@ -23,7 +23,7 @@ export function renderHistory({ model, el }) {
   const hint = h(doc, "span", { class: "ds-quiet" }, "Drag along a bar, or focus it and use the arrow keys. Delete removes its point.");
   const tools = h(doc, "div", { class: "ds-hist-tools", hidden: !puzzle() }, none, clear, hint);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
-  const answer = h(doc, "p", { class: "ds-hist-status ds-hist-answer", hidden: true });
+  const answer = h(doc, "p", { class: "ds-hist-answer", hidden: true });
   root.append(...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, live);
   el.append(root);
   let width = 640;

@@ -33,7 +33,7 @@ export function chainSentence({ head, tail }) {
   if (!head) return "There is no chain yet.";
   const [at, done] = [head.updates.length, tail.updates.length];
   if (!at) return `${head.id} puts the updates in order, and ${tail.id} answers the clients.`;
-  if (done >= at) return `${at === 1 ? "The update has" : `All ${at} updates have`} reached the tail, so every server of the chain has ${at === 1 ? "it" : "them"}.`;
+  if (done >= at) return `${at === 1 ? "The update has" : `The ${at} updates have`} reached the tail, so every server of the chain has ${at === 1 ? "it" : "them"}.`;
   return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way to the tail. Clients see an update only once ${tail.id} has it.`;
 }
 

@@ -57,16 +57,17 @@ function keyTicks(room, model) {
   }).join("");
 }
 
-/** Where "0" and the direction are written: inside the ring, unless lanes are there. */
+/** Where "0" is written: inside the ring, unless lanes are there. */
 export const zeroPlace = (room, model) => placeOf(room, 0, severalTokens(model) ? 16 : -16);
 
 /** The circle with its 0, keys and bars: SVG, for fewer than TICKS_FROM marks. */
 export function circleShapes(doc, room, model, counts) {
   const line = (klass, d) => (d ? [s(doc, "path", { class: klass, d })] : []);
   const { x, y } = zeroPlace(room, model);
+  const clockwise = `M${fix(x + 8)} ${fix(room.cy - room.r + (severalTokens(model) ? 7 : 16))}l16 2m-4 -4l4 4l-5 3`;
   return [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }),
     ...line("ds-ring-bars", severalTokens(model) ? "" : loadBars(room, model, counts)), ...line("ds-ring-keys", keyTicks(room, model)),
-    ...line("ds-ring-zero", `M${fix(x)} ${fix(room.cy - room.r - 7)}v14M${fix(x + 8)} ${fix(y)}l16 2m-4 -4l4 4l-5 3`), ringText(doc, { x, y: y + 4 }, "0", "ds-s ds-halo")];
+    ...line("ds-ring-zero", `M${fix(x)} ${fix(room.cy - room.r - 7)}v14${clockwise}`), ringText(doc, { x, y: y + 4 }, "0", "ds-s ds-halo")];
 }
 
 export const severalTokens = (model) => model.marks.length > model.nodes.size - model.rest.length;
