@@ -191,7 +191,7 @@ test("nodes: a traitor is a star, a believed leader is named where nothing else 
     { at: 1, kind: "turn_traitor", node: "n1", detail: { node: "n1", behaviour: "silent" } }], election);
   const at = (event, id) => nodeView(trace.frameAt(event).nodes.get(id), trace.frameAt(event), trace, election);
   assert.deepEqual([at(1, "n1").line, at(1, "n2").line, at(1, "n2").ring], ["believes n2 leads", "believes it leads", "leader"]);
-  assert.deepEqual([at(2, "n1").traitor, at(2, "n1").line], ["silent", "traitor: silent"]);
+  assert.deepEqual([at(2, "n1").traitor, at(2, "n1").line], ["silent", "faulty, omits messages"]);
   assert.match(at(2, "n1").name, /^n1, traitor, silent/);
   assert.equal(starPath(26, 20).match(/[ML]/g).length, 16);
 });
