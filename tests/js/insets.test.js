@@ -192,6 +192,6 @@ test("nodes: a traitor is a star, a believed leader is named where nothing else 
   const at = (event, id) => nodeView(trace.frameAt(event).nodes.get(id), trace.frameAt(event), trace, election);
   assert.deepEqual([at(1, "n1").line, at(1, "n2").line, at(1, "n2").ring], ["believes n2 leads", "believes it leads", "leader"]);
   assert.deepEqual([at(2, "n1").traitor, at(2, "n1").line], ["silent", "faulty, omits messages"]);
-  assert.match(at(2, "n1").name, /^n1, traitor, silent/);
+  assert.match(at(2, "n1").name, /^n1, faulty, omits messages/);
   assert.equal(starPath(26, 20).match(/[ML]/g).length, 16);
 });
