@@ -1,0 +1,190 @@
+"""The first lab of the course: as it is meant, in JupyterLab, and with a student who strays."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from dslab import Lab, Node, System
+from dslab.authoring.notebooks import student_notebook
+from dslab.authoring.source import read_source
+from dslab.protocols import raft, raft_guides
+
+from .beside_python import answer, show
+
+SOURCE = Path(__file__).parents[2] / "notebooks" / "source" / "00_start_here.py"
+LEADER = ".dslab-node[data-role=leader][data-status=up]"
+FOLLOWER = ".dslab-node[data-role=follower][data-status=up]"
+GO_BACK = "Go back: click the time line before the crash."
+DONE = "You made two futures. Both are kept."
+AXE = "async lab => (await axe.run(lab)).violations.map(found => [found.id, found.nodes[0].html])"
+NOTEBOOK = "window.jupyterapp.shell.currentWidget.content"
+
+
+def name(lab: Locator, selector: str) -> str:
+    return lab.locator(selector).first.get_attribute("data-node")
+
+
+def button(lab: Locator, words: str) -> Locator:
+    return lab.get_by_role("button", name=words, exact=True)
+
+
+def reads(lab: Locator, says: str, task: str) -> None:
+    """Waits for a task; `{}` in the sentence stands for the server that the picture then shows as the leader."""
+    expect(lab.locator(".ds-guide-task")).to_have_text(task)
+    expect(lab.locator(".ds-guide-says")).to_have_text(says.format(name(lab, LEADER)) if "{}" in says else says)
+    assert lab.evaluate("lab => [lab, document.documentElement].every(el => el.scrollWidth <= el.clientWidth)")
+
+
+def click_beside_station(lab: Locator, station: int, px: int) -> None:
+    lab.locator(".ds-track").scroll_into_view_if_needed()
+    box = lab.locator(".ds-station").nth(station).bounding_box()
+    lab.page.mouse.click(box["x"] + box["width"] / 2 + px, box["y"] + box["height"] / 2)
+
+
+def press_until(page: Page, key: str, found: Locator) -> None:
+    for _ in range(40):
+        if found.count():
+            return
+        page.keyboard.press(key)
+    pytest.fail(f"{key} does not lead to {found}")
+
+
+def with_the_mouse(lab: Locator) -> None:
+    reads(lab, "Three servers keep the same data. One leads.", "Click the leader.")
+    assert lab.locator(":is(button, [tabindex='0']):visible").count() == 4
+    assert lab.evaluate(AXE) == []
+    first, other = name(lab, LEADER), name(lab, FOLLOWER)
+    lab.locator(LEADER).click()
+    reads(lab, "{} leads: every change goes through it.", "Crash it.")
+    button(lab, f"Crash {first}").click()
+    reads(lab, f"{first} is down. Nobody leads.", "Press play: who takes over?")
+    button(lab, "Play").click()
+    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    expect(lab).to_have_attribute("data-playing", "false")
+    click_beside_station(lab, 0, 40)
+    reads(lab, f"{first} leads again.", "Crash another server.")
+    lab.locator(FOLLOWER).first.click()
+    assert lab.evaluate(AXE) == []
+    button(lab, f"Crash {other}").click()
+    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    moment = lab.get_attribute("data-time-us")
+    button(lab, "Show all controls").click()
+    expect(lab.locator("[data-control=step]")).to_be_visible()
+    expect(lab.locator(".dslab-lane")).to_have_count(2)
+    assert (lab.get_attribute("data-branch"), lab.get_attribute("data-time-us")) == ("B", moment)
+
+
+def with_the_keyboard(page: Page, lab: Locator) -> None:
+    def enter_on(words: str) -> None:
+        expect(button(lab, words)).to_be_focused()
+        page.keyboard.press("Enter")
+
+    first = name(lab, LEADER)
+    press_until(page, "Tab", lab.locator(f"{LEADER}:focus"))
+    page.keyboard.press("Enter")
+    enter_on(f"Crash {first}")
+    enter_on("Play")
+    expect(lab.locator(".ds-guide [role=status]")).to_contain_text(GO_BACK)
+    press_until(page, "ArrowLeft", lab.get_by_text("Crash another server."))
+    press_until(page, "Shift+Tab", lab.locator(f"{FOLLOWER}:focus"))
+    other = name(lab, ":focus")
+    page.keyboard.press("Enter")
+    enter_on(f"Crash {other}")
+    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    enter_on("Show all controls")
+    expect(lab.locator("[data-control=step]")).to_be_visible()
+    expect(lab.locator(".dslab-node:focus")).to_have_count(1)
+
+
+@pytest.mark.needs("node")
+def test_the_first_cell_with_the_mouse_and_with_the_keyboard(page: Page, write_notebook, run_notebook, axe: Path):
+    cell = next(cell.source for cell in student_notebook(read_source(SOURCE)).cells if cell.cell_type == "code")
+    write_notebook("first-minute.ipynb", cell)
+    run_notebook("first-minute.ipynb")
+    page.add_script_tag(path=axe)
+    lab = page.locator(".dslab-lab")
+    with_the_mouse(lab)
+
+    page.locator(".jp-CodeCell .cm-content").first.click()
+    page.keyboard.press("Control+Enter")
+    expect(page.locator(".dslab-lab[data-step='1']")).to_be_visible()
+    with_the_keyboard(page, lab)
+
+    page.evaluate(NOTEBOOK + ".model.sharedModel.insertCell(0, {cell_type: 'markdown', source: '[q](#lab-quorum)'}).id")
+    page.locator("a[href='#lab-quorum']").click()
+    expect(page.get_by_role("tooltip")).to_contain_text("here 2 of 3")
+    expect(lab.locator(LEADER)).to_have_attribute("data-lit", "true")
+    assert "#lab" not in page.url
+
+
+def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
+    python = Lab(raft.cluster(3), seed=7, until=2000, speed=1, guide=raft_guides.FIRST_MINUTE)
+    page.set_viewport_size({"width": 320, "height": 700})
+    show(page, python)
+    lab = page.locator(".dslab-lab")
+    first, other = name(lab, LEADER), name(lab, FOLLOWER)
+    lab.locator(FOLLOWER).first.click()
+    for key in ("k", "End", " ", "?", "t"):
+        page.keyboard.press(key)
+    reads(lab, f"{other} follows. The leader has a second ring.", "Click the leader.")
+    lab.locator(LEADER).dblclick()
+    lab.locator(FOLLOWER).first.click()
+    reads(lab, f"{other} follows. The leader has a second ring.", "Click the leader, and crash it.")
+    lab.locator(LEADER).click()
+    button(lab, f"Crash {first}").dblclick()
+    page.keyboard.press("Enter")
+    lab.locator(FOLLOWER).first.click()
+    reads(lab, "{} leads: every change goes through it.", "Crash it.")
+    answer(page, python)
+    assert [action["node"] for action in python.schedule()] == [first]
+
+    show(page, python)
+    reads(lab, f"{first} is down. Nobody leads.", "Press play: who takes over?")
+    button(lab, "Play").dblclick()
+    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    click_beside_station(lab, 1, -12)
+    reads(lab, f"{first} is down. Nobody leads.", GO_BACK)
+    click_beside_station(lab, 0, -12)
+    reads(lab, "At this moment, nobody leads yet.", "Press play, and wait for a leader.")
+    button(lab, "Play").click()
+    reads(lab, f"{first} leads again.", "Crash another server.")
+    lab.locator(LEADER).click()
+    reads(lab, f"You have seen what happens without {first}.", "Crash another server.")
+    expect(lab.locator(".ds-guide-verb")).to_be_hidden()
+    click_beside_station(lab, 1, 20)
+    reads(lab, first + " is down, and {} leads.", GO_BACK)
+    click_beside_station(lab, 0, 20)
+    lab.locator(FOLLOWER).first.click()
+    button(lab, f"Crash {other}").click()
+    click_beside_station(lab, 0, -12)
+    answer(page, python)
+    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    button(lab, "Show all controls").click()
+    answer(page, python)
+    show(page, python)
+    expect(lab.locator("[data-control=step]")).to_be_visible()
+
+
+class Holder(Node):
+    shows = ("token",)
+
+    def on_start(self):
+        self.token = ["it"] if self.id == "n2" else []
+
+
+def test_a_guide_for_a_class_of_ones_own_gives_its_hint_after_ten_seconds(page: Page):
+    guide = [{"says": "{token} has it.", "task": "Pick a server.", "until": "chosen is token", "hint": "server"},
+             {"says": "You chose {chosen}.", "task": "Go on."}]
+    page.clock.install()
+    show(page, Lab(System(Holder, nodes=4), guide=guide))
+    lab = page.locator(".dslab-lab")
+    reads(lab, "n2 has it.", "Pick a server.")
+    page.clock.fast_forward(10_000)
+    expect(lab.locator(".ds-word.is-active")).to_have_text("server")
+    expect(lab.locator(".dslab-node[data-lit=true]")).to_have_count(4)
+    lab.locator(".dslab-node[data-node=n2]").click()
+    reads(lab, "You chose n2.", "Go on.")
+    expect(lab.locator("[data-lit]")).to_have_count(0)
