@@ -31,13 +31,13 @@ class Entry(NamedTuple):
 
 GLOSSARY = {
     "leader": Entry("leader", "has a second ring",
-                    "The server that takes changes and copies them. A term has at most one leader.", "log"),
+                    "The elected server that takes every change and copies it to the others.", "log"),
     "candidate": Entry("dashed ring", "asks the others for their support",
                        "A server that asks the others to vote for it as the next leader.", "log"),
     "follower": Entry("follower", "does not lead; the letter is its role",
                       "A server that copies the leader's log, and votes in elections.", "log"),
     "server": Entry("server", "runs the protocol and sends messages",
-                    "A program that waits for messages and answers them. Each circle is one server."),
+                    "A program that waits for messages and answers them. Labs draw it as a circle."),
     "term": Entry("{era}", "is shown as a number and a colour",
                   "A numbered period that begins with an election and has at most one leader.", "log"),
     "client": Entry("client", "sends requests to the servers"),

@@ -8,8 +8,7 @@ from textwrap import wrap
 from .colours import LIGHT
 from .picture import node_mark
 from .scene import Scene
-from .storyboard import Storyboard
-from .storyboard import _sheet as sheet
+from .storyboard import Storyboard, sheet
 from .svg import INK, INK2, LINE, PAPER, n, path, rect, text
 
 WIDTH, STAGE_H, LINE_H, SCALE = 572, 262, 20, 2

@@ -53,7 +53,7 @@ def storyboard(
             steps["rows"] = [{**row, "should": None} for row in steps["rows"]]
         shapes, height = strip_picture(steps, WIDTH, title, also)
         paragraph = strip_paragraph(steps, also, note)
-        return Storyboard(_sheet(WIDTH, height, paragraph, shapes), paragraph)
+        return Storyboard(sheet(WIDTH, height, paragraph, shapes), paragraph)
     facts, says = survey(reading), narrate(reading)
     frames = key_frames(reading, facts, says, also)
     scenes = [scene_at(reading, event) for event in frames]
@@ -73,10 +73,10 @@ def storyboard(
                  '<g transform="translate(0 74)">', cluster(reading, scene, event, answers, " ".join(caption), beside),
                  "</g></g>"]
     line, height = line_map(reading, facts, frames, HEAD + -(-len(frames) // columns) * (FRAME_H + 10), width)
-    return Storyboard(_sheet(width, height, paragraph, "".join([*body, line])), paragraph)
+    return Storyboard(sheet(width, height, paragraph, "".join([*body, line])), paragraph)
 
 
-def _sheet(width: float, height: float, paragraph: str, body: str) -> str:
+def sheet(width: float, height: float, paragraph: str, body: str) -> str:
     """Paints its own paper, so that it can be read on a dark page too."""
     size = f'viewBox="0 0 {n(width)} {n(height)}" width="{n(width)}" height="{n(height)}"'
     style = f'style="max-width:100%;height:auto" role="img" font-family="{SANS}"'

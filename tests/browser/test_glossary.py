@@ -21,7 +21,7 @@ MARKS = """lab => {
   for (let step = 0; step < 45; step++) {
     for (const el of lab.querySelectorAll("[data-mark]")) for (const m of el.dataset.mark.split(" ")) found.add(m);
     for (const el of lab.querySelectorAll(".ds-stage-svg :is(path, circle, rect, line)")) {
-      if (!el.closest("[data-mark], defs") && el.getBBox().width) found.add(el.outerHTML);
+      if (!el.closest("[data-mark], defs, .ds-link-hit") && el.getBBox().width) found.add(el.outerHTML);
     }
     lab.querySelector("[data-control=step]").click();
   }
@@ -91,13 +91,16 @@ def test_a_lab_does_not_answer_to_a_word_that_is_false_there_or_gives_its_questi
         expect(page.locator("[data-lit], .ds-word")).to_have_count(0)
 
 
-def test_the_legend_follows_the_stage_and_gives_the_focus_back(page: Page):
+@pytest.mark.needs("node")
+def test_the_legend_follows_the_stage_and_gives_the_focus_back(page: Page, axe):
     show(page, three_hold_an_entry())
     page.locator(".dslab-node[data-node=n2]").press("?")
     crashed = page.locator("li[data-word=crashed]")
     crashed.hover()
     assert lit(page) == ["n4", "n5"]
     assert page.locator(".ds-legend-list i:empty").count() == 0
+    page.add_script_tag(path=axe)
+    assert page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)") == []
     page.keyboard.press("Home")
     expect(crashed).to_be_hidden()
     page.get_by_role("tab", name="Keys").click()

@@ -15,6 +15,7 @@ const MARK_ICONS = {
 export function createLegend({ doc, store, spec, icon }) {
   const el = h(doc, "ul", { class: "ds-help ds-legend-list", "aria-label": "Legend", tabindex: "-1" });
   const rows = new Map();
+  let borrowed = [];
 
   function picture(mark, view, term) {
     if (MARK_ICONS[mark]) return icon(MARK_ICONS[mark]);
@@ -26,9 +27,10 @@ export function createLegend({ doc, store, spec, icon }) {
 
   // The log stands behind this panel and is not drawn meanwhile, so the frame tells what it holds.
   function marksOnShow(frame) {
-    const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-head) [data-mark]")].filter((mark) => mark.style.display !== "none");
+    const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-head) [data-mark]")]
+      .filter((mark) => mark.style.display !== "none" && !mark.closest("[hidden]"));
     const logs = [...frame.nodes.values()].map(({ fields }) => fields).filter(({ log }) => log?.length);
-    return new Set(["server", ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...frame.flying.map(store.trace.messages.klass),
+    return new Set([...[...frame.nodes.values()].map(({ status }) => status), ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...frame.flying.map(store.trace.messages.klass),
       store.branch.leaders?.length && "leaderless", ...(logs.length ? ["log", "committed", "match", "next"] : [])]);
   }
 
@@ -47,6 +49,10 @@ export function createLegend({ doc, store, spec, icon }) {
       row.replaceChildren(...(look ? [h(doc, "i", { "aria-hidden": "true" }, picture(mark, view, term)),
         h(doc, "span", {}, h(doc, "b", {}, name.replace("{era}", era)), " ", shows.replace("{timers}", timers))] : []));
     }
+    // The key ring names its own strokes.
+    for (const row of borrowed) row.remove();
+    borrowed = [...el.closest(".dslab-lab").querySelectorAll(".ds-stage-area .ds-ring-sample")].filter((sample) => !sample.closest("[hidden]"))
+      .map((sample) => el.appendChild(h(doc, "li", {}, h(doc, "i", {}, sample.cloneNode(true)), sample.parentNode.textContent)));
   }
 
   // Side views are updated before the stage, whose marks this one reads: `draw` comes after both.

@@ -2,7 +2,7 @@
 
 import { currentLeader } from "../shared/entries.js";
 import { setAttrs } from "../shared/format.js";
-import { quorumOf, votersOf } from "../stage/glyphs.js";
+import { quorumAt, quorumOf, votersOf } from "../stage/glyphs.js";
 import { answerWords, markWords } from "./words.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -38,7 +38,7 @@ export function createGlossary({ doc, store, spec }, root, sentence) {
     if (!here || !nodes.length) return means;
     const node = currentLeader(nodes) ?? nodes[0];
     const n = votersOf(node, spec.servers).length;
-    return !store.asking && (spec.quorums?.[node.id] ?? quorumOf(n)) === quorumOf(n) ? here.replace("{k}", quorumOf(n)).replace("{n}", n) : undefined;
+    return !store.asking && quorumAt(node, spec) === quorumOf(n) ? here.replace("{k}", quorumOf(n)).replace("{n}", n) : undefined;
   }
 
   function light(word) {

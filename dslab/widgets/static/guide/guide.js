@@ -69,7 +69,9 @@ function createGuide(ctx, root, { model, controls, stage, headline, light }) {
     ctx.select(stays ? store.selection : null);
     const fresh = steps[at].shows;
     const control = !steps[at].until ? view.grow : fresh.includes("timeline") ? timeline.track : fresh.includes("play") && view.play;
-    if (inside && control) control.focus({ preventScroll: true });
+    if (!inside || !control) return;
+    control.focus({ preventScroll: true });
+    for (const el of [root, control]) el.scrollIntoView({ block: "nearest" });      // the lab has grown, perhaps past the window's edge
   }
 
   // The time line always begins at 0, so that the way back stays in sight.

@@ -59,7 +59,7 @@ export function createRingNodes(ctx, handlers, redraw) {
   }
 
   function makeNode(key, id, first) {
-    const g = s(doc, "g", first ? { class: "dslab-node ds-ring-node", role: "button", "data-node": id } : { class: "ds-ring-node", "aria-hidden": "true" });
+    const g = s(doc, "g", first ? { class: "dslab-node ds-ring-node", role: "button", "data-node": id, "data-mark": "server" } : { class: "ds-ring-node", "aria-hidden": "true" });
     g.addEventListener("click", () => handlers.openNode(id));
     if (first) {
       g.addEventListener("focus", () => focused(id));
