@@ -126,6 +126,7 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     show(page, python)
     lab = page.locator(".dslab-lab")
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
+    lab.locator(".ds-link-hit").first.click(force=True)
     lab.locator(FOLLOWER).first.click()
     for key in ("k", "End", " ", "?", "t"):
         page.keyboard.press(key)

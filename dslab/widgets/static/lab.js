@@ -60,9 +60,9 @@ export function createLab(model, doc) {
     doc, store: spec.predict ? withoutFuture(store) : store, spec, settings, setting, seek, send, reason, command, work, query: session.command, traceOf: session.traceOf,
     get noKernel() { return commands.noKernel(); },
     say: narration.say, notice: narration.notice, icon: (name) => icon(doc, name), uid: idMaker(),
-    showTab: (id) => arrangement.showTab(id), hasTab: (id) => tabs.has(id), select: (chosen) => selection.select(chosen),
+    showTab: (id) => store.guided || arrangement.showTab(id), hasTab: (id) => tabs.has(id), select: (chosen) => selection.select(chosen),
     addPanel: (id, panel) => arrangement.addPanel(id, panel), removePanel: (id) => arrangement.removePanel(id),
-    openNode: (id) => (store.guided ? guide.choose(id) : selection.openPopover("node", id)), openMessage: (k) => selection.openPopover("message", k), close: closePopover,
+    openNode: (id) => (store.guided ? guide.choose(id) : selection.openPopover("node", id)), openMessage: (k) => store.guided || selection.openPopover("message", k), close: closePopover,
   };
 
   const controls = createControls(ctx, {
