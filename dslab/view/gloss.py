@@ -11,7 +11,7 @@ from dslab.sim import Message, MessageRecord
 from .scene import Reading, term_of
 from .words import as_written, in_words, payload, shorten
 
-ANSWERS = re.compile(r"(Reply|Response|Result|Ack|Acknowledged|Answer|Pong)$")
+ANSWERS = re.compile(r"(Reply|Response|Result|Ack|Acknowledged?|Answer|Kept|Pong)$")
 CONSENT = ("ok", "granted", "success", "accepted")      # other flags of a reply are data, not a yes or no
 PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
@@ -40,6 +40,8 @@ def reply_types(reading: Reading) -> frozenset[str]:
             and heard.type != record.type
             and not answers.get(heard.type)
         )
+        if heard and heard.source == record.target and ANSWERS.search(record.type) and not ANSWERS.search(heard.type):
+            answers[heard.type] = False      # it gets an answer, so it asks, whatever caused it
     return frozenset(name for name, is_answer in answers.items() if is_answer)
 
 

@@ -19,7 +19,7 @@ LABS = {
 }
 # Texts that lie on each other or leave the picture. The box of a line is about a third higher than its letters.
 COLLISIONS = """(root) => {
-  const texts = [...root.querySelectorAll("text, .ds-legend span, .ds-tools button")]
+  const texts = [...root.querySelectorAll("text:not(.ds-legend *), .ds-legend span, .ds-tools button")]
     .map((el) => [el.textContent, el.getBoundingClientRect()]).filter(([words, box]) => words && box.width);
   const meet = (a, b) => Math.min(a.right, b.right) > Math.max(a.left, b.left) + 1
     && Math.min(a.bottom, b.bottom) > Math.max(a.top, b.top) + Math.min(a.height, b.height) / 4;

@@ -51,6 +51,9 @@ everyStage("a client's message passes over no server", ({ layout: { places, node
   || [...nodes.values()].every((to) => Array.from({ length: 20 }, (_, i) => messagePlace(places.get("c1"), to, scale, i / 19))
     .every((at) => [...nodes.values()].every((server) => apart(at, server) > NODE.body * scale))));
 
+everyStage("up to five servers have room for their role from 420 px on", ({ size, boxes }) => boxes.length > 5 || size.width < 420
+  || boxes.every(({ w, h }) => w >= 52 && h >= 32));
+
 everyStage("a wall has each side of its partition on one side", ({ layout }) => layout.order.slice(1).every((_, i) => {
   const sides = [layout.order.slice(0, i + 1), layout.order.slice(i + 1)];
   return cutBands(sides, layout).every(({ x1, y1, x2, y2 }) => {

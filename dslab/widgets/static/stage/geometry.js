@@ -76,7 +76,7 @@ function ringPlan({ width, height, floor, mode, tools }, n, clients, spec) {
   const via = { x: cx + 0.6 * dx, y: cy + 0.6 * dy, gap: 0 };
   const pitch = Math.max(30, 44 * scale);
   const half = spaced(clients - 1, clients, pitch, floor - 84);
-  const y = Math.max(62 + half, Math.min(floor - 20 - half, cy + 1.5 * dy));
+  const y = Math.max((tools ? 62 : 22) + half, Math.min((n % 2 ? gate[0].y - 54 : floor - 20) - half, cy + 1.5 * dy));
   return { at, scale, client: (i) => ({ x: Math.max(22, cx - rx - 90), y: y + spaced(i, clients, pitch, floor - 84), gate, via }) };
 }
 

@@ -5,7 +5,7 @@ import { NODE, SVG_NODES, crossing, hasLink, legsBetween } from "./geometry.js";
 
 export const LABEL_ROW = 16;
 const MOST_LABELLED = 150;       // the search takes the square of this
-const SLIDES = [0, 0.2, 0.4, 0.6, 0.8, 0.92, 1].flatMap((part) => (part ? [part, -part] : 0));
+const SLIDES = [0, 0.1, 0.2, 0.3, 0.4, 0.6, 0.8, 0.92, 1].flatMap((part) => (part ? [part, -part] : 0));
 
 /** About how wide a text is at 12 px, in the widest common font. */
 export function labelWidth(text) {
@@ -85,7 +85,7 @@ export function labelBoxes(layout, spec, wanted) {
     if (width > wanted.width || rows > wanted.rows) continue;
     for (const [id, { w, h, turn, crossed }] of boxes) {
       const needed = !layout.many && width <= (wanted.width > 150 ? 96 : 76) && rows < 4;      // worth another side of the node
-      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.05, needed ? 1.7 : 0.4), crossed);
+      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.05, needed ? 1.7 : layout.kind === "line" ? 0 : 0.4), crossed);
     }
   }
   return boxes;

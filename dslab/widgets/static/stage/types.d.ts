@@ -47,7 +47,6 @@ export interface StageSize {
   width: number;
   /** wide, one or small */
   mode: string;
-  popover?: boolean;
   /** At most so high, with its legend; null for no limit. */
   height?: number | null;
   /** The small stage of a guide. */
