@@ -50,9 +50,9 @@
  * @property {any} [answer] the prediction that was made
  * @property {any} [feedback] what Python says about it
  * @property {any} [compare] the branch that the space-time view compares with
- * @property {any} [lookup] shared by the ring and its side views, as are `race` and `watch`
+ * @property {any} [lookup] shared by the ring and its side views, as is `race`
  * @property {any} [race]
- * @property {any} [watch]
+ * @property {string | null} [beside] the field that is written beside every server
  */
 
 /**

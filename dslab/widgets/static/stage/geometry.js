@@ -1,6 +1,6 @@
 // Where things stand on the stage. Pure numbers in design pixels (13 px text); nothing here touches a document.
 
-/** @import { Layout, StageSize } from "./types.js" */
+/** @import { Layout, Place, StageSize } from "./types.js" */
 
 export const NODE = { body: 24, ring: 29.5, timer: 36, focus: 44, pips: 48, pipsFocus: 58, link: 40, message: 41 };
 // Above either, messages and timer arcs move on the canvas: by measurement, from here on SVG costs the main thread more
@@ -24,6 +24,7 @@ export function stageLayout(spec, size) {
   const kind = spec.places ? "graph" : n <= 2 ? "line" : n > SVG_NODES ? "grid" : n > 12 ? "ellipse"
     : size.guided ? (n === 3 ? "triangle" : "ring") : size.shape === "rows" ? "row" : "ring";
   const frame = stageFrame(size, n + clients.length <= 2);
+  /** @type {(frame: any, servers: number, clients: number, spec: any) => {at: Place[], scale: number, client(i: number): Place}} */
   const arrange = { graph: graphPlan, line: linePlan, grid: gridPlan, ellipse: ellipsePlan, triangle: trianglePlan, row: rowPlan, ring: ringPlan }[kind];
   const { at, scale, client } = arrange(frame, n, clients.length, spec);
   const many = kind === "grid" || kind === "ellipse";
@@ -74,14 +75,14 @@ function ringPlan({ width, height, floor, mode, tools }, n, clients, spec) {
   const gate = [at[Math.ceil(0.75 * n) - 1], at[Math.ceil(0.75 * n) % n]];
   const [dx, dy] = [(gate[0].x + gate[1].x) / 2 - cx, (gate[0].y + gate[1].y) / 2 - cy];
   const via = { x: cx + 0.6 * dx, y: cy + 0.6 * dy, gap: 0 };
-  const pitch = Math.max(30, 44 * scale);
+  const pitch = Math.max(30, 40 * scale);
   const half = spaced(clients - 1, clients, pitch, floor - 84);
-  const y = Math.max((tools ? 62 : 22) + half, Math.min((n % 2 ? gate[0].y - 54 : floor - 20) - half, cy + 1.5 * dy));
+  const y = Math.max((tools ? 62 : 22) + half, Math.min((n % 2 ? gate[0].y - (n === 5 ? 40 : 54) : floor - 20) - half, cy + 1.5 * dy));
   return { at, scale, client: (i) => ({ x: Math.max(22, cx - rx - 90), y: y + spaced(i, clients, pitch, floor - 84), gate, via }) };
 }
 
 function ellipsePlan({ width, floor, tools }, n, clients) {
-  const [top, bottom] = [tools ? 78 : 38, floor - 37];
+  const [top, bottom] = [tools ? 78 : 38, floor - (floor > 320 ? 54 : 37)];
   const narrow = width < 500;
   const at = ellipse(width / 2, (top + bottom) / 2, n, Math.min(254, width / 2 - (narrow ? 46 : 76)), Math.min(126, (bottom - top) / 2), narrow ? 1.4 : 1);
   return { at, scale: Math.min(14 / NODE.body, nearestPair(at) / 58), client: clientsInside(width / 2, (top + bottom) / 2, clients) };
@@ -97,7 +98,7 @@ function linePlan({ width, floor }, n, clients) {
   const half = Math.min(130, width / 2 - 70);
   const stacked = n > 1 && clients > 0;
   const y = stacked || clients > 1 ? floor / 2 + 10 : 100;
-  const at = Array.from({ length: n }, (_, i) => (stacked ? { x: width / 2 + half - 20, y: y + spaced(i, n, 140, floor), facing: 0 }
+  const at = Array.from({ length: n }, (_, i) => (stacked ? { x: Math.min(width / 2 + half, width - 116), y: y + spaced(i, n, 140, floor), facing: 0 }
     : { x: width / 2 + (clients ? half : spaced(i, n, 2 * half, 2 * width)), y, facing: QUARTER_TURN }));
   return {
     at: at.map((place, i) => ({ ...place, angle: (stacked ? -QUARTER_TURN : Math.PI) + i * Math.PI })), scale: 1,

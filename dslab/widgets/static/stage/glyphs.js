@@ -20,7 +20,8 @@ export function quorumOf(n) {
 }
 
 /** How many servers a node waits for, as its own code says; null if that is not known, or is not one number. */
-export function quorumAt({ id, fields: { configuration: now } }, spec) {
+export function quorumAt({ id, fields }, spec) {
+  const now = fields.configuration;
   if (now?.voters) return now.outgoing?.length ? null : quorumOf(now.voters.length);
   return spec.quorums?.[id] ?? null;
 }

@@ -26,10 +26,10 @@ function liesOnRoute({ x, y, w, h }, way, margin) {
   return crossing(way, { x1, y1, x2, y2 }) || crossing(way, { x1, y1: y2, x2, y2: y1 });
 }
 
-/** Boxes of one size all round a place, `reach` away; first those that `turn` least from its `facing`. */
-function boxesAround(place, reach, w, h) {
+/** Boxes of one size all round a place, `reach` away; one touches the `floor`. First those that `turn` least from its `facing`. */
+function boxesAround(place, reach, w, h, floor) {
   const far = reach + h / 2;
-  const beside = SLIDES.flatMap((part) => {
+  const beside = [...SLIDES, Math.min(1, (floor - 0.1 - h / 2 - place.y) / far)].flatMap((part) => {
     const dx = Math.sqrt(Math.max(0, reach ** 2 - Math.max(0, Math.abs(part) * far - h / 2) ** 2));
     return [{ dx, dy: part * far, side: 1 }, { dx: -dx, dy: part * far, side: -1 }];
   });
@@ -69,7 +69,7 @@ export function labelBoxes(layout, spec, wanted) {
   function settle(id, w, h, mostTurn, mostRoutes) {
     const place = layout.nodes.get(id);
     let allowed = mostRoutes;
-    for (const box of boxesAround(place, place.reach ?? layout.reach, w, h)) {
+    for (const box of boxesAround(place, place.reach ?? layout.reach, w, h, layout.floor)) {
       if (allowed < 0 || box.turn > mostTurn) return;
       const nearer = (other) => other !== place && !other.gap && boxDistance(box, other) < boxDistance(box, place) + 6;
       if (!free(id, box) || (h > LABEL_ROW && !layout.many && places.some(nearer))) continue;
@@ -85,7 +85,7 @@ export function labelBoxes(layout, spec, wanted) {
     if (width > wanted.width || rows > wanted.rows) continue;
     for (const [id, { w, h, turn, crossed }] of boxes) {
       const needed = !layout.many && width <= (wanted.width > 150 ? 96 : 76) && rows < 4;      // worth another side of the node
-      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.05, needed ? 1.7 : layout.kind === "line" ? 0 : 0.4), crossed);
+      settle(id, Math.max(w, width), Math.max(h, rows * LABEL_ROW), Math.max(turn + 0.05, needed ? 1.7 : layout.kind === "line" || layout.guided ? 0 : 0.4), crossed);
     }
   }
   return boxes;

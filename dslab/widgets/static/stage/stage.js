@@ -143,10 +143,7 @@ export function createStage(ctx, handlers) {
   };
 }
 
-/**
- * A node's view with what this layout has room for. On a line or a graph, an empty circle takes its name.
- * @param {Layout} layout
- */
+/** A node's view with what this layout has room for. On a line or a graph, an empty circle takes its name. */
 function viewInLayout(view, { kind, many, scale }, dice) {
   const inside = (kind === "line" || kind === "graph") && view.status !== "crashed" && view.id.length <= 4 && labelWidth(view.id) < 2 * NODE.body * scale;
   return { ...view, text: view.text || (inside ? view.id : ""), timer: many ? null : view.timer, group: dice ? view.group : null };

@@ -16,7 +16,10 @@ export function plainValues(node) {
   return node.plain ? Object.keys(node.state).map((name) => besideValue(node, name)).filter(Boolean) : [];
 }
 
-/** [name, text] of one field of a running server; null if it has none of this name. */
+/**
+ * [name, text] of one field of a running server; null if it has none of this name.
+ * @returns {[string, string] | null}
+ */
 export function besideValue({ state, status }, name) {
   if (!Object.hasOwn(state, name) || status === "crashed" || status === "absent") return null;
   return [name, writtenValue(state[name])];
