@@ -10,7 +10,7 @@ from playwright.sync_api import Locator, Page, expect
 from dslab import Lab, Node, System
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
-from dslab.protocols import raft, raft_guides
+from dslab.protocols import chord, raft, raft_guides
 
 from .beside_python import answer, show
 
@@ -126,7 +126,7 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     show(page, python)
     lab = page.locator(".dslab-lab")
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
-    lab.locator(".ds-link-hit").first.click(force=True)
+    lab.locator(".ds-link").first.click(force=True)
     lab.locator(FOLLOWER).first.click()
     for key in ("k", "End", " ", "?", "t"):
         page.keyboard.press(key)
@@ -167,6 +167,18 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     answer(page, python)
     show(page, python)
     expect(lab.locator("[data-control=step]")).to_be_visible()
+
+
+def test_a_guide_on_the_key_ring_hears_the_first_click(page: Page):
+    guide = [{"says": "This is a ring.", "task": "Crash a server.", "verb": "crash", "until": "down"},
+             {"says": "{down} is down.", "task": "Go on."}]
+    python = Lab(chord.cluster(4), until=50, guide=guide)
+    show(page, python)
+    lab = page.locator(".dslab-lab")
+    lab.locator(".ds-ring-node[data-node=n2]").click()
+    button(lab, "Crash n2").click()
+    answer(page, python)
+    reads(lab, "n2 is down.", "Go on.")
 
 
 class Holder(Node):

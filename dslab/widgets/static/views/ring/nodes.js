@@ -46,15 +46,16 @@ export function createRingNodes(ctx, handlers, redraw) {
       const chosen = store.selection?.kind === "node" && store.selection.id === id;
       const point = where ?? placeOf(room, part);
       const drawn = drawnNodes.get(key) ?? makeNode(key, id, first);
-      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${first && id === roving} ${pendingId === id}`;
+      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${pendingId === id}`;
       if (drawn.look !== text) {
         drawn.look = text;
         drawn.g.setAttribute("transform", `translate(${fix(point.x)} ${fix(point.y)})`);
         drawn.g.replaceChildren(s(doc, "circle", { r: many ? 9 : Math.max(9, r + 3), class: "ds-hit" }), ...(chosen ? [s(doc, "circle", { r: 12, class: "ds-ring-chosen" })] : []), ...nodeShapes(doc, state, look, many || where ? 4.5 : r));
-        if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-pressed": String(chosen) });
+        if (first) setAttrs(drawn.g, { "aria-pressed": String(chosen) });
         drawn.g.classList.toggle("is-pending", pendingId === id);
       }
-      if (first) setAttrs(drawn.g, { "aria-label": ringNodeName(model, id) });
+      // The focus must not replace the shapes: a browser drops a click whose element has gone since the button went down.
+      if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-label": ringNodeName(model, id) });
     }
   }
 
