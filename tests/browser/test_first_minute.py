@@ -179,6 +179,12 @@ def test_a_guide_on_the_key_ring_hears_the_first_click(page: Page):
     button(lab, "Crash n2").click()
     answer(page, python)
     reads(lab, "n2 is down.", "Go on.")
+    button(lab, "Show all controls").click()
+    expect(lab).to_have_attribute("data-layout", "wide")
+    expect(lab.locator(".ds-ring-node[data-node=n2]")).to_be_focused()
+    lab.locator(".ds-ring-node[data-node=n1]").click()
+    page.keyboard.press("?")
+    expect(lab.get_by_role("list", name="Legend")).to_contain_text("contact of n1")
 
 
 class Holder(Node):

@@ -43,9 +43,11 @@ export function createRing(ctx, handlers) {
   }
 
   function relayout(next) {
+    const hadFocus = picture.el.contains(doc.activeElement);
     cluster?.relayout(next);
     picture.relayout(next);
     if (frame) update(frame);
+    if (hadFocus) picture.focusNode(picture.focusedNode());
   }
 
   function update(next) {
