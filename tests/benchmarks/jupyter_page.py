@@ -47,6 +47,7 @@ STOPWATCH = """([node, input]) => {
 }"""
 IMPORTS = "import dslab, gc, psutil\nfrom dslab import Lab\nfrom dslab.protocols import echo, raft\n"
 WIDGETS = {
+    "no widget": "from IPython.display import HTML\nHTML('<p class=ds>What JupyterLab itself keeps.</p>')",
     "lab": "Lab(raft.cluster(5), seed=7)",
     "threads": "from dslab.protocols.shared_memory import add, two_threads\nLab(two_threads(add))",
     "history": "from dslab.check.consistency.history import Operation\nfrom dslab.widgets.history import HistoryChart\n"
