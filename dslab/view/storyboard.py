@@ -40,7 +40,7 @@ def storyboard(
         title: a heading; the system's name and the seed if not given.
         also: events that must be shown, such as violations.
         note: a sentence to add, such as why the run stopped early.
-        asking: a prediction is open, so captions have no reasons and nothing is summed up.
+        asking: a prediction is open, so the last picture is its moment, and there are no reasons and no summary.
         beside: a field to write beside every server.
 
     Returns:
@@ -55,7 +55,7 @@ def storyboard(
         paragraph = strip_paragraph(steps, also, note)
         return Storyboard(sheet(WIDTH, height, paragraph, shapes), paragraph)
     facts, says = survey(reading), narrate(reading)
-    frames = key_frames(reading, facts, says, also)
+    frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
     scenes = [scene_at(reading, event) for event in frames]
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
     if asking:

@@ -12,7 +12,7 @@ import { addQuestion } from "./lab/question.js";
 import { createSelection } from "./lab/selection.js";
 import { createPrintTable } from "./panels/events.js";
 import { withoutFuture } from "./shared/asking.js";
-import { h, icon, setAttrs } from "./shared/format.js";
+import { countText, h, icon, setAttrs } from "./shared/format.js";
 import { rememberedLayout, watchRoom, watchTheme } from "./shared/host.js";
 import { parts } from "./shared/parts.js";
 import { createSession } from "./shared/session.js";
@@ -81,7 +81,7 @@ export function createLab(model, doc) {
   const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, pause });
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame });
-  root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${spec.servers.length} servers`);
+  root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(spec.servers.length, "server")}`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper }));
   const guide = parts.guide?.create(ctx, root, { model, controls, stage, headline: narration.headline, light: panels.glossary.light });
 

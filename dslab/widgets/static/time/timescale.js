@@ -69,7 +69,7 @@ export function placeLabels(bars, left, right, head = Infinity) {
     line.forEach((bar, at) => {
       const { a, b, text, i } = bar;
       const width = text.length * LABEL_CHAR;
-      const fits = ([from, to]) => to - from >= width + 3 * LABEL_GAP;      // so it is nearer to its own bar than to the next
+      const fits = (piece) => piece[1] - piece[0] >= width + 3 * LABEL_GAP;      // so it is nearer to its own bar than to the next
       const behind = besideHead(b, line[at + 1]?.a ?? right, head).find(fits);
       const before = besideHead(busy, a, head).findLast(fits);
       const start = behind && { x: behind[0] + LABEL_GAP, anchor: "start", text };
