@@ -48,7 +48,7 @@
  * @property {boolean} [guided] a guide hides the controls that it has not introduced
  * @property {Set<string>} [interesting] where "next" and "previous" stop
  * @property {any} [answer] the prediction that was made
- * @property {any} [feedback] what Python says about it
+ * @property {any} feedback what Python says about it
  * @property {any} [compare] the branch that the space-time view compares with
  * @property {any} [lookup] shared by the ring and its side views, as is `race`
  * @property {any} [race]

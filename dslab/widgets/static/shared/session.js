@@ -117,7 +117,7 @@ function firstStore(model, spec) {
   return {
     branches: model.get("branches") ?? [], branch: null, trace: null, selection: model.get("selection") ?? null,
     cursor: { branch: cursor.branch ?? "A", time_us: cursor.time_us ?? spec.start_us ?? 0, event: cursor.event ?? null },
-    playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false, asking: false,
+    playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false, asking: false, feedback: null,
   };
 }
 
