@@ -163,7 +163,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
 }
 
 /** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, or all has come to rest. */
-function stopSince(from, { cursor, branch, trace, feedback, autoSpeed: auto }, spec) {
+function stopSince(from, store, spec) {
+  const { cursor, branch, trace, feedback, autoSpeed: auto } = store;
   const reveal = spec.predict && decisiveUs(spec, feedback);
   if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
   const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && from.event < event && event <= cursor.event);
