@@ -142,6 +142,7 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     if (why === "layout" || why === "branch") fitting.soon();
     // First, because it measures itself: whatever is drawn before would have to be laid out for that.
     tabs.shownView()?.update(frame, why);
+    tabs.keptView()?.update(frame, why);
     if (tableMode) table.update(frame);
     else stage.update(frame);
     tools.update(frame);

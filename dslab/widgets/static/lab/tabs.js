@@ -27,6 +27,8 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
   let visited = ["cluster", partTabs.find(([id]) => !idle(id))?.[0] ?? "spacetime"];       // the latest first
   const sideTab = () => visited.find((id) => id !== "cluster");
   const shownTab = () => (store.layout === "wide" ? sideTab() : visited[0]);
+  // On a phone a question stands above the stage. It stays while a panel opens below, or the stage would jump.
+  const keptTab = () => (store.layout === "small" && panels.has(visited[0]) && panels.get(visited[1])?.asks ? visited[1] : null);
 
   const side = h(doc, "div", { class: "ds-side", role: "tabpanel", id: ctx.uid("side") }, Object.values(views).map((view) => view.el));
   const tabButtons = new Map([["cluster", stageTitle], ...partTabs, ...TABS].map(([id, text]) => [id, tabButton(id, text)]));
@@ -75,7 +77,7 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
     side.hidden = shown === "cluster";
     stageArea.hidden = !wide && !side.hidden && !panel;
     closer.hidden = !panel?.close;
-    for (const [name, view] of Object.entries(views)) view.el.hidden = name !== sideTab();
+    for (const [name, view] of Object.entries(views)) view.el.hidden = name !== sideTab() && name !== keptTab();
     for (const [name, button] of tabButtons) {
       button.hidden = name === "cluster" ? wide || Boolean(panel?.close) : idle(name);
       button.setAttribute("aria-selected", String(name === shown));
@@ -99,6 +101,6 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
   return {
     row, side, views, spacetime, idle, choose, add, remove, arrange, has: (id) => tabButtons.has(id),
     asks: () => [...panels.values()].some((panel) => panel.asks),
-    shownView: () => (side.hidden ? null : views[sideTab()]), focus: () => tabButtons.get(shownTab()).focus(),
+    keptView: () => views[keptTab()], shownView: () => (side.hidden ? null : views[sideTab()]), focus: () => tabButtons.get(shownTab()).focus(),
   };
 }
