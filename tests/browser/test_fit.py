@@ -1,0 +1,148 @@
+"""Labs fit into the 600 px that a notebook shows and onto a phone, and the cluster stays where it is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from dslab import Lab
+from dslab.protocols import raft, shared_memory
+from dslab.widgets.bundle import css, modules_of, source
+
+from .course_labs import course_labs
+
+MISFITS = Path(__file__).with_name("misfits.js").read_text("utf-8").partition("export ")[2]
+# One lab for each view, one with a topology, and questions with and without threads.
+KINDS = ("raft-predict-commit", "liars-play", "chord-play-lookup", "quorum-predict-half-written", "chain-predict",
+         "primary-play", "merging-play", "vector-break", "money-break", "tree-break", "forks-play", "forks-predict")
+ALIKE = ("ds-tools", "more", "links", "events", "cluster", "question")  # in all labs: tried with Raft only
+# A model that notes what is sent: unlike an exported page, it offers all verbs.
+DRAW = """state => {
+  window.sent = [];
+  const model = { get: name => state[name], set(name, value) { state[name] = value; }, on() {}, save_changes() {},
+    send: message => sent.push(message) };
+  window.undraw = render({ model, el: document.body });
+}"""
+PLACES = """() => [...document.querySelectorAll('.dslab-node[data-node^=n] .ds-nf')].map(node => {
+  const { x, y, width, height } = node.getBoundingClientRect();
+  return width && [Math.round(x + width / 2), Math.round(y + height / 2 + scrollY)];
+}).filter(Boolean)"""
+CLICK = """selector => [...document.querySelectorAll(selector)].find(el => el.checkVisibility())
+  ?.dispatchEvent(new MouseEvent('click', { bubbles: true }))"""
+
+
+def draw(page: Page, lab: Lab, width: int = 848) -> None:
+    state = {name: getattr(lab, name) for name in ("spec", "branches", "cursor", "prediction", "feedback")}
+    state["chunks"] = {name: chunk.decode() for name, chunk in lab.chunks.items()}
+    program = source(modules_of(lab._parts)).removesuffix("export default { render };\n")
+    page.evaluate("window.undraw?.()")
+    page.set_viewport_size({"width": width, "height": 600})
+    page.set_content(f"<!doctype html><style>{css()}</style><body style='margin: 0'>")
+    page.evaluate(f"state => {{ 'use strict'; {program}; ({DRAW})(state); }}", state)
+
+
+def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
+    """What is wrong as the lab opens, with a server chosen, with each tool, at the end of the run, and in each tab."""
+    most = 588 if page.viewport_size["width"] > 600 else None
+    yield from page.evaluate(MISFITS, most)
+    places = page.evaluate(PLACES)
+    on_stage = [".dslab-node", ".ds-close", ".ds-tools [data-verb=request]", ".ds-ask .ds-out", "[data-control=end]"]
+    tabs = page.locator(".ds-tab:visible").evaluate_all("tabs => tabs.map(tab => `[data-tab=${tab.dataset.tab}]`)")
+    more = [] if most else ["[data-control=more]"]  # on a phone the tools stand there
+    for selector in [*more, *on_stage, ".ds-tools [data-verb=partition]", ".ds-ask .ds-out", *tabs]:
+        if not any(word in selector for word in but) and page.evaluate(CLICK, selector):
+            yield from (f"after {selector}, {fault}" for fault in page.evaluate(MISFITS, most))
+            if selector in on_stage[:3] and page.evaluate(PLACES) != places:
+                yield f"after {selector}, the cluster has moved"
+
+
+def last_action(page: Page) -> dict[str, Any]:
+    return page.evaluate("sent.findLast(message => message.verb)")
+
+
+def test_a_lab_of_each_kind_fits(page: Page) -> None:
+    labs = dict(course_labs(*KINDS))
+    assert set(labs) == set(KINDS)
+    found = []
+    for name, lab in labs.items():
+        for width in (848, 320):
+            draw(page, lab, width)
+            found += [f"{name} at {width} px: {fault}" for fault in misfits(page, but=ALIKE)]
+        if question := lab.spec.get("predict"):
+            lab.answer(question["options"][0]["id"])
+            lab.seek(question["reveal_us"] / 1000)
+            draw(page, lab)
+            found += [f"{name}, answered: {fault}" for fault in page.evaluate(MISFITS, 588)]
+    assert not found, "\n".join(found)
+
+
+def test_the_judge_sees_each_kind_of_fault(page: Page) -> None:
+    draw(page, Lab(raft.cluster(3), seed=1, until=100))
+    page.add_style_tag(content=""".ds-head { height: 200px } .ds-tools { translate: 100px } html { width: 900px }
+        .ds-stage::after { content: ""; position: absolute; inset: 0 }""")
+    found = " ".join(page.evaluate(MISFITS, 588))
+    assert all(fault in found for fault in ("px high", "sideways", '"Partition" is cut', "is covered")), found
+
+
+def three_branches() -> Lab:
+    lab = Lab(raft.cluster(5), seed=1, until=1_000)
+    lab.seek(900)
+    lab.partition([["n1", "n2", "n5"], ["n3", "n4"]], at=260)
+    lab.seek(900)
+    lab.crash("n1", at=340)
+    lab.seek(420)
+    assert len(lab.branches) == 3
+    return lab
+
+
+@pytest.mark.parametrize("width", [320, 700, 848, 1200])
+def test_three_branches_and_a_partition_fit(page: Page, width: int) -> None:
+    draw(page, three_branches(), width)
+    assert list(misfits(page)) == []
+
+
+def left_first(memory: Any, me: int, left: int, right: int) -> None:
+    with memory.lock("fork", left), memory.lock("fork", right):
+        memory["fed", me] = True
+
+
+def test_five_philosophers_fit_also_in_a_deadlock(page: Page) -> None:
+    order = shared_memory.in_order("p0", "p1", "p2", "p3", "p4")
+    draw(page, Lab(shared_memory.table(left_first, seats=5), schedule=order))
+    assert list(misfits(page)) == []
+    expect(page.locator(".ds-th-memory")).to_contain_text("lock fork 4: p4")
+
+
+def test_the_head_asks_for_a_partition(page: Page) -> None:
+    draw(page, Lab(raft.cluster(5), seed=1, until=100))
+    places = page.evaluate(PLACES)
+    page.get_by_role("tab", name="Log").click()
+    page.get_by_role("button", name="Partition").click()
+    page.get_by_role("button", name="Cut", exact=True).click(force=True)
+    assert last_action(page) is None
+    for node in ("n3", "n4"):
+        page.locator(f".dslab-node[data-node={node}]").click()
+    expect(page.locator(".ds-head")).to_contain_text("n3 n4 | n1 n2 n5")
+    assert page.evaluate(PLACES) == places
+    page.get_by_role("button", name="Cut 6 links").click()
+    assert last_action(page)["args"] == {"groups": [["n1", "n2", "n5"], ["n3", "n4"]]}
+
+
+def test_the_sentence_about_a_link_can_take_a_loss_back(page: Page) -> None:
+    lab = Lab(raft.cluster(3, clients=0), seed=1, until=100)
+    lab.link("n1", "n2", loss=0.2, at=10)
+    lab.seek(50)
+    draw(page, lab, 320)
+    expect(page.locator(".ds-tools [data-verb=request]")).to_have_attribute("hidden", "")
+    page.get_by_role("tab", name="Links").click()
+    expect(page.get_by_label("Loss, %")).to_have_value("20")
+    page.get_by_label("Loss, %").fill("0")
+    page.get_by_label("Longest latency").fill("80")
+    apply = page.get_by_role("button", name="Apply")
+    assert apply.bounding_box()["y"] + 30 - page.locator(".ds-side").bounding_box()["y"] <= 200
+    apply.click()
+    assert last_action(page)["args"] == {"source": "n1", "target": "n2", "latency": [80, 80], "loss": 0}
