@@ -88,8 +88,12 @@ class Minimised(NamedTuple):
     @property
     def cell(self) -> str:
         """The run as the text of a notebook cell that opens it."""
-        return (f"from dslab import Lab\n{self.system.import_lines}\n\n{to_python(self.case.schedule)}"
-                f"Lab({self.system.code}, seed={self.case.seed}, schedule=schedule, until={self.case.until:g})\n")
+        return self.as_cell(self.system.code, self.system.import_lines)
+
+    def as_cell(self, code: str, setup: str) -> str:
+        """That cell with another expression for the system, and the lines which it needs."""
+        return (f"from dslab import Lab\n{setup}\n\n{to_python(self.case.schedule)}"
+                f"Lab({code}, seed={self.case.seed}, schedule=schedule, until={self.case.until:g})\n")
 
     def __repr__(self) -> str:
         parts = [f"{f'{size:g} ms' if name == 'ms' else count(size, name[:-1])} became {self.after[name]:g}"

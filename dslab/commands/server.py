@@ -11,6 +11,18 @@ from typing import Any
 SOLUTIONS = "source"  # in the folder of the notebooks
 
 
+class _PdfFromPng:
+    """For the menu's export to PDF; the command `nbconvert` has the same setting from `widgets/nbconvert.cfg`."""
+
+    config: Any
+
+    def init_webapp(self) -> None:
+        steps = self.config.LatexExporter.default_preprocessors
+        if not isinstance(steps, list):  # a list is the user's own setting
+            steps.prepend(["dslab.widgets.png.prefer_png"])
+        super().init_webapp()  # type: ignore[misc]
+
+
 def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, page: Path | None) -> Any:
     """JupyterLab's application.
 
@@ -34,7 +46,7 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
                 model["content"] = [entry for entry in listed if entry["name"] != SOLUTIONS]
             return model
 
-    class Server(LabApp.serverapp_class):
+    class Server(_PdfFromPng, LabApp.serverapp_class):
         """By itself it lets go of the port it found and binds it again later."""
 
         contents_manager_class = Files
@@ -46,13 +58,6 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
         @default("browser_open_file")
         def _page(self) -> str:
             return str(page or self._default_browser_open_file())
-
-        def init_webapp(self) -> None:
-            """For the menu's export to PDF; the command `nbconvert` has this from `widgets/nbconvert.cfg`."""
-            steps = self.config.LatexExporter.default_preprocessors
-            if not isinstance(steps, list):  # a list is the user's own setting
-                steps.prepend(["dslab.widgets.png.prefer_png"])
-            super().init_webapp()
 
         def _find_http_port(self) -> None:
             pass

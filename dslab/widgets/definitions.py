@@ -69,7 +69,8 @@ def definitions(code: str) -> str:
     """The statements that have defined the free names of some code in this kernel, in the order in which they ran."""
     wanted = Cell(code).names()[1] - set(vars(builtins))
     shell = sys.modules["IPython"].get_ipython() if wanted and not is_grading() else None
-    ran = [one for cell in (shell.history_manager.input_hist_parsed if shell else ()) for one in _statements(cell)]
+    history = getattr(shell, "history_manager", None)
+    ran = [one for cell in (history.input_hist_parsed if history else ()) for one in _statements(cell)]
     missing = sorted(wanted - {name for one in ran for name in one.binds})
     lines = [f"# First define {', '.join(missing)} as in the code that made this lab."] if missing else []
     lines += [f"\n{ran[at].text}\n" if ran[at].late else ran[at].text for at in _needed(ran, wanted)]

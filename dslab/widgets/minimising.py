@@ -14,6 +14,7 @@ from dslab.sim.case import Case
 from dslab.sim.schedule import Action
 
 from .branches import Branch
+from .definitions import definitions, system_as_code
 from .runs import MOST_EVENTS, Runs
 
 Tell = Callable[[int, int], None]
@@ -110,3 +111,9 @@ def _case(runs: Runs, branch: Branch, name: str) -> Case:
     servers, clients = len(runs.system.servers), len(runs.system.clients)
     actions = [dict(action) for action in branch.actions]
     return Case(name, "", actions, branch.until, nodes=servers, clients=clients, seed=runs.seed)
+
+
+def cell_for(found: Minimised) -> str:
+    """A cell that opens the smallest run in a new notebook."""
+    code, imports = system_as_code(found.system)
+    return found.as_cell(code, "\n\n".join(filter(None, [imports, definitions(f"{imports}\n{code}")])))

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable
 from contextlib import suppress
-from functools import wraps
 from typing import Any, ParamSpec
 
 from dslab.check.exercises import (
@@ -36,7 +36,6 @@ Arguments = ParamSpec("Arguments")
 def _reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
     """A check that shows its text in place of returning it; `help` shows the check's own arguments."""
 
-    @wraps(check, assigned=("__name__", "__qualname__", "__doc__"))
     def report(*arguments: Arguments.args, **options: Arguments.kwargs) -> None:
         try:
             text = check(*arguments, **options)
@@ -46,6 +45,10 @@ def _reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
             raise
         show_outcome(str(arguments[0] if arguments else options.get("name")), text)
 
+    plain = [one.replace(annotation=one.empty) for one in inspect.signature(check).parameters.values()]
+    report.__name__ = report.__qualname__ = check.__name__
+    report.__doc__ = f"{check.__name__}{inspect.Signature(plain)}\n\n{inspect.getdoc(check)}".replace(
+        "\nReturns:\n", "\nShows:\n")
     return report
 
 

@@ -21,7 +21,7 @@ from dslab.sim.schedule import LONGEST_MS, VERBS, to_us, whole_ms
 from .branches import MAIN, Branch, Branches
 from .bundle import common_program, css, own_program
 from .methods import make_action
-from .minimising import Stopped, Tell, smaller, smallest
+from .minimising import Stopped, Tell, cell_for, smaller, smallest
 from .onpage import OnPage
 from .orders import reorder
 from .runs import MOST_EVENTS, Run, Runs
@@ -213,7 +213,7 @@ class Served(OnPage):
                 self._set_cursor(reply["branch"], time or 0)
         if further is not None and not same and _fewer(further.before, further.after):
             reply["text"] += f" {_sizes(further.before, further.after)}"
-            reply["code"] = further.cell
+            reply["code"] = cell_for(further)
         return reply
 
     def _minimise_later(self, c: dict[str, Any]) -> str:

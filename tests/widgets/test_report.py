@@ -138,3 +138,7 @@ def test_a_run_that_ends_with_an_exception_opens_and_prints_once(shown, capsys):
     (lab,) = shown.displayed
     assert [action["command"] for action in lab.schedule()] == [7]
     assert capsys.readouterr().out == "heard 7\n"
+
+
+def test_help_names_the_arguments_of_a_check():
+    assert report.verify.__doc__.startswith("verify(name, answer, ") and "Args:" in report.verify.__doc__
