@@ -1,13 +1,11 @@
 # %% [markdown] name="start-title"
 # # Start here
-#
-# Five minutes: what a lab can do, how an exercise is checked, where your work is kept. Press
-# <kbd>Shift</kbd>+<kbd>Enter</kbd> to run a cell and go to the next.
 
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Run the next cell, and do what the lab asks.
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Run the next cell with its *Run* button or
+# <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
 
 # %% name="start-play" tags=["play"]
 from dslab import Lab
@@ -15,14 +13,22 @@ from dslab.protocols import raft, raft_guides
 
 Lab(raft.cluster(3), guide=raft_guides.FIRST_MINUTE)
 
+# %% [markdown] name="start-seen" tags=["explain"]
+# You stopped the leader without warning. Such a sudden stop is called a *crash*. The other two servers no longer
+# heard from the leader, so one asked for votes and took over. Each request and each vote travelled as a *message*,
+# a piece of data sent over the network.
+#
+# Then you went back and crashed another server instead. This time the leader stayed the same.
+#
+# In the full lab, "?" shows the legend and the keyboard shortcuts.
+
 # %% [markdown] name="start-echo-statement" tags=["exercise"]
 # ### Exercise: answer a message (1 minute)
 #
-# **Given** a `command` that a client sends. **Goal**: `echo_back` returns what the server is to answer: the
-# same command.
+# Make `echo_back` return the `command` that it receives. A server will use your function to answer messages.
 #
-# Replace the line that says `raise`, run the cell, and run the check below it. Run the check once *before*
-# that, too, and once with a wrong answer: it does not count attempts.
+# Replace the line that begins with `raise`. Run the cell, and then run the check below it. Your attempts are not
+# counted, so try a wrong answer first, such as `return "hello"`.
 
 # %% name="start-echo-exercise" tags=["exercise"] points=1 learned="Your function ran inside a server and answered every message."
 def echo_back(command):
@@ -54,10 +60,12 @@ dslab.verify("start-echo", echo_back, dslab.echo.echoing, like=dslab.echo.cluste
 # %% [markdown] name="start-checks" tags=["explain"]
 # ## What a check tells you
 #
-# When an answer is wrong, its check names the property that broke, the seed, and the shortest list of
-# actions that breaks it; it asks one question, and it opens that very run in a lab, a moment before things
-# go wrong. A protocol is judged by what it does, never by how the code looks. Some cases are kept for
-# grading; the rules they test are always the ones you see.
+# If your answer is wrong, the check says what went wrong and lists the actions that lead there. It asks you one
+# question and often opens that run in a lab. A right answer gets a tick, which is kept.
+#
+# Grading also uses cases that you have not seen, but they test the same rules.
+#
+# Run the next cell to test your installation.
 
 # %% name="start-ready" tags=["explain"]
 from dslab import ready
@@ -67,16 +75,15 @@ ready()
 # %% [markdown] name="start-storage" tags=["explain"]
 # ## Where your work is kept
 #
-# In this notebook, on the computer that runs it, when you save. If you work on Binder, that computer is
-# gone after some minutes of rest: download your notebook (*File → Download*) before you leave. Labs forget
-# what you did when the kernel stops, so copy a run you want to keep as code.
+# When you save, your notebook is stored on the computer that runs it. Binder deletes your files after some minutes
+# without activity. If you work there, choose *File → Download* before you take a break.
+#
+# A lab forgets what you did when the notebook's Python program (the *kernel*) stops. To keep a run, choose
+# *Copy as code* in the lab's *Script* panel, and paste it into a cell.
 #
 # When your lecturer corrects the course, save your notebooks and run `python -m dslab update` in a terminal.
-# It keeps your answers and your own cells.
-#
-# `python -m dslab grade notebooks/02-consensus.ipynb` in a terminal tells you where you stand; `python -m
-# dslab doctor` lists the real systems (HAProxy, ZooKeeper, Kafka, ...) that later sections can use if this
-# machine has them.
+# It keeps your answers and your own cells. To see your points for a notebook, run a command such as
+# `python -m dslab grade notebooks/02-consensus.ipynb`.
 
 # %% [markdown] name="start-next" tags=["reading"]
 # ## Where to go
