@@ -6,6 +6,7 @@ import ast
 import builtins
 import re
 import sys
+import warnings
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import lru_cache
@@ -96,17 +97,26 @@ def _giving(ran: Sequence[Statement], name: str, end: int) -> Iterator[int]:
 @lru_cache(maxsize=1024)
 def _statements(cell: str) -> tuple[Statement, ...]:
     found = []
-    with suppress(SyntaxError, ValueError):
+    with suppress(SyntaxError, ValueError), warnings.catch_warnings(action="ignore"):   # the cell has shown them
         for node in ast.parse(cell).body:
             decorators = "".join(f"@{ast.unparse(one)}\n" for one in getattr(node, "decorator_list", ()))
             text = decorators + (ast.get_source_segment(cell, node) or "")
             binds, reads = Cell(text).names()
+            binds |= _starred(node)
             late = isinstance(node, ast.ClassDef | ast.FunctionDef)
             early = getattr(node, "bases", []) if late else [node] * isinstance(node, ast.Assign | ast.AugAssign)
             reads |= binds & {one.id for part in early for one in ast.walk(part) if isinstance(one, ast.Name)
                               and (isinstance(one.ctx, ast.Load) or isinstance(node, ast.AugAssign))}
             found.append(Statement(text, binds, reads, _changed(node), late))
     return tuple(found)
+
+
+def _starred(node: ast.stmt) -> set[str]:
+    """The names that `from module import *` has bound."""
+    if not isinstance(node, ast.ImportFrom) or node.names[0].name != "*":
+        return set()
+    module = sys.modules.get(node.module or "")
+    return set(getattr(module, "__all__", (name for name in dir(module) if name[0] != "_")))
 
 
 def _changed(node: ast.stmt) -> str:

@@ -11,8 +11,9 @@ from dslab import Lab
 from dslab.protocols import raft
 
 CELLS = [
-    "import math\nfrom dslab import Lab, Network, Node, System, message\nfrom dslab.protocols import echo, raft",
+    "from math import *\nfrom dslab import *\nfrom dslab.protocols import echo, raft",
     "this is no Python",
+    r"DIGIT = '\d'",
     "SECRET = 'not needed'\nWAIT = 10\nWAIT += 5",
     "class Server(Node):\n    first_draft = True",
     '''
@@ -32,7 +33,7 @@ class Server(Node):
 def holds(world):
     return None
 ''',
-    "def wait():\n    return math.floor(WAIT * 1.5)\nServer.size = 7",
+    "def wait():\n    return floor(WAIT * 1.5)\nServer.size = 7",
     "class Mine(raft.cluster(1).classes['n1']):\n    election_timeout = (20, 90)",
     "def shout(command):\n    return command",
     "odd = System(Server, 2, always=[lambda world: None])",
@@ -41,7 +42,7 @@ SYSTEMS = ["System(Server, 3, always=[holds], network=Network(latency=(1, 9)), d
            "System({'n1': Server, 'b': Server}, clients=1)", "raft.cluster(3, server=Mine)", "odd", "odd.stepped()",
            "raft.cluster(3).replace(latency=30)", "System(Server, 3).without('n2')", "echo.echoing(shout)"]
 NOTEBOOK = """
-import json, sys
+import json, sys, warnings
 from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
@@ -50,6 +51,8 @@ cells, systems = json.load(sys.stdin)
 for cell in cells:
     shell.run_cell(cell, store_history=True)
 found = {}
+warnings.filterwarnings("always", ".*invalid escape")
+print("labs", file=sys.stderr)
 for system in systems:
     shell.run_cell(f"lab = Lab({system}, until=300); lab.crash('n1', at=200)", store_history=True).raise_error()
     lab = shell.user_ns["lab"]
@@ -63,6 +66,7 @@ def copied():
     ran = subprocess.run([sys.executable, "-c", NOTEBOOK], input=json.dumps([CELLS, SYSTEMS]), text=True,
                          capture_output=True)
     assert ran.returncode == 0, ran.stdout + ran.stderr
+    assert "invalid escape" not in ran.stderr.partition("labs\n")[2]
     return json.loads(ran.stdout.splitlines()[-1])
 
 

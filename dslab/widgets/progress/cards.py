@@ -8,6 +8,7 @@ from html import escape
 from typing import NamedTuple
 from urllib.parse import quote
 
+from dslab.sim.wording import count
 from dslab.view.colours import GREYS, LIGHT
 
 from ..bundle import STATIC
@@ -39,7 +40,7 @@ class Cards:
         latest, total = self.record.latest(self.exercises), len(self.exercises)
         coming = self.record.next_open(self.exercises, latest[0] if latest else None)
         sentence, link = self._next(coming, "Next" if latest else "First")
-        head = _count(total, "exercise")
+        head = count(total, "exercise")
         if latest:
             head = f"{self.done} of {head} done"
             sentence += f" You got this far on {latest[1].day} {latest[1]:%B}."
@@ -104,12 +105,8 @@ def right_card(head: str, tried: str, rest: str = "") -> str:
     return _card("Result of the check", f'<div class="dc-line">{_TICK}{_words(head, tried)}</div>{below}')
 
 
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{'s' * (number != 1)}"
-
-
 def _named(exercise: Exercise) -> str:
-    return exercise.title + (f" ({_count(exercise.minutes, 'minute')})" if exercise.minutes else "")
+    return exercise.title + (f" ({count(exercise.minutes, 'minute')})" if exercise.minutes else "")
 
 
 def _with_code(text: str) -> str:
