@@ -32,7 +32,7 @@ NEW_LEADER_READS = {
                 "and answers reads from its store. What does c2 read at n2?",
     "options": [
         ("one", "It reads 1.",
-         "n2 has x=1 in its log, but it does not know that it is committed. So its store still has x=0.", "C20"),
+         "n2 has x=1 in its log, but it does not know that x=1 is committed. So its store still has x=0.", "C20"),
         ("zero", "It reads 0.",
          "n2 applies only entries that it knows are committed. A new leader has to commit an entry of its own "
          "term before it answers reads."),
@@ -120,7 +120,7 @@ THREE_GENERALS = {
 
 FIVE_AND_ONE = {
     "question": "Quorums of three are safe with four replicas, one of them faulty. Now there are five. The "
-                "faulty primary n1 tells n2 and n3 x=1, but n4 and n5 y=2. Are quorums of three still safe?",
+                "faulty primary n1 sends x=1 to n2 and n3, but y=2 to n4 and n5. Is three still a safe quorum?",
     "options": [
         ("safer", "Yes, there is one more correct replica.",
          "With five replicas, each pair forms a quorum together with n1. These two quorums share only the "
@@ -138,7 +138,7 @@ FIVE_AND_ONE = {
 
 SIGNED = {
     "question": "Four replicas use quorums of three and sign all messages. The faulty primary n1 tells n2 and "
-                "n3 that number 1 is x=1. It tells n4 y=2. What is executed as number 1?",
+                "n3 that number 1 is x=1. It tells n4 that it is y=2. What is executed as number 1?",
     "options": [
         ("signed", "Nothing. The signatures stop the lie.",
          "A signature proves who sent a message. It does not stop n1 from signing two different messages.", "C34"),

@@ -26,7 +26,7 @@ DELETED = Case(
 
 ON_ITS_WAY = Case(
     "on-its-way",
-    "In a chain of three servers, a client reads x before x=2 has reached the tail. It needs latency=10 and disk=0.",
+    "In a chain of three servers, a client reads x before x=2 has reached the tail. Use latency=10 and disk=0.",
     [
         _at(300, "request", command="x=1", to="n1"),
         _at(580, "link", source="n2", target="n3", latency=60),     # slower than the tail's question to the master

@@ -12,7 +12,7 @@ OTHER_CLIENT = {
         ("linearizable", "Yes, each client sees its own order.",
          "That is enough for sequential consistency. But a single copy would return 1 to every client once "
          "the write is complete.", "S1"),
-        ("no", "No, the read began after the write.",
+        ("no", "No, the write was already complete.",
          "The write was complete before the read began, so a single copy would already hold 1. This is also "
          "true if another client reads."),
         ("overlap", "Yes, the write was still on its way.",

@@ -60,8 +60,8 @@ dslab.verify("start-echo", echo_back, dslab.echo.echoing, like=dslab.echo.cluste
 # %% [markdown] name="start-checks" tags=["explain"]
 # ## What a check tells you
 #
-# If your answer is wrong, the check says what went wrong and lists the actions that lead there. It asks you one
-# question and often opens that run in a lab. A right answer gets a tick, which is kept.
+# If your answer is wrong, the check says what went wrong. It often lists the actions that lead there, asks you a
+# question, and opens that run in a lab. A right answer gets a tick, which is kept.
 #
 # Grading also uses cases that you have not seen, but they test the same rules.
 #

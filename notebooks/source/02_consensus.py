@@ -81,8 +81,8 @@ from dslab.protocols import bully, highest_id, ring
 # ### Predict
 #
 # *Bully* (Garcia-Molina 1982): who misses the leader asks all servers with higher numbers whether they live.
-# If none answers in time, it leads and tells the others. The lab stays locked until you have chosen an
-# answer and said how sure you are; then play it on. Each leader has something
+# If none answers in time, it leads and tells the others. In the lab, choose an answer and say how sure you are.
+# Then press play to see what happens. Each leader has something
 # written to the *store*, the sixth server: who should have been stopped, and by whom?
 
 # %% name="election-predict-bully" tags=["predict"]
@@ -1314,11 +1314,11 @@ dslab.verify("raft-commit", new_commit_index, dslab.raft.variants.committing, li
 #
 # `Truncating` is Raft with one method changed: it believes that what a message does not mention must go.
 # Below are both versions. While nothing fails the cluster of three runs well. **Goal**: a schedule that
-# breaks one of its promises, while Raft itself keeps them all under it; the shorter the better: any that
+# breaks one of its properties, while Raft itself keeps them all under it; the shorter the better: any that
 # works earns 7 points, at most 3 actions earn all 10 (the shortest known has 2).
 #
 # Look for it in the lab: click a server or a message, or open *Links*, and play on; the chip of a broken
-# promise turns red. Nothing keeps messages in order: one may overtake another. `lab.schedule()` in a cell of
+# property turns red. Nothing keeps messages in order: one may overtake another. `lab.schedule()` in a cell of
 # your own gives the list to paste below.
 
 # %% name="raft-break-it-source" tags=["explain"]
@@ -1477,7 +1477,7 @@ figure_16(trials=100, seed=1, ranges=[(150, 155), (150, 200), (150, 300)])
 #    committed then?
 # 2. What would break if a server wrote its term to the disk, but not its vote? And its vote, but not its
 #    term?
-# 3. The clock of one server runs ten times too fast. Which promises of Raft does that put at risk, and
+# 3. The clock of one server runs ten times too fast. Which properties of Raft does that put at risk, and
 #    which not?
 #
 # <details><summary>Compare with these</summary>
@@ -2677,7 +2677,7 @@ show_source(pbft.Replica.is_prepared, pbft.Replica.is_committed, pbft.Replica.ma
 # that is *safe* (two quorums always share a loyal replica) and *live* (it comes even if the liars say
 # nothing). There may be more than one right answer.
 
-# %% name="byzantine-quorum-exercise" tags=["exercise"] points=5 learned="Two such groups always share an honest server."
+# %% name="byzantine-quorum-exercise" tags=["exercise"] points=5 learned="Two such groups always share a loyal replica."
 def quorum(n, f):
     """How many of n replicas must agree if up to f lie."""
     ### BEGIN SOLUTION

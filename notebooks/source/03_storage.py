@@ -146,8 +146,8 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 # ### Predict
 #
 # A store with three copies. n1 puts all writes in order and tells the others; each copy answers reads itself, at
-# once. The way from n1 to n3 is long. The labs stay locked until you have chosen an answer and said how sure
-# you are. Then play on, and see in the tab *Operations* what the clients were told.
+# once. The way from n1 to n3 is long. In each lab, choose an answer and say how sure
+# you are. Then press play, and see in the tab *Operations* what the clients were told.
 
 # %% name="histories-predict-other-client" tags=["predict"]
 case = local_reads.cases.OTHER_CLIENT
@@ -597,8 +597,8 @@ dslab.verify("ring-copies", holders, dslab.consistent_hashing.placement_steps.co
 # %% [markdown] name="placement-join-task" tags=["play"]
 # ### Play
 #
-# The same sixty keys on a ring with points for each server. Let n6 join (*join*): which servers give keys away, and to
-# whom? Then crash one: who has its keys now?
+# The same sixty keys on a ring with points for each server. Click n6 and choose *Join*. Which servers give keys
+# away, and to whom? Then crash one: who has its keys now?
 
 # %% name="placement-join" tags=["play"]
 case = consistent_hashing.cases.ONE_MORE
@@ -693,7 +693,7 @@ from dslab.protocols.identifiers import between
 #
 # Ten nodes on a circle of 64 identifiers, as in the paper. n2, at 8, is asked who owns 54. Step through the
 # lookup in the tab *Lookup*, and before each step say which node is asked next. Which of its fingers are
-# rejected, and why? Then ask for a key of your own: *request*, `#17`.
+# rejected, and why? Then ask for a key of your own: click *Request* and write `#17`.
 
 # %% name="chord-play-lookup" tags=["play"]
 case = chord.steps.FAR
@@ -789,8 +789,8 @@ dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing,
 # %% [markdown] name="chord-churn-task" tags=["play"]
 # ### Join, leave, crash
 #
-# In this ring n4, n5 and n6 are not there yet. Let one of them *join*, and watch: whom does it ask, who learns of
-# it, and when? Let another one *leave*, and *crash* a third. How long is the ring not a ring?
+# In this ring n4, n5 and n6 are not there yet. Let one of them *Join*, and watch: whom does it ask, who learns of
+# it, and when? Let another one *Leave*, and *Crash* a third. How long is the ring not a ring?
 
 # %% name="chord-churn-play" tags=["play"]
 Lab(chord.steps.stabilized(8), seed=4, start=200, title="Coming and going")
@@ -1049,7 +1049,7 @@ show_source(kademlia.Server.seen)
 # %% [markdown] name="kademlia-play-task" tags=["play"]
 # ### Play
 #
-# Sixteen nodes. Ask n1 for `#200` (*request*), and count who is asked at once, and how often a lookup comes
+# Sixteen nodes. Ask n1 for `#200` (*Request*), and count who is asked at once, and how often a lookup comes
 # nearer. Then crash two of those and ask again: what does it cost, compared with a Chord ring whose finger is
 # dead?
 
@@ -1377,7 +1377,7 @@ dslab.verify("quorum-write", Writing, dslab.quorum.steps.writing, like=dslab.quo
 # returns the `[version, value]` that a read returns, or None while it is too early to say. A read must see every
 # write that was acknowledged before the read began.
 
-# %% name="quorum-read-exercise" tags=["exercise"] points=4 learned="If R + W > N, a read finds the newest finished write."
+# %% name="quorum-read-exercise" tags=["exercise"] points=4 learned="If R + W > N, a read never misses a finished write."
 class Reading(Writing):
     """A replica that coordinates reads, too."""
 
@@ -2197,7 +2197,7 @@ dslab.verify("merkle-diff", descend, dslab.anti_entropy.merkle_steps.differing,
 # %% [markdown] name="repair-play-task" tags=["play"]
 # ### Play
 #
-# Three sites, each with twelve keys; every second or so, each compares with another one. Write a key at n1 (*request*,
+# Three sites, each with twelve keys; every second or so, each compares with another one. Write a key at n1 (*Request*,
 # `k7=new`), and follow it: which hashes are asked for, and how does n3 hear of it? Then cut n3 off, `delete k7` at n2,
 # and heal. This time the delete leaves an entry without a value: find it in n2's store. Who wins?
 
@@ -2286,13 +2286,14 @@ Lab(chain.cluster(3, clients=2, latency=10, disk=0), seed=case.seed, schedule=ca
 # %% [markdown] name="chain-play-task" tags=["play"]
 # ### Play
 #
-# Go on with that run: n2 dies at 900, in the middle. Who notices, who sends what again, and is x=3 written once
+# Answer the question above, and play until the lab shows the outcome. Then press play again.
+# n2 dies at 900, in the middle. Who notices, who sends what again, and is x=3 written once
 # or twice? Then try the two ends: crash the head during a write, and the tail.
 
 # %% [markdown] name="primary-play-task" tags=["play"]
 # And a primary with a backup: the primary dies at 800; how long does c1 wait, and for whom? Now cut n1 off instead of
-# crashing it (*Copy as code*, or click): n1 still believes that it is the primary. What keeps it from telling a client
-# something old?
+# crashing it. Remove the crash from the cell's schedule, run the cell again, and use *Partition*. n1 still believes
+# that it is the primary. What keeps it from telling a client something old?
 
 # %% name="primary-play" tags=["play"]
 Lab(primary_backup.cluster(3, clients=2), seed=1, schedule=[
@@ -2371,7 +2372,7 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), seed=case.seed, schedule=case
 # ### Play
 #
 # The same two runs with a slot for each replica. In the tab *Merges* the states stand as a lattice: each merge goes up
-# to the lowest state that is above both. Deliver a message again (click it, *duplicate*), or an old one late:
+# to the lowest state that is above both. Deliver a message again (click it and choose *Twice*), or an old one late:
 # which move does it make in the picture?
 
 # %% name="merging-play" tags=["play"]

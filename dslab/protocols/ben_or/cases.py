@@ -15,7 +15,7 @@ def _slow(*links, by=400):
 
 CALM = Case(
     "calm",
-    "Nothing fails. Two of three begin with 0.",
+    "Nothing fails. Two of three servers begin with 0.",
     [_at(20, "request", command="what is decided?", to="n1")],
     until=1_000,
     question="Who decides in the first round, and what does it know then?",

@@ -76,7 +76,7 @@ class AmITail:
 
 @message
 class YouAre:
-    """{source} tells {target} that its configuration is the newest (read {read})."""
+    """{source} tells {target} that {target} has the newest configuration (read {read})."""
 
     read: int
 

@@ -185,8 +185,8 @@ class Skeleton(chord.Server):
 
     def consider(self, name):
         if name == self.id:
-            raise TypeError(f"{self.id} is told to ask itself. Ask only a server between this one and its successor, "
-                            "which precedes_successor tests")
+            raise TypeError(f"{self.id} is told to ask itself. Ask only a server between this one and its successor. "
+                            "You can test this with precedes_successor")
         super().consider(name)
 
     def reconcile(self, successor, predecessor, others):

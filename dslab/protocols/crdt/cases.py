@@ -34,7 +34,7 @@ def _each_sends(at, nodes=2, every=30):
 
 TWO_COUNT = Case(
     "two-count",
-    "n1 adds 3 and n2 adds 5. Then n1 sends its state, then n2.",
+    "n1 adds 3 and n2 adds 5. Then n1 sends its state, and after that n2 does.",
     [_asks(10, "inc 3", "n1"), _asks(15, "inc 5", "n2", "c2"), _sends(60, "n1"), _sends(100, "n2"),
      _asks(140, "read", "n1")],
     until=200,
@@ -131,7 +131,7 @@ ADD_AND_REMOVE = Case(
 
 SECOND_HAND = Case(
     "second-hand",
-    "n1 adds milk, n2 hears of it and removes it. A state that n1 sent before reaches n3 after n2's.",
+    "n1 adds milk. n2 hears of it and removes it. A state that n1 sent before reaches n3 after n2's.",
     [_asks(10, "add milk", "n1"), _at(35, "link", source="n1", target="n3", latency=200), _sends(40, "n1"),
      _asks(70, "remove milk", "n2", "c2"), _sends(100, "n2"), _sends(300, "n3"), _asks(340, "read", "n3", "c2")],
     until=400,

@@ -110,7 +110,7 @@ ADDED_AGAIN = Case(
     nodes=2,
     clients=2,
     catalogue="S19",
-    question="Which add of milk had the remove seen? How can every replica tell that add from a later one?",
+    question="Which add of milk had the remove seen, and how can every replica tell that add from a later one?",
 )
 
 ADD_AND_REMOVE = Case(

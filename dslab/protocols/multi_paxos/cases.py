@@ -47,7 +47,7 @@ HOLE = Case(
 
 TAKEOVER = Case(
     "takeover",
-    "x=1 is chosen and executed by n1 alone, which crashes. n2 leads and is asked for y=2.",
+    "x=1 is chosen. Only n1 executes it, and then n1 crashes. n2 leads and is asked for y=2.",
     [
         _stands("n1", 10),
         _asks(45, "x=1"),

@@ -98,7 +98,7 @@ LATE_ACCEPT = Case(
 
 SAME_NUMBER = Case(
     "same-number",
-    "p1 and p2 begin at the same moment. p1 reaches a1 and a2, p2 reaches a2 and a3.",
+    "p1 and p2 begin at the same moment. p1 reaches a1 and a2, while p2 reaches a2 and a3.",
     [*_cut(1, "p1", "a3"), *_cut(1, "p2", "a1"), _proposes("p1", 10), _proposes("p2", 11)],
     until=300,
     catalogue="C27",
@@ -125,7 +125,7 @@ RESTARTED_ACCEPTOR = Case(
 
 SPLIT = Case(
     "split",
-    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot. Then a2 stops for good.",
+    "a1 alone has accepted v, and a3 alone has accepted w under a higher ballot. Then a2 stops for good.",
     [
         _proposes("p1", 10),
         *_cut(35, "p1", "a2", "a3"),
@@ -158,7 +158,7 @@ PATIENCE = Case(
 
 TWO_HALVES = Case(
     "two-halves",
-    "Of four acceptors, p1 reaches a1 and a2, p2 reaches a3 and a4.",
+    "There are four acceptors. p1 reaches a1 and a2, while p2 reaches a3 and a4.",
     [*_cut(1, "p1", "a3", "a4"), *_cut(1, "p2", "a1", "a2"), _proposes("p1", 10), _proposes("p2", 15)],
     until=300,
     nodes=4,

@@ -188,7 +188,7 @@ LOWER_BALLOT = Case(
 
 ASKED_ANEW = Case(
     "asked-anew",
-    "v is chosen by a1 and a2. p2 has promises of a2 and a3, its Accepts are lost, and it asks both once more.",
+    "v is chosen by a1 and a2. p2 has promises from a2 and a3, its Accepts are lost, and it asks both once more.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -253,7 +253,7 @@ TWICE_THERE = Case(
 
 NEVER_HEARD_OF = Case(
     "never-heard-of",
-    "p1 has promises of a1 and a2. a2 crashes, and a3, which was down, is back when p1's Accept comes.",
+    "p1 has promises from a1 and a2. a2 crashes, and a3, which was down, is back when p1's Accept comes.",
     [
         *_fast("p1"),
         _at(2, "crash", node="a3"),
@@ -322,7 +322,7 @@ HIGHER_NAME = Case(
 
 TWO_VALUES = Case(
     "two-values",
-    "a1 alone has accepted v, a3 alone has accepted w under a higher ballot. Then a2 crashes.",
+    "a1 alone has accepted v, and a3 alone has accepted w under a higher ballot. Then a2 crashes.",
     [
         *_fast("p1"),
         *_fast("p2"),
@@ -477,7 +477,7 @@ ONLY_A_PROMISE = Case(
 
 SAME_VALUE_AGAIN = Case(
     "same-value-again",
-    "a1 accepts v under 1.p1, and a3 w under 1.p2. a1 and a2 accept v under 2.p1. Then p2 asks a1 and a3.",
+    "a1 accepts v under 1.p1, and a3 accepts w under 1.p2. a1 and a2 accept v under 2.p1. Then p2 asks a1 and a3.",
     [
         *_fast("p1"),
         *_fast("p2"),

@@ -105,7 +105,7 @@ HEAD_FAILS = Case(
 
 MIDDLE_FAILS = Case(
     "middle-fails",
-    "n2 crashes with x=1 on its way to it: n1 has it, n3 has not. Later c2 reads x.",
+    "n2 crashes before x=1 reaches it. n1 has the write, but n3 does not. Later c2 reads x.",
     [
         *FIRST,
         _asks(820, "c1", "x=1", "n1"),

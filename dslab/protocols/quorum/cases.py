@@ -73,7 +73,7 @@ UNKNOWN_WRITE = Case(
 
 HOMES_CUT_OFF = Case(
     "homes-cut-off",
-    "n1, n2, n3 keep b. n1 and n2 are cut off. n3 writes b=1, n4 stands in. All is mended, and c2 reads at n1.",
+    "n1, n2 and n3 keep b. While n1 and n2 are cut off, n3 writes b=1 and n4 stands in. Later c2 reads at n1.",
     [
         _asks(10, "c1", "b=0", "n1"),
         _at(200, "partition", groups=[["n1", "n2"], ["n3", "n4"]]),
@@ -111,7 +111,7 @@ BOUNCING = Case(
 
 SLOW_CLOCK = Case(
     "slow-clock",
-    "n2's clock is half a second behind. c1 writes x=1 at n1, then c2 x=2 at n2, and c3 reads x.",
+    "n2's clock is half a second behind. c1 writes x=1 at n1, then c2 writes x=2 at n2, and c3 reads x.",
     [
         _at(2, "skew", node="n2", offset=-500),
         _asks(600, "c1", "x=1", "n1"),

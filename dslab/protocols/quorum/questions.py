@@ -111,7 +111,7 @@ LATE_REPLICA = {                                         # quorum.steps_cases.LA
         ("order", "Yes, each client sees its own order.",
          "That is enough only for sequential consistency. Linearizability also respects the order in time "
          "between different clients.", "S1"),
-        ("stale", "No, the read began after the write.",
+        ("stale", "No, the write was already complete.",
          "The write was complete before the read began. From then on, every client has to see it."),
         ("soon", "Yes, the write arrives a moment later.",
          "By then, c2 already has its reply. A single copy could not have returned the old value.", "S10"),

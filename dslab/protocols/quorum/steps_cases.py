@@ -186,7 +186,7 @@ READ_BACK = Case(
 
 LATE_REPLICA = Case(
     "late-replica",
-    "x=1 is acknowledged by n1 and n2, and on its way to n3. c2 reads at n3.",
+    "x=1 is acknowledged by n1 and n2, and is still on its way to n3. c2 reads at n3.",
     [
         *_slow(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -217,7 +217,7 @@ OLD_ANSWER_LAST = LATE_REPLICA._replace(
 
 SEVEN = Case(
     "seven",
-    "There are seven servers, with R=5 and W=3. x=2 is acknowledged by n1, n2 and n3, the others still have x=1. c2 "
+    "There are seven servers, with R=5 and W=3. x=2 is acknowledged by n1, n2 and n3. The others still have x=1. c2 "
     "reads at n4.",
     [
         _asks(10, "c1", "x=1", "n1"),

@@ -418,7 +418,7 @@ FIGURE_8_OWN_ENTRY = FIGURE_8._replace(
 
 LATE_LEADER = Case(
     "late-leader",
-    "An append of n1's, of term 1, reaches n3 after y=2 was committed there in term 2. Then n2 crashes.",
+    "n1's append from term 1 reaches n3 after y=2 was committed there in term 2. Then n2 crashes.",
     [
         _at(2, "link", source="n1", target="n3", latency=[170, 170]),
         _stands("n1", 10),

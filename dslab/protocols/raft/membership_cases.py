@@ -11,7 +11,7 @@ FIVE = "members=n1 n2 n3 n4 n5"
 
 GROWS = Case(
     "grows",
-    "n1 leads three servers. A client asks for five. Then it writes x=1.",
+    "n1 leads three servers. A client asks to grow the cluster to five and then writes x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command=FIVE, to="n1"),
@@ -24,7 +24,7 @@ GROWS = Case(
 
 TWO_MAJORITIES = Case(
     "two-majorities",
-    "n3 leads and is asked for five servers when n1 and n2, who have not heard of it, are cut off. n1 stands.",
+    "The leader n3 is asked to add two servers. n1 and n2 are cut off before they hear of it. n1 starts an election.",
     [
         _stands("n3", 10),
         _at(95, "partition", groups=[["n1", "n2"], ["n3", "n4", "n5"]]),

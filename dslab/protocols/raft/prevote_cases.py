@@ -9,7 +9,7 @@ from .cases import _stands
 
 RETURNS = Case(
     "returns",
-    "n3 is cut off for a second, in which n1 and n2 go on. Then it can be heard again.",
+    "n3 is cut off for a second, while n1 and n2 go on. Then n3 can be heard again.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -23,7 +23,7 @@ RETURNS = Case(
 
 HEARS_ONLY = Case(
     "hears-only",
-    "n1 leads, and nothing of what it sends reaches n3. n3's log misses nothing.",
+    "n1 leads, but none of its messages reach n3. n3's log is up to date.",
     [_stands("n1", 10), _at(60, "cut", source="n1", target="n3"), _at(900, "request", command="x=1", to="n1")],
     until=3_000,
     question="n3's log is as good as anybody's. What do n2 and n1 know that n3 does not?",

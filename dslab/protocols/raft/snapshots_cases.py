@@ -9,7 +9,7 @@ from .cases import _stands
 
 LEFT_BEHIND = Case(
     "left-behind",
-    "n3 is down while five entries are written. When it returns, the leader has them no more.",
+    "n3 is down while five entries are written. When it returns, they are no longer in the leader's log.",
     [
         _stands("n1", 10),
         _at(60, "crash", node="n3"),
@@ -23,7 +23,7 @@ LEFT_BEHIND = Case(
 
 BETWEEN_TWO_WRITES = Case(
     "between-two-writes",
-    "Four entries are in n1's snapshot, a fifth is behind them, when n1 loses its power and returns.",
+    "Four entries are in n1's snapshot, and a fifth follows them. Then n1 loses power and restarts.",
     [
         _stands("n1", 10),
         *[_at(60, "request", command=f"{key}=1", to="n1", client=f"c{i}") for i, key in enumerate("abcd", 1)],
@@ -40,7 +40,7 @@ BETWEEN_TWO_WRITES = Case(
 
 ASKED_TWICE = Case(
     "asked-twice",
-    "x=1's answer is lost, x=2 follows. n2 restarts from its snapshot and leads. c1 asks it for x=1 again.",
+    "The reply to x=1 is lost, and x=2 follows. n2 restarts from its snapshot and leads. c1 asks it for x=1 again.",
     [
         _stands("n1", 10),
         _at(55, "cut", source="n1", target="c1"),

@@ -163,7 +163,7 @@ SAID_TWICE = Case(
     progress=False,
     nodes=5,
     catalogue="C32",
-    question="n1 has received two votes. How many different servers sent them?",
+    question="n1 has received two messages with a vote. How many different servers sent them?",
 )
 
 TWO_OF_FIVE_ARE_DOWN = Case(
@@ -411,7 +411,7 @@ TWO_HISTORIES = LONG_LOG._replace(
 
 NOT_ASKED_AGAIN = Case(
     "not-asked-again",
-    "n3 misses x=1 and the first heartbeat of n2, the next leader. Then it gets y=2, alone.",
+    "n3 misses x=1 and the first heartbeat of n2, the next leader. Then it gets an append with only y=2.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -871,13 +871,13 @@ LOST_ANSWER = Case(
     ],
     until=2_000,
     catalogue="C23",
-    question="The request is in the log twice. How can a server know that it has already run, and what should it "
+    question="The request is in the log twice. How can a server know that it has run this request, and what should it "
              "reply?",
 )
 
 SAME_NUMBER = Case(
     "same-number",
-    "c1 writes x=1, c2 writes y=2. Each is the first request of its client.",
+    "c1 writes x=1, and c2 writes y=2. Each is the first request of its client.",
     [
         _stands("n1", 10),
         _at(60, "request", command="x=1", to="n1"),

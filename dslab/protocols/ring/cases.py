@@ -22,7 +22,7 @@ def _asks(at, node, client="c1"):
 
 HIGHEST_STARTS = Case(
     "highest-starts",
-    "A client asks n5 of five servers, which has the highest number.",
+    "There are five servers. A client asks n5, which has the highest number.",
     [_asks(10, "n5")],
     until=280,
     nodes=5,
@@ -32,7 +32,7 @@ HIGHEST_STARTS = Case(
 
 LOWEST_STARTS = Case(
     "lowest-starts",
-    "A client asks n1 of five servers, which has the lowest number. The others have not begun.",
+    "There are five servers. A client asks n1, which has the lowest number. The others have not begun.",
     [_asks(10, "n1")],
     until=280,
     nodes=5,
@@ -43,7 +43,7 @@ LOWEST_STARTS = Case(
 
 TWO_STARTERS = Case(
     "two-starters",
-    "Clients ask n2 and n4 of six servers at the same moment.",
+    "There are six servers. Clients ask n2 and n4 at the same moment.",
     [_asks(10, "n2"), _asks(10, "n4", client="c2")],
     until=290,
     nodes=6,
