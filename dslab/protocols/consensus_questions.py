@@ -32,7 +32,7 @@ NEW_LEADER_READS = {
                 "and answers reads from its store. What does c2 read at n2?",
     "options": [
         ("one", "It reads 1.",
-         "n2 has x=1 in its log, but it does not know that x=1 is committed. So its store still has x=0.", "C20"),
+         "n2 has x=1 in its log, but it does not know that it is committed. So its store still has x=0.", "C20"),
         ("zero", "It reads 0.",
          "n2 applies only entries that it knows are committed. A new leader has to commit an entry of its own "
          "term before it answers reads."),
