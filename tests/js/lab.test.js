@@ -642,3 +642,14 @@ test("run until asks for more of the run, goes on in it, and stops when somethin
   assert.equal(it.model.sent.length, 2);
   assert.equal(it.us(), 0);
 });
+
+test("with reduced motion, play reaches an outcome that lies after the last event", () => {
+  const run = electionRun();
+  const last = run.events.at(-1).us;
+  const predict = { question: "Who?", options: [{ id: "a", text: "n2" }], reveal_us: last + 1000 };
+  const it = lab({ spec: { predict, start_us: last, reduced_motion: true }, branch: { until_us: 2 * last } }, run);
+  update(it.model, { prediction: { choice: "a", confidence: 2 }, feedback: { right: true, text: "Yes." } });
+  it.control("play").click();
+  it.play(3000);
+  assert.deepEqual([it.us(), it.root.matches(".is-asking"), it.root.dataset.playing], [last + 1000, false, "false"]);
+});

@@ -9,6 +9,7 @@ import { createLinksView, linkState, presetActions } from "../../dslab/widgets/s
 import { causeChain, effectChain, effectWords, fieldHistory, messageDiff, previousLike, sparkPath } from "../../dslab/widgets/static/panels/causes.js";
 import { createMessageInspector, createNodePopover } from "../../dslab/widgets/static/panels/popover.js";
 import { createPredict } from "../../dslab/widgets/static/panels/predict.js";
+import { traceUntil } from "../../dslab/widgets/static/shared/trace.js";
 import { EVENTS, SERVERS, branch, buildTrace, fakeContext, frameAt, spec } from "./panels-fixture.js";
 
 const { document } = new JSDOM("<!doctype html><body></body>").window;
@@ -226,4 +227,15 @@ test("the description is a paragraph of the present", () => {
   assert.match(text, /n1: leader, cut off, term 3, 7 log entries, 5 committed\./);
   assert.match(text, /Partition: side 1 has n1 and n2; side 2 has n3, n4 and n5\./);
   assert.match(text, /In flight: append entries from n3 to n4\.$/);
+});
+
+test("the inspector tells a message's effects once more of the run may be known", () => {
+  const ctx = fakeContext(document, { store: { selection: { kind: "message", id: 1 } } });
+  const [inspector, whole, frame] = [createMessageInspector(ctx), ctx.store.trace, frameAt(ctx, 8)];
+  ctx.store.trace = traceUntil(whole, whole.time(8));
+  inspector.update(frame);
+  assert.match(inspector.el.textContent, /not decided yet/);
+  ctx.store.trace = whole;
+  inspector.update(frame);
+  assert.match(inspector.el.textContent, /log is rewritten/);
 });

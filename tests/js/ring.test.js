@@ -299,7 +299,7 @@ test("fields of another shape are taken as absent; nothing throws, in no view", 
   const handlers = { openNode() {}, openMessage() {}, focused() {}, drafted() {}, partition() {} };
   Object.assign(ctx.store, { trace: buildTrace([], spec), layout: "wide", branch: { id: "A" } });
   const stage = createRing(ctx, handlers);
-  stage.relayout({ width: 640, mode: "wide", popover: false });
+  stage.relayout({ width: 640, mode: "wide" });
   const views = [createLookupView, createRingTable, createChurnView, createRaceView].map((make) => make(ctx));
   const drawn = new Set();
   for (const field of all) {
@@ -325,7 +325,7 @@ test("fields of another shape are taken as absent; nothing throws, in no view", 
 });
 
 test("places stand on the circle clockwise from the top; strokes join them and can be cut", () => {
-  const room = ringRoom({ width: 640, mode: "wide", popover: false, shape: "ring", histogram: false });
+  const room = ringRoom({ width: 640, mode: "wide", shape: "ring", histogram: false });
   assert.deepEqual([room.r, room.cy], [142, 170]);
   const near = (a, b) => assert.ok(Math.abs(a - b) < 1e-6, `${a} is ${b}`);
   near(placeOf(room, 0).y, 170 - 142);
@@ -352,7 +352,7 @@ test("places stand on the circle clockwise from the top; strokes join them and c
 
 test("names do not cover each other and stay inside", () => {
   for (let round = 0; round < 40; round++) {
-    const room = ringRoom({ width: [640, 698, 318][round % 3], mode: ["wide", "one", "small"][round % 3], popover: false, shape: round % 2 ? "ring" : "trie", histogram: true });
+    const room = ringRoom({ width: [640, 698, 318][round % 3], mode: ["wide", "one", "small"][round % 3], shape: round % 2 ? "ring" : "trie", histogram: true });
     const wanted = Array.from({ length: 30 }, (_, i) => ({ part: dice(1000) / 1000, text: `node ${i}`, strong: i < 2 }));
     const boxes = ringLabels(room, wanted).map((label) => {
       const wide = label.text.length * (label.strong ? 7.4 : 6.4) + 4;
@@ -419,7 +419,7 @@ function made(ring, trace, event = trace.n - 1) {
     draw();
   };
   document.body.replaceChildren(stage.el, hops.el);
-  stage.relayout({ width: 640, mode: "wide", popover: false });
+  stage.relayout({ width: 640, mode: "wide" });
   draw();
   return { ctx, stage, hops, said, opened, at: () => now, draw };
 }
@@ -485,7 +485,7 @@ test("messages keep moving in the cluster diagram after its room has changed", (
   const trace = buildTrace([...starts(ring), { at: 10, kind: "timer", node: from, send: [{ to, type: "Ask", due: 20 }] }], ring.spec);
   const { stage } = made(ring, trace);
   stage.el.querySelector(".ds-ring-switch").click();
-  stage.relayout({ popover: true });
+  stage.relayout({ width: 540 });
   const place = () => stage.el.querySelector(".ds-messages .dslab-message").lastChild.getAttribute("transform");
   const sent = place();
   stage.tick(trace.messages.dueUs(0));

@@ -113,7 +113,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const next = from.event + way;
     if (next >= store.trace.n && session.extending()) return true;
     if (next < 0 || next >= store.trace.n) {
-      pause();
+      if (way > 0 && store.asking) toEnd();      // the outcome may lie after the last event
+      else pause();
       return false;
     }
     session.placeCursor({ event: next });

@@ -311,7 +311,7 @@ export function createMessageInspector(ctx) {
     const { messages } = store.trace;
     shell.title.textContent = typeWords(messages.type(k));
     shell.line.textContent = `${messages.from(k)} → ${messages.to(k)}, ${fateWords(frame, k)}`;
-    const look = `${store.branch.id} ${store.branch.digest} ${k}`;
+    const look = `${store.branch.id} ${store.branch.digest} ${store.trace.n} ${k}`;
     if (look !== shown) shell.body.replaceChildren(...inspection(k));
     shown = look;
     shell.drawVerbs(k, messageVerbs(frame, k));

@@ -188,7 +188,7 @@ export function nodeView(node, frame, trace, spec) {
   const line = nodeLine(node, frame, votes, spec);
   const values = plainValues(node);
   return {
-    id: node.id, kind: node.kind, status: node.status, role, era, term, votes, line, text, values, plain: node.plain,
+    id: node.id, kind: node.kind, status: node.status, role, era, term, votes, line, text, values,
     traitor: up ? node.treason?.behaviour ?? null : null,
     ring: up ? ringOf(node, role, spec) : null,
     timer: up && node.kind === "server" ? shownTimer(node) : null,
@@ -320,7 +320,6 @@ export function buildNode(doc, node, scale) {
   const { text, group, ...shapes } = parts;
   const g = s(doc, "g", {
     class: "dslab-node", role: "button", tabindex: "-1", "data-node": node.id, "data-kind": node.kind,
-    "aria-haspopup": "dialog",
   }, sized(Object.values(shapes)));
   // Letters stand beside the button, not in it: its name says the same in words.
   const caption = s(doc, "g", { class: "ds-caption", "data-of": node.id, "aria-hidden": "true" }, sized([text, group]));
