@@ -9,6 +9,7 @@ import pytest
 import dslab
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.outline import OUTLINE, outline_of
+from dslab.commands.course.files import names_below
 from dslab.widgets.progress import show
 from dslab.widgets.progress.outline import read_outline
 from dslab.widgets.progress.record import FILE, Record
@@ -117,3 +118,8 @@ def test_the_course_has_its_outline_and_every_notebook_its_card():
         assert linked and set(linked) <= {cell["id"] for cell in cells}
         card = cells[-1 if notebook.name == "00-start-here" else 1]
         assert "progress" in card["outputs"][0]["metadata"]["dslab"]
+
+
+def test_a_teachers_ticks_do_not_travel_with_the_course(tmp_path):
+    Record(tmp_path).add("a", date(2026, 3, 2))
+    assert (tmp_path / FILE).exists() and not list(names_below(tmp_path))
