@@ -29,7 +29,7 @@ def show_counterexample(exploration: Any) -> Lab | str:
     sentence = repr(exploration)
     if exploration.result != "violated":
         return sentence
-    print(sentence)
+    print(getattr(exploration, "text", sentence))
     case, found = exploration.case, exploration.verdict
     lab = Lab(
         exploration.system, seed=case.seed, schedule=case.schedule, until=case.until, title=f"{found.title}: broken"

@@ -787,7 +787,7 @@ Lab(paxos.cases.stage(), seed=case.seed, schedule=case.schedule, until=case.unti
 # %% name="flp-search" tags=["play"]
 for ballots in (1, 2, 3):
     found = explore(pair(), timeouts=ballots + 1, always=[decides_within(ballots)], goals=())
-    print(len(found.case.schedule), "actions:", found)
+    print(found.text)
 
 # %% [markdown] name="flp-search-lab-task" tags=["play"]
 # Each ballot takes four more actions, and this can go on for ever. No `Accept` is withheld: each one arrives, but

@@ -148,6 +148,7 @@ def test_raft_without_a_durable_vote_elects_two_leaders():
     sound = explore(raft.cluster(3, clients=0), timeouts={"election": 2})
     assert sound.result == "exhausted" and sound.goals == {"has_leader": True, "commits": False}
     assert not sound.passed and "commits was met nowhere, so the search has not passed" in repr(sound)
+    assert sound.text.startswith("The search tried every run") and "No run reached commits" in sound.text
 
 
 @pytest.mark.parametrize("maker", ["majority_commits", "changes_its_mind"])

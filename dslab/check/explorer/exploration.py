@@ -112,6 +112,28 @@ class Exploration:
             wanted.append('requests (requests=[{"command": ...}])')
         return " or ".join(wanted) or "crashes (crashes=1)"
 
+    @property
+    def text(self) -> str:
+        """The result in whole sentences, as a notebook shows it; `repr` is the short form with all figures."""
+        seen = count(self.states, "state")
+        if self.verdict is not None and self.case is not None:
+            what = f": {self.verdict.violation.text}" if self.verdict.violation else ""
+            return (f'The search looked at {seen} and found a run that breaks "{self.verdict.title}".\n'
+                    f"This is wrong after {count(len(self.case.schedule), 'action')}{what}.")
+        if self.result == BUDGET_SPENT:
+            lines = [f"The search stopped early ({self.why}). It found nothing in {seen}, but that is no proof."]
+        elif not self.transitions:
+            lines = [f"Nothing could happen, so the search proves nothing. Allow {self._to_allow()}."]
+        else:
+            lines = [f"The search tried every run within its bounds. No property was broken in its {seen}."]
+        lines += [f"It began only where {self.start.goal} was met."] if self.start is not None else []
+        lines += [f"No run reached {name}, so the search has not passed." for name, met in self.goals.items()
+                  if not met]
+        return "\n".join(lines + [f"It could not judge {name}: {why}." for name, why in self.not_evaluable.items()])
+
+    def _repr_pretty_(self, printer: Any, cycle: bool) -> None:
+        printer.text(self.text)
+
     def __repr__(self) -> str:
         seen = f"{count(self.states, 'state')}, {count(self.transitions, 'step')}, up to {self.depth} deep"
         if self.start is not None:

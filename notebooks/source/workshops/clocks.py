@@ -388,7 +388,7 @@ show_counterexample(found)
 explore(chandy_lamport.cluster(), timeouts=3)
 
 # %% [markdown] name="money-predict-task" tags=["predict"]
-# "Exhausted" means that the search has tried every run, and none has a wrong total. Next, look at the three balances in
+# The search has tried every run, and none has a wrong total. Next, look at the three balances in
 # one such snapshot. Answer the question, and then press play.
 
 # %% name="money-predict" tags=["predict"]
