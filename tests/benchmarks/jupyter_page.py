@@ -76,7 +76,7 @@ def jupyterlab(browser: Browser) -> Iterator[Open]:
             while not list(Path(home).glob("RUNTIME/jpserver-*-open.html")):
                 if server.poll() is not None:
                     sys.exit("JupyterLab did not start; run `python -m dslab doctor`.")
-                time.sleep(0.1)
+                time.sleep(0.1)  # between two looks at the folder
             address = json.loads(next(Path(home).glob("RUNTIME/jpserver-*.json")).read_text())
             yield lambda tree: _notebook(browser, Path(home), address, tree)
         finally:
