@@ -33,7 +33,8 @@ def question_of(part) -> tuple[str, Prediction]:
 
 def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
     key, _, reply, *_ = next(option for option in question.options if option[0] != question.right)
-    expect(output).to_contain_text(question.question)
+    reply = reply.replace("`", "")  # the page sets these words as code
+    expect(output).to_contain_text(question.question.replace("`", ""))
     expect(output).not_to_contain_text(reply)
     options = output.locator(".ds-predict").get_by_role("radio")
     options.first.press("ArrowDown")  # JupyterLab has its own use for this key
