@@ -317,16 +317,17 @@ class _Class:
 
     def finish(self, future: Future[Answer]) -> None:
         """Keeps what came back; what could not be graded may be tried again, so that is not kept."""
-        name, key = self.pending.pop(future)
+        name, key = self.pending[future]
         answer = _answer(future)
         if answer.problem:
             self.add(unreadable(self.assignment, name, answer.problem), answer.seconds)
         else:
             self.add(*self.journal.keep(self.files[name], key, answer.result, answer.seconds))
+        del self.pending[future]  # only now: after Ctrl-C above, it is finished again
 
     def add(self, result: dict[str, Any], seconds: float) -> None:
-        self.graded.results.append(result)
         self.graded.seconds[result["json"]["name"]] = seconds
+        self.graded.results.append(result)
         self.on_finished()
 
 
@@ -373,8 +374,10 @@ def grade_class(
                     course.finish(future)
     except KeyboardInterrupt:
         graded.stopped, graded.interrupted = "stopped", True
-        for future in [future for future in course.pending if future.done() and not future.cancelled()]:
-            course.finish(future)
+        listed = {result["json"]["name"] for result in graded.results}
+        for future, (name, _) in list(course.pending.items()):
+            if future.done() and not future.cancelled() and name not in listed:
+                course.finish(future)
     except ClassroomError as error:
         graded.stopped = str(error)
     finally:
