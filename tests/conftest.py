@@ -10,6 +10,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from dslab.commands.components import why_missing
+from dslab.services.confined import after_hand_in
 
 settings.register_profile(
     "dslab", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow]
@@ -51,6 +52,13 @@ def _environment_is_left_as_it_was():
     before = _environment()
     yield
     assert _environment() == before
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _shared_services_end():
+    """Checks share an ensemble for as long as their process lives, and a test file is no hand-in."""
+    yield
+    after_hand_in.close()
 
 
 def _environment() -> dict[str, str]:

@@ -12,6 +12,10 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
+from dslab.services.java.installed import GET_EXTRA, PRODUCTS, NotInstalledError, how_to_fetch
+from dslab.services.java.installed import find as find_installed
+from dslab.services.java.runtime import find_java
+
 ROOT = Path(__file__).resolve().parents[2]
 
 OFTEN_NOT_ON_PATH = ("/usr/sbin", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin")
@@ -88,9 +92,7 @@ PARTS = {
     "openssl": Part(("openssl",), "tests of our TLS server", "openssl.org; Debian: openssl", ask="version"),
     "bash": Part(("bash",), "the tests of binder/", "your system's packages; Windows: Git Bash"),
     "nc": Part(("nc.openbsd", "nc"), "talking to your own server", "macOS has it; Debian: netcat-openbsd", ask=""),
-    "java": Part(
-        ("java",), "ZooKeeper and Kafka", "adoptium.net; Debian: default-jre-headless", ask="-version"
-    ),
+    "java": Part((), "ZooKeeper and Kafka", f"{GET_EXTRA}; `python3 -m dslab lab` does it"),
     "haproxy": Part(
         ("haproxy",),
         "a real load balancer in the fault-tolerance notebook, and grading its exercise",
@@ -98,9 +100,7 @@ PARTS = {
         ask="-v",
         places=tuple(f"{folder}/haproxy" for folder in OFTEN_NOT_ON_PATH),
     ),
-    "zookeeper": Part(
-        ("zkServer.sh",), "the coordination labs", "zookeeper.apache.org; Debian: libzookeeper-java"
-    ),
+    "zookeeper": Part((), "the lab on coordination, and grading its exercises", how_to_fetch("zookeeper")),
     "kafka": Part(
         ("kafka-server-start", "kafka-server-start.sh"),
         "the streaming labs",
@@ -114,7 +114,6 @@ PARTS = {
     ),
 }
 JARS = {
-    "zookeeper": (Path("/usr/share/java"), "zookeeper*.jar"),
     "kafka": (Path(os.environ.get("KAFKA_HOME", "/opt/kafka"), "libs"), "kafka_2*.jar"),
 }
 SHARED_DATA = ROOT.parent / "shared" / "data"
@@ -206,6 +205,15 @@ def find(name: str) -> Found:
         return pythons().get(
             name.removeprefix("python"), Found(None, why_not=f"no {name} on PATH or in pyenv")
         )
+    if name == "java":
+        java = find_java()
+        return Found(java.path, java.version) if java else Found(None, why_not="no java that starts")
+    if name in PRODUCTS:
+        try:
+            installed = find_installed(name)
+        except NotInstalledError as error:
+            return Found(None, why_not=str(error).partition("; ")[0])
+        return Found(installed.class_path[0], f"{installed.version} on Java {installed.java.version}")
     part = PARTS[name]
     places = [*map(shutil.which, part.programs), *part.places]
     variable = f"DSLAB_{name.upper()}"

@@ -22,6 +22,7 @@ from dslab.grading.classroom import ClassroomError, Cluster, Graded, Here, Machi
 from dslab.grading.folders import for_assignment, is_course_folder
 from dslab.grading.handins import Found, find_hand_ins
 from dslab.grading.installed import lacking
+from dslab.services.confined import how_to_install
 from dslab.grading.intake import HandInError, read_bytes
 from dslab.grading.pages import points_text
 from dslab.grading.processes import CallError, DiedError, Processes
@@ -136,8 +137,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     with Cluster(options.scheduler) if options.scheduler else Here(options.workers or _workers()) as machine:
         for exercise, program in lacking(assignment, machine.missing()).items():
             where = "on every worker" if options.scheduler else "on this machine"
-            raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: install it'
-                             f" (Debian and Ubuntu: apt-get install {program.lower()})")  # fmt: skip
+            raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: '
+                             + how_to_install(program))  # fmt: skip
         layers = _layers(machine, options.allow_reduced)
         with tqdm(total=len(found), unit="hand-in", file=sys.stderr, disable=not sys.stderr.isatty()) as bar:
             graded = grade_class(

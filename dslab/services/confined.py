@@ -22,7 +22,10 @@ from typing import IO, Any
 from dslab.check.grading_mode import is_grading
 from dslab.sim import DslabError
 
-TITLES = {"haproxy": "HAProxy", "browser": "Chromium"}  # the programs without which an exercise can't be graded
+from .java.installed import PRODUCTS, how_to_fetch, why_not
+
+# the programs without which an exercise can't be graded
+TITLES = {"haproxy": "HAProxy", "browser": "Chromium", **{name: one.title for name, one in PRODUCTS.items()}}
 BROWSERS = (  # the quickest first
     "chromium-headless-shell", "chrome-headless-shell", "google-chrome", "google-chrome-stable", "chromium",
     "chromium-browser", "microsoft-edge",
@@ -59,7 +62,13 @@ def find(name: str) -> str | None:
 
 def missing() -> set[str]:
     """The programs of TITLES that this machine lacks."""
-    return {name for name in TITLES if find(name) is None}
+    return {name for name in TITLES if (why_not(name) if name in PRODUCTS else find(name) is None)}
+
+
+def how_to_install(title: str) -> str:
+    """What to do about a program of TITLES that is missing."""
+    name = title.lower()
+    return how_to_fetch(name) if name in PRODUCTS else f"install it (Debian and Ubuntu: apt-get install {name})"
 
 
 class Site:

@@ -13,9 +13,7 @@ import json
 import re
 import shutil
 import signal
-import socket
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -24,6 +22,8 @@ from typing import Any, NamedTuple
 from dslab.live.downtime import TRIALS, Downtimes, predicted
 from dslab.live.keeper import Keeper, ServiceError
 from dslab.sim import System
+
+from .ports import Ports
 
 HEARTBEAT, ELECTION_TIMEOUT = 100, 1000     # ms; etcd's own defaults
 HEARTBEATS, LONGEST_TIMEOUT = 5, 50_000     # etcd's bounds on the election timeout: in heartbeats, in ms
@@ -110,10 +110,8 @@ class Cluster:
         self.heartbeat, self.election_timeout, self.version = heartbeat, election_timeout, found.version
         self._keeper = keeper
         self._environment = _environment(str(found.path))
-        self._reserved = [_reserve() for _ in range(2 * nodes)]
-        ports = [sock.getsockname()[1] for sock in self._reserved]
-        if sys.platform != "linux":                      # only there a bound socket leaves the port to a listening one
-            self._let_go()
+        self._reserved = Ports(2 * nodes)
+        ports = self._reserved.numbers
         self._ports = dict(zip(self.members, ports))
         peers = {name: f"http://127.0.0.1:{port}" for name, port in zip(self.members, ports[nodes:])}
         self._commands = {name: [
@@ -128,10 +126,6 @@ class Cluster:
 
     def _url(self, member: str) -> str:
         return f"http://127.0.0.1:{self._ports[member]}"
-
-    def _let_go(self) -> None:
-        for sock in self._reserved:
-            sock.close()
 
     # ---- what a client does
 
@@ -300,7 +294,7 @@ def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = 
     finally:
         keeper.stop()
         if cluster is not None:
-            cluster._let_go()
+            cluster._reserved.close()
 
 
 def compare_downtime(system: System, *, kills: int = 5, trials: int = TRIALS, seed: int = 1) -> Downtimes:
@@ -332,14 +326,6 @@ def compare_downtime(system: System, *, kills: int = 5, trials: int = TRIALS, se
     return Downtimes({f"etcd {found.version}": real, **times},
                      f"etcd: real processes, from SIGKILL until a survivor names a new leader; heartbeat {heartbeat} "
                      f"ms, election timeout {timeout} to {2 * timeout} ms. It counts in steps of one heartbeat.")
-
-
-def _reserve() -> socket.socket:
-    """A port that no one else gets while the socket is open: it is bound and does not listen."""
-    sock = socket.socket()
-    sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    sock.bind(("127.0.0.1", 0))
-    return sock
 
 
 def _base64(text: str) -> str:

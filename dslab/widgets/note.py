@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import html
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 
 from IPython.display import display
 from ipywidgets import HTML
@@ -49,6 +50,22 @@ def show_measured(rows: Sequence[Sequence[str]]) -> None:
     _show(f'<div style="overflow-x:auto"><table style="border-collapse:collapse">{body}</table></div>')
 
 
-def _show(markup: str) -> None:
+@contextmanager
+def progress_bar(title: str, total: int) -> Iterator[Callable[[int], object]]:
+    """As `show_note`, for a download of `total` bytes. It gives a function that counts the bytes of each piece."""
+    note, done = _show(""), 0
+
+    def advance(size: int) -> None:
+        nonlocal done
+        done = min(total, done + size)
+        note.value = (f'<label>{html.escape(title)} <progress max="100" value="{100 * done // total}"></progress> '
+                      f"{done / 1e6:.1f} of {total / 1e6:.1f} MB</label>")
+
+    advance(0)
+    yield advance
+
+
+def _show(markup: str) -> _Note:
     note = _Note(value=markup)
     display({WIDGET: {"version_major": 2, "version_minor": 0, "model_id": note.model_id}}, raw=True)
+    return note

@@ -34,7 +34,7 @@ from dslab.check.grading_mode import failed_run_file
 
 from .lab import Lab
 from .progress.show import show_outcome
-from .shell import notebook_shell
+from .shell import show_after_cell
 
 Arguments = ParamSpec("Arguments")
 
@@ -91,19 +91,8 @@ def _keep(failed: CheckFailed) -> None:
 
 def _open(failed: CheckFailed) -> None:
     """Shows the failing run below the text of the failure, where there is a notebook to show it in."""
-    shell = notebook_shell()
-    if shell is None or failed.system is None or failed.case is None:
-        return
-    lab = _failing_run(failed)
-
-    def show(result: Any) -> None:
-        """Runs when the cell has ended: by then IPython has printed the text of the failure."""
-        shell.events.unregister("post_run_cell", show)
-        from IPython.display import display
-
-        display(lab)
-
-    shell.events.register("post_run_cell", show)
+    if failed.system is not None and failed.case is not None:
+        show_after_cell(lambda: _failing_run(failed))
 
 
 def _failing_run(failed: CheckFailed) -> Lab:

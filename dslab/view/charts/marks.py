@@ -112,11 +112,14 @@ def server(x: float, y: float, name: str, r: float = 16, fault: str = "", busy: 
     drawn = path(f"M{n(x)} {n(y)}m0 -{ring}a{ring} {ring} 0 1 1 -{ring} {ring}", MARK, 2.5) if busy else ""
     drawn += circle(x, y, r, WASH2 if crashed else PAPER, MARK if crashed else INK, 1.25)
     drawn += note(x, y + 4, name, INK2 if crashed else INK, True, "middle")
-    if fault:
-        x, y = x + max(r, 15), y + r * 0.7
-        drawn += circle(x, y, 8, PAPER, DANGER if crashed else INK, 1.25)
-        drawn += cross(x, y, 3.2) if crashed else path(f"M{n(x)} {n(y)}{_BADGES[fault]}", INK, 1.4)
-    return drawn
+    return drawn + (badge(x + max(r, 15), y + r * 0.7, fault) if fault else "")
+
+
+def badge(x: float, y: float, fault: str) -> str:
+    """The sign for "slow", "frozen" or "crashed"."""
+    crashed = fault == "crashed"
+    sign = cross(x, y, 3.2) if crashed else path(f"M{n(x)} {n(y)}{_BADGES[fault]}", INK, 1.4)
+    return circle(x, y, 8, PAPER, DANGER if crashed else INK, 1.25) + sign
 
 
 def client(x: float, y: float, name: str) -> str:

@@ -46,7 +46,7 @@ class Chart(OnPage):
     """
 
     chart = traitlets.Dict().tag(sync=True)
-    wish = traitlets.Dict().tag(sync=True)  # from the page: changed `values`, its `width`, and an `id` to answer with
+    wish = traitlets.Dict().tag(sync=True)  # from the page: `values`, its `width`, a `press`, and an `id` to answer with
     prediction = traitlets.Dict().tag(sync=True)
     # A page cannot tell its width while a cell runs, so a live chart takes the last one that any chart was told.
     _page_width = USUAL
@@ -59,6 +59,8 @@ class Chart(OnPage):
         self._specs = [{**vars(one), "kind": type(one).__name__, "value": self.values[one.name]} for one in controls]
         self._width = USUAL if saved is None else Chart._page_width
         self._live, self._lock = False, threading.RLock()
+        self.buttons: list[str] = []
+        self._on_press: Callable[[str], None] = lambda _: None
         with held_back():
             self._compute()
         self._run_in_page(program(MODULES, ENTRY), STYLE)
@@ -84,6 +86,12 @@ class Chart(OnPage):
             self.data, self.problem, self._live = data, "", live
             self._show()
 
+    def offer(self, buttons: Sequence[str], on_press: Callable[[str], None]) -> None:
+        """Puts buttons into the foot, for a run that is going on. `on_press` gets the words of the one that is pressed."""
+        with self._lock:
+            self.buttons, self._on_press = list(buttons), on_press
+            self.chart = {**self.chart, "buttons": self.buttons}
+
     @property
     def asking(self) -> bool:
         """Whether its question waits for an answer."""
@@ -99,8 +107,11 @@ class Chart(OnPage):
         try:
             self._width = Chart._page_width = max(NARROWEST, min(WIDEST, round(self.wish.get("width", self._width))))
             self.set(**({} if self.asking else self.wish.get("values", {})))
+            if self.wish.get("press") in self.buttons:
+                self._on_press(self.wish["press"])
         finally:  # the page sends its next wish only after an answer
-            self.chart = {**self.chart, "granted": self.wish.get("id")}
+            with self._lock:
+                self.chart = {**self.chart, "granted": self.wish.get("id")}
 
     def _show(self) -> None:
         with self._lock:
@@ -119,7 +130,7 @@ class Chart(OnPage):
     def _for_page(self) -> dict[str, Any]:
         self.drawing = self._drawn(self.data, self._width)
         chart = {**_plain(self.drawing), "width": self._width, "controls": self._specs, "values": self.values,
-                 "granted": self.wish.get("id"), "live": self._live, "asking": self.asking}
+                 "granted": self.wish.get("id"), "live": self._live, "asking": self.asking, "buttons": self.buttons}
         if self._predict:
             chart["predict"] = self._predict.spec()
             if not self.asking:

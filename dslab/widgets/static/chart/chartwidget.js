@@ -5,7 +5,7 @@ import { designPixel, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../shared/keys.js";
 import { createChartClock } from "./chartclock.js";
-import { chartButton, controlsUntouched, createChartControls } from "./chartcontrols.js";
+import { chartButton, controlsUntouched, createChartButtons, createChartControls } from "./chartcontrols.js";
 import { createChartFigure } from "./chartfigure.js";
 import { clamped } from "./chartscale.js";
 import { createChartWishes } from "./chartwishes.js";
@@ -29,13 +29,14 @@ export function renderChart({ model, el }) {
   const clock = createChartClock(root, chart, showTime);
   const figure = createChartFigure(doc, wishes, clock.seek);
   const controls = createChartControls(doc, chart.controls, wishes);
+  const buttons = createChartButtons(doc, wishes);
   const question = questionInTrait(doc, model, speaker.say, () => early);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
   const busy = createChartBusy(doc, speaker.say);
   const table = h(doc, "div", {});
   const body = h(doc, "div", { class: "ds-chart-figure", role: "group", "aria-label": "Figure", tabindex: 0 }, figure.el, table, busy.el);
   const tableButton = chartButton(doc, "table", "Table (T)", toggleTable);
-  const foot = h(doc, "div", { class: "ds-chart-foot" }, clock.track, clock.el, controls.el);
+  const foot = h(doc, "div", { class: "ds-chart-foot" }, clock.track, clock.el, controls.el, buttons.el);
   head.el.append(tableButton);
   root.append(head.el, over, body, foot, question.el, live);
   el.append(root);
@@ -94,7 +95,8 @@ export function renderChart({ model, el }) {
     root.classList.toggle("is-asking", chart.asking);
     body.hidden = !chart.height;
     tableButton.hidden = chart.asking || !chart.height;
-    foot.hidden = chart.asking || !(chart.until || chart.live || chart.controls.length);
+    foot.hidden = chart.asking || !(chart.until || chart.live || chart.controls.length || chart.buttons?.length);
+    buttons.update(chart.buttons ?? []);
     figure.draw(chart);
     clock.draw(chart);
     showWishes();
@@ -120,7 +122,7 @@ export function renderChart({ model, el }) {
   const python = reachPython(model, (sentence) => {
     over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
     over.hidden = false;
-    for (const each of [controls.el, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
+    for (const each of [controls.el, buttons.el, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
     speaker.say(sentence);
     wishes.forget();
     clock.draw({ ...chart, live: false });

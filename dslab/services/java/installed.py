@@ -1,0 +1,126 @@
+"""Whether a system that is written in Java can run here, and the one command that brings what is missing."""
+
+from __future__ import annotations
+
+import importlib.util
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from dslab.sim import DslabError
+
+from . import jars
+from .runtime import Java, find_java
+
+GET_EXTRA = 'run `pip install ".[clusters]"` in the course\'s folder (40 MB)'
+
+
+class Product(NamedTuple):
+    """A system, and how to know a copy that the machine has.
+
+    Attributes:
+        java: the oldest Java that runs it.
+        main_jar: matches the name of the jar that tells its version.
+        oldest: the first version of such a copy that the course can use.
+        libraries: the folder of jars below NAME_HOME.
+        debian: the class path of Debian's package.
+    """
+
+    title: str
+    java: int
+    main_jar: str
+    oldest: tuple[int, ...]
+    libraries: str
+    debian: tuple[str, ...] = ()
+
+
+PRODUCTS = {
+    "zookeeper": Product("ZooKeeper", 8, r"zookeeper-(\d+(?:\.\d+)+)\.jar", (3, 6), "lib",
+                         ("/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar")),
+}
+
+
+class NotInstalledError(DslabError):
+    """A system can't run here; the text says what is missing and how to get it."""
+
+
+class Installed(NamedTuple):
+    """What is needed to start a system."""
+
+    java: Java
+    class_path: list[Path]
+    version: str
+
+
+def find(name: str) -> Installed:
+    """Looks for a system of PRODUCTS, and needs no network. DSLAB_ZOOKEEPER=none hides ZooKeeper.
+
+    Raises:
+        NotInstalledError: something is missing.
+    """
+    product, java = PRODUCTS[name], _java_for(name)
+    for class_path in _class_paths(name):
+        for found in filter(None, (re.fullmatch(product.main_jar, jar.resolve().name) for jar in class_path)):
+            if tuple(map(int, found[1].split("."))) >= product.oldest:
+                return Installed(java, class_path, found[1])
+    raise NotInstalledError(f"{product.title} is not on this computer yet; {how_to_fetch(name)}")
+
+
+def why_not(name: str) -> str:
+    """What `find` raises; empty if the system can run."""
+    try:
+        find(name)
+    except NotInstalledError as error:
+        return str(error)
+    return ""
+
+
+def provide(name: str, progress: jars.Progress = jars.bar_in_terminal) -> Installed:
+    """As `find`, but fetches the jars if the machine has none.
+
+    Raises:
+        NotInstalledError: something is missing and could not be fetched.
+    """
+    try:
+        return find(name)
+    except NotInstalledError:
+        _java_for(name)
+    title = PRODUCTS[name].title
+    if importlib.util.find_spec("jgo") is None:
+        raise NotInstalledError(f"{title} is not on this computer, nor is the package that fetches it; {GET_EXTRA}")
+    try:
+        jars.fetch(title, jars.pinned(name), progress)
+    except jars.FetchError as error:
+        raise NotInstalledError(f"{error}, with {_command(name)}") from None
+    return find(name)
+
+
+def how_to_fetch(name: str) -> str:
+    """The command that brings a system's jars, with their size."""
+    return f"run {_command(name)}"
+
+
+def _command(name: str) -> str:
+    return f"`python3 -m dslab fetch {name}` ({sum(jar.size for jar in jars.pinned(name)) / 1e6:.0f} MB)"
+
+
+def _java_for(name: str) -> Java:
+    product, variable = PRODUCTS[name], f"DSLAB_{name.upper()}"
+    if os.environ.get(variable) == "none":
+        raise NotInstalledError(f"{product.title} is switched off; remove the variable {variable} to use it")
+    if os.name != "posix":
+        raise NotInstalledError(f"{product.title} needs Linux or macOS here; on Windows, run the course in WSL")
+    if (java := find_java(product.java)) is None:
+        raise NotInstalledError(f"{product.title} needs Java {product.java} or newer; {GET_EXTRA}")
+    return java
+
+
+def _class_paths(name: str) -> Iterator[list[Path]]:
+    product = PRODUCTS[name]
+    if home := os.environ.get(f"{name.upper()}_HOME"):
+        yield sorted(Path(home, product.libraries).absolute().glob("*.jar"))
+    yield [path for path in map(Path, product.debian) if path.is_file()]
+    if all(jar.is_here for jar in jars.pinned(name)):
+        yield [jar.path for jar in jars.pinned(name)]

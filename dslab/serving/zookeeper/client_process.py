@@ -1,0 +1,125 @@
+"""Inside the process of one client: it calls the student's function with a kazoo client and a job.
+
+In the grader this process can only accept connections. So when kazoo wants one, it asks the course to dial in, and
+the course relays that connection to ZooKeeper. Each connection begins with a password. The first one carries lines
+of JSON: "dial", "ready", "write", "returned" and "raised" go out, and jobs and replies come in.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import hmac
+import json
+import logging
+import signal
+import socket
+import sys
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from kazoo.client import KazooClient
+from kazoo.handlers.threading import SequentialThreadingHandler
+
+from ..process import described
+
+GO, FAIL = "go", "fail"  # replies to "ready"
+_SILENT = logging.Logger("kazoo", logging.CRITICAL + 1)  # else it warns of every lost connection
+_AGAIN = {"max_tries": -1, "delay": 0.05, "max_delay": 0.1}
+_HOUR = 3600
+
+
+class JobError(Exception):
+    """The job itself has failed."""
+
+
+class Job:
+    """What a client has to do while it holds the lock: write some lines into the file that all clients share.
+
+    Attributes:
+        name: the client's name, which no other client has.
+        lines: what it has to write, in this order.
+    """
+
+    def __init__(self, name: str, lines: list[str], ask: Callable[..., Any]) -> None:
+        self.name, self.lines, self._ask = name, lines, ask
+
+    def run(self) -> None:
+        """Writes all lines, without a ticket."""
+        for line in self.lines:
+            self.write(line)
+
+    def write(self, line: str, ticket: int | None = None) -> bool:
+        """Writes one line. If the file has seen a higher ticket, it refuses the line, and the result is False."""
+        if not isinstance(line, str):
+            raise TypeError(f"job.write takes one of job.lines first, not {line!r:.40}")
+        if ticket is not None and (type(ticket) is not int or not 0 <= ticket < 2**63):
+            raise TypeError(f"a ticket is a whole number from 0 up, not {ticket!r:.40}")
+        if self._ask("ready") == FAIL:
+            raise JobError("the job has failed")
+        return bool(self._ask("write", line[:80], ticket))
+
+
+class _Dialling(SequentialThreadingHandler):
+    def __init__(self, dial: Callable[[], socket.socket]) -> None:
+        super().__init__()
+        self._dial = dial
+
+    def create_connection(self, *_: Any, **__: Any) -> socket.socket:
+        return self._dial()
+
+
+def kazoo_client(dial: Callable[[], socket.socket], session: float) -> KazooClient:
+    """A client that is not started yet. It gets its connections from `dial`, so its own address is never used."""
+    return KazooClient("127.0.0.1:1", session, handler=_Dialling(dial), logger=_SILENT,
+                       connection_retry=_AGAIN, command_retry=_AGAIN)  # fmt: skip
+
+
+def serve(function: Callable[..., Any], listener: socket.socket, password: str, settings: str) -> None:
+    """Runs each job that comes. Between jobs the session stays open, as in a program that has more to do."""
+    name, session, hours = json.loads(settings)
+    _prepare(hours)
+    control, sending, asking = _accept(listener, password), threading.Lock(), threading.Lock()
+    replies = control.makefile("rb")
+
+    def tell(*message: Any) -> None:
+        with sending:
+            control.sendall(json.dumps(message).encode() + b"\n")
+
+    def ask(*message: Any) -> Any:
+        with asking:
+            tell(*message)
+            return json.loads(replies.readline())
+
+    def dial() -> socket.socket:
+        tell("dial")
+        return _accept(listener, password)
+
+    zk = kazoo_client(dial, session)
+    zk.start_async().wait()
+    while order := replies.readline():
+        try:
+            function(zk, Job(name, json.loads(order), ask))
+            tell("returned")
+        except BaseException as error:
+            tell("raised", described(error, [function.__code__.co_filename] if hasattr(function, "__code__") else []))
+
+
+def _prepare(hours: int) -> None:
+    """Sets this client's clock back, because real clients share none. A paused process can't notice its parent's end."""
+    seconds, nanoseconds = time.time, time.time_ns
+    time.time, time.time_ns = lambda: seconds() - hours * _HOUR, lambda: nanoseconds() - hours * _HOUR * 10**9
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG; the sandbox has done it, and refuses
+
+
+def _accept(listener: socket.socket, password: str) -> socket.socket:
+    while True:
+        connection = listener.accept()[0]
+        with suppress(OSError):
+            if hmac.compare_digest(connection.recv(len(password), socket.MSG_WAITALL), password.encode()):
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                return connection
+        connection.close()

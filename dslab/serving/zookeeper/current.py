@@ -1,0 +1,93 @@
+"""The ensemble that the cells of a notebook, or the checks of one hand-in, share. It starts when it is first needed."""
+
+from __future__ import annotations
+
+import atexit
+import threading
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
+
+from kazoo.exceptions import ZookeeperError
+
+from dslab.services import confined
+from dslab.services.java.installed import NotInstalledError, find, provide
+from dslab.services.java.jars import bar_in_terminal
+from dslab.services.zookeeper import Ensemble, ServiceError, standin, zookeeper
+from dslab.services.zookeeper.inspector import Inspector
+from dslab.sim import DslabError
+from dslab.widgets.note import progress_bar, show_note
+from dslab.widgets.shell import notebook_shell
+
+ANSWER_SECONDS = 30
+
+_stack, _in_use = ExitStack(), threading.Lock()
+_running: dict[bool, Ensemble] = {}  # at most one; by whether points are given
+_may_fetch = True  # a download that has failed is not tried again in every cell
+atexit.register(_stack.close)
+
+
+def why_standin() -> str:
+    """Why ZooKeeper can't run here, and how to get it; empty if it can. It fetches the jars if they are missing."""
+    global _may_fetch
+    try:
+        if _may_fetch and not confined.required():
+            provide("zookeeper", progress_bar if notebook_shell() else bar_in_terminal)
+        find("zookeeper")
+    except NotInstalledError as error:
+        _may_fetch = False
+        return str(error)
+    return ""
+
+
+def say_if_standin() -> None:
+    """The note is not saved, so a notebook has the same outputs with ZooKeeper and without it."""
+    if not confined.required() and (why := why_standin()):
+        show_note(f"This cell uses a stand-in, not ZooKeeper. {why}.")
+
+
+@contextmanager
+def new_ensemble() -> Iterator[Ensemble]:
+    """Three members of ZooKeeper, or else of the stand-in.
+
+    Raises:
+        MachineError: points are given now, and there is no ZooKeeper.
+    """
+    if (why := why_standin()) and confined.required():
+        raise confined.MachineError(why)
+    with standin() if why else zookeeper() as ensemble:
+        yield ensemble
+
+
+@contextmanager
+def shared_ensemble() -> Iterator[Ensemble]:
+    """The shared one, with all members up and without a node."""
+    if not _in_use.acquire(blocking=False):
+        raise DslabError("another lab is using ZooKeeper: begin this one after the end of its `with` block")
+    try:
+        yield _as_good_as_new() or _started()
+    finally:
+        _in_use.release()
+
+
+def _as_good_as_new() -> Ensemble | None:
+    ensemble = _running.get(confined.required())
+    if ensemble is None or bool(ensemble.version) == bool(why_standin()):  # ZooKeeper may have been installed by now
+        return None
+    try:
+        for member in ensemble.members:
+            ensemble.resume(member)
+            ensemble.delay(member, 0)
+        for member in ensemble.crashed:
+            ensemble.restart(member)
+        with closing(Inspector(ensemble, ensemble.leader(), ANSWER_SECONDS)) as inspector:
+            inspector.delete_all()
+            return None if inspector.tree(1) else ensemble
+    except (ServiceError, OSError, ZookeeperError):
+        return None
+
+
+def _started() -> Ensemble:
+    _stack.close()
+    confined.after_hand_in.callback(_stack.close)
+    _stack.callback(_running.clear)
+    return _running.setdefault(confined.required(), _stack.enter_context(new_ensemble()))

@@ -1,0 +1,136 @@
+"""The checks of the three locks: runs a student's function as several clients of a real ensemble."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import closing
+from typing import Any
+
+from kazoo.exceptions import ZookeeperError
+
+from dslab.check.exercises.answers import not_answered
+from dslab.check.exercises.feedback import CheckFailed, folded
+from dslab.check.grading_mode import is_grading
+from dslab.services.confined import MachineError
+from dslab.services.zookeeper import ServiceError
+from dslab.sim import DslabError
+from dslab.widgets.charts.zookeeper import show_recording
+from dslab.widgets.progress.show import show_outcome
+from dslab.widgets.shell import show_after_cell
+
+from ..judge import SLIPS, troubles
+from ..launch import LaunchError
+from . import scripts
+from .current import say_if_standin, shared_ensemble
+from .stage import Stage
+from .trial import Trial, WrongError
+
+ATTEMPTS = 3
+_SLIPS = SLIPS | {
+    "NoNodeError": "Which path does this request get? A child's name is not yet a whole path.",
+    "ValueError": "Is this a node's whole path, or only its name?",
+    "IndexError": "Can this list be shorter than your function expects?",
+}
+
+
+def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 15) -> None:
+    """Checks a lock on the node /lock, and prints that it is right or not answered yet.
+
+    Args:
+        name: the exercise's id.
+        function: the student's `function(zk, job)`. Each client runs it in a process of its own.
+        trials: some of "turns", "race", "crash" and "exception"; without any, all.
+        clients: how many, 3 to 6.
+        minutes: expected time for the exercise.
+
+    Raises:
+        CheckFailed: the clients did not do what they should; or there is no answer, while grading.
+        MachineError: ZooKeeper does not work on this machine now.
+        DslabError: there is no such trial.
+    """
+    _judge(name, function, _chosen(name, scripts.LOCK, trials, clients), clients, minutes, in_line=False)
+
+
+def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
+    """As `judge_lock`, for clients that wait in line: "turns", "watches", "crash", "missed" and "exception"."""
+    _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
+
+
+def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
+                       minutes: int = 25) -> None:
+    """As `judge_lock`, for a lock with tickets: "turns", "create", "delete", "leader", "pause", "session", "both"."""
+    _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True)
+
+
+def is_stub(function: object) -> bool:
+    """Whether all that it does is to raise NotImplementedError. No ensemble has to start for that."""
+    return getattr(getattr(function, "__code__", None), "co_names", ()) == ("NotImplementedError",)
+
+
+def _chosen(name: str, known: dict[str, scripts.Script], trials: Sequence[str], clients: int) -> list[scripts.Script]:
+    for trial in [trial for trial in trials if trial not in known]:
+        raise DslabError(f"{name}: there is no trial {trial!r}; choose from {', '.join(known)}")
+    if clients not in range(3, 7):
+        raise DslabError(f"{name}: a trial has 3 to 6 clients, not {clients!r}")
+    return [known[trial] for trial in trials or known]
+
+
+def _judge(name: str, function: Callable[..., Any], chosen: list[scripts.Script], size: int, minutes: int,
+           in_line: bool) -> None:
+    if is_stub(function):
+        print(not_answered(name, minutes))
+        return
+    say_if_standin()
+    done = []
+    for script in chosen:
+        outcome, trial = _outcome(name, function, script, size, in_line)
+        if not is_grading():
+            _show_printed(trial)
+        if isinstance(outcome, str):
+            done.append(outcome)
+        elif outcome.log and outcome.log.error == "NotImplementedError":
+            print(not_answered(name, minutes))
+            return
+        else:
+            if not is_grading():
+                show_after_cell(lambda trace=trial.stage.trace(): show_recording(trace))  # noqa: B008
+            raise _failure(name, trial.story, outcome)
+    show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))
+
+
+def _outcome(name: str, function: Callable[..., Any], script: scripts.Script, size: int,
+             in_line: bool) -> tuple[str | WrongError, Trial]:
+    """On a stalled machine, members can give each other up. A trial that fails after that is run again."""
+    for attempt in range(1, ATTEMPTS + 1):
+        try:
+            with shared_ensemble() as ensemble, closing(Stage(ensemble)) as stage:
+                trial = Trial(stage, function, in_line)
+                try:
+                    return script(trial, size), trial
+                except WrongError as wrong:
+                    if attempt == ATTEMPTS or not any(tap.dropped and not tap.cut for tap in stage.taps.values()):
+                        return wrong, trial
+        except LaunchError as error:
+            raise CheckFailed(folded(f"{name}: {str(error).replace('server', 'function')}")) from None
+        except (ServiceError, OSError, ZookeeperError) as error:
+            problem = str(error) or type(error).__name__
+    raise MachineError(f"ZooKeeper does not work on this computer now: {problem}")
+
+
+def _show_printed(trial: Trial) -> None:
+    for one in trial.stage.programs.values():
+        if one.log.printed:
+            print(f"{one.name} has printed:\n{one.log.printed.rstrip()}")
+
+
+def _failure(name: str, story: str, wrong: WrongError) -> CheckFailed:
+    log = wrong.log
+    question = wrong.question or _SLIPS.get(log.error if log else "", "What does this line expect, and what is there?")
+    failed = CheckFailed("\n".join([
+        folded(f"{name}: {story or 'The clients start.'}", f"  Expected:    {wrong.expected}",
+               f"  Found:       {wrong.found}"),
+        *(troubles(log) if log else ()),
+        folded("", f"Question: {question}"),
+    ]))
+    failed.answer_line = (log.line, log.code) if log and log.code else None
+    return failed

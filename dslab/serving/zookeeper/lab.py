@@ -1,0 +1,249 @@
+"""What a notebook does with ZooKeeper: a few clients, faults at chosen moments, and a chart of it all."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable
+from contextlib import ExitStack, closing
+from pathlib import Path
+from types import TracebackType
+from typing import Any
+
+from IPython.display import display
+from kazoo.client import KazooClient
+
+from dslab.services.zookeeper.members import LONGEST_SESSION, SHORTEST_SESSION
+from dslab.services.zookeeper.packets import CREATES
+from dslab.sim import DslabError, Trace
+from dslab.view.words import UNANSWERED
+from dslab.widgets.charts.recorded import save_trace
+from dslab.widgets.charts.zookeeper import EnsembleChart
+from dslab.widgets.predict import Prediction
+
+from ..judge import troubles
+from ..launch import LaunchError
+from .current import say_if_standin, shared_ensemble
+from .judge import is_stub
+from .program import Program
+from .stage import Stage
+from .tap import Trap
+from .trial import FIRST_PATIENCE, MOMENT, PATIENCE
+
+MOST_CLIENTS, MOST_LINES, LONGEST_WAIT = 8, 20, 60
+_STEP = 0.2  # seconds between two steps, so that they can be seen
+
+
+class LabError(DslabError):
+    """A step of a lab is not possible."""
+
+
+class _StoppedError(Exception):
+    """A client's function is the reason why the lab can't go on. That is printed, so that later cells still run."""
+
+
+class ZooKeeperLab:
+    """Three servers of ZooKeeper with an empty tree, for a `with` statement. A chart shows them live.
+
+    Args:
+        chart: False leaves the chart out.
+        predict: a question to answer first; the chart waits at the moment of `ask`.
+
+    Attributes:
+        trace: what has happened, also after the end.
+    """
+
+    def __init__(self, *, chart: bool = True, predict: Prediction | None = None) -> None:
+        self._chart = EnsembleChart(predict=predict) if chart else None
+        self._running: Stage | None = None
+        self._ended: Stage | None = None
+
+    def __enter__(self) -> ZooKeeperLab:
+        say_if_standin()
+        with ExitStack() as stack:
+            ensemble = stack.enter_context(shared_ensemble())
+            stack.callback(self._show_end)
+            if self._chart:
+                display(self._chart)
+            self._running = stack.enter_context(closing(Stage(ensemble, self._chart.push if self._chart else None)))
+            self._stack = stack.pop_all()
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, _: TracebackType | None) -> bool:
+        self._stack.close()
+        for one in self._ended.programs.values() if self._ended else ():
+            if one.log.printed:
+                print(f"{one.name} has printed:\n{one.log.printed.rstrip()}")
+        if isinstance(error, _StoppedError):
+            print(error)
+        return isinstance(error, _StoppedError)
+
+    def _show_end(self) -> None:
+        self._ended, self._running = self._running, None
+        if self._chart and self._ended:
+            self._chart.push(self._ended.trace(), live=False)
+
+    @property
+    def stage(self) -> Stage:
+        """The run itself, for the course's own lessons."""
+        if self._running is None:
+            raise LabError("this lab is not running: put the line into its `with` block")
+        return self._running
+
+    @property
+    def trace(self) -> Trace:
+        return (self._ended or self.stage).trace()
+
+    def save(self, path: str | Path) -> None:
+        """Writes what has happened to a file, which `show_recording` opens."""
+        save_trace(self.trace, path)
+
+    # ---- clients
+
+    def connect(self, name: str, *, server: str | None = None, session: float = 20) -> KazooClient:
+        """A kazoo client for the cell's own requests. With a `server`, it connects to no other."""
+        self._check_new(name, session)
+        self.leader()
+        return self.stage.connect(name, session, server and self._server(server))
+
+    def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
+        """Runs `function(zk, job)` in a new process. Returns when that stands before its first line, or waits."""
+        self._check_new(name, session)
+        if lines not in range(1, MOST_LINES + 1):
+            raise LabError(f"a job has 1 to {MOST_LINES} lines, not {lines!r}")
+        if is_stub(function):
+            raise _StoppedError(UNANSWERED)
+        self.leader()
+        try:
+            one = self.stage.launch(name, function, session)
+        except LaunchError as error:
+            raise _StoppedError(str(error).replace("server", "function")) from None
+        one.give_job(lines)
+        self._wait_for(lambda: one.tap.replies or one.ready or one.ended, [one], FIRST_PATIENCE)
+        self._wait_for(lambda: one.ready or one.ended or one.tap.watches, [one], 2 * MOMENT)
+        self._breathe()
+
+    def write(self, name: str) -> bool:
+        """Waits until this client wants to write its next line, and lets it. False if the file refuses the line."""
+        one = self._program(name)
+        if one.fault:
+            raise LabError(f"{name} can't write, because it {'is paused' if one.fault == 'paused' else 'has crashed'}")
+        if self._next([one]) is None:
+            raise _StoppedError(f"{name} has no more lines to write.")
+        count = len(one.writes)
+        one.allow()
+        self._wait_for(lambda: len(one.writes) > count, [one], PATIENCE)
+        self._wait_for(lambda: one.ready or one.ended, [one], 2 * MOMENT)
+        self._breathe()
+        return any(write.stored for write in one.writes[count:])
+
+    def finish(self) -> None:
+        """Lets the running clients write until all are done. Those that want to write take turns."""
+        running = [one for one in self.stage.programs.values() if not one.fault]
+        while one := self._next(running):
+            if len(one.writes) >= MOST_LINES:
+                raise _StoppedError(f"{one.name} does not stop writing.")
+            self.write(one.name)
+            running.append(running.pop(running.index(one)))
+
+    def print_file(self) -> None:
+        """Prints what the shared file holds."""
+        print("The file holds:", *(f"  {line}" for line in self.stage.file.lines() or ["nothing"]), sep="\n")
+
+    # ---- servers and faults
+
+    def leader(self) -> str:
+        """The server that leads. After a crash, it waits for the election."""
+        return self.stage.ensemble.leader()
+
+    def followers(self) -> list[str]:
+        """The servers that follow it."""
+        self.leader()
+        return [name for name, status in self.stage.ensemble.status().items() if status.role == "follower"]
+
+    def crash(self, name: str) -> None:
+        """Kills the process of a server, or of a client that `start` has started."""
+        self.stage.crash(self._process(name))
+
+    def pause(self, name: str) -> None:
+        """Stops such a process until `resume`."""
+        self.stage.pause(self._process(name))
+
+    def resume(self, name: str) -> None:
+        """Lets a paused process go on."""
+        self.stage.resume(self._process(name))
+
+    def restart(self, server: str) -> None:
+        """Starts a crashed server again."""
+        self.stage.restart(self._server(server))
+
+    def delay(self, server: str, seconds: float) -> None:
+        """From now on, the leader's messages reach this follower up to three seconds late."""
+        self.stage.delay(self._server(server), seconds)
+
+    def lose_reply(self, name: str) -> None:
+        """This client's connection breaks after its next `create` has reached ZooKeeper, before the reply."""
+        if name not in self.stage.taps:
+            raise LabError(f"there is no client {name!r}; connect it first")
+        self.stage.taps[name].trap = Trap("lose reply", lambda request: request.operation in CREATES)
+
+    def wait(self, seconds: float) -> None:
+        """Lets time pass. No line is written meanwhile."""
+        if not isinstance(seconds, int | float) or not 0 <= seconds <= LONGEST_WAIT:
+            raise LabError(f"a lab waits for 0 to {LONGEST_WAIT} seconds, not {seconds!r}")
+        time.sleep(seconds)
+
+    def ask(self) -> None:
+        """Marks the moment that the chart shows while its question is open."""
+        self.stage.look()
+        self.stage.seen.add("ask", "")
+
+    # ---- helpers
+
+    def _breathe(self) -> None:
+        if self._chart:
+            time.sleep(_STEP)
+
+    def _next(self, programs: list[Program]) -> Program | None:
+        """The first of them that wants to write; None if all are done. A silent client's session has time to end."""
+        self.leader()
+        silent = [one.tap.session.timeout_ms / 1000 for one in self.stage.programs.values() if one.fault]
+        if not self._wait_for(lambda: any(one.ready for one in programs) or all(one.ended for one in programs),
+                              programs, max(silent, default=0) + 2 * PATIENCE):
+            waiting = " and ".join(one.name for one in programs if not one.ended)
+            raise _StoppedError(f"The lab has stopped, because the lock does not reach {waiting}.")
+        return next((one for one in programs if one.ready), None)
+
+    def _wait_for(self, condition: Callable[[], object], programs: list[Program], patience: float) -> bool:
+        def looked() -> object:
+            holds = condition()
+            for one in self.stage.programs.values():
+                if one.log.error == "NotImplementedError":
+                    raise _StoppedError(UNANSWERED)
+                if one.log.error or one.vanished:
+                    raise _StoppedError("\n".join([f"{one.name} has stopped.", *troubles(one.log)]))
+            return holds
+        return self.stage.wait_for(looked, programs, patience)
+
+    def _check_new(self, name: str, session: float) -> None:
+        if not isinstance(name, str) or not re.fullmatch(r"[a-y]\w{0,2}", name) or name in self.stage.taps:
+            raise LabError(f'a client needs a new name of up to three letters or digits, such as "c1", not {name!r}')
+        if len(self.stage.taps) == MOST_CLIENTS:
+            raise LabError(f"a lab has room for {MOST_CLIENTS} clients; leave one out")
+        if not isinstance(session, int | float) or not SHORTEST_SESSION <= session <= LONGEST_SESSION:
+            raise LabError(f"a session lasts {SHORTEST_SESSION} to {LONGEST_SESSION} seconds, not {session!r}")
+
+    def _server(self, name: str) -> str:
+        if name not in self.stage.ensemble.members:
+            raise LabError(f"there is no server {name!r}; choose from {', '.join(self.stage.ensemble.members)}")
+        return name
+
+    def _program(self, name: str) -> Program:
+        if name not in self.stage.programs:
+            raise LabError(f"{name!r} is no client with a process of its own; start one with `lab.start`")
+        return self.stage.programs[name]
+
+    def _process(self, name: str) -> str:
+        if name not in self.stage.ensemble.members and self._program(name).fault == "crashed":
+            raise LabError(f"{name} has crashed already; start a client with another name")
+        return name

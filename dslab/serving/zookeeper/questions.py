@@ -1,0 +1,52 @@
+"""Questions to answer before a run is shown, as in `Prediction(**CRASHED_OWNER)`."""
+
+from __future__ import annotations
+
+_AT_THE_END = 60_000  # ms; a real run has no fixed length
+
+CRASHED_OWNER = {
+    "question": "c1 holds the lock, and c2 is waiting. Now c1's process is killed. When does c2 get the lock?",
+    "options": [
+        ("at-once", "At once, because c1's connection closes.",
+         "The connection does close at once. But c1 might connect again, so ZooKeeper keeps its session and its node.",
+         "L3"),
+        ("session", "After a few seconds, when c1's session ends.",
+         "ZooKeeper can't tell a crash from a broken connection. It waits for the timeout, and then deletes the node."),
+        ("never", "Never, because c1 can't delete its node now.",
+         "That is true of an ordinary node. But this one is ephemeral, so ZooKeeper deletes it with c1's session."),
+    ],
+    "right": "session",
+    "reveal": _AT_THE_END,
+}
+
+HERD = {
+    "question": "c1 holds the lock, and four clients watch /lock. How often is a client woken until all have had it?",
+    "options": [
+        ("once", "4 times, once for each waiting client.",
+         "ZooKeeper does not know who should be next. It wakes every client that watches the node.", "L4"),
+        ("sum", "10 times: first 4, then 3, 2 and 1.",
+         "Each time, all waiting clients are woken. One of them gets the lock, and the others set a new watch."),
+        ("square", "20 times, 4 for each of the 5 owners.",
+         "A watch fires only once. A client that has had the lock sets no new one, so it is not woken again."),
+    ],
+    "right": "sum",
+    "reveal": _AT_THE_END,
+}
+
+TWO_SERVERS = {
+    "question": "c1 changes the price from 10 to 12, and ZooKeeper confirms it. Right after that, c2 reads the price "
+                "through the slow server. What does c2 get?",
+    "options": [
+        ("new", "12, at once.",
+         "The change was confirmed when a majority had it. c2's server was not part of that majority.", "L1"),
+        ("late", "12, after a wait.",
+         "A server doesn't ask the leader before a read, so it does not know that there is something to wait for.",
+         "L1"),
+        ("old", "10, at once.",
+         "Each server answers reads from its own copy. That is fast, but the copy may be behind."),
+        ("error", "An error.",
+         "The slow server still follows the leader, so it keeps answering its clients."),
+    ],
+    "right": "old",
+    "reveal": _AT_THE_END,
+}

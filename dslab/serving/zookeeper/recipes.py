@@ -1,0 +1,62 @@
+"""Ready-made locks. Each runs in a client's process, with a kazoo client `zk`."""
+
+from __future__ import annotations
+
+import threading
+
+from kazoo.client import KazooClient
+from kazoo.exceptions import NodeExistsError, NoNodeError
+
+from .client_process import Job
+
+DIGITS = 10  # that ZooKeeper appends to the name of a sequential node
+
+
+def simple_lock(zk: KazooClient, job: Job) -> None:
+    """The client that creates /lock has the lock. All others watch that node."""
+    while not _created(zk, "/lock"):
+        _wait_for_change(zk, "/lock")
+    job.run()
+    try:
+        zk.retry(zk.delete, "/lock")
+    except NoNodeError:
+        return  # its session has ended
+
+
+def library_lock(zk: KazooClient, job: Job) -> None:
+    """kazoo's own lock."""
+    with zk.Lock("/line", job.name):
+        job.run()
+
+
+def wait_for_turn(zk: KazooClient, node: str) -> None:
+    """Returns when a sequential node is the first of its line, or is gone. It survives a lost connection.
+
+    Args:
+        node: its whole path, such as "/line/c1-0000000007".
+    """
+    if not isinstance(node, str) or not node.startswith("/"):
+        raise ValueError(f"wait_for_turn needs a node's whole path, which begins with /line/, not {node!r:.40}")
+    parent, _, own = node.rpartition("/")
+    while True:
+        waiting = sorted(zk.retry(zk.get_children, parent), key=lambda name: name[-DIGITS:])
+        if own not in waiting or own == waiting[0]:
+            return
+        _wait_for_change(zk, f"{parent}/{waiting[waiting.index(own) - 1]}")
+
+
+def _created(zk: KazooClient, path: str) -> bool:
+    try:
+        return bool(zk.retry(zk.create, path, ephemeral=True))
+    except NodeExistsError:
+        return False
+
+
+def _wait_for_change(zk: KazooClient, path: str) -> None:
+    """Returns at once if there is no such node. kazoo also calls a watch when the connection is lost."""
+    told = threading.Event()
+    try:
+        zk.retry(zk.get, path, watch=lambda _: told.set())
+    except NoNodeError:
+        return
+    told.wait()

@@ -1,0 +1,271 @@
+"""What each check does to the clients. A script gets a trial and its size, and returns what a right answer has done."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from dslab.services.zookeeper.packets import CREATES
+
+from .program import Program
+from .stage import LINE
+from .tap import Trap
+from .trial import Trial, WrongError
+
+Script = Callable[[Trial, int], str]
+_LINES = 2
+
+
+def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
+    """c1 holds the lock, and the others have asked for it in the order of their names."""
+    first, *others = clients = trial.clients(count)
+    trial.story = "The lock is free, and c1 asks for it."
+    trial.takes_lock(first, lines)
+    trial.story = "c1 holds the lock, and other clients ask for it."
+    for one in others:
+        trial.queues(one, _LINES)
+    return clients
+
+
+def take_turns(trial: Trial, size: int) -> str:
+    """Nothing fails."""
+    trial.questions["NodeExistsError"] = "Another client holds the lock. What should your function do then?"
+    _line_up(trial, size)
+    trial.story = f"{size} clients ask for the lock, and nothing fails."
+    trial.all_finish()
+    return f"{size} clients took turns, and the lock was free in the end."
+
+
+def race(trial: Trial, size: int) -> str:
+    """Two clients find the lock free, and the request of the second arrives first."""
+    first, second = trial.clients(2)
+    trial.story = "c1 and c2 find the lock free at the same moment. c2's `create` arrives first."
+    trial.questions["NodeExistsError"] = ("Another client can be quicker between two of your requests. "
+                                          "Which single request both tests and takes the lock?")
+    first.tap.trap = Trap("hold", lambda request: request.operation in CREATES)
+    first.give_job(_LINES)
+    trial.wait(lambda: first.tap.holding, first)
+    trial.takes_lock(second, _LINES)
+    first.tap.trap = None
+    trial.give_a_moment(first)
+    trial.all_finish()
+    return "Of two clients that asked at the same moment, one waited."
+
+
+def owner_crashes(trial: Trial, size: int) -> str:
+    """All owners but the last crash in the middle of their jobs."""
+    waiting = _line_up(trial, size)
+    trial.story = "The owner of the lock crashes, and its session ends."
+    while len(waiting) > 1:
+        waiting.remove(owner := trial.gets_turn(*waiting))
+        trial.writes(owner)
+        trial.gets_turn(owner)
+        trial.crashes(owner)
+    trial.all_finish()
+    return "The owner crashed, and the next client got the lock."
+
+
+def job_fails(trial: Trial, size: int) -> str:
+    """The owner's job raises an exception, and its program goes on."""
+    first, *_ = _line_up(trial, size)
+    trial.story = "c1's job raises an exception. c1 keeps running, so its session stays open."
+    trial.questions["not deleted"] = "Which part of a `try` statement runs after an exception, too?"
+    trial.job_fails(first)
+    trial.all_finish()
+    return "A job raised an exception, and the lock was freed all the same."
+
+
+def one_wakes(trial: Trial, size: int) -> str:
+    """Each waiting client watches the node before its own, and nothing else."""
+    trial.questions["too early"] = unsorted = ("`get_children` returns the names in no particular order. "
+                                               "How does your function find its place in the line?")
+    clients = _line_up(trial, size)
+    trial.story = f"c1 holds the lock, and {size - 1} clients wait in line."
+    nodes = [node.path for node in trial.lock_nodes()]
+    if any("__lock__" in path for path in nodes):
+        raise WrongError("a lock that is built from nodes and watches", "it uses the lock of kazoo",
+                         "You will use kazoo's lock after this exercise. Can you take the steps of the task yourself?")
+    for before, path, one in zip(clients, nodes, clients[1:]):
+        expected = f"{one.name} watches only the node of {before.name}"
+        if not trial.wait(lambda one=one: one.tap.watches, one):  # type: ignore[misc]
+            raise WrongError(expected, f"{one.name} sets no watch",
+                             "A client that asks again and again keeps ZooKeeper busy. How can it be told instead?")
+        if one.tap.watches != {path}:
+            other = min(one.tap.watches - {path})
+            herd = "How many clients are woken when the owner leaves? Which one has to be?"
+            raise WrongError(expected, f"{one.name} watches {other}", herd if other in (LINE, nodes[0]) else
+                             unsorted if other in nodes else "Does a node with this path exist?")
+    trial.all_finish()
+    return f"{size} clients got the lock in the order in which they came, and each watched only the one before it."
+
+
+def waiter_crashes(trial: Trial, size: int) -> str:
+    """The clients between the owner and the last one crash, from the back."""
+    first, *between, last = _line_up(trial, size)
+    trial.story = f"c1 still holds the lock. {between[-1].name} crashes while it waits in front of {last.name}."
+    trial.questions["too early"] = "The node in front of yours is gone. Does that make yours the first?"
+    for one in reversed(between):
+        trial.crashes(one)
+        trial.give_a_moment(last)
+    trial.story = "A waiting client has crashed. Then the owner crashes too, and both sessions end."
+    trial.crashes(first)
+    trial.all_finish("A watch fires only once. Which node does your function watch after it was woken?")
+    return "A waiting client crashed, and the one behind it kept waiting for the owner."
+
+
+def gone_before_watch(trial: Trial, size: int) -> str:
+    """The owner leaves between a client's look at the line and its watch."""
+    first, second = trial.clients(2)
+    trial.story = "c2 has seen c1's node in the line. c1 deletes it just before c2's watch arrives."
+    question = "The node is already gone when your watch arrives. How does your function notice that?"
+    trial.questions["NoNodeError"] = question
+    trial.takes_lock(first, _LINES)
+    second.tap.trap = Trap("hold", lambda request: request.watch)
+    trial.queues(second, _LINES)
+    trial.wait(lambda: second.tap.holding, second)
+    trial.finishes(first)
+    second.tap.trap = None
+    trial.all_finish(question)
+    return "The owner left just before a watch was set, and the next client noticed it."
+
+
+# ---- the lock service
+
+_RETRY = "The connection can be lost during any request. Which of your requests is not repeated then?"
+
+
+def _expect_lost_connections(trial: Trial) -> None:
+    trial.questions |= {
+        "ConnectionLoss": _RETRY, "SessionExpiredError": "kazoo has opened a new session by now. " + _RETRY,
+        "NoNodeError": "The node can be gone before your `delete` arrives. Is that a problem for this client?",
+        "not deleted": "A lost request to delete the node leaves the lock taken. Does your function repeat it?",
+        "gave up": "A lost connection is not a lost session. Can your function wait until it knows more?",
+    }
+
+
+def reply_is_lost(trial: Trial, size: int) -> str:
+    """The reply to the last client's create gets lost, and the create of the one before it."""
+    _expect_lost_connections(trial)
+    first, *others = trial.clients(size)
+    trial.takes_lock(first, _LINES)
+    for one, lost in zip(reversed(others), ("reply", "request")):
+        trial.story = (f"ZooKeeper creates {one.name}'s node, but the reply gets lost with the connection."
+                       if lost == "reply" else f"{one.name}'s `create` gets lost with the connection.")
+        one.tap.trap = Trap(f"lose {lost}", lambda request: request.operation in CREATES)
+        trial.queues(one, _LINES)
+        trial.wait(lambda one=one: one.tap.watches, one)  # type: ignore[misc]
+    trial.story = "Two clients lose their connections during `create`. One loses the request, and one the reply."
+    trial.all_finish()
+    return "A `create` and a reply to one were lost, and each client had one node."
+
+
+def delete_is_lost(trial: Trial, size: int) -> str:
+    """The first owner's delete gets lost, and then the reply to the second one's."""
+    _expect_lost_connections(trial)
+    first, second, *_ = _line_up(trial, size)
+    for one, lost in (first, "request"), (second, "reply"):
+        what = "`delete`" if lost == "request" else "the reply to its `delete`"
+        trial.story = f"{one.name} is done, but {what} gets lost with the connection."
+        one.tap.trap = Trap(f"lose {lost}", lambda request: request.operation == "delete")
+        trial.finishes(one)
+        trial.gets_turn(trial.stage.programs[f"c{int(one.name[1:]) + 1}"])
+    trial.all_finish()
+    return "A `delete` and a reply to one were lost, and the lock was freed."
+
+
+def _crash_leader(trial: Trial) -> None:
+    trial.stage.crash(trial.stage.ensemble.leader())
+    trial.stage.ensemble.leader()
+    for tap in trial.stage.taps.values():
+        tap.dropped = False
+
+
+def _notices(trial: Trial, client: Program, dials: int) -> None:
+    """Waits until the client's kazoo knows that its connection is gone."""
+    trial.wait(lambda: client.tap.dials > dials, client)
+
+
+def leader_crashes(trial: Trial, size: int) -> str:
+    """The leader is killed during the owner's job, and the owner is the last to get a new connection."""
+    _expect_lost_connections(trial)
+    first, *_ = _line_up(trial, size, lines=3)
+    trial.writes(first)
+    trial.gets_turn(first)
+    trial.story = "ZooKeeper's leader crashes during c1's job. c1 has no connection for a while, but keeps its session."
+    dials, first.tap.cut = first.tap.dials, True
+    _crash_leader(trial)
+    _notices(trial, first, dials)
+    trial.writes(first)
+    trial.give_a_moment(first)
+    if first.ready:
+        raise WrongError("c1 begins no new line until it knows that its node is still there",
+                         "c1 goes on writing without a connection",
+                         "c1 can't know whether its session has ended. What can it ask ZooKeeper before each line?")
+    first.tap.cut = False
+    trial.all_finish()
+    return "The leader crashed. The owner waited for a new connection, and then all clients finished their jobs."
+
+
+def _is_paused(trial: Trial, size: int, meanwhile: Callable[[Trial], None], story: str) -> None:
+    _expect_lost_connections(trial)
+    first, second, *_ = _line_up(trial, size, lines=size + 1)
+    for _ in range(size - 2):
+        trial.writes(first)
+    trial.gets_turn(first)
+    trial.story, dials = story, first.tap.dials
+    trial.stage.pause(first.name)
+    meanwhile(trial)
+    trial.loses_session(first)
+    trial.writes(second)
+    trial.gets_turn(second)
+    trial.stage.resume(first.name)
+    _notices(trial, first, dials)
+    if trial.writes(first):
+        same = "the same ticket" if first.writes[-1].ticket == second.writes[-1].ticket else "a higher ticket"
+        raise WrongError("the file refuses c1's late line", "the file accepts it between c2's lines, because it has "
+                         + ("no ticket" if first.writes[-1].ticket is None else same),
+                         "Which number from ZooKeeper is higher for each new owner?")
+    trial.questions["no node"] = "c1 has woken up and cleaned up. Whose node has it deleted?"
+    trial.give_a_moment(first)
+    first.tap.cut = False
+    trial.returns(first)
+    trial.all_finish()
+
+
+def owner_is_paused(trial: Trial, size: int) -> str:
+    """The owner is paused between its look at the lock and its write."""
+    _is_paused(trial, size, lambda _: None,
+               "c1 is paused just before it writes a line. Its session ends, c2 writes, and then c1 wakes up.")
+    return "The owner was paused. The file refused its late line, and it stopped."
+
+
+def leader_crashes_during_pause(trial: Trial, size: int) -> str:
+    """Both at once."""
+    _is_paused(trial, size, _crash_leader, "c1 is paused just before it writes a line, and ZooKeeper's leader crashes. "
+               "c1's session ends, c2 writes, and then c1 wakes up.")
+    return "The leader crashed while the owner was paused, and the lines of two owners never mixed."
+
+
+def session_ends(trial: Trial, size: int) -> str:
+    """The owner is cut off until its session has ended. Nobody else writes, so no ticket stops it."""
+    _expect_lost_connections(trial)
+    (only,) = trial.clients(1)
+    trial.takes_lock(only, lines=size + 1)
+    trial.writes(only)
+    trial.gets_turn(only)
+    trial.story = "c1 is cut off until its session has ended. Then it connects again. No other client has written."
+    trial.loses_session(only)
+    only.tap.cut = False
+    trial.wait(lambda: len(only.tap.sessions) > 1, only)
+    trial.give_a_moment(only)
+    trial.writes(only)
+    trial.returns(only)
+    trial.all_finish()
+    return "The owner's session ended, and it stopped although it had a connection again."
+
+
+LOCK: dict[str, Script] = {"turns": take_turns, "race": race, "crash": owner_crashes, "exception": job_fails}
+QUEUE: dict[str, Script] = {"turns": take_turns, "watches": one_wakes, "crash": waiter_crashes,
+                            "missed": gone_before_watch, "exception": job_fails}
+SERVICE: dict[str, Script] = {"turns": take_turns, "create": reply_is_lost, "delete": delete_is_lost,
+                              "leader": leader_crashes, "pause": owner_is_paused, "session": session_ends,
+                              "both": leader_crashes_during_pause}

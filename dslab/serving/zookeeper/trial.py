@@ -1,0 +1,222 @@
+"""One trial of a student's lock: the steps that a check can take, and the rules that hold all the time.
+
+Sessions are long, and the trial ends one when its script says so. Thus no verdict depends on the machine's speed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, NoReturn
+
+from dslab.services.zookeeper.inspector import Znode
+
+from ..process import Log
+from .program import Program
+from .stage import LINE, LOCK, Stage
+
+PATIENCE = 2.0  # seconds of a client's own time, for each step that is its turn
+FIRST_PATIENCE = 8.0  # for loading the libraries
+MOMENT = 0.15  # in which a client that must not act gets its chance to
+SESSION = 100  # seconds
+_NO_NODE = "Which node makes a client the owner? Does it exist from before the first line until after the last?"
+
+
+@dataclass
+class WrongError(Exception):
+    """What was expected, what the clients did, and a question that leads on. `log` has their exception, if any."""
+
+    expected: str
+    found: str
+    question: str
+    log: Log | None = None
+
+
+class Trial:
+    """Clients c1, c2, ... that all run the student's function.
+
+    Args:
+        in_line: they wait in line below /line; otherwise the owner is the one that has created /lock.
+
+    Attributes:
+        story: what has been done to them, for the student.
+        questions: for an exception of this name in this trial.
+    """
+
+    def __init__(self, stage: Stage, function: Callable[..., Any], in_line: bool) -> None:
+        self.stage, self._function, self._in_line = stage, function, in_line
+        self.story = ""
+        self.questions: dict[str, str] = {}
+        self._excused: set[Program] = set()  # from finishing their jobs
+        self._without_session: set[Program] = set()
+        self._may_raise: set[Program] = set()
+        self._looked_at: dict[Program, int] = {}  # the number of writes before which its node was last checked
+        if in_line:
+            stage.create(LINE)
+
+    def clients(self, count: int) -> list[Program]:
+        """Starts the processes. Each has a session, but no job yet."""
+        programs = [self.stage.launch(f"c{number}", self._function, SESSION) for number in range(1, count + 1)]
+        if not self.wait(lambda: all(one.tap.member for one in programs), *programs, patience=FIRST_PATIENCE):
+            raise WrongError("each client connects to ZooKeeper", "its process does not get that far",
+                             "Does your answer cell only define the function?")
+        return programs
+
+    def wait(self, condition: Callable[[], object], *programs: Program, patience: float = PATIENCE) -> bool:
+        """As `Stage.wait_for`, with an eye on the rules."""
+        def looked() -> object:
+            holds = condition()
+            for one in self.stage.programs.values():
+                self._look_at(one)
+            return holds
+        return self.stage.wait_for(looked, programs, patience)
+
+    def give_a_moment(self, *programs: Program) -> None:
+        """Lets clients do what they want to."""
+        self.wait(lambda: False, *programs, patience=MOMENT)
+
+    # ---- steps
+
+    def takes_lock(self, client: Program, lines: int) -> None:
+        """It asks for the free lock, and stands before its first line."""
+        client.give_job(lines)
+        self.gets_turn(client)
+
+    def queues(self, client: Program, lines: int) -> None:
+        """It asks for the lock while another client has it."""
+        client.give_job(lines)
+        asked = (lambda: client.tap.created) if self._in_line else (lambda: client.tap.replies)
+        if not self.wait(asked, client):
+            raise WrongError(f"{client.name} {'creates its node at once' if self._in_line else 'asks for the lock'}",
+                             f"{client.name} only waits", "What does your function do first?")
+        self.wait(lambda: client.tap.watches, client, patience=MOMENT)
+
+    def gets_turn(self, *clients: Program, question: str = "") -> Program:
+        """The one among these that comes to stand before a line."""
+        if not self.wait(lambda: any(one.ready for one in clients), *clients):
+            self._stuck(clients, question)
+        return next(one for one in clients if one.ready)
+
+    def writes(self, client: Program) -> bool:
+        """It writes its next line; False if the file refuses it."""
+        self.gets_turn(client)
+        count = len(client.writes)
+        if count >= len(client.lines):
+            self._wrong_lines(client, "goes on after its last line")
+        client.allow()
+        if not self.wait(lambda: len(client.writes) > count, client):
+            self._stuck([client], "")
+        write = client.writes[count]
+        if write.line != client.lines[count]:
+            self._wrong_lines(client, f"writes something else as its line {count + 1}")
+        if not write.stored and client not in self._without_session:
+            raise WrongError(f"the file accepts the lines of {client.name}, which holds the lock",
+                             f"{client.name}'s ticket is lower than an earlier one, so its line is refused",
+                             "Clients don't share a clock. Which number from ZooKeeper grows with each new owner?")
+        return write.stored
+
+    def finishes(self, client: Program) -> None:
+        """It writes the rest of its lines, and its function returns."""
+        while len(client.writes) < len(client.lines):
+            self.writes(client)
+        self.returns(client)
+
+    def returns(self, client: Program) -> None:
+        """Its function ends without another line."""
+        if not self.wait(lambda: client.ended or client.ready, client):
+            raise WrongError(f"{client.name}'s function returns", "it does not return",
+                             "Which loop or wait does it never leave?")
+        if client.ready:
+            self._wrong_lines(client, "goes on after its last line")
+
+    def all_finish(self, question: str = "") -> None:
+        """The clients that have a job finish it one after another, and leave no node behind."""
+        while waiting := [one for one in self.stage.programs.values() if one.lines and not (one.ended or one.fault)]:
+            self.finishes(self.gets_turn(*waiting, question=question))
+        self._left_behind("the lock is free in the end")
+
+    def job_fails(self, client: Program) -> None:
+        """Its next write raises an exception, which the function may pass on."""
+        self._excused.add(client)
+        self._may_raise.add(client)
+        client.allow(fail=True)
+        self._looked_at.pop(client, None)
+        if not self.wait(lambda: client.ended, client):
+            raise WrongError(f"{client.name}'s function ends", "it goes on",
+                             "Does your function try the job again, or wait for something, after the exception?")
+
+    def crashes(self, client: Program) -> None:
+        """It is killed, and its session ends."""
+        self.stage.crash(client.name)
+        self.loses_session(client)
+
+    def loses_session(self, client: Program) -> None:
+        """As after a timeout. It can't connect until its tap is mended."""
+        self._excused.add(client)
+        self._without_session.add(client)
+        client.tap.cut = True
+        self.stage.end_session(client.name)
+
+    # ---- rules
+
+    def lock_nodes(self) -> list[Znode]:
+        """The owner's node, and then those that wait."""
+        return self.stage.nodes(LINE) if self._in_line else [one for one in self.stage.nodes() if one.path == LOCK]
+
+    def _look_at(self, client: Program) -> None:
+        name, ended = client.name, client.ended
+        if client.vanished:
+            raise WrongError(f"{name} keeps running", "its process has ended", "Does your function call exit?")
+        if ended and client.log.error and not (client.log.error == "JobError" and client in self._may_raise):
+            raise WrongError("no exception", f"{name} stops with an exception",
+                             self.questions.get(client.log.error, ""), client.log)
+        if ended and len(client.writes) < len(client.lines) and client not in self._excused:
+            found = f"{name} returns after {len(client.writes)} of its {len(client.lines)} lines"
+            raise WrongError(f"{name} does its whole job", found, self.questions.get("gave up") or
+                             "Does your function wait until the lock is free, and then do the job?")
+        if client.ready and self._looked_at.get(client) != len(client.writes):
+            self._looked_at[client] = len(client.writes)
+            self._must_own(client)
+
+    def _must_own(self, client: Program) -> None:
+        name = client.name
+        if client in self._without_session:
+            raise WrongError(f"{name} stops, because its node is gone", f"{name} begins another line",
+                             "kazoo opens a new session by itself, so being connected proves nothing. "
+                             "What can you ask ZooKeeper before each line?")
+        owners = [self.stage.owner(node) for node in self.lock_nodes()]
+        if owners[:1] == [name]:
+            return
+        if name in owners or (owners and not self._in_line):
+            raise WrongError(f"{name} waits, because another client holds the lock", f"{name} begins its job",
+                             self.questions.get("too early") or "How does your function know that the lock is its own?")
+        raise WrongError(f"{name} has {'a node below ' + LINE if self._in_line else 'created ' + LOCK} while it works",
+                         f"{name} works without such a node", self.questions.get("no node") or _NO_NODE)
+
+    def _wrong_lines(self, client: Program, found: str) -> NoReturn:
+        raise WrongError(f"{client.name} writes each of its lines once, in order", f"{client.name} {found}",
+                         "Does your function do the job exactly once?")
+
+    def _left_behind(self, expected: str) -> None:
+        owners = [self.stage.programs.get(self.stage.owner(node)) for node in self.lock_nodes()]
+        for owner in filter(None, owners):
+            if owner in self._without_session:
+                raise WrongError(expected, f"{owner.name}'s node is still there, although its session has ended",
+                                 "Which kind of node vanishes together with its session?")
+            if owners.count(owner) > 1 or (owner.ended and len(owner.tap.created) > 1):
+                raise WrongError(expected, f"{owner.name} has created two nodes, and one of them blocks the line",
+                                 "A request whose reply was lost may have worked. "
+                                 "How can a client recognise its own node before it creates another?")
+            if owner.ended:
+                raise WrongError(expected, f"{owner.name} is done, but its node is still there",
+                                 self.questions.get("not deleted") or
+                                 "The session stays open after the job. Where does your function delete its node?")
+
+    def _stuck(self, clients: tuple[Program, ...] | list[Program], question: str) -> NoReturn:
+        who = clients[0].name if len(clients) == 1 else "the next client"
+        if clients[0].writes:
+            raise WrongError(f"{who} goes on with its job", f"{who} does not begin its next line",
+                             "What is your function waiting for between two lines?")
+        self._left_behind(f"{who} gets the lock")
+        raise WrongError(f"{who} begins its job within {PATIENCE:g} seconds of its turn", "it does not begin",
+                         question or "What is your function waiting for, and will that ever happen?")

@@ -1,0 +1,152 @@
+"""Reads the trace of an ensemble into what the chart draws. A trace may be a student's file, so each value is checked."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from dslab.sim import Trace
+from dslab.sim.errors import TraceError
+
+ZNODES, FILE = "znodes", "file"  # the two servers of a trace that are no members
+MOST_EVENTS, MOST_PARTIES, MOST_NODES, LONGEST_MS = 10_000, 20, 100, 3_600_000
+_GAP = 1.0  # ms; events are drawn at least so far apart, so that the clock can stop at each
+
+
+class Znode(NamedTuple):
+    """`owner` is the client with whose session it vanishes, if there is one."""
+
+    path: str
+    data: str
+    version: int
+    owner: str
+
+
+class Server(NamedTuple):
+    """`status` is "up", "crashed" or "paused"; `role` is "leader", "follower", "looking", or empty if not known."""
+
+    name: str
+    status: str
+    role: str
+    zxid: int
+    delay_ms: int
+
+
+class Client(NamedTuple):
+    """`session` is "open", "ended" or empty. ZooKeeper last heard of a silent client at `heard_ms`."""
+
+    name: str
+    status: str
+    server: str
+    session: str
+    timeout_ms: int
+    heard_ms: float
+    watches: tuple[str, ...]
+    working: bool
+
+    @property
+    def is_silent(self) -> bool:
+        """Whether its session is running out."""
+        return self.session == "open" and (self.status != "up" or not self.server)
+
+
+class Line(NamedTuple):
+    """A line that has reached the file."""
+
+    client: str
+    text: str
+    ticket: int | None
+    stored: bool
+
+
+class Moment(NamedTuple):
+    """An event at `at` ms and the state after it, with the first `written` lines."""
+
+    at: float
+    kind: str
+    node: str
+    detail: Mapping[str, Any]
+    servers: tuple[Server, ...]
+    clients: tuple[Client, ...]
+    znodes: tuple[Znode, ...]
+    written: int
+
+    @property
+    def leader(self) -> Server | None:
+        """The running server that leads."""
+        leaders = [one for one in self.servers if one.role == "leader" and one.status == "up"]
+        return max(leaders, key=lambda one: one.zxid, default=None)
+
+    def change(self, server: Server) -> int:
+        """How many changes of the present leader a server has."""
+        return server.zxid & 0xFFFFFFFF if server.zxid >> 32 == (self.leader or server).zxid >> 32 else 0
+
+    def behind(self, server: Server) -> int:
+        """How many it lacks. Servers are asked one after another, so only that of a slow one means something."""
+        return max(0, self.change(self.leader) - self.change(server)) if self.leader and server.delay_ms else 0
+
+
+class Recording(NamedTuple):
+    """A run of `system` until `until` ms. One without moments has not begun, and `note` says why."""
+
+    system: str = ""
+    moments: tuple[Moment, ...] = ()
+    lines: tuple[Line, ...] = ()
+    until: float = 0
+    note: str = ""
+
+
+def read_recording(trace: Trace) -> Recording:
+    """The run in a trace.
+
+    Raises:
+        TraceError: it is not that of an ensemble, or is far longer than a lab records.
+    """
+    try:
+        if len(trace) > MOST_EVENTS or len(trace.servers) + len(trace.clients) > MOST_PARTIES:
+            raise TraceError(f"this trace is too large for the chart, which shows {MOST_EVENTS:,} events of "
+                             f"{MOST_PARTIES} servers and clients; record a shorter run")
+        return _read(trace)
+    except (AttributeError, KeyError, TypeError, ValueError, IndexError, OverflowError):
+        raise TraceError("this is not a recording of a ZooKeeper lab; open a file that `lab.save` has written") from None
+
+
+def _read(trace: Trace) -> Recording:
+    servers: dict[str, Server] = {}
+    clients: dict[str, Client] = {}
+    znodes: tuple[Znode, ...] = ()
+    moments: list[Moment] = []
+    written, at = [], -_GAP
+    for event, world in zip(trace.events, trace.states()):
+        state, name = world.nodes.get(event.node or ""), _text(event.node or "")
+        if name == ZNODES:
+            znodes = tuple(Znode(_text(path, 200), _text(data), int(version), _text(owner))
+                           for path, data, version, owner in state.nodes[:MOST_NODES])
+        elif name == FILE:
+            written = state.lines
+        elif name in trace.clients:
+            clients[name] = Client(name, state.status, _text(state.server), _text(state.session), int(state.timeout_ms),
+                                   int(state.heard_us) / 1000, tuple(_text(one, 200) for one in state.watches[:MOST_NODES]),
+                                   bool(state.working))
+        elif name:
+            servers[name] = Server(name, state.status, _text(state.role), int(state.zxid), int(state.delay_ms))
+        at = max(_ms(event.time_us), at + _GAP * (event.kind not in ("start", "vanish")), 0)
+        at = moments[-1].at if event.kind == "vanish" else at
+        detail = {key: _text(value, 200) for key, value in (event.detail or {}).items() if isinstance(value, str)}
+        detail |= {key: [_text(one) for one in value[:3]] if isinstance(value, list) else value
+                   for key, value in (event.detail or {}).items() if isinstance(value, list | bool)}
+        moments.append(Moment(at, _text(event.kind), name, detail, tuple(servers.values()), tuple(clients.values()),
+                              znodes, len(written)))
+    if not {ZNODES, FILE} < set(trace.servers) or not moments or any(one.written > len(written) for one in moments):
+        raise ValueError(trace.system)
+    lines = tuple(Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
+                  for client, text, ticket, stored in written)
+    return Recording(_text(trace.system), tuple(moments), lines, max(at, _ms(trace.until_us)))
+
+
+def _text(value: object, longest: int = 80) -> str:
+    return str(value)[:longest]
+
+
+def _ms(time_us: int) -> float:
+    return min(round(int(time_us) / 1000), LONGEST_MS)
