@@ -1,7 +1,21 @@
 # %% [markdown] name="zookeeper-title"
 # # Lab: ZooKeeper
 #
-# TEXT
+# ZooKeeper is a service that helps programs on different computers to work together. They use it to elect a leader, to
+# share a lock, or to wait for each other. In this lab, you will build three locks with it, each better than the one
+# before.
+#
+# 1. [A lock that frees itself](#a-lock-that-frees-itself): clients take turns, even if one of them crashes.
+# 2. [Waiting in line](#waiting-in-line): clients get the lock in the order in which they came.
+# 3. [The lock service loses its leader](#the-lock-service-loses-its-leader): your lock survives a crash in ZooKeeper
+#    itself.
+#
+# The first cell that uses ZooKeeper starts three real servers on your computer. The very first time, it also downloads
+# 4 MB. If you will have no network in the lecture, run `python3 -m dslab fetch zookeeper` beforehand.
+#
+# If ZooKeeper can't run on your computer, a stand-in takes its place. This is a small program that answers the same
+# calls. Every cell that uses it says so, and tells you how to get the real ZooKeeper. Points are given only with the
+# real one.
 
 # %% name="zookeeper-progress" tags=["explain"]
 from dslab import progress
@@ -12,7 +26,11 @@ progress("06-lab-zookeeper")
 # <a id="a-lock-that-frees-itself"></a>
 # ## A lock that frees itself
 #
-# TEXT
+# In August 2016, Reddit was moving ZooKeeper, which held the list of its servers, to new machines. ZooKeeper kept
+# working, but another program read the half-moved list and shut down many healthy servers. Reddit [was
+# down](https://www.reddit.com/r/announcements/comments/4y0m56/why_reddit_was_down_on_aug_11) for an hour and a half.
+#
+# Programs rely on ZooKeeper to know who is running and who holds a lock. In this part, you will build such a lock.
 
 # %% name="frees-setup"
 import time
@@ -23,7 +41,15 @@ from dslab import Prediction, ZooKeeperLab
 from dslab.serving.zookeeper import lessons, questions, recipes
 
 # %% [markdown] name="frees-nodes-task" tags=["explain"]
-# TEXT
+# ### An election by hand
+#
+# ZooKeeper stores a tree of nodes, also called znodes. Like a file, a node has a path, such as `/leader`, and holds
+# some bytes. Python programs use the library kazoo, and `lab.connect` gives you an ordinary kazoo client.
+#
+# When a client connects, ZooKeeper opens a *session* for it. A node that is created with `ephemeral=True` is an
+# *ephemeral node*: ZooKeeper deletes it when its creator's session ends.
+#
+# Two nodes can't have the same path. So the first client that creates `/leader` can be the leader.
 
 # %% name="frees-nodes" tags=["explain"]
 with ZooKeeperLab(chart=False) as lab:
@@ -38,34 +64,70 @@ with ZooKeeperLab(chart=False) as lab:
     print("The leader is now", c2.get("/leader")[0].decode())
 
 # %% [markdown] name="frees-predict-task" tags=["predict"]
-# TEXT
+# ### The owner crashes
+#
+# A lock works in the same way. The client that creates the ephemeral node `/lock` owns the lock. It does its job, which
+# is to write some lines into a shared file, and then deletes the node.
+#
+# The chart shows the tree at the left, and the file as a row of cells. A dashed box is an ephemeral node, with its
+# owner's name. An eye marks a node that a client is waiting for. The clients and ZooKeeper's three servers are at the
+# right. A ring marks the server that leads.
+#
+# Run the cell and answer the question. Afterwards, the step buttons take you back through the run.
 
 # %% name="frees-predict" tags=["predict"]
 lessons.show_crashed_owner(predict=Prediction(**questions.CRASHED_OWNER))
 
+# %% [markdown] name="frees-predict-answer" tags=["predict"]
+# <details><summary>When does a session end?</summary>
+#
+# kazoo sends heartbeats to ZooKeeper. If none arrives for a certain time, here four seconds, ZooKeeper ends the
+# session. The ring around each client shows how much of this timeout is left.
+#
+# </details>
+
 # %% [markdown] name="frees-break-task" tags=["play"]
-# TEXT
+# ### Break it
+#
+# This time c1 is only paused after its first line. Run the cell. Then increase `seconds` until both clients write at
+# the same time and their lines are mixed.
 
 # %% name="frees-break" tags=["play"]
 with ZooKeeperLab() as lab:
-    lab.start("c1", recipes.simple_lock, session=4)
+    lab.start("c1", recipes.simple_lock, session=4)  # a ready-made lock on /lock
     lab.start("c2", recipes.simple_lock, session=4)
-    lab.write("c1")
+    lab.write("c1")  # lets c1 write one line
     lab.pause("c1")
     lab.wait(seconds=0.5)
     lab.resume("c1")
-    lab.finish()
+    lab.finish()  # lets both write the rest
     lab.print_file()
 
+# %% [markdown] name="frees-break-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# A pause of about five seconds is enough. ZooKeeper hears nothing from c1, ends its session and deletes `/lock`. Then
+# c2 takes the lock. c1 has noticed none of this, so it wakes up and goes on writing.
+#
+# </details>
+
 # %% [markdown] name="frees-election-task" tags=["explain"]
-# TEXT
+# ### Does a library do better?
+#
+# kazoo has a ready-made `Election`, and `lead` uses it. Each client runs such a function in a process of its own. It
+# gets a kazoo client `zk` and a `job`.
+#
+# In the notebook on fault tolerance, each new lease had a higher number, its ticket. kazoo gives each candidate a
+# numbered node, so this number can be the ticket. The file refuses a line if it has already seen a higher ticket.
+#
+# Below, the leader c1 is paused until c2 leads. This happens twice, first without tickets and then with them.
 
 # %% name="frees-election" tags=["explain"]
 def lead(zk, job):
     election = zk.Election("/election", job.name)
 
     def give_orders():
-        ticket = int(election.lock.node[-10:]) if with_tickets else None
+        ticket = int(election.lock.node[-10:]) if with_tickets else None  # the number of its node
         for line in job.lines:
             job.write(line, ticket)
 
@@ -84,12 +146,30 @@ for with_tickets in False, True:
         print("With tickets:" if with_tickets else "Without tickets:")
         lab.print_file()
 
+# %% [markdown] name="frees-election-answer" tags=["explain"]
+# Without tickets, c1 wakes up and writes its second line while c2 leads. kazoo does not interrupt your function when
+# the session ends. With tickets, c1 tries the same, but the file refuses its line. You will use tickets in part 3.
+
 # %% [markdown] name="zk-lock-statement" tags=["exercise"]
 # ### Exercise: take the lock (15 minutes)
 #
-# TEXT
+# Write `with_lock`, which takes the lock `/lock`, runs the job once, and frees the lock.
+#
+# - While another client has the lock, try again every 0.1 seconds, with `time.sleep`.
+# - Two clients may ask at the same moment.
+# - Free the lock also if the job raises an exception.
+# - If the owner crashes, the lock must free itself.
+#
+# Connections are never lost in this exercise.
+#
+# | call | what it does |
+# |---|---|
+# | `zk.create(path)` | It creates a node, or raises `NodeExistsError` if the node exists. |
+# | `zk.create(path, ephemeral=True)` | It does the same for an ephemeral node. |
+# | `zk.delete(path)` | It deletes a node. |
+# | `job.run()` | It writes the job's lines into the shared file. |
 
-# %% name="zk-lock-exercise" tags=["exercise"] points=6 service="zookeeper" learned="TEXT"
+# %% name="zk-lock-exercise" tags=["exercise"] points=6 service="zookeeper" learned="Your lock lasts as long as its owner's session, so a crashed owner can't block the others forever."
 def with_lock(zk, job):
     ### BEGIN SOLUTION
     while True:
@@ -189,13 +269,21 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 # %% [markdown] name="frees-reading" tags=["reading"]
 # ### Reading
 #
-# TEXT
+# - Hunt, Konar, Junqueira and Reed, *ZooKeeper: Wait-free Coordination for Internet-scale Systems* (2010). A simple
+#   lock is one of its examples.
+# - ZooKeeper's *Programmer's Guide*, on sessions.
+# - van Steen and Tanenbaum, *Distributed Systems*, 4th edition, the chapter on coordination.
 
 # %% [markdown] name="line-why" tags=["why"]
 # <a id="waiting-in-line"></a>
 # ## Waiting in line
 #
-# TEXT
+# Google has a service like ZooKeeper, called Chubby. In 2006, its designer reported that developers kept writing loops
+# that asked for a missing file again and again. The team slowed these loops down and tried to teach the developers. In
+# the end, it was easier to make such requests cheap.
+#
+# Your first lock has such a loop, too: every waiting client asks ten times a second. In this part, you will build a
+# lock whose clients sleep until ZooKeeper wakes them.
 
 # %% name="line-setup"
 import threading
@@ -204,13 +292,19 @@ from dslab import Prediction, ZooKeeperLab
 from dslab.serving.zookeeper import herd, lessons, questions
 
 # %% [markdown] name="line-break-task" tags=["play"]
-# TEXT
+# ### Tell me when it changes
+#
+# When a client reads a node, it can ask ZooKeeper to tell it of a change. This is called a *watch*. The client passes a
+# function as `watch=`, and kazoo calls this function when the message arrives.
+#
+# Below, c2 watches `/price`, and c1 changes it. (Part 3 explains `sync`.) Run the cell. Then add more prices to the
+# list, and run it again. How many changes does c2 miss?
 
 # %% name="line-break" tags=["play"]
 with ZooKeeperLab(chart=False) as lab:
     c1, c2 = lab.connect("c1"), lab.connect("c2")
     c1.create("/price", b"10")
-    told = threading.Semaphore(0)
+    told = threading.Semaphore(0)  # counts how often c2 is told
     c2.sync("/price")
     c2.get("/price", watch=lambda event: told.release())
     for price in [b"11"]:
@@ -220,24 +314,71 @@ with ZooKeeperLab(chart=False) as lab:
     while told.acquire(timeout=1):
         print("c2 is told of a change.")
 
+# %% [markdown] name="line-break-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# c2 misses all changes but the first, because a watch fires only once. Its message does not contain the new price
+# either. So a client that is told of a change reads the node again, and sets a new watch in the same call.
+#
+# </details>
+
 # %% [markdown] name="line-predict-task" tags=["predict"]
-# TEXT
+# ### A lock with a watch
+#
+# Now a client that can't create `/lock` sets a watch on it and sleeps. When the watch wakes it, the client starts again
+# from the beginning. In the chart, an eye marks a watch.
+#
+# Run the cell and answer the question.
 
 # %% name="line-predict" tags=["predict"]
 lessons.show_herd(predict=Prediction(**questions.HERD))
 
 # %% [markdown] name="line-count-task" tags=["experiment"]
-# TEXT
+# The next cell counts the wake-ups for 100 clients. It does so first for this lock, and then for one whose clients
+# stand in a line. Estimate both numbers before you run it.
 
 # %% name="line-count" tags=["predict"]
 herd.count_wake_ups(clients=100)
 
+# %% [markdown] name="line-count-answer" tags=["predict"]
+# <details><summary>Why are the numbers so different?</summary>
+#
+# Each time `/lock` is deleted, all waiting clients wake up, although only one can get the lock. That makes 99 + 98 + …
+# + 1 = 4,950 wake-ups. This is called the herd effect. In a line, each of the 99 waiting clients is woken once.
+#
+# </details>
+#
+# ### A number for each client
+#
+# To form a line, the clients need numbers. With `sequence=True`, ZooKeeper appends ten digits to a new node's name, so
+# `/line/n-` becomes `/line/n-0000000007`, for example. Each later node below `/line` gets a higher number. Such a node
+# is called a *sequential node*.
+
 # %% [markdown] name="zk-queue-statement" tags=["exercise"]
 # ### Exercise: wait in line (20 minutes)
 #
-# TEXT
+# Write `in_line`, which waits for its turn, calls `job.run()` once, and frees the lock. Don't use kazoo's `Lock`.
+#
+# - The node `/line` exists already. Each client at once creates `/line/n-` as a sequential node.
+# - The client with the lowest number has the lock.
+# - A waiting client watches only the node right before its own. It does not ask again and again.
+# - That node may vanish just before the watch is set.
+# - The owner may crash, and so may a waiting client. A crashed client must not block the line.
+# - Delete your node at the end, also if the job raises an exception.
+#
+# Connections are never lost in this exercise.
+#
+# | call | what it does |
+# |---|---|
+# | `zk.create(path, sequence=True)` | It returns the whole path of the new node. You can add `ephemeral=True`. |
+# | `zk.get_children("/line")` | It returns bare names, such as `"n-0000000007"`, in no particular order. |
+# | `zk.exists(path, watch=...)` | It returns facts about the node, or `None` if there is no such node. |
+#
+# To sleep until a watch fires, make an event with `woken = threading.Event()` and pass
+# `watch=lambda event: woken.set()`. Then `woken.wait()` sleeps until kazoo has called your function. A watch fires only
+# once, and an event stays set. So you need new ones each time you wait.
 
-# %% name="zk-queue-exercise" tags=["exercise"] points=8 service="zookeeper" learned="TEXT"
+# %% name="zk-queue-exercise" tags=["exercise"] points=8 service="zookeeper" learned="Your clients get the lock in the order in which they came, and a free lock wakes only one of them."
 def in_line(zk, job):
     ### BEGIN SOLUTION
     mine = zk.create("/line/n-", job.name.encode(), ephemeral=True, sequence=True)
@@ -353,7 +494,12 @@ import dslab
 dslab.judge_queue("zk-queue", in_line, "crash", clients=5)
 
 # %% [markdown] name="line-by-hand-task" tags=["explain"]
-# TEXT
+# ### A barrier and a queue
+#
+# You can build other tools from the same calls. A barrier makes clients wait for a common start: they watch a node
+# until it is deleted. A queue keeps tasks in order, with one sequential node for each task.
+#
+# Below, c1 puts two tasks into a queue and then opens the barrier. c2 waits for that, and then takes the tasks.
 
 # %% name="line-by-hand" tags=["explain"]
 with ZooKeeperLab(chart=False) as lab:
@@ -363,7 +509,7 @@ with ZooKeeperLab(chart=False) as lab:
     opened = threading.Event()
     c2.exists("/barrier", watch=lambda event: opened.set())
     for task in b"wash", b"dry":
-        c1.create("/tasks/n-", task, sequence=True, makepath=True)
+        c1.create("/tasks/n-", task, sequence=True, makepath=True)  # also creates /tasks
     c1.delete("/barrier")
     opened.wait()
     for name in sorted(c2.get_children("/tasks")):
@@ -371,7 +517,11 @@ with ZooKeeperLab(chart=False) as lab:
         c2.delete(f"/tasks/{name}")
 
 # %% [markdown] name="line-library-task" tags=["explain"]
-# TEXT
+# kazoo has these tools ready-made, and its `Lock` waits in line as yours does. The next cell does the same work with
+# them.
+#
+# `Queue` deletes a task as soon as a client takes it. If that client then crashes, the task is lost. kazoo's
+# `LockingQueue` keeps the task until the client says that it is done.
 
 # %% name="line-library" tags=["explain"]
 with ZooKeeperLab(chart=False) as lab:
@@ -389,13 +539,17 @@ with ZooKeeperLab(chart=False) as lab:
 # %% [markdown] name="line-reading" tags=["reading"]
 # ### Reading
 #
-# TEXT
+# - ZooKeeper's *Recipes and Solutions* describes barriers, queues and your lock. kazoo's documentation lists the
+#   ready-made ones.
+# - Burrows, *The Chubby Lock Service for Loosely-Coupled Distributed Systems* (2006).
 
 # %% [markdown] name="ensemble-why" tags=["why"]
 # <a id="the-lock-service-loses-its-leader"></a>
 # ## The lock service loses its leader
 #
-# TEXT
+# ZooKeeper's own instructions for a lock once had [a flaw](https://issues.apache.org/jira/browse/ZOOKEEPER-1262). If a
+# server crashed just after creating a client's node, the client never learned which node was its own. In this part, you
+# will build a lock that survives such crashes.
 
 # %% name="ensemble-setup"
 from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
@@ -405,11 +559,23 @@ from dslab.serving.zookeeper import lessons, questions
 from dslab.serving.zookeeper.playground import play_with
 from dslab.serving.zookeeper.recipes import wait_for_turn
 
+# %% [markdown] name="ensemble-predict-task" tags=["predict"]
+# ### One slow follower
+#
+# ZooKeeper's servers together are called an *ensemble*. Its leader orders all changes, and each client talks to one of
+# the servers. Below, one follower gets the leader's messages two seconds late. Run the cell and answer the question.
+
 # %% name="ensemble-predict" tags=["predict"]
 lessons.show_two_servers(predict=Prediction(**questions.TWO_SERVERS))
 
 # %% [markdown] name="ensemble-sync-task" tags=["explain"]
-# TEXT
+# The next cell repeats this run and adds a call of `sync`.
+#
+# <details><summary>What does it change?</summary>
+#
+# c2's server catches up with the leader before it answers `sync`. So c2 waits two seconds, and then reads 12.
+#
+# </details>
 
 # %% name="ensemble-sync" tags=["predict"]
 with ZooKeeperLab(chart=False) as lab:
@@ -424,7 +590,13 @@ with ZooKeeperLab(chart=False) as lab:
     print("After sync, c2 reads", c2.get("/price")[0].decode())
 
 # %% [markdown] name="ensemble-break-task" tags=["play"]
-# TEXT
+# ### Break it
+#
+# c1 holds the lock, and its session has a timeout of four seconds. The cell kills the leader, and then the next leader
+# too. Five seconds later, it restarts one of them. Does c1 lose the lock?
+#
+# kazoo's `state` is `SUSPENDED` while the connection is gone, and `LOST` when kazoo learns that the session has ended.
+# `c1.retry(function, *arguments)` repeats a call until it gets an answer.
 
 # %% name="ensemble-break" tags=["play"]
 with ZooKeeperLab() as lab:
@@ -440,8 +612,25 @@ with ZooKeeperLab() as lab:
     lab.restart(first)
     print("With two servers again, /lock exists:", bool(c1.retry(c1.exists, "/lock")))
 
+# %% [markdown] name="ensemble-break-answer" tags=["play"]
+# <details><summary>Answer</summary>
+#
+# No. After the first crash, two servers are a quorum and elect a new leader. After the second, there is no leader, and
+# only a leader ends sessions. So c1 is `SUSPENDED` and never `LOST`, although its timeout has passed.
+#
+# </details>
+#
+# c1 would also be `SUSPENDED` if only its own cable were cut. But then its session would end, and another client could
+# take the lock. So a client without a connection can't know whether it still has the lock. It must stop until it knows
+# more.
+#
+# After `LOST`, kazoo opens a new session by itself, without the old nodes. Being connected therefore does not prove
+# that you still have the lock.
+
 # %% [markdown] name="ensemble-lost-task" tags=["explain"]
-# TEXT
+# ### A lost reply
+#
+# Here the reply to c1's `create` gets lost, so `retry` sends the request again.
 
 # %% name="ensemble-lost" tags=["explain"]
 with ZooKeeperLab(chart=False) as lab:
@@ -452,12 +641,47 @@ with ZooKeeperLab(chart=False) as lab:
     print("c1 knows of", node)
     print("The line is", sorted(c1.get_children("/line")))
 
+# %% [markdown] name="ensemble-lost-answer" tags=["explain"]
+# c1 now has two nodes, but knows only of the second. The first blocks the line as long as c1's session lasts.
+
 # %% [markdown] name="zk-lock-service-statement" tags=["exercise"]
 # ### Exercise: build a lock service (25 minutes)
 #
-# TEXT
+# Write `lock_service`, which waits in line below `/line` and writes the job's lines. `/line` exists already.
+#
+# 1. Create a sequential node that vanishes with your session. A client must never have two nodes.
+# 2. Wait for your turn. The ready-made `wait_for_turn` does this, even if the connection is lost.
+# 3. Write each of `job.lines` once, in order. Your ticket is an `int` that must be higher than those of all earlier
+#    owners. The clients' clocks differ, so the time is no use.
+# 4. Before each line, have ZooKeeper confirm that your node still exists. If it is gone, stop and return. If only the
+#    connection is lost, wait, and then finish the job.
+# 5. Delete your node, which may be gone already.
+#
+# Any request or reply may be lost, and your function must raise no exception.
+#
+# | name | meaning |
+# |---|---|
+# | `job.name` | No other client has this name. |
+# | `job.write(line, ticket)` | It writes one line, or returns `False` if the file has seen a higher ticket. |
+# | `wait_for_turn(zk, node)` | It takes a whole path, and returns when that node is first or gone. |
+# | `zk.retry(function, *arguments)` | It repeats the call until there is an answer, and returns that. |
+# | `zk.exists(node)` | It returns `None` if the node is gone. |
+# | `zk.delete(node)` | It raises `NoNodeError` if the node is gone. |
+#
+# <details><summary>A hint for step 1</summary>
+#
+# You choose the part of the node's name before the ten digits. Choose it so that a client can recognise its own node in
+# `zk.get_children("/line")`. `zk.retry` can also repeat a function of your own that makes several calls.
+#
+# </details>
+#
+# <details><summary>A hint for step 3</summary>
+#
+# Look at where `lead` in part 1 gets its ticket from.
+#
+# </details>
 
-# %% name="zk-lock-service-exercise" tags=["exercise"] points=10 service="zookeeper" learned="TEXT"
+# %% name="zk-lock-service-exercise" tags=["exercise"] points=10 service="zookeeper" learned="Your lock service survives lost replies, a paused owner and the crash of ZooKeeper's leader."
 def lock_service(zk, job):
     ### BEGIN SOLUTION
     def find_or_create():
@@ -697,13 +921,37 @@ import dslab
 dslab.judge_lock_service("zk-lock-service", lock_service, "pause", clients=4)
 
 # %% [markdown] name="ensemble-own-task" tags=["play"]
-# TEXT
+# ### Your lock service at work
+#
+# Run the cell and press *Start*. Three clients run your function again and again, for up to two minutes. Try *Pause the
+# owner*, *Crash the owner* and *Crash the leader*. The lines of two jobs should never alternate in the file. *Resume*
+# and *Restart* bring a process back, and *Stop* ends the run.
+#
+# Afterwards, `chart.save("my-run.json")` writes the run to a file that you can hand in. `lab.save` does the same for
+# the other labs. To play the run again, import `dslab` and call `dslab.show_recording("my-run.json")`.
 
 # %% name="ensemble-own" tags=["play"]
 chart = play_with(lock_service)
 chart
 
+# %% [markdown] name="ensemble-programs" tags=["explain"]
+# ### An ensemble for your own programs
+#
+# This program starts three servers, and stops them at the end of the `with` block:
+#
+# ```python
+# from kazoo.client import KazooClient
+# from dslab.services.zookeeper import zookeeper
+#
+# with zookeeper(3) as ensemble:
+#     zk = KazooClient(ensemble.hosts)
+#     zk.start()
+#     print(zk.get_children("/"))
+#     zk.stop()
+# ```
+
 # %% [markdown] name="ensemble-reading" tags=["reading"]
 # ### Reading
 #
-# TEXT
+# - ZooKeeper's *Programmer's Guide*, on its consistency guarantees.
+# - kazoo's documentation, on the states of a connection and on retries.

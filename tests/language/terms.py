@@ -31,8 +31,12 @@ TERMS = {
     (5, 3): "mutual TLS, JSON Web Token, claim, audience",
     (5, 4): "authorization server, scope, authorization code, access token",
     (5, 5): "PKCE",  # and `state`, which earlier parts use as an ordinary word
+    (6, 1): "session, ephemeral node",
+    (6, 2): "watch, sequential node",
+    (6, 3): "ensemble",
 }
 IN_THE_FIRST_LAB = ("server", "leader")  # 00-start-here shows both, so any part may use them
+ORDINARY_WORDS = ("session", "watch")  # terms only in the section that defines them, so earlier sections may use them
 
 # workshop: the part after which it can follow
 FOLLOWS = {"threads": (1, 3), "clocks": (1, 4), "networks": (1, 5), "detectors": (4, 1), "balancing": (4, 4),
@@ -51,8 +55,9 @@ def _defined_first(term: str, text: str) -> bool | None:
 
 
 def _after(place: tuple[int, int]) -> list[tuple[str, str]]:
-    later = [(term, f"{at[0]}.{at[1]}") for at, terms in TERMS.items() if at > place for term in terms.split(", ")]
-    return [(term, part) for term, part in later if term not in IN_THE_FIRST_LAB]
+    later = [(term, at) for at, terms in TERMS.items() if at > place for term in terms.split(", ")]
+    return [(term, f"{section}.{part}") for term, (section, part) in later
+            if term not in IN_THE_FIRST_LAB and (term not in ORDINARY_WORDS or section == place[0])]
 
 
 def faults_of_part(place: tuple[int, int], text: str) -> list[str]:

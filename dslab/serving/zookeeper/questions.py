@@ -10,8 +10,9 @@ CRASHED_OWNER = {
         ("at-once", "At once, because c1's connection closes.",
          "The connection does close at once. But c1 might connect again, so ZooKeeper keeps its session and its node.",
          "L3"),
-        ("session", "After a few seconds, when c1's session ends.",
-         "ZooKeeper can't tell a crash from a broken connection. It waits for the timeout, and then deletes the node."),
+        ("session", "After a few seconds, because c1 stays silent.",
+         "ZooKeeper can't tell a crash from a broken connection. It ends the session and deletes the node only after "
+         "a timeout."),
         ("never", "Never, because c1 can't delete its node now.",
          "That is true of an ordinary node. But this one is ephemeral, so ZooKeeper deletes it with c1's session."),
     ],
@@ -20,13 +21,15 @@ CRASHED_OWNER = {
 }
 
 HERD = {
-    "question": "c1 holds the lock, and four clients watch /lock. How often is a client woken until all have had it?",
+    "question": "c1 holds the lock, and four other clients watch /lock. Each of them will get the lock once. "
+                "How many wake-ups are there in total?",
     "options": [
-        ("once", "4 times, once for each waiting client.",
+        ("once", "4, one for each waiting client.",
          "ZooKeeper does not know who should be next. It wakes every client that watches the node.", "L4"),
-        ("sum", "10 times: first 4, then 3, 2 and 1.",
-         "Each time, all waiting clients are woken. One of them gets the lock, and the others set a new watch."),
-        ("square", "20 times, 4 for each of the 5 owners.",
+        ("sum", "10, fewer with each new owner.",
+         "All waiting clients are woken each time: first 4, then 3, 2 and 1. One of them gets the lock, and the others "
+         "set a new watch."),
+        ("square", "20, four for each of the five owners.",
          "A watch fires only once. A client that has had the lock sets no new one, so it is not woken again."),
     ],
     "right": "sum",
@@ -35,17 +38,17 @@ HERD = {
 
 TWO_SERVERS = {
     "question": "c1 changes the price from 10 to 12, and ZooKeeper confirms it. Right after that, c2 reads the price "
-                "through the slow server. What does c2 get?",
+                "from the slow follower. What does c2 get?",
     "options": [
         ("new", "12, at once.",
          "The change was confirmed when a majority had it. c2's server was not part of that majority.", "L1"),
         ("late", "12, after a wait.",
-         "A server doesn't ask the leader before a read, so it does not know that there is something to wait for.",
+         "A follower doesn't ask the leader before a read, so it does not know that there is something to wait for.",
          "L1"),
         ("old", "10, at once.",
          "Each server answers reads from its own copy. That is fast, but the copy may be behind."),
         ("error", "An error.",
-         "The slow server still follows the leader, so it keeps answering its clients."),
+         "The slow follower is still connected to the leader, so it keeps answering its clients."),
     ],
     "right": "old",
     "reveal": _AT_THE_END,
