@@ -17,6 +17,7 @@ from typing import Any
 
 import nbformat
 import pytest
+from nbclient import NotebookClient
 
 sys.path.insert(0, str(Path(__file__).parent / "grading"))
 sys.path.insert(0, str(Path(__file__).parent / "language"))
@@ -28,6 +29,7 @@ import dslab
 from dslab.authoring import proofs
 from dslab.authoring.beside import copy_beside, files_beside
 from dslab.authoring.cli import main
+from dslab.authoring.execute import IGNORE_TAG
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place, sources_in
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
@@ -69,9 +71,24 @@ def test_no_saved_chart_shows_an_error(source):
             assert NO_RUN not in text or UNANSWERED in text, cell.id
 
 
+def with_outputs_of(source: Path):
+    committed = {cell.id: cell for cell in nbformat.read(NOTEBOOKS / notebook_place(source), as_version=4).cells}
+
+    def execute(client, **_):
+        for cell in client.nb.cells:
+            if cell.cell_type == "code" and (saved := committed.get(cell.id)):
+                cell.outputs = saved.outputs
+                if IGNORE_TAG in saved.metadata.get("tags", ()) and "predict" in cell.metadata.get("tags", ()):
+                    cell.outputs = [*saved.outputs, nbformat.v4.new_output("stream", text="what answers the question")]
+    return execute
+
+
 @cache
 def checked(name: str) -> tuple[int, list[tuple[Any, Ran]]]:
-    """`build --check` of a notebook: its exit status, and each set of answers with what became of it in the grader."""
+    """`build --check` of a notebook: its exit status, and each set of answers with what became of it in the grader.
+
+    Each notebook is run only once, by strict nbval, which compares its outputs. So the build takes the committed ones.
+    """
     graded: list[tuple[Any, Ran]] = []
     run_all = proofs._run_all
 
@@ -82,13 +99,15 @@ def checked(name: str) -> tuple[int, list[tuple[Any, Ran]]]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(proofs, "_run_all", run_and_keep)
+        if name != NAMES[0]:  # the first is short, and its card depends on all other sources
+            patch.setattr(NotebookClient, "execute", with_outputs_of(SOURCES[NAMES.index(name)]))
         return main(["build", "--check", name]), graded
 
 
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", NAMES)
 def test_the_committed_notebook_is_its_source_built_and_proved(name, capfd):
-    """A fresh build gives the same notebook; reference, stub, mutants and secrecy are proved."""
+    """A fresh build gives the same cells; reference, stub, mutants and secrecy are proved."""
     status, _ = checked(name)
     assert status == 0, capfd.readouterr().err
 
@@ -163,7 +182,8 @@ def test_each_part_passes_strict_nbval_in_a_kernel_of_its_own(source, tmp_path):
 
 
 @pytest.mark.parametrize(("file", "part", "service"),
-                         [("04_fault_tolerance.py", 4, "HAPROXY"), ("05_security.py", 5, "BROWSER")])
+                         [("04_fault_tolerance.py", 4, "HAPROXY"), ("05_security.py", 5, "BROWSER"),
+                          *(("06_lab_zookeeper.py", part, "ZOOKEEPER") for part in (1, 2, 3))])
 def test_the_cells_that_need_a_service_pass_strict_nbval_without_it(file, part, service, tmp_path, monkeypatch):
     read = read_source(NOTEBOOKS / "source" / file)
     notebook = nbformat.read(NOTEBOOKS / notebook_place(read.path), as_version=4)

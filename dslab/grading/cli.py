@@ -22,12 +22,12 @@ from dslab.grading.classroom import ClassroomError, Cluster, Graded, Here, Machi
 from dslab.grading.folders import for_assignment, is_course_folder
 from dslab.grading.handins import Found, find_hand_ins
 from dslab.grading.installed import lacking
-from dslab.services.confined import how_to_install
 from dslab.grading.intake import HandInError, read_bytes
 from dslab.grading.pages import points_text
 from dslab.grading.processes import CallError, DiedError, Processes
 from dslab.grading.reports import write_reports
 from dslab.grading.standing import standing
+from dslab.services.confined import how_to_install
 
 _MOST_WORKERS = 8  # each has a kernel and a student's process: beyond that it is for who asks for it
 

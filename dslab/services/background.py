@@ -12,7 +12,8 @@ from typing import Any, TypeVar
 from .ports import HOST
 
 T = TypeVar("T")
-Reader, Writer = asyncio.StreamReader, asyncio.StreamWriter
+Reader = asyncio.StreamReader
+Writer = asyncio.StreamWriter
 
 
 class Background:
@@ -87,7 +88,7 @@ async def _few_turns() -> None:
         await asyncio.sleep(0)
 
 
-async def first_of(*works: Coroutine[Any, Any, None]) -> None:
+async def first_of(*works: Coroutine[Any, Any, Any]) -> None:
     """Runs them together until one has ended, such as the two directions of a connection."""
     tasks = [asyncio.ensure_future(work) for work in works]
     try:

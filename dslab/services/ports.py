@@ -11,7 +11,7 @@ HOST = "127.0.0.1"
 class Ports:
     """Ports that nobody else gets until `close`, also while their program is down.
 
-    Each is bound and does not listen. Only Linux then leaves it to a listening socket, so elsewhere it is let go at once.
+    Each is bound and does not listen. Only Linux then lets a program listen there, so elsewhere it is freed at once.
     """
 
     def __init__(self, count: int) -> None:

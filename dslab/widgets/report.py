@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, ParamSpec
+from typing import ParamSpec
 
 from dslab.check.exercises import (
     answers,

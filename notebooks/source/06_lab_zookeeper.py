@@ -123,6 +123,8 @@ with ZooKeeperLab() as lab:
 # Below, the leader c1 is paused until c2 leads. This happens twice, first without tickets and then with them.
 
 # %% name="frees-election" tags=["explain"]
+with_tickets = False
+
 def lead(zk, job):
     election = zk.Election("/election", job.name)
 

@@ -18,13 +18,14 @@ import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from dslab.commands.test import install_packages
+from dslab.services.java import jars
 
 ROOT = Path(__file__).parents[2]
 BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")  # the first needs least time
 CHROMIUM = next((path for name in BROWSERS if (path := shutil.which(name))), None)
 FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]
-RUN_ALL = """async () => {
+RUN_ALL = """async (only) => {
   const app = window.jupyterapp; await app.started;
   let panel;
   for (;;) {
@@ -34,8 +35,12 @@ RUN_ALL = """async () => {
   }
   await panel.context.ready; await panel.sessionContext.ready;
   await panel.sessionContext.session.kernel.info;
+  const model = panel.content.model.sharedModel;
+  for (let i = model.cells.length - 1; only && i >= 0; i--) {
+    if (model.cells[i].cell_type === 'code' && !only.includes(model.cells[i].id)) model.deleteCell(i);
+  }
   await app.commands.execute('notebook:run-all-cells');
-  return panel.content.model.sharedModel.cells.filter(cell => cell.cell_type === 'code').map(cell => cell.toJSON())
+  return model.cells.filter(cell => cell.cell_type === 'code').map(cell => cell.toJSON())
     .map(cell => [cell.id, cell.execution_count, cell.outputs.filter(o => o.output_type === 'error').length]);
 }"""
 
@@ -60,7 +65,8 @@ def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     shutil.copytree(ROOT / "notebooks", files, ignore=shutil.ignore_patterns("source", ".ipynb_checkpoints"))
     port = free_port()
     private = {f"JUPYTER_{name}_DIR": str(home / name.lower()) for name in ("CONFIG", "DATA", "RUNTIME")}
-    env = {**os.environ, **private, "PYTHONPATH": str(ROOT), "IPYTHONDIR": str(home / "ipython"), "HOME": str(home)}
+    env = {**os.environ, **private, "PYTHONPATH": str(ROOT), "IPYTHONDIR": str(home / "ipython"), "HOME": str(home),
+           "DSLAB_JARS": str(jars.folder())}
     subprocess.run([sys.executable, "-m", "jupyter", "labextension", "disable", "--level=user",
                     "@jupyterlab/apputils-extension:announcements"], env=env, check=True, capture_output=True)
     log = (home / "server.log").open("w")
@@ -137,12 +143,12 @@ def run_notebook(page: Page, lab_url: str) -> Callable[..., list[list]]:
 
     Returns:
         A function of the notebook's name, and of what is to be called before the cells run, that gives [cell id,
-        execution count, number of errors] for each code cell.
+        execution count, number of errors] for each code cell. With `only`, the code cells with other ids are removed.
     """
-    def run(name: str, before: Callable[[], object] | None = None) -> list[list]:
+    def run(name: str, before: Callable[[], object] | None = None, only: list[str] | None = None) -> list[list]:
         page.goto(f"{lab_url}/lab/workspaces/{Path(name).stem}-{free_port()}/tree/{name}?reset")
         page.wait_for_function("() => window.jupyterapp")
         if before:
             before()
-        return page.evaluate(RUN_ALL)
+        return page.evaluate(RUN_ALL, only)
     return run

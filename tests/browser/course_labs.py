@@ -51,13 +51,14 @@ def _shown_by(pattern: re.Pattern[str], only: tuple[str, ...]) -> Iterator[tuple
         cells = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
         wanted = [cell for cell in cells if pattern.search(cell.text) and (not only or cell.name in only)]
         names: dict[str, Any] = {"__name__": "__main__"}
-        for cell in _with_what_they_need(wanted, cells):
+        for cell in with_what_they_need(wanted, cells):
             shown = _run_until_it_measures(cell, names)
             if cell in wanted:
                 yield cell.name, shown
 
 
-def _with_what_they_need(wanted: list[SourceCell], cells: list[SourceCell]) -> list[SourceCell]:
+def with_what_they_need(wanted: list[SourceCell], cells: list[SourceCell]) -> list[SourceCell]:
+    """These cells, and the earlier ones that define their names."""
     kept: list[SourceCell] = []
     missing: set[str] = set()
     for cell in reversed(cells if wanted else []):

@@ -1,4 +1,4 @@
-"""One lesson of each part of sections 1, 4 and 5 and their workshops, in the students' own notebooks in JupyterLab."""
+"""One lesson of each part of sections 1 and 4 to 6 and their workshops, in the students' own notebooks in JupyterLab."""
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
@@ -7,6 +7,7 @@ from dslab import Prediction
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
 
+from .course_labs import NOT_SHOWN, with_what_they_need
 from .predictions import answer, see_outcome
 
 SCROLL_TO = """async (id) => {
@@ -48,11 +49,18 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
 
 @pytest.mark.parametrize("file", ["01_introduction", "workshops/threads", "workshops/clocks", "workshops/networks",
                                   "04_fault_tolerance", "workshops/detectors", "workshops/balancing",
-                                  "05_security", "workshops/tokens", "workshops/protocols_under_attack"])
-def test_run_all_then_predict_and_play_in_each_part(file, page, run_notebook):
+                                  "05_security", "workshops/tokens", "workshops/protocols_under_attack",
+                                  "06_lab_zookeeper"])
+def test_predict_and_play_in_each_part(file, page, run_notebook):
+    """Only these cells and those that they need are run, because strict nbval runs all."""
     source = read_source(NOTEBOOKS / "source" / f"{file}.py")
-    cells = run_notebook(notebook_place(source.path).as_posix())
-    assert cells and all(count and not errors for _, count, errors in cells), cells
+    needed = []
+    for part in source.parts[1:]:
+        code = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
+        wanted = [cell for cell in code if cell.name in (question_of(part)[0], "token-forge")]
+        needed += [cell.name for cell in with_what_they_need(wanted, code)]
+    cells = run_notebook(notebook_place(source.path).as_posix(), only=needed)
+    assert len(cells) == len(needed) and all(count and not errors for _, count, errors in cells), cells
     for part in source.parts[1:]:
         cell, question = question_of(part)
         predict_wrongly_and_play(output_of(page, cell), question)

@@ -17,7 +17,8 @@ from dslab.authoring.folders import NOTEBOOKS, is_workshop, notebook_name, noteb
 from dslab.authoring.source import read_source
 
 SOURCES = [read_source(path) for path in sources_in() if notebook_name(path) not in prose.NOT_YET_REWRITTEN]
-LAB = re.compile(r"\b(?:Lab|try_out|show_(?!source|note|reads|finding)\w+)\(")  # labs and charts
+# labs and charts
+LAB = re.compile(r"\b(?:\w*Lab(?!\(chart=False)|play_with|try_out|show_(?!source|note|reads|finding)\w+)\(")
 
 
 def handed_out(cells):

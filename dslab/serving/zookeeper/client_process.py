@@ -108,7 +108,7 @@ def serve(function: Callable[..., Any], listener: socket.socket, password: str, 
 
 
 def _prepare(hours: int) -> None:
-    """Sets this client's clock back, because real clients share none. A paused process can't notice its parent's end."""
+    """Sets its clock back, as real clients share none. And a paused process can't notice that its parent has ended."""
     seconds, nanoseconds = time.time, time.time_ns
     time.time, time.time_ns = lambda: seconds() - hours * _HOUR, lambda: nanoseconds() - hours * _HOUR * 10**9
     if sys.platform == "linux":

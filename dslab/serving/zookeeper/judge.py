@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import closing
+from functools import partial
 from typing import Any
 
 from kazoo.exceptions import ZookeeperError
@@ -27,6 +28,7 @@ from .trial import Trial, WrongError
 
 ATTEMPTS = 3
 _SLIPS = SLIPS | {
+    "NodeExistsError": "Another client has created this node already. What should your function do then?",
     "NoNodeError": "Which path does this request get? A child's name is not yet a whole path.",
     "ValueError": "Is this a node's whole path, or only its name?",
     "IndexError": "Can this list be shorter than your function expects?",
@@ -93,7 +95,7 @@ def _judge(name: str, function: Callable[..., Any], chosen: list[scripts.Script]
             return
         else:
             if not is_grading():
-                show_after_cell(lambda trace=trial.stage.trace(): show_recording(trace))  # noqa: B008
+                show_after_cell(partial(show_recording, trial.stage.trace()))
             raise _failure(name, trial.story, outcome)
     show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))
 

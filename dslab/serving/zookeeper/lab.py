@@ -61,10 +61,11 @@ class ZooKeeperLab:
     def __enter__(self) -> ZooKeeperLab:
         say_if_standin()
         with ExitStack() as stack:
+            if self._chart:
+                self._chart.wait("The servers are starting.")
+                display(self._chart)
             ensemble = stack.enter_context(shared_ensemble())
             stack.callback(self._show_end)
-            if self._chart:
-                display(self._chart)
             self._running = stack.enter_context(closing(Stage(ensemble, self._chart.push if self._chart else None)))
             self._stack = stack.pop_all()
         return self

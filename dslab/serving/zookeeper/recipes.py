@@ -6,6 +6,7 @@ import threading
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import NodeExistsError, NoNodeError
+from kazoo.protocol.states import ZnodeStat
 
 from .client_process import Job
 
@@ -13,14 +14,12 @@ DIGITS = 10  # that ZooKeeper appends to the name of a sequential node
 
 
 def simple_lock(zk: KazooClient, job: Job) -> None:
-    """The client that creates /lock has the lock. All others watch that node."""
-    while not _created(zk, "/lock"):
+    """The client that creates /lock has the lock. All others watch that node. It does not survive a lost reply."""
+    while not (own := _created(zk, "/lock")):
         _wait_for_change(zk, "/lock")
     job.run()
-    try:
-        zk.retry(zk.delete, "/lock")
-    except NoNodeError:
-        return  # its session has ended
+    if zk.retry(zk.exists, "/lock") == own:  # else its session has ended, and the node is gone or another client's
+        zk.delete("/lock")
 
 
 def library_lock(zk: KazooClient, job: Job) -> None:
@@ -45,11 +44,11 @@ def wait_for_turn(zk: KazooClient, node: str) -> None:
         _wait_for_change(zk, f"{parent}/{waiting[waiting.index(own) - 1]}")
 
 
-def _created(zk: KazooClient, path: str) -> bool:
+def _created(zk: KazooClient, path: str) -> ZnodeStat | None:
     try:
-        return bool(zk.retry(zk.create, path, ephemeral=True))
+        return zk.retry(zk.create, path, ephemeral=True, include_data=True)[1]
     except NodeExistsError:
-        return False
+        return None
 
 
 def _wait_for_change(zk: KazooClient, path: str) -> None:

@@ -28,7 +28,6 @@ def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
 
 def take_turns(trial: Trial, size: int) -> str:
     """Nothing fails."""
-    trial.questions["NodeExistsError"] = "Another client holds the lock. What should your function do then?"
     _line_up(trial, size)
     trial.story = f"{size} clients ask for the lock, and nothing fails."
     trial.all_finish()

@@ -46,7 +46,7 @@ class Chart(OnPage):
     """
 
     chart = traitlets.Dict().tag(sync=True)
-    wish = traitlets.Dict().tag(sync=True)  # from the page: `values`, its `width`, a `press`, and an `id` to answer with
+    wish = traitlets.Dict().tag(sync=True)  # from the page: `values`, `width`, `press`, and an `id` to answer with
     prediction = traitlets.Dict().tag(sync=True)
     # A page cannot tell its width while a cell runs, so a live chart takes the last one that any chart was told.
     _page_width = USUAL
@@ -87,7 +87,7 @@ class Chart(OnPage):
             self._show()
 
     def offer(self, buttons: Sequence[str], on_press: Callable[[str], None]) -> None:
-        """Puts buttons into the foot, for a run that is going on. `on_press` gets the words of the one that is pressed."""
+        """Puts buttons into the foot, for a live run. `on_press` gets the words of the one that is pressed."""
         with self._lock:
             self.buttons, self._on_press = list(buttons), on_press
             self.chart = {**self.chart, "buttons": self.buttons}

@@ -9,7 +9,19 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
-from ..packets import CHANGED, CHILDREN, CREATED, CREATES, DELETED, EPHEMERAL, NO_NODE, NODE_EXISTS, SEQUENTIAL, Request, buffer
+from ..packets import (
+    CHANGED,
+    CHILDREN,
+    CREATED,
+    CREATES,
+    DELETED,
+    EPHEMERAL,
+    NO_NODE,
+    NODE_EXISTS,
+    SEQUENTIAL,
+    Request,
+    buffer,
+)
 
 INCONSISTENT, UNIMPLEMENTED, BAD_ARGUMENTS, BAD_VERSION = -2, -6, -8, -103
 EPHEMERAL_PARENT, NOT_EMPTY = -108, -111

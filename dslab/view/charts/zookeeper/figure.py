@@ -34,12 +34,13 @@ def draw_ensemble(recording: Recording, width: float, asking: bool) -> Drawing:
     below = tree.FILE_HEIGHT * has_file
     split = max(left_height + below, right_height + 18) if beside else left_height + below
     height = split if beside else split + right_height + 18
+    right: tuple[float, float, float] = (left, 0, sessions.WIDTH) if beside else (0, split, width)
 
     def picture(now: Moment, at: float) -> Iterator[str]:
         yield from tree.draw_tree(now, left)
         if has_file:
             yield from tree.draw_file(recording.lines, now.written, split - tree.FILE_HEIGHT - 2, left)
-        yield from sessions.draw_sessions(now, at, *((left, 0, sessions.WIDTH) if beside else (0, split, width)), clients)
+        yield from sessions.draw_sessions(now, at, *right, clients)
 
     is_real = recording.system.startswith("ZooKeeper")
     marks = [line(left, 0, left, height, LINE) if beside else line(0, split, width, split, LINE),

@@ -1,4 +1,4 @@
-"""Reads the trace of an ensemble into what the chart draws. A trace may be a student's file, so each value is checked."""
+"""Reads the trace of an ensemble into what the chart draws. It may be a student's file, so each value is checked."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Server(NamedTuple):
     status: str
     role: str
     zxid: int
-    delay_ms: int
+    delay_ms: float
 
 
 class Client(NamedTuple):
@@ -39,7 +39,7 @@ class Client(NamedTuple):
     status: str
     server: str
     session: str
-    timeout_ms: int
+    timeout_ms: float
     heard_ms: float
     watches: tuple[str, ...]
     working: bool
@@ -108,7 +108,7 @@ def read_recording(trace: Trace) -> Recording:
                              f"{MOST_PARTIES} servers and clients; record a shorter run")
         return _read(trace)
     except (AttributeError, KeyError, TypeError, ValueError, IndexError, OverflowError):
-        raise TraceError("this is not a recording of a ZooKeeper lab; open a file that `lab.save` has written") from None
+        raise TraceError("this is no recording of a ZooKeeper lab; open a file that `save` has written") from None
 
 
 def _read(trace: Trace) -> Recording:
@@ -118,18 +118,20 @@ def _read(trace: Trace) -> Recording:
     moments: list[Moment] = []
     written, at = [], -_GAP
     for event, world in zip(trace.events, trace.states()):
-        state, name = world.nodes.get(event.node or ""), _text(event.node or "")
+        state: Any = world.nodes.get(event.node or "")
+        name = _text(event.node or "")
         if name == ZNODES:
             znodes = tuple(Znode(_text(path, 200), _text(data), int(version), _text(owner))
                            for path, data, version, owner in state.nodes[:MOST_NODES])
         elif name == FILE:
             written = state.lines
         elif name in trace.clients:
-            clients[name] = Client(name, state.status, _text(state.server), _text(state.session), int(state.timeout_ms),
-                                   int(state.heard_us) / 1000, tuple(_text(one, 200) for one in state.watches[:MOST_NODES]),
-                                   bool(state.working))
+            watches = tuple(_text(one, 200) for one in state.watches[:MOST_NODES])
+            clients[name] = Client(name, state.status, _text(state.server), _text(state.session),
+                                   _ms(1000 * int(state.timeout_ms)), _ms(state.heard_us), watches, bool(state.working))
         elif name:
-            servers[name] = Server(name, state.status, _text(state.role), int(state.zxid), int(state.delay_ms))
+            delay_ms = _ms(1000 * int(state.delay_ms))
+            servers[name] = Server(name, state.status, _text(state.role), int(state.zxid), delay_ms)
         at = max(_ms(event.time_us), at + _GAP * (event.kind not in ("start", "vanish")), 0)
         at = moments[-1].at if event.kind == "vanish" else at
         detail = {key: _text(value, 200) for key, value in (event.detail or {}).items() if isinstance(value, str)}
@@ -149,4 +151,4 @@ def _text(value: object, longest: int = 80) -> str:
 
 
 def _ms(time_us: int) -> float:
-    return min(round(int(time_us) / 1000), LONGEST_MS)
+    return max(0, min(int(time_us) // 1000, LONGEST_MS))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from dslab.view.svg import INK, INK2, LINE, MARK, PAPER, WASH2, circle, n, path, term_fill
 
-from ..marks import badge, client, line, note
+from ..marks import badge, client, note
 from .moments import Client, Moment, Server
 
 ROW, TOP, WIDTH = 58, 58, 380

@@ -51,8 +51,8 @@ def draw_tree(now: Moment, width: float) -> Iterator[str]:
     for client in now.clients:
         own = [one.path for one in shown if one.owner == client.name]
         for watched in [one for one in client.watches if one in ends and own and middle[one] < middle[own[0]]]:
-            x, y = ends[watched] + 24, middle[watched] + 10
-            yield path(f"M{n(ends[own[0]])} {n(middle[own[0]] - 8)}Q{n(x)} {n(middle[own[0]] - 8)} {n(x)} {n(y)}", INK2)
+            eye, start = ends[watched] + 24, middle[own[0]] - 9
+            yield path(f"M{n(ends[own[0]])} {n(start)}Q{n(eye)} {n(start)} {n(eye)} {n(middle[watched] + 10)}", INK2)
     if more := len(nodes) - len(shown):
         yield note(_LEFT + _INDENT, 30 + ROW * MOST_ROWS, f"and {more} more", INK2)
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 
 from dslab.sim.wording import count, listed
 
@@ -29,15 +29,15 @@ def _code(text: object) -> str:
 
 def captions(recording: Recording) -> list[Caption]:
     """A client that asks the same thing again and again gets one caption for it."""
-    moments, told = recording.moments, Counter[str]()
+    moments, woken = recording.moments, 0
     found = [Caption("The servers are running", "No client is connected yet.")]
     last_said: dict[str, Said] = {}
     mixed = next(_mixed(recording.lines), len(recording.lines))
     has_jobs = any(client.working for one in moments for client in one.clients)
-    for before, now in zip(moments, moments[1:]):
-        told[now.kind] += 1
-        said = _ending(now, recording.lines, mixed, told["told"]) if now.kind == "end" else (
-            _of_server(before, now) or _of_session(now) or _of_nodes(now, told["told"]) or _of_job(now, recording.lines))
+    for before, now in pairwise(moments):
+        woken += now.kind == "told"
+        said = _ending(recording.lines, mixed, woken) if now.kind == "end" else (
+            _of_server(before, now) or _of_session(now) or _of_nodes(now, woken) or _of_job(now, recording.lines))
         repeated = now.kind in ("taken", "read") and last_said.get(now.node) == said
         chips = [Chip("One client at work", sum(one.working for one in now.clients) < 2),
                  Chip("Jobs don't mix", now.written <= mixed)] * has_jobs
@@ -59,7 +59,7 @@ def _mixed(lines: Sequence[Line]) -> Iterator[int]:
             last = line.client
 
 
-def _ending(now: Moment, lines: Sequence[Line], mixed: int, told: int) -> Said:
+def _ending(lines: Sequence[Line], mixed: int, told: int) -> Said:
     stored, refused = sum(one.stored for one in lines), sum(not one.stored for one in lines)
     facts = [f"The file has {count(stored, 'line')}{', and those of two jobs are mixed' * (mixed < len(lines))}."
              if lines else "",
@@ -114,10 +114,10 @@ def _connected(client: Client, again: str) -> Said:
 
 def _of_nodes(now: Moment, told: int) -> Said:
     name, path = now.detail.get("client", now.node), _code(now.detail.get("path", ""))
-    data = _code(now.detail.get("data") or " ")
+    data, is_ephemeral = _code(now.detail.get("data") or " "), bool(now.detail.get("ephemeral"))
     match now.kind:
         case "create":
-            return f"{name} creates {path}", f"It lasts as long as {name}'s session." * bool(now.detail.get("ephemeral"))
+            return f"{name} creates {path}", f"It lasts as long as {name}'s session." * is_ephemeral
         case "taken":
             return f"{name} can't create {path}", "That node exists already."
         case "delete":
@@ -163,8 +163,9 @@ def _of_job(now: Moment, lines: Sequence[Line]) -> Said:
 def state_in_words(now: Moment) -> str:
     """What the picture of a moment shows."""
     said = [f"{now.leader.name} leads." if now.leader else "No server leads."]
-    said += [f"{one.name} {'has crashed' if one.status == 'crashed' else 'is paused'}."
-             for one in (*now.servers, *now.clients) if one.status in ("crashed", "paused")]
+    statuses = {one.name: one.status for one in now.servers} | {one.name: one.status for one in now.clients}
+    said += [f"{name} {'has crashed' if status == 'crashed' else 'is paused'}."
+             for name, status in statuses.items() if status in ("crashed", "paused")]
     nodes = [_code(one.path) + f" of {one.owner}" * bool(one.owner) for one in now.znodes[:8]]
     said.append(f"The tree has {listed(nodes)}." if nodes else "The tree is empty.")
     said += [f"{one.name} watches {_code(path)}." for one in now.clients for path in one.watches[:1]]

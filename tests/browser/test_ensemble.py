@@ -1,0 +1,31 @@
+"""A live ensemble in JupyterLab: its buttons, its clock, and the recording that it leaves."""
+
+import pytest
+from playwright.sync_api import expect
+
+PLAY = """from dslab.serving.zookeeper import playground, recipes
+chart = playground.play_with(recipes.library_lock)
+chart"""
+
+
+@pytest.mark.needs("zookeeper")
+def test_pause_the_owner_and_crash_the_leader_by_mouse(page, write_notebook, run_notebook, axe):
+    write_notebook("ensemble.ipynb", PLAY)
+    assert [errors for _, _, errors in run_notebook("ensemble.ipynb")] == [0]
+    chart = page.locator(".dslab-chart")
+    chart.get_by_role("button", name="Start").click()
+    chart.get_by_role("button", name="Table (T)").click()
+    told = chart.get_by_role("table")
+    expect(told).to_contain_text("writes line 1", timeout=120_000)
+    expect(chart.locator(".ds-clock")).to_contain_text("live")
+    for button, words in [("Pause the owner", "session ends."), ("Crash the leader", "is the new leader"),
+                          ("Resume c", "wakes up"), ("Stop", "The run has ended")]:
+        chart.get_by_role("button", name=button).click()
+        expect(told).to_contain_text(words)
+    expect(chart.get_by_role("button", name="Start")).to_be_visible()
+    chart.get_by_role("button", name="Table (T)").click()
+    chart.get_by_role("button", name="Step back").click()
+    expect(chart.locator(".ds-headline")).not_to_have_text("The run has ended")
+    expect(chart.locator(".ds-chart-marks")).to_contain_text("ZooKeeper 3.")
+    page.add_script_tag(path=axe)
+    assert page.evaluate("axe.run('.dslab-chart').then(found => found.violations.map(one => one.id))") == []

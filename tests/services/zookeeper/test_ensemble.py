@@ -1,0 +1,212 @@
+"""ZooKeeper and its stand-in under faults. Each test holds for both, and the real one is the stand-in's oracle."""
+
+import contextlib
+import logging
+import queue
+import random
+import re
+import threading
+import time
+from pathlib import Path
+
+import psutil
+import pytest
+from kazoo.client import KazooClient
+from kazoo.exceptions import KazooException
+from kazoo.protocol.states import ZnodeStat
+
+import dslab.services
+from dslab.services.zookeeper import ServiceError, standin, zookeeper
+
+SECONDS = 60
+QUIET = logging.Logger("kazoo", logging.CRITICAL + 1)
+
+
+@pytest.fixture(scope="module")
+def real():
+    with zookeeper(3) as ensemble:
+        yield ensemble
+
+
+@pytest.fixture(scope="module")
+def model():
+    with standin(3) as ensemble:
+        yield ensemble
+
+
+@pytest.fixture(params=["model", pytest.param("real", marks=pytest.mark.needs("zookeeper"))])
+def ensemble(request):
+    return request.getfixturevalue(request.param)
+
+
+@pytest.fixture
+def connect():
+    with contextlib.ExitStack() as stack:
+        def client(hosts, session=SECONDS):
+            again = {"max_tries": -1, "delay": 0.05, "max_delay": 0.1}
+            zk = KazooClient(hosts, session, logger=QUIET, connection_retry=again, command_retry=again)
+            stack.callback(zk.close)
+            stack.callback(zk.stop)
+            zk.start(SECONDS)
+            return zk
+        yield client
+
+
+def roles(ensemble):
+    return sorted(one.role for one in ensemble.status().values())
+
+
+def test_sessions_survive_the_leader_and_a_lost_majority(ensemble, connect):
+    assert roles(ensemble) == ["follower", "follower", "leader"]
+    zk, states = connect(ensemble.hosts), queue.SimpleQueue()
+    zk.add_listener(states.put)
+    node = zk.create("/survives", ephemeral=True)
+    ensemble.crash(first := ensemble.leader())
+    assert states.get(timeout=SECONDS) == "SUSPENDED"
+    second = ensemble.leader()
+    assert second != first and roles(ensemble) == ["down", "follower", "leader"]
+    assert zk.retry(zk.exists, node).ephemeralOwner == zk.client_id[0]
+    ensemble.crash(second)
+    with pytest.raises(ServiceError, match="only 1 of 3 members run"):
+        ensemble.leader()
+    for member in first, second:
+        ensemble.restart(member)
+    assert zk.retry(zk.exists, node) and zk.client_id[0] in ensemble.sessions(ensemble.leader())
+    assert "LOST" not in [states.get() for _ in range(states.qsize())]
+
+
+def test_a_paused_leader_is_replaced_and_then_follows(ensemble):
+    ensemble.pause(first := ensemble.leader())
+    second = ensemble.leader()
+    assert second != first and "paused" in repr(ensemble)
+    ensemble.resume(first)
+    assert ensemble.leader() == second and ensemble.status()[first].role == "follower"
+
+
+def test_a_slow_follower_gives_an_old_value_until_sync(ensemble, connect):
+    leader = ensemble.leader()
+    slow = next(one for one in ensemble.members if one != leader)
+    writer, reader = connect(ensemble.address(leader)), connect(ensemble.address(slow))
+    writer.create("/lags", b"old", ephemeral=True)
+    reader.sync("/lags")
+    ensemble.delay(slow, 3)
+    writer.set("/lags", b"new")
+    assert reader.get("/lags")[0] == b"old"
+    synced = reader.sync_async("/lags")
+    ensemble.delay(slow, 0)
+    synced.get(timeout=SECONDS)
+    assert reader.get("/lags")[0] == b"new"
+
+
+def test_the_librarys_recipes_work(ensemble, connect):
+    clients, taken = [connect(ensemble.address(member)) for member in ensemble.members], []
+    clients[0].create("/sum", b"0")
+    clients[0].LockingQueue("/tasks").put_all([b"a", b"b", b"c"])
+
+    def work(zk):
+        zk.DoubleBarrier("/start", 3).enter()
+        for _ in range(5):
+            with zk.Lock("/adding"):
+                zk.set("/sum", b"%d" % (int(zk.get("/sum")[0]) + 1))
+        tasks = zk.LockingQueue("/tasks")
+        taken.append(tasks.get(SECONDS))
+        tasks.consume()
+
+    threads = [threading.Thread(target=work, args=[zk]) for zk in clients]
+    [one.start() for one in threads]
+    [one.join() for one in threads]
+    clients[0].sync("/sum")
+    assert (clients[0].get("/sum")[0], sorted(taken)) == (b"15", [b"a", b"b", b"c"])
+
+
+def test_mistakes_are_told_in_a_sentence(ensemble):
+    for call, words in [(lambda: ensemble.crash("n1"), "members are z1, z2, z3"),
+                        (lambda: ensemble.restart("z1"), "has not crashed"),
+                        (lambda: ensemble.delay("z1", 9), "from 0 to 3 seconds"),
+                        (lambda: zookeeper(0).__enter__(), "1 to 9 members")]:
+        with pytest.raises(ServiceError, match=words):
+            call()
+
+
+def test_the_standin_does_not_pass_for_the_real_one(model, monkeypatch):
+    assert repr(model) == "<Stand-in, not ZooKeeper: z1 up, z2 up, z3 up>" and not model.version
+    monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")
+    with pytest.raises(ServiceError, match="switched off"), zookeeper():
+        pass
+
+
+@pytest.mark.needs("zookeeper")
+def test_members_listen_on_the_loopback_only(real):
+    real.leader()
+    listening = [one.laddr.ip for process in psutil.Process().children(recursive=True) if "java" in process.name()
+                 for one in process.net_connections() if one.status == "LISTEN"]
+    assert len(listening) >= 7 and set(listening) == {"127.0.0.1"}
+
+
+# ---- the same random requests to both
+
+def plain(result):
+    """Without times and zxids, which differ."""
+    if isinstance(result, ZnodeStat):
+        return result.version, result.cversion, result.dataLength, result.numChildren, bool(result.ephemeralOwner)
+    if isinstance(result, tuple | list):
+        return [plain(one) for one in result]
+    return type(result).__name__ if isinstance(result, Exception) else result
+
+
+def random_history(seed, hosts, connect, top):
+    dice, history, told = random.Random(seed), [], queue.SimpleQueue()
+    zk = connect(hosts)
+    zk.create(top)
+
+    def path():
+        return top + "".join(f"/{dice.choice('ab')}" for _ in range(dice.choice([1, 1, 2, 2, 3])))
+
+    def change(by):
+        version = dice.choice([-1, -1, 0, 1])
+        return dice.choice([
+            lambda: by.create(path(), b"x" * dice.randrange(3), ephemeral=dice.random() < 0.3,
+                              sequence=dice.random() < 0.1),
+            lambda: by.create(path()),
+            lambda: by.delete(path(), version),
+            lambda: (by.set if by is zk else by.set_data)(path(), b"yy", version),
+        ])()
+
+    def transaction():
+        together = zk.transaction()
+        for _ in range(dice.randint(1, 3)):
+            change(together) if dice.random() < 0.8 else together.check(path(), 0)
+        return together.commit()
+
+    def read():
+        call = dice.choice([zk.exists, zk.get, zk.get_children])
+        found = call(path(), watch=told.put if dice.random() < 0.5 else None)
+        return sorted(found) if isinstance(found, list) else found
+
+    for _ in range(150):
+        try:
+            history.append(plain(dice.choice([lambda: change(zk), lambda: change(zk), transaction, read, read])()))
+        except KazooException as error:
+            history.append(plain(error))
+    zk.exists(f"{top}/end", watch=told.put)
+    zk.create(f"{top}/end")
+    while (event := told.get(timeout=SECONDS)).path != f"{top}/end":
+        history.append((event.type, event.path))
+    zk.stop()
+    return [*history, sorted(connect(hosts).get_children(top))]
+
+
+@pytest.mark.needs("zookeeper")
+@pytest.mark.parametrize("seed", range(6))
+def test_the_standin_answers_as_zookeeper_does(seed, real, model, connect):
+    top = f"/random{time.monotonic_ns()}"
+    expected, found = (random_history(seed, one.address(one.leader()), connect, top) for one in (real, model))
+    assert found == expected
+    assert {"NoNodeError", "NodeExistsError"} <= {one for one in expected if isinstance(one, str)}
+
+
+@pytest.mark.needs("zookeeper")
+def test_the_example_of_the_manual_runs():
+    manual = Path(dslab.services.__file__).with_name("README.md").read_text("utf-8")
+    exec(re.search(r"```python\n(.*?)```", manual, re.DOTALL)[1], names := {})
+    assert "down" in repr(names["ensemble"])

@@ -1,0 +1,133 @@
+"""Answers to the three exercises on ZooKeeper, each with the checks that its fault must cost."""
+
+from __future__ import annotations
+
+from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.source import read_source
+
+SOURCE = read_source(NOTEBOOKS / "source" / "06_lab_zookeeper.py")
+
+# for each mutant of the notebook
+FAILS = {
+    "zk-lock": {
+        "ordinary-node": "crash hidden", "looks-first": "turns", "no-finally": "exception",
+        "never-deletes": "turns crash exception hidden", "waits-once": "turns crash exception hidden",
+        "gives-up": "turns crash exception hidden",
+    },
+    "zk-queue": {
+        "watches-first": "watches", "always-waits": "missed", "looks-once": "crash hidden", "watches-parent": "watches",
+        "asks-again": "watches", "ordinary-node": "crash hidden", "unsorted": "watches crash missed hidden",
+    },
+    "zk-lock-service": {
+        "creates-again": "requests", "trusts-the-connection": "session pause hidden", "no-ticket": "pause hidden",
+        "same-ticket": "pause hidden", "clock-as-ticket": "requests leader pause hidden",
+        "never-looks": "leader session", "gives-up": "leader", "creates-once": "requests", "deletes-once": "requests",
+        "expects-its-node": "requests", "ordinary-node": "session pause hidden",
+        "does-not-wait": "requests leader pause hidden",
+    },
+}
+
+# right answers in another style than the reference's
+RIGHT = {
+    "zk-lock": {
+        "without-a-break": """
+def with_lock(zk, job):
+    while True:
+        try:
+            zk.create("/lock", ephemeral=True)
+        except NodeExistsError:
+            continue
+        try:
+            job.run()
+        except Exception:
+            pass
+        return zk.delete("/lock")
+""",
+        "looks-and-waits-long": """
+def with_lock(zk, job):
+    if zk.exists("/lock"):
+        time.sleep(1)
+        return with_lock(zk, job)
+    try:
+        zk.create("/lock", ephemeral=True)
+    except NodeExistsError:
+        return with_lock(zk, job)
+    try:
+        job.run()
+    finally:
+        zk.delete("/lock")
+""",
+    },
+    "zk-queue": {
+        "get-and-a-timeout": """
+from kazoo.exceptions import NoNodeError
+
+def in_line(zk, job):
+    own = zk.create("/line/n-", ephemeral=True, sequence=True).split("/")[-1]
+    told = threading.Event()
+    while place := (names := sorted(zk.get_children("/line"))).index(own):
+        told.clear()
+        try:
+            zk.get("/line/" + names[place - 1], watch=lambda event: told.set())
+            told.wait(5)
+        except NoNodeError:
+            pass
+    try:
+        job.run()
+    finally:
+        zk.delete("/line/" + own)
+""",
+    },
+    "zk-lock-service": {
+        "kazoos-lock": """
+def lock_service(zk, job):
+    lock = zk.Lock("/line")
+    with lock:
+        for line in job.lines:
+            stat = zk.retry(zk.exists, "/line/" + lock.node)
+            if stat is None:
+                return
+            job.write(line, stat.czxid)
+""",
+        "listener-and-loops": """
+import time
+
+def lock_service(zk, job):
+    lost = []
+    zk.add_listener(lambda state: lost.append(state) if state == "LOST" else None)
+    node = None
+    while node is None:
+        try:
+            node = next((f"/line/{one}" for one in zk.get_children("/line") if job.name in one), None)
+            node = node or zk.create(f"/line/{job.name}_", ephemeral=True, sequence=True)
+        except ConnectionLoss:
+            time.sleep(0.2)
+    wait_for_turn(zk, node)
+    for line in job.lines:
+        while zk.state == "SUSPENDED":
+            time.sleep(0.05)
+        if lost or not job.write(line, int(node[-10:]) + 1):
+            return
+    while True:
+        try:
+            return zk.delete(node)
+        except (ConnectionLoss, SessionExpiredError):
+            continue
+        except NoNodeError:
+            return
+""",
+    },
+}
+
+
+def answers() -> dict[str, tuple[str, str, str]]:
+    """{name: (exercise, text, the checks that must fail)}"""
+    found = {}
+    for cell in SOURCE.tagged("exercise"):
+        if cell.kind == "code":
+            found[f"{cell.exercise}-reference"] = cell.exercise, cell.text, ""
+    for exercise, texts in RIGHT.items():
+        found |= {f"{exercise}-right-{name}": (exercise, text, "") for name, text in texts.items()}
+    for cell in SOURCE.tagged("mutant"):
+        found[cell.name] = cell.exercise, cell.text, FAILS[cell.exercise][cell.name.partition("-mutant-")[2]]
+    return found

@@ -1,0 +1,260 @@
+"""Labs, recordings and checks on the stand-in, which is quick. The notebook's own tests use the real ZooKeeper."""
+
+import json
+import sys
+import time
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).parent))
+
+from locks import FAILS, SOURCE, answers
+
+import dslab
+from dslab import CheckFailed, DslabError, Prediction, Trace, ZooKeeperLab, show_recording
+from dslab.grading import sandbox
+from dslab.grading.session import Session
+from dslab.services.confined import MachineError
+from dslab.serving.zookeeper import herd, lessons, questions, recipes
+from dslab.serving.zookeeper import lab as lab_module
+from dslab.serving.zookeeper.playground import play_with
+from dslab.view.charts.drawing import still
+from dslab.view.charts.zookeeper import draw_ensemble, read_recording
+
+SECONDS = 60
+
+
+@pytest.fixture(autouse=True)
+def shown(monkeypatch):
+    monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")
+    monkeypatch.setattr(lab_module, "display", (charts := []).append)
+    monkeypatch.setattr(lab_module, "_STEP", 0)
+    return charts
+
+
+@pytest.fixture(scope="module")
+def paused():
+    """A run in which c1 is paused until c2 has written."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("DSLAB_ZOOKEEPER", "none")
+        with ZooKeeperLab(chart=False) as lab:
+            lab.start("c1", recipes.simple_lock, lines=2, session=SECONDS)
+            lab.start("c2", recipes.simple_lock, lines=2, session=SECONDS)
+            lab.stage.wait_for(lambda: lab.stage.taps["c2"].watches, [lab.stage.programs["c2"]], SECONDS)
+            lab.write("c1")
+            lab.pause("c1")
+            lab.stage.end_session("c1")
+            lab.write("c2")
+            lab.resume("c1")
+            lab.write("c1")
+            lab.write("c2")
+            lines = lab.stage.file.lines()
+    return lab, lines
+
+
+def in_order(wanted, found):
+    rest = iter(found)
+    return all(one in rest for one in wanted)
+
+
+def defined(text):
+    exec("\n".join(cell.text for cell in SOURCE.cells if cell.name.endswith("-setup")) + "\n" + text,
+         names := {"__name__": "__main__"})
+    return names
+
+
+def test_the_chart_tells_what_the_file_holds(paused):
+    lab, lines = paused
+    assert lines == ["c1: line 1", "c2: line 1", "c1: line 2", "c2: line 2"]
+    recording = read_recording(lab.trace)
+    assert [f"{one.client}: {one.text}" for one in recording.lines] == lines
+    drawing = draw_ensemble(recording, 846, False)
+    assert in_order(["c1 creates `/lock`", "c2 watches `/lock`", "c1 is paused", "c1's session ends",
+                     "c2 is told that `/lock` is gone", "c2 creates `/lock`", "c1 wakes up", "The run has ended"],
+                    [one.headline for one in drawing.captions])
+    assert in_order([[True, True], [False, True], [False, False]],
+                    [[chip.holds for chip in one.chips] for one in drawing.captions])
+    assert "Stand-in, not ZooKeeper" in still(drawing, 0)
+
+
+def test_every_dashed_box_belongs_to_an_open_session(paused):
+    moments = {one.at: one for one in read_recording(paused[0].trace).moments}.values()
+    owners = [(node.owner, now) for now in moments for node in now.znodes]
+    assert {owner for owner, _ in owners} == {"c1", "c2"}
+    assert all(owner in [one.name for one in now.clients if one.session == "open"] for owner, now in owners)
+
+
+def test_a_saved_run_plays_again(paused, tmp_path):
+    lab, file = paused[0], tmp_path / "run.json"
+    lab.save(file)
+    lab.save(file)
+    assert Trace.from_json(file.read_text("utf-8")).digest() == lab.trace.digest()
+    assert show_recording(file).drawing == show_recording(lab.trace).drawing
+    file.write_text("my notes")
+    with pytest.raises(DslabError, match="choose another name"):
+        lab.save(file)
+    assert file.read_text() == "my notes"
+
+
+@pytest.mark.parametrize(("text", "words"), [
+    (None, "can't be read"), ("", "not JSON"), ("[1]", "not a trace"),
+    (dslab.simulate(dslab.raft.cluster(3), seed=1, until=100).to_json(), "no recording of a ZooKeeper lab"),
+], ids=["missing", "empty", "other JSON", "simulated"])
+def test_another_file_is_refused_in_a_sentence(text, words, tmp_path):
+    if text is not None:
+        (tmp_path / "run.json").write_text(text, "utf-8")
+    with pytest.raises(DslabError, match=words):
+        show_recording(tmp_path / "run.json")
+
+
+def test_an_edited_recording_is_drawn_as_text_or_refused(paused):
+    text = paused[0].trace.to_json()
+    edited = Trace.from_json(text.replace("/lock", "/<b>&").replace('"c2"', '"<i>"'))
+    drawing = draw_ensemble(read_recording(edited), 846, False)
+    assert not list(ElementTree.fromstring(still(drawing, drawing.until)).iter("i"))
+    assert "&lt;b&gt;" in drawing.marks[-1]
+    data = json.loads(text)
+    for event in data["event_list"][::3]:
+        for change in event[6]:
+            for value in (None, "x", [[]], 1e30):
+                change[-1], kept = value, change[-1]
+                try:
+                    read = read_recording(Trace.from_json(json.dumps(data)))
+                    assert draw_ensemble(read, 320, False).captions
+                except DslabError as refused:
+                    assert "recording" in str(refused)
+                change[-1] = kept
+
+
+def test_an_open_question_shows_nothing_of_what_follows(shown):
+    lessons.show_two_servers(Prediction(**questions.TWO_SERVERS))
+    (chart,) = shown
+    assert "“10”" in chart.chart["svg"] and "“12”" not in chart.chart["svg"] and "behind" not in chart.chart["svg"]
+    assert "reads" not in json.dumps([chart.chart[key] for key in ("captions", "words", "table")])
+    chart.prediction = {"choice": "new"}
+    assert chart.drawing.captions[-1][:2] == ("c2 reads `10` from `/price`",
+                                              "z1 answers from its own copy. The newest value is `12`.")
+    assert "1 behind" in chart.chart["svg"] and "Stand-in" not in repr(chart)
+
+
+def test_five_clients_are_woken_ten_times(shown):
+    lessons.show_herd()
+    assert shown[0].drawing.captions[-1].reason.endswith("woken a client 10 times.")
+
+
+def test_the_herd_is_counted_as_the_formula_says(capsys):
+    herd.count_wake_ups(12)
+    said = capsys.readouterr().out.splitlines()
+    assert "stand-in, not ZooKeeper" in said[0] and [int(line.split()[-1]) for line in said[-2:]] == [12 * 11 // 2, 11]
+
+
+def test_a_mistake_in_a_lab_is_told_in_a_sentence():
+    with ZooKeeperLab(chart=False) as lab:
+        lab.connect("c1")
+        for call, words in [(lambda: lab.connect("c1"), "new name"), (lambda: lab.crash("c1"), "lab.start"),
+                            (lambda: lab.connect("c2", server="z9"), "z1, z2, z3"), (lambda: lab.wait("5"), "0 to 60"),
+                            (lambda: lab.start("c2", recipes.simple_lock, session=0), "1 to 120"),
+                            (ZooKeeperLab(chart=False).__enter__, "another lab")]:
+            with pytest.raises(DslabError, match=words):
+                call()
+    with pytest.raises(DslabError, match="`with` block"):
+        lab.leader()
+
+
+def test_an_exception_of_a_client_stops_the_lab_but_not_the_notebook(capsys):
+    with ZooKeeperLab(chart=False) as lab:
+        lab.start("c1", defined("def f(zk, job):\n    print('hello')\n    zk.get('/nothing')")["f"])
+        lab.finish()
+    said = capsys.readouterr().out
+    assert "hello" in said and "c1 has stopped" in said and "NoNodeError" in said
+
+
+def test_the_buttons_of_the_playground_bring_their_faults():
+    chart = play_with(recipes.library_lock)
+
+    def told(words):
+        end = time.monotonic() + SECONDS
+        while not any(words in one.headline for one in chart.drawing.captions):
+            assert time.monotonic() < end, words
+            time.sleep(0.02)  # the chart is pushed by another thread
+
+    try:
+        for button, words in [("Start", "writes"), ("Crash the leader", "is the new leader"),
+                              ("Restart z2", "z2 starts again")]:
+            chart.press(button)
+            told(words)
+    finally:
+        chart.stop()
+    assert chart.buttons == ["Start"] and not chart.chart["live"] and chart.trace.events[-1].kind == "end"
+
+
+# ---- checks
+
+def test_each_misconception_is_met_and_each_mutant_has_its_points():
+    codes = {cell.keys.get("catalogue") for cell in SOURCE.tagged("mutant")}
+    for asked in (questions.CRASHED_OWNER, questions.HERD, questions.TWO_SERVERS):
+        codes |= {option[3] for option in asked["options"] if len(option) > 3}
+    assert {f"L{number}" for number in range(1, 6)} <= codes
+    assert sum("mutant" in name for name in answers()) == sum(map(len, FAILS.values()))
+    assert len(FAILS["zk-lock-service"]) >= 10
+
+
+def test_kazoos_own_lock_survives_what_a_students_must(capsys):
+    """It was written without a thought of these checks."""
+    service = defined(answers()["zk-lock-service-right-kazoos-lock"][1])["lock_service"]
+    dslab.judge_lock_service("service", service, "create", "delete", "leader", "session", "both")
+    assert "service: right" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("body", "words"), [
+    ("import os; os._exit(0)", "its process has ended"), ("job.write('line 1', '7')", "a ticket is a whole number"),
+    ("job.run()", "works without such a node"),
+    ("job.lines = ['hello']; recipes.simple_lock(zk, job)", "something else as its line 1"),
+])
+def test_an_odd_answer_is_told_what_happened(body, words):
+    with pytest.raises(CheckFailed, match=words):
+        dslab.judge_lock("lock", defined(f"def f(zk, job):\n    {body}")["f"], "crash")
+
+
+def test_no_points_come_from_the_standin(monkeypatch):
+    monkeypatch.setenv("DSLAB_GRADING", "1")
+    with pytest.raises(MachineError, match="switched off"):
+        dslab.judge_lock("lock", recipes.simple_lock)
+
+
+@pytest.mark.needs("zookeeper")
+def test_in_the_grader_a_client_reaches_zookeeper_through_the_check_alone(monkeypatch):
+    if missing := [layer for layer in sandbox.probe() if not layer.works]:
+        pytest.skip(f"{missing[0].name}: {missing[0].why}")
+    monkeypatch.delenv("DSLAB_ZOOKEEPER")
+    session = Session()
+    try:
+        session.open(imports=["import socket"])
+        session.answer("answer", REACHES, names=["reaches"])
+        session.check("check")
+        with ZooKeeperLab(chart=False) as lab:
+            port = lab.stage.ensemble.ports["z1"]
+            lab.connect("c2").create("/port", b"%d" % port)
+            lab.start("c1", session.names["reaches"], lines=1, session=SECONDS)
+            lab.finish()
+            lines = lab.stage.file.lines()
+    finally:
+        session.end()
+        session.names.pop("reaches", None)
+    assert lines == ["c1: PermissionError"]
+
+
+REACHES = """
+import socket
+
+def reaches(zk, job):
+    zk.sync("/port")
+    port = int(zk.get("/port")[0])
+    try:
+        socket.socket().connect(("127.0.0.1", port))
+        job.write("connected")
+    except OSError as error:
+        job.write(type(error).__name__)
+"""
