@@ -27,8 +27,9 @@ progress("06-lab-zookeeper")
 # ## A lock that frees itself
 #
 # In August 2016, Reddit was moving ZooKeeper, which held the list of its servers, to new machines. ZooKeeper kept
-# working, but another program read the half-moved list and shut down many healthy servers. Reddit [was
-# down](https://www.reddit.com/r/announcements/comments/4y0m56/why_reddit_was_down_on_aug_11) for an hour and a half.
+# working, but another program read the list while it was still incomplete, and shut down many healthy servers. Reddit
+# [was down](https://www.reddit.com/r/announcements/comments/4y0m56/why_reddit_was_down_on_aug_11) for an hour and a
+# half.
 #
 # Programs rely on ZooKeeper to know who is running and who holds a lock. In this part, you will build such a lock.
 
@@ -61,7 +62,7 @@ with ZooKeeperLab(chart=False) as lab:
         print("c2 is too late.")
     c1.stop()  # closes c1's session
     c2.create("/leader", b"c2", ephemeral=True)
-    print("The leader is now", c2.get("/leader")[0].decode())
+    print("The leader is now", c2.get("/leader")[0].decode())  # get returns (bytes, facts about the node)
 
 # %% [markdown] name="frees-predict-task" tags=["predict"]
 # ### The owner crashes
@@ -71,7 +72,7 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # The chart shows the tree at the left, and the file as a row of cells. A dashed box is an ephemeral node, with its
 # owner's name. An eye marks a node that a client is waiting for. The clients and ZooKeeper's three servers are at the
-# right. A ring marks the server that leads.
+# right. The servers have a leader of their own, which is marked with a ring.
 #
 # Run the cell and answer the question. Afterwards, the step buttons take you back through the run.
 
@@ -79,18 +80,18 @@ with ZooKeeperLab(chart=False) as lab:
 lessons.show_crashed_owner(predict=Prediction(**questions.CRASHED_OWNER))
 
 # %% [markdown] name="frees-predict-answer" tags=["predict"]
-# <details><summary>When does a session end?</summary>
+# <details><summary>How does ZooKeeper decide?</summary>
 #
 # kazoo sends heartbeats to ZooKeeper. If none arrives for a certain time, here four seconds, ZooKeeper ends the
-# session. The ring around each client shows how much of this timeout is left.
+# session. The timer around each client shows how much of this timeout is left.
 #
 # </details>
 
 # %% [markdown] name="frees-break-task" tags=["play"]
 # ### Break it
 #
-# This time c1 is only paused after its first line. Run the cell. Then increase `seconds` until both clients write at
-# the same time and their lines are mixed.
+# `session=4` sets a client's timeout to four seconds. This time c1 is only paused after its first line. Run the cell.
+# Then increase `seconds` until both clients write at the same time and their lines are mixed.
 
 # %% name="frees-break" tags=["play"]
 with ZooKeeperLab() as lab:
@@ -114,11 +115,12 @@ with ZooKeeperLab() as lab:
 # %% [markdown] name="frees-election-task" tags=["explain"]
 # ### Does a library do better?
 #
-# kazoo has a ready-made `Election`, and `lead` uses it. Each client runs such a function in a process of its own. It
-# gets a kazoo client `zk` and a `job`.
+# kazoo has a ready-made `Election`, which the function `lead` below uses. Each client runs `lead` in a process of its
+# own. The function gets a kazoo client `zk` and a `job`.
 #
-# In the notebook on fault tolerance, each new lease had a higher number, its ticket. kazoo gives each candidate a
-# numbered node, so this number can be the ticket. The file refuses a line if it has already seen a higher ticket.
+# In the notebook on fault tolerance, each new lease had a higher number, its ticket. kazoo gives each candidate a node
+# whose name ends in a growing number of ten digits. This number can be the ticket. The file refuses a line if it has
+# already seen a higher ticket.
 #
 # Below, the leader c1 is paused until c2 leads. This happens twice, first without tickets and then with them.
 
@@ -159,7 +161,7 @@ for with_tickets in False, True:
 #
 # - While another client has the lock, try again every 0.1 seconds, with `time.sleep`.
 # - Two clients may ask at the same moment.
-# - Free the lock also if the job raises an exception.
+# - Free the lock also if the job raises an exception. You need not catch that exception.
 # - If the owner crashes, the lock must free itself.
 #
 # Connections are never lost in this exercise.
@@ -241,6 +243,18 @@ def with_lock(zk, job):
     finally:
         zk.delete("/lock")
 
+# %% name="zk-lock-mutant-deletes-in-the-loop" tags=["mutant"] property="Does a client that has not got the lock"
+def with_lock(zk, job):
+    while True:
+        try:
+            zk.create("/lock", ephemeral=True)
+            job.run()
+            return
+        except NodeExistsError:
+            time.sleep(0.1)
+        finally:
+            zk.delete("/lock")
+
 # %% name="zk-lock-mutant-gives-up" tags=["mutant"] property="wait until the lock is free"
 def with_lock(zk, job):
     try:
@@ -281,8 +295,8 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 # ## Waiting in line
 #
 # Google has a service like ZooKeeper, called Chubby. In 2006, its designer reported that developers kept writing loops
-# that asked for a missing file again and again. The team slowed these loops down and tried to teach the developers. In
-# the end, it was easier to make such requests cheap.
+# that asked for a missing file again and again. The team slowed these loops down and tried to teach the developers. But
+# the loops kept coming.
 #
 # Your first lock has such a loop, too: every waiting client asks ten times a second. In this part, you will build a
 # lock whose clients sleep until ZooKeeper wakes them.
@@ -299,8 +313,8 @@ from dslab.serving.zookeeper import herd, lessons, questions
 # When a client reads a node, it can ask ZooKeeper to tell it of a change. This is called a *watch*. The client passes a
 # function as `watch=`, and kazoo calls this function when the message arrives.
 #
-# Below, c2 watches `/price`, and c1 changes it. (Part 3 explains `sync`.) Run the cell. Then add more prices to the
-# list, and run it again. How many changes does c2 miss?
+# Below, c2 watches `/price`, and c1 changes it. (You can ignore `sync` until part 3.) Run the cell. Then add more
+# prices to the list, and run it again. How many changes does c2 miss?
 
 # %% name="line-break" tags=["play"]
 with ZooKeeperLab(chart=False) as lab:
@@ -333,7 +347,7 @@ with ZooKeeperLab(chart=False) as lab:
 # Run the cell and answer the question.
 
 # %% name="line-predict" tags=["predict"]
-lessons.show_herd(predict=Prediction(**questions.HERD))
+lessons.show_five_clients(predict=Prediction(**questions.WAKE_UPS))
 
 # %% [markdown] name="line-count-task" tags=["experiment"]
 # The next cell counts the wake-ups for 100 clients. It does so first for this lock, and then for one whose clients
@@ -361,7 +375,7 @@ herd.count_wake_ups(clients=100)
 #
 # Write `in_line`, which waits for its turn, calls `job.run()` once, and frees the lock. Don't use kazoo's `Lock`.
 #
-# - The node `/line` exists already. Each client at once creates `/line/n-` as a sequential node.
+# - The node `/line` exists already. First, a client creates `/line/n-` as a sequential node.
 # - The client with the lowest number has the lock.
 # - A waiting client watches only the node right before its own. It does not ask again and again.
 # - That node may vanish just before the watch is set.
@@ -378,7 +392,7 @@ herd.count_wake_ups(clients=100)
 #
 # To sleep until a watch fires, make an event with `woken = threading.Event()` and pass
 # `watch=lambda event: woken.set()`. Then `woken.wait()` sleeps until kazoo has called your function. A watch fires only
-# once, and an event stays set. So you need new ones each time you wait.
+# once, and an event stays set. So make a new event and set a new watch each time you wait.
 
 # %% name="zk-queue-exercise" tags=["exercise"] points=8 service="zookeeper" learned="Your clients get the lock in the order in which they came, and a free lock wakes only one of them."
 def in_line(zk, job):
@@ -450,6 +464,29 @@ def in_line(zk, job):
     node = zk.create("/line/n-", ephemeral=True, sequence=True)
     try:
         while "/line/" + min(zk.get_children("/line")) != node:
+            threading.Event().wait(0.1)
+        job.run()
+    finally:
+        zk.delete(node)
+
+# %% name="zk-queue-mutant-one-event" tags=["mutant"] property="Does your function really sleep"
+def in_line(zk, job):
+    node = zk.create("/line/n-", ephemeral=True, sequence=True)
+    told = threading.Event()
+    try:
+        while ahead := [one for one in sorted(zk.get_children("/line")) if "/line/" + one < node]:
+            if zk.exists("/line/" + ahead[-1], watch=lambda event: told.set()):
+                told.wait()
+        job.run()
+    finally:
+        zk.delete(node)
+
+# %% name="zk-queue-mutant-ignores-its-watch" tags=["mutant"] property="Does your function really sleep"
+def in_line(zk, job):
+    node = zk.create("/line/n-", ephemeral=True, sequence=True)
+    try:
+        while ahead := [one for one in sorted(zk.get_children("/line")) if "/line/" + one < node]:
+            zk.exists("/line/" + ahead[-1], watch=print)
             threading.Event().wait(0.1)
         job.run()
     finally:
@@ -589,7 +626,7 @@ with ZooKeeperLab(chart=False) as lab:
     c1.set("/price", b"12")
     print("c2 reads", c2.get("/price")[0].decode())
     c2.sync("/price")
-    print("After sync, c2 reads", c2.get("/price")[0].decode())
+    print("c2 reads", c2.get("/price")[0].decode())
 
 # %% [markdown] name="ensemble-break-task" tags=["play"]
 # ### Break it
@@ -598,7 +635,8 @@ with ZooKeeperLab(chart=False) as lab:
 # too. Five seconds later, it restarts one of them. Does c1 lose the lock?
 #
 # kazoo's `state` is `SUSPENDED` while the connection is gone, and `LOST` when kazoo learns that the session has ended.
-# `c1.retry(function, *arguments)` repeats a call until it gets an answer.
+# `c1.retry(function, *arguments)` repeats a call until it gets an answer. Without it, a call can raise `ConnectionLoss`
+# or `SessionExpiredError`.
 
 # %% name="ensemble-break" tags=["play"]
 with ZooKeeperLab() as lab:
@@ -622,9 +660,9 @@ with ZooKeeperLab() as lab:
 #
 # </details>
 #
-# c1 would also be `SUSPENDED` if only its own cable were cut. But then its session would end, and another client could
-# take the lock. So a client without a connection can't know whether it still has the lock. It must stop until it knows
-# more.
+# Now suppose that the servers are fine, but c1's network fails. c1 is `SUSPENDED` again. But this time its session
+# would end, and another client could take the lock. So a client without a connection can't know whether it still has
+# the lock. It must stop until it knows more.
 #
 # After `LOST`, kazoo opens a new session by itself, without the old nodes. Being connected therefore does not prove
 # that you still have the lock.
@@ -655,18 +693,18 @@ with ZooKeeperLab(chart=False) as lab:
 # 2. Wait for your turn. The ready-made `wait_for_turn` does this, even if the connection is lost.
 # 3. Write each of `job.lines` once, in order. Your ticket is an `int` that must be higher than those of all earlier
 #    owners. The clients' clocks differ, so the time is no use.
-# 4. Before each line, have ZooKeeper confirm that your node still exists. If it is gone, stop and return. If only the
-#    connection is lost, wait, and then finish the job.
+# 4. Before each line, ask ZooKeeper whether your node still exists. If it is gone, or if the file refuses a line, stop
+#    and return. A lost connection is no reason to give up: wait, and then finish the job.
 # 5. Delete your node, which may be gone already.
 #
-# Any request or reply may be lost, and your function must raise no exception.
+# Any request or reply may be lost, and your function must raise no exception. The job itself never fails here.
 #
 # | name | meaning |
 # |---|---|
 # | `job.name` | No other client has this name. |
 # | `job.write(line, ticket)` | It writes one line, or returns `False` if the file has seen a higher ticket. |
-# | `wait_for_turn(zk, node)` | It takes a whole path, and returns when that node is first or gone. |
-# | `zk.retry(function, *arguments)` | It repeats the call until there is an answer, and returns that. |
+# | `wait_for_turn(zk, node)` | It takes a whole path, and waits until that node is first in line or is gone. |
+# | `zk.retry(function, *arguments)` | It repeats the call until there is an answer. It passes on errors such as `NoNodeError`. |
 # | `zk.exists(node)` | It returns `None` if the node is gone. |
 # | `zk.delete(node)` | It raises `NoNodeError` if the node is gone. |
 #

@@ -25,7 +25,7 @@ BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-c
 CHROMIUM = next((path for name in BROWSERS if (path := shutil.which(name))), None)
 FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]
-RUN_ALL = """async (only) => {
+RUN_ALL = """async () => {
   const app = window.jupyterapp; await app.started;
   let panel;
   for (;;) {
@@ -35,12 +35,8 @@ RUN_ALL = """async (only) => {
   }
   await panel.context.ready; await panel.sessionContext.ready;
   await panel.sessionContext.session.kernel.info;
-  const model = panel.content.model.sharedModel;
-  for (let i = model.cells.length - 1; only && i >= 0; i--) {
-    if (model.cells[i].cell_type === 'code' && !only.includes(model.cells[i].id)) model.deleteCell(i);
-  }
   await app.commands.execute('notebook:run-all-cells');
-  return model.cells.filter(cell => cell.cell_type === 'code').map(cell => cell.toJSON())
+  return panel.content.model.sharedModel.cells.filter(cell => cell.cell_type === 'code').map(cell => cell.toJSON())
     .map(cell => [cell.id, cell.execution_count, cell.outputs.filter(o => o.output_type === 'error').length]);
 }"""
 
@@ -124,10 +120,10 @@ def axe() -> Path:
 
 @pytest.fixture
 def write_notebook(page: Page, lab_url: str) -> Callable[..., None]:
-    """A function that writes a notebook of the given cells."""
-    def write(name: str, *cells: str) -> None:
+    """A function that writes a notebook of the given cells, each a text of code or a whole cell."""
+    def write(name: str, *cells: str | nbformat.NotebookNode) -> None:
         python3 = {"name": "python3", "display_name": "Python 3", "language": "python"}
-        made = [nbformat.v4.new_code_cell(cell) for cell in cells]
+        made = [nbformat.v4.new_code_cell(cell) if isinstance(cell, str) else cell for cell in cells]
         book = nbformat.v4.new_notebook(cells=made, metadata={"kernelspec": python3})
         page.request.get(f"{lab_url}/lab")
         cookies = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
@@ -143,12 +139,12 @@ def run_notebook(page: Page, lab_url: str) -> Callable[..., list[list]]:
 
     Returns:
         A function of the notebook's name, and of what is to be called before the cells run, that gives [cell id,
-        execution count, number of errors] for each code cell. With `only`, the code cells with other ids are removed.
+        execution count, number of errors] for each code cell.
     """
-    def run(name: str, before: Callable[[], object] | None = None, only: list[str] | None = None) -> list[list]:
+    def run(name: str, before: Callable[[], object] | None = None) -> list[list]:
         page.goto(f"{lab_url}/lab/workspaces/{Path(name).stem}-{free_port()}/tree/{name}?reset")
         page.wait_for_function("() => window.jupyterapp")
         if before:
             before()
-        return page.evaluate(RUN_ALL, only)
+        return page.evaluate(RUN_ALL)
     return run

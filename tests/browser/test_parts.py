@@ -1,5 +1,6 @@
 """One lesson of each part of sections 1 and 4 to 6 and their workshops, in the students' own notebooks in JupyterLab."""
 
+import nbformat
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
@@ -51,7 +52,7 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
                                   "04_fault_tolerance", "workshops/detectors", "workshops/balancing",
                                   "05_security", "workshops/tokens", "workshops/protocols_under_attack",
                                   "06_lab_zookeeper"])
-def test_predict_and_play_in_each_part(file, page, run_notebook):
+def test_predict_and_play_in_each_part(file, page, write_notebook, run_notebook):
     """Only these cells and those that they need are run, because strict nbval runs all."""
     source = read_source(NOTEBOOKS / "source" / f"{file}.py")
     needed = []
@@ -59,7 +60,11 @@ def test_predict_and_play_in_each_part(file, page, run_notebook):
         code = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
         wanted = [cell for cell in code if cell.name in (question_of(part)[0], "token-forge")]
         needed += [cell.name for cell in with_what_they_need(wanted, code)]
-    cells = run_notebook(notebook_place(source.path).as_posix(), only=needed)
+    place = notebook_place(source.path)
+    built = nbformat.read(NOTEBOOKS / place, as_version=4).cells
+    write_notebook(copy := place.with_stem(f"asks-{place.stem}").as_posix(),
+                   *(cell for cell in built if cell.cell_type != "code" or cell.id in needed))
+    cells = run_notebook(copy)
     assert len(cells) == len(needed) and all(count and not errors for _, count, errors in cells), cells
     for part in source.parts[1:]:
         cell, question = question_of(part)

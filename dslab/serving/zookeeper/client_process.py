@@ -11,6 +11,8 @@ import ctypes
 import hmac
 import json
 import logging
+import os
+import random
 import signal
 import socket
 import sys
@@ -80,7 +82,9 @@ def kazoo_client(dial: Callable[[], socket.socket], session: float) -> KazooClie
 def serve(function: Callable[..., Any], listener: socket.socket, password: str, settings: str) -> None:
     """Runs each job that comes. Between jobs the session stays open, as in a program that has more to do."""
     name, session, hours = json.loads(settings)
-    _prepare(hours)
+    _be_another_computer(hours, seed=password)
+    if sys.platform == "linux":  # a paused process can't notice that its parent has ended
+        ctypes.CDLL(None).prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG; the sandbox has done it, and refuses
     control, sending, asking = _accept(listener, password), threading.Lock(), threading.Lock()
     replies = control.makefile("rb")
 
@@ -107,12 +111,12 @@ def serve(function: Callable[..., Any], listener: socket.socket, password: str, 
             tell("raised", described(error, [function.__code__.co_filename] if hasattr(function, "__code__") else []))
 
 
-def _prepare(hours: int) -> None:
-    """Sets its clock back, as real clients share none. And a paused process can't notice that its parent has ended."""
+def _be_another_computer(hours: int, seed: str) -> None:
+    """Real clients share neither a clock nor their random numbers. In the grader, all would draw the same UUID."""
     seconds, nanoseconds = time.time, time.time_ns
     time.time, time.time_ns = lambda: seconds() - hours * _HOUR, lambda: nanoseconds() - hours * _HOUR * 10**9
-    if sys.platform == "linux":
-        ctypes.CDLL(None).prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG; the sandbox has done it, and refuses
+    random.seed(seed)
+    random._urandom = os.urandom = random.Random(seed[::-1]).randbytes  # type: ignore[attr-defined]
 
 
 def _accept(listener: socket.socket, password: str) -> socket.socket:

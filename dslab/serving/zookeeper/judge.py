@@ -42,7 +42,7 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
         name: the exercise's id.
         function: the student's `function(zk, job)`. Each client runs it in a process of its own.
         trials: some of "turns", "race", "crash" and "exception"; without any, all.
-        clients: how many, 3 to 6.
+        clients: the most that a trial uses, 3 to 6.
         minutes: expected time for the exercise.
 
     Raises:
@@ -128,6 +128,8 @@ def _show_printed(trial: Trial) -> None:
 def _failure(name: str, story: str, wrong: WrongError) -> CheckFailed:
     log = wrong.log
     question = wrong.question or _SLIPS.get(log.error if log else "", "What does this line expect, and what is there?")
+    if log and log.error == "TypeError" and "is not callable" in log.text:
+        question = "`retry` and `watch=` take a function, not its result. Does your code call one too early?"
     failed = CheckFailed("\n".join([
         folded(f"{name}: {story or 'The clients start.'}", f"  Expected:    {wrong.expected}",
                f"  Found:       {wrong.found}"),

@@ -121,7 +121,7 @@ class ZooKeeperLab:
             raise _StoppedError(str(error).replace("server", "function")) from None
         one.give_job(lines)
         self._wait_for(lambda: one.tap.replies or one.ready or one.ended, [one], FIRST_PATIENCE)
-        self._wait_for(lambda: one.ready or one.ended or one.tap.watches, [one], 2 * MOMENT)
+        self._wait_for(lambda: one.ready or one.ended or one.tap.watches, [one], MOMENT)
         self._breathe()
 
     def write(self, name: str) -> bool:
@@ -134,7 +134,7 @@ class ZooKeeperLab:
         count = len(one.writes)
         one.allow()
         self._wait_for(lambda: len(one.writes) > count, [one], PATIENCE)
-        self._wait_for(lambda: one.ready or one.ended, [one], 2 * MOMENT)
+        self._wait_for(lambda: one.ready or one.ended, [one], MOMENT)
         self._breathe()
         return any(write.stored for write in one.writes[count:])
 

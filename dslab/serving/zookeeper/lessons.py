@@ -20,7 +20,7 @@ def show_crashed_owner(predict: Prediction | None = None) -> None:
         lab.finish()
 
 
-def show_herd(predict: Prediction | None = None) -> None:
+def show_five_clients(predict: Prediction | None = None) -> None:
     """Five clients get the lock one after another, and all that wait watch /lock."""
     with ZooKeeperLab(predict=predict) as lab:
         for number in range(1, 6):

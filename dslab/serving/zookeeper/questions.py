@@ -20,16 +20,16 @@ CRASHED_OWNER = {
     "reveal": _AT_THE_END,
 }
 
-HERD = {
+WAKE_UPS = {
     "question": "c1 holds the lock, and four other clients watch /lock. Each of them will get the lock once. "
                 "How many wake-ups are there in total?",
     "options": [
-        ("once", "4, one for each waiting client.",
+        ("once", "4 wake-ups.",
          "ZooKeeper does not know who should be next. It wakes every client that watches the node.", "L4"),
-        ("sum", "10, fewer with each new owner.",
+        ("sum", "10 wake-ups.",
          "All waiting clients are woken each time: first 4, then 3, 2 and 1. One of them gets the lock, and the others "
          "set a new watch."),
-        ("square", "20, four for each of the five owners.",
+        ("square", "20 wake-ups.",
          "A watch fires only once. A client that has had the lock sets no new one, so it is not woken again."),
     ],
     "right": "sum",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import pairwise
 
 from dslab.services.zookeeper.packets import CREATES
 
@@ -13,6 +14,7 @@ from .trial import Trial, WrongError
 
 Script = Callable[[Trial, int], str]
 _LINES = 2
+_TOO_MANY, _QUIET = 4, 0.5  # requests, in so many seconds
 
 
 def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
@@ -20,7 +22,7 @@ def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
     first, *others = clients = trial.clients(count)
     trial.story = "The lock is free, and c1 asks for it."
     trial.takes_lock(first, lines)
-    trial.story = "c1 holds the lock, and other clients ask for it."
+    trial.story = "c1 holds the lock, and another client asks for it."
     for one in others:
         trial.queues(one, _LINES)
     return clients
@@ -51,21 +53,25 @@ def race(trial: Trial, size: int) -> str:
 
 
 def owner_crashes(trial: Trial, size: int) -> str:
-    """All owners but the last crash in the middle of their jobs."""
-    waiting = _line_up(trial, size)
-    trial.story = "The owner of the lock crashes, and its session ends."
-    while len(waiting) > 1:
-        waiting.remove(owner := trial.gets_turn(*waiting))
+    """All owners but the last crash during their jobs. Only one client waits at a time, so that no race decides."""
+    clients = trial.clients(size - 1)
+    trial.story = "The lock is free, and c1 asks for it."
+    trial.takes_lock(clients[0], _LINES)
+    for owner, waiting in pairwise(clients):
+        trial.story = f"{owner.name} holds the lock, and {waiting.name} asks for it."
+        trial.queues(waiting, _LINES)
         trial.writes(owner)
         trial.gets_turn(owner)
+        trial.story = f"{owner.name} crashes during its job, and its session ends. {waiting.name} is waiting."
         trial.crashes(owner)
+        trial.gets_turn(waiting)
     trial.all_finish()
     return "The owner crashed, and the next client got the lock."
 
 
 def job_fails(trial: Trial, size: int) -> str:
     """The owner's job raises an exception, and its program goes on."""
-    first, *_ = _line_up(trial, size)
+    first, _ = _line_up(trial, 2)
     trial.story = "c1's job raises an exception. c1 keeps running, so its session stays open."
     trial.questions["not deleted"] = "Which part of a `try` statement runs after an exception, too?"
     trial.job_fails(first)
@@ -73,8 +79,16 @@ def job_fails(trial: Trial, size: int) -> str:
     return "A job raised an exception, and the lock was freed all the same."
 
 
+def _sleeps(trial: Trial, client: Program) -> None:
+    """A client that has set its watch sends no more requests, apart from a rare one to be safe."""
+    enough = client.tap.replies + _TOO_MANY
+    if trial.wait(lambda: client.tap.replies >= enough, client, patience=_QUIET):
+        raise WrongError(f"{client.name} sleeps until its watch fires", f"{client.name} asks again and again",
+                         "Does your function really sleep, on an event that is not set yet?")
+
+
 def one_wakes(trial: Trial, size: int) -> str:
-    """Each waiting client watches the node before its own, and nothing else."""
+    """Each waiting client watches only the node before its own, and sleeps."""
     trial.questions["too early"] = unsorted = ("`get_children` returns the names in no particular order. "
                                                "How does your function find its place in the line?")
     clients = _line_up(trial, size)
@@ -93,6 +107,7 @@ def one_wakes(trial: Trial, size: int) -> str:
             herd = "How many clients are woken when the owner leaves? Which one has to be?"
             raise WrongError(expected, f"{one.name} watches {other}", herd if other in (LINE, nodes[0]) else
                              unsorted if other in nodes else "Does a node with this path exist?")
+    _sleeps(trial, clients[-1])
     trial.all_finish()
     return f"{size} clients got the lock in the order in which they came, and each watched only the one before it."
 
@@ -105,6 +120,9 @@ def waiter_crashes(trial: Trial, size: int) -> str:
     for one in reversed(between):
         trial.crashes(one)
         trial.give_a_moment(last)
+    in_front = {node.path for node in trial.lock_nodes()[:1]}
+    if trial.wait(lambda: last.tap.watches & in_front, last, patience=_QUIET):  # another check judges other watches
+        _sleeps(trial, last)
     trial.story = "A waiting client has crashed. Then the owner crashes too, and both sessions end."
     trial.crashes(first)
     trial.all_finish("A watch fires only once. Which node does your function watch after it was woken?")
@@ -134,10 +152,9 @@ _RETRY = "The connection can be lost during any request. Which of your requests 
 
 def _expect_lost_connections(trial: Trial) -> None:
     trial.questions |= {
-        "ConnectionLoss": _RETRY, "SessionExpiredError": "kazoo has opened a new session by now. " + _RETRY,
+        "ConnectionLoss": _RETRY, "SessionExpiredError": _RETRY,
         "NoNodeError": "The node can be gone before your `delete` arrives. Is that a problem for this client?",
         "not deleted": "A lost request to delete the node leaves the lock taken. Does your function repeat it?",
-        "gave up": "A lost connection is not a lost session. Can your function wait until it knows more?",
     }
 
 
@@ -223,7 +240,6 @@ def _is_paused(trial: Trial, size: int, meanwhile: Callable[[Trial], None], stor
         raise WrongError("the file refuses c1's late line", "the file accepts it between c2's lines, because it has "
                          + ("no ticket" if first.writes[-1].ticket is None else same),
                          "Which number from ZooKeeper is higher for each new owner?")
-    trial.questions["no node"] = "c1 has woken up and cleaned up. Whose node has it deleted?"
     trial.give_a_moment(first)
     first.tap.cut = False
     trial.returns(first)

@@ -41,6 +41,7 @@ class Tap:
         member: where it is connected; empty if nowhere.
         dials: how often the client has tried to connect.
         created: the zxid of each node that it has created.
+        deleted: whether it has deleted a node.
         watches: the paths of which it will be told.
         told, replies: how many notifications and replies it has got.
         dropped: a member has closed its connection.
@@ -54,7 +55,7 @@ class Tap:
         self.created: set[int] = set()
         self.watches: frozenset[str] = frozenset()
         self.dials = self.told = self.replies = self.heard_us = self._requests = 0
-        self.cut = self.dropped = self.holding = self._greeting = False
+        self.cut = self.deleted = self.dropped = self.holding = self._greeting = False
         self.trap: Trap | None = None
         self._open: dict[int, tuple[Request, int]] = {}  # each with the time at which it was sent
         self._doomed: int | None = None  # the request whose reply gets lost
@@ -203,4 +204,5 @@ class Tap:
         elif operation == "set":
             add("set", self.name, sent_us, path=path, data=request.data, version=fields.numbers("qqqqi")[-1])
         elif operation in ("delete", "close", "sync"):
+            self.deleted |= operation == "delete"
             add(operation, self.name, sent_us, path=path, session=self.session.session)

@@ -17,9 +17,8 @@ from .stage import LINE, LOCK, Stage
 
 PATIENCE = 2.0  # seconds of a client's own time, for each step that is its turn
 FIRST_PATIENCE = 8.0  # for loading the libraries
-MOMENT = 0.15  # in which a client that must not act gets its chance to
+MOMENT = 0.25  # in which a client that must not act gets its chance to
 SESSION = 100  # seconds
-_NO_NODE = "Which node makes a client the owner? Does it exist from before the first line until after the last?"
 
 
 @dataclass
@@ -172,8 +171,11 @@ class Trial:
                              self.questions.get(client.log.error, ""), client.log)
         if ended and len(client.writes) < len(client.lines) and client not in self._excused:
             found = f"{name} returns after {len(client.writes)} of its {len(client.lines)} lines"
-            raise WrongError(f"{name} does its whole job", found, self.questions.get("gave up") or
-                             "Does your function wait until the lock is free, and then do the job?")
+            question = ("It has created its node. Where does your function call the job, with brackets?"
+                        if client.tap.created else "Does your function wait until the lock is free?")
+            if client.tap.dials > 1:
+                question = "A lost connection is not a lost session. Can your function wait until it knows more?"
+            raise WrongError(f"{name} does its whole job", found, question)
         if client.ready and self._looked_at.get(client) != len(client.writes):
             self._looked_at[client] = len(client.writes)
             self._must_own(client)
@@ -187,11 +189,15 @@ class Trial:
         owners = [self.stage.owner(node) for node in self.lock_nodes()]
         if owners[:1] == [name]:
             return
+        if client.tap.created and name not in owners and not client.tap.deleted:
+            raise WrongError(f"{name}'s node stays while {name} works", "another client has deleted it",
+                             "Does a client that has not got the lock, or has lost it, still delete a node?")
         if name in owners or (owners and not self._in_line):
             raise WrongError(f"{name} waits, because another client holds the lock", f"{name} begins its job",
                              self.questions.get("too early") or "How does your function know that the lock is its own?")
         raise WrongError(f"{name} has {'a node below ' + LINE if self._in_line else 'created ' + LOCK} while it works",
-                         f"{name} works without such a node", self.questions.get("no node") or _NO_NODE)
+                         f"{name} works without such a node",
+                         "Which node makes a client the owner? Does it exist until after the last line?")
 
     def _wrong_lines(self, client: Program, found: str) -> NoReturn:
         raise WrongError(f"{client.name} writes each of its lines once, in order", f"{client.name} {found}",

@@ -12,11 +12,12 @@ FAILS = {
     "zk-lock": {
         "ordinary-node": "crash hidden", "looks-first": "turns", "no-finally": "exception",
         "never-deletes": "turns crash exception hidden", "waits-once": "turns crash exception hidden",
-        "gives-up": "turns crash exception hidden",
+        "gives-up": "turns crash exception hidden", "deletes-in-the-loop": "turns crash exception hidden",
     },
     "zk-queue": {
         "watches-first": "watches", "always-waits": "missed", "looks-once": "crash hidden", "watches-parent": "watches",
         "asks-again": "watches", "ordinary-node": "crash hidden", "unsorted": "watches crash missed hidden",
+        "one-event": "crash hidden", "ignores-its-watch": "watches crash hidden",
     },
     "zk-lock-service": {
         "creates-again": "requests", "trusts-the-connection": "session pause hidden", "no-ticket": "pause hidden",

@@ -140,8 +140,8 @@ def test_an_open_question_shows_nothing_of_what_follows(shown):
 
 
 def test_five_clients_are_woken_ten_times(shown):
-    lessons.show_herd()
-    assert shown[0].drawing.captions[-1].reason.endswith("woken a client 10 times.")
+    lessons.show_five_clients()
+    assert shown[0].drawing.captions[-1].reason.endswith("caused 10 wake-ups.")
 
 
 def test_the_herd_is_counted_as_the_formula_says(capsys):
@@ -194,7 +194,7 @@ def test_the_buttons_of_the_playground_bring_their_faults():
 
 def test_each_misconception_is_met_and_each_mutant_has_its_points():
     codes = {cell.keys.get("catalogue") for cell in SOURCE.tagged("mutant")}
-    for asked in (questions.CRASHED_OWNER, questions.HERD, questions.TWO_SERVERS):
+    for asked in (questions.CRASHED_OWNER, questions.WAKE_UPS, questions.TWO_SERVERS):
         codes |= {option[3] for option in asked["options"] if len(option) > 3}
     assert {f"L{number}" for number in range(1, 6)} <= codes
     assert sum("mutant" in name for name in answers()) == sum(map(len, FAILS.values()))
@@ -225,7 +225,7 @@ def test_no_points_come_from_the_standin(monkeypatch):
 
 
 @pytest.mark.needs("zookeeper")
-def test_in_the_grader_a_client_reaches_zookeeper_through_the_check_alone(monkeypatch):
+def test_in_the_grader_a_client_reaches_only_zookeeper_and_has_its_own_random_numbers(monkeypatch):
     if missing := [layer for layer in sandbox.probe() if not layer.works]:
         pytest.skip(f"{missing[0].name}: {missing[0].why}")
     monkeypatch.delenv("DSLAB_ZOOKEEPER")
@@ -237,17 +237,19 @@ def test_in_the_grader_a_client_reaches_zookeeper_through_the_check_alone(monkey
         with ZooKeeperLab(chart=False) as lab:
             port = lab.stage.ensemble.ports["z1"]
             lab.connect("c2").create("/port", b"%d" % port)
-            lab.start("c1", session.names["reaches"], lines=1, session=SECONDS)
+            for name in "c1", "c3":
+                lab.start(name, session.names["reaches"], lines=1, session=SECONDS)
             lab.finish()
             lines = lab.stage.file.lines()
     finally:
         session.end()
         session.names.pop("reaches", None)
-    assert lines == ["c1: PermissionError"]
+    (_, first, one_id), (_, second, other_id) = map(str.split, lines)
+    assert first == second == "PermissionError" and one_id != other_id
 
 
 REACHES = """
-import socket
+import socket, uuid
 
 def reaches(zk, job):
     zk.sync("/port")
@@ -256,5 +258,5 @@ def reaches(zk, job):
         socket.socket().connect(("127.0.0.1", port))
         job.write("connected")
     except OSError as error:
-        job.write(type(error).__name__)
+        job.write(f"{type(error).__name__} {uuid.uuid4()}")
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 
 from dslab.view.svg import INK, INK2, LINE
 
@@ -49,7 +50,8 @@ def draw_ensemble(recording: Recording, width: float, asking: bool) -> Drawing:
     if not recording.moments:
         return Drawing(height, marks, [Caption("Three servers", recording.note)], recording.note)
     said, until = captions(recording), recording.until
-    table = [("time", "what happened"), *((duration(one.at), f"{one.headline}. {one.reason}") for one in said[1:])]
+    news = [one for before, one in pairwise(said) if one[:2] != before[:2] or one.chips == before.chips]
+    table = [("time", "what happened"), *((duration(one.at), f"{one.headline}. {one.reason}") for one in news)]
     return Drawing(height, marks, said, f"{recording.system}. {state_in_words(moments[-1])}", table, until,
                    until if asking else None, [one.at for one in said], seconds=max(4, until / 1000))
 

@@ -131,6 +131,8 @@ def _read(trace: Trace) -> Recording:
                                    _ms(1000 * int(state.timeout_ms)), _ms(state.heard_us), watches, bool(state.working))
         elif name:
             delay_ms = _ms(1000 * int(state.delay_ms))
+            if state.role == "leader" and name in servers and servers[name].role != "leader":  # timeouts start anew
+                clients = {key: one._replace(heard_ms=_ms(event.time_us)) for key, one in clients.items()}
             servers[name] = Server(name, state.status, _text(state.role), int(state.zxid), delay_ms)
         at = max(_ms(event.time_us), at + _GAP * (event.kind not in ("start", "vanish")), 0)
         at = moments[-1].at if event.kind == "vanish" else at
@@ -139,7 +141,7 @@ def _read(trace: Trace) -> Recording:
                    for key, value in (event.detail or {}).items() if isinstance(value, list | bool)}
         moments.append(Moment(at, _text(event.kind), name, detail, tuple(servers.values()), tuple(clients.values()),
                               znodes, len(written)))
-    if not {ZNODES, FILE} < set(trace.servers) or not moments or any(one.written > len(written) for one in moments):
+    if not {ZNODES, FILE} < set(trace.servers) or len(moments) < 2 or any(one.written > len(written) for one in moments):
         raise ValueError(trace.system)
     lines = tuple(Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
                   for client, text, ticket, stored in written)

@@ -38,7 +38,7 @@ def draw_sessions(now: Moment, at: float, left: float, top: float, width: float,
 
 
 def _client(now: Moment, one: Client, at: float, x: float, y: float, beside: bool) -> Iterator[str]:
-    """Only a leader ends sessions, and a new one starts their timeouts anew. So what is left is an estimate."""
+    """Only a leader ends sessions. It does not tell what is left of one, so that is an estimate."""
     left_ms = one.timeout_ms - (at - one.heard_ms) * bool(one.is_silent and now.leader)
     share = max(0, min(1, left_ms / max(1, one.timeout_ms))) * (one.session == "open")
     yield circle(x, y, _RING, "none", LINE, 3) + _arc(x, y, share) + client(x, y, one.name) + (

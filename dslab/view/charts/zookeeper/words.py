@@ -30,7 +30,7 @@ def _code(text: object) -> str:
 def captions(recording: Recording) -> list[Caption]:
     """A client that asks the same thing again and again gets one caption for it."""
     moments, woken = recording.moments, 0
-    found = [Caption("The servers are running", "No client is connected yet.")]
+    found: list[Caption] = []
     last_said: dict[str, Said] = {}
     mixed = next(_mixed(recording.lines), len(recording.lines))
     has_jobs = any(client.working for one in moments for client in one.clients)
@@ -38,6 +38,7 @@ def captions(recording: Recording) -> list[Caption]:
         woken += now.kind == "told"
         said = _ending(recording.lines, mixed, woken) if now.kind == "end" else (
             _of_server(before, now) or _of_session(now) or _of_nodes(now, woken) or _of_job(now, recording.lines))
+        said = said if found else ("The servers are running", "No client is connected yet.")
         repeated = now.kind in ("taken", "read") and last_said.get(now.node) == said
         chips = [Chip("One client at work", sum(one.working for one in now.clients) < 2),
                  Chip("Jobs don't mix", now.written <= mixed)] * has_jobs
@@ -64,7 +65,7 @@ def _ending(lines: Sequence[Line], mixed: int, told: int) -> Said:
     facts = [f"The file has {count(stored, 'line')}{', and those of two jobs are mixed' * (mixed < len(lines))}."
              if lines else "",
              f"It has refused {count(refused, 'line')}." if refused else "",
-             f"Watches have woken a client {count(told, 'time')}." if told else ""]
+             f"Watches have caused {count(told, 'wake-up')}." if told else ""]
     return ("The run has ended", " ".join(filter(None, facts))) if lines else None
 
 
@@ -134,7 +135,7 @@ def _of_nodes(now: Moment, told: int) -> Said:
             return f"{name} watches {path}", "ZooKeeper will tell it of the next change, once."
         case "told":
             what = _TOLD.get(str(now.detail.get("what")), "has changed")
-            return f"{name} is told that {path} {what}", f"Watches have woken a client {count(told, 'time')}."
+            return f"{name} is told that {path} {what}", f"This is wake-up number {told}."
         case "hold":
             return f"{name}'s request for {path} is slow", "It has not reached ZooKeeper yet."
         case "lose":
