@@ -704,7 +704,7 @@ with ZooKeeperLab(chart=False) as lab:
 # | `job.name` | No other client has this name. |
 # | `job.write(line, ticket)` | It writes one line, or returns `False` if the file has seen a higher ticket. |
 # | `wait_for_turn(zk, node)` | It takes a whole path, and waits until that node is first in line or is gone. |
-# | `zk.retry(function, *arguments)` | It repeats the call until there is an answer. It passes on errors such as `NoNodeError`. |
+# | `zk.retry(function, *arguments)` | It repeats the call until there is an answer, which may be `NoNodeError`. |
 # | `zk.exists(node)` | It returns `None` if the node is gone. |
 # | `zk.delete(node)` | It raises `NoNodeError` if the node is gone. |
 #

@@ -1,4 +1,4 @@
-"""One lesson of each part of sections 1 and 4 to 6 and their workshops, in the students' own notebooks in JupyterLab."""
+"""One lesson of each part of sections 1 and 4 to 6 and their workshops, in the students' own cells in JupyterLab."""
 
 import nbformat
 import pytest

@@ -22,7 +22,7 @@ LABS = {"zookeeper": locks}
 
 
 def problems_of(lab, names: list[str], folder: Path, workers: int) -> Iterator[str]:
-    answers = lab.answers()
+    answers, phrases = lab.answers(), {cell.name: cell.keys["property"] for cell in lab.SOURCE.tagged("mutant")}
     (folder / "assignment.ipynb").write_text(json.dumps(instructor_notebook(lab.SOURCE)), "utf-8")
     (folder / "in").mkdir()
     for number, name in enumerate(names):
@@ -41,9 +41,12 @@ def problems_of(lab, names: list[str], folder: Path, workers: int) -> Iterator[s
         exercise, _, fails = answers[name := result["name"].rpartition("-")[0]]
         checks = [one for one in result["checks"] if one["exercise"] == exercise]
         failed = " ".join(one["id"].removeprefix(f"{exercise}-") for one in checks if not one["points"])
+        told = next((one.get("message", "") for one in checks if not one["points"]), "")
         print(f"{name}: {result['points']} of {sum(one['max_points'] for one in checks)}; fails {failed or 'nothing'}")
         if failed != fails or result["flags"]:
             yield f"{name} must fail {fails or 'nothing'}: {checks} {result['flags']}"
+        elif phrases.get(name, "") not in " ".join(told.split()):
+            yield f"{name} must be told {phrases[name]!r}: {checks}"
         elif first.setdefault(name, checks) != checks:
             yield f"{name} has two reports: {first[name]} and {checks}"
 

@@ -45,7 +45,7 @@ def draw_ensemble(recording: Recording, width: float, asking: bool) -> Drawing:
 
     is_real = recording.system.startswith("ZooKeeper")
     marks = [line(left, 0, left, height, LINE) if beside else line(0, split, width, split, LINE),
-             note(width - 12, height - 9, recording.system, INK2 if is_real else INK, not is_real, "end"),
+             note(width - 32, height - 9, recording.system, INK2 if is_real else INK, not is_real, "end"),
              frames((at, picture(now, at)) for at, now in _times(moments, recording.until))]
     if not recording.moments:
         return Drawing(height, marks, [Caption("Three servers", recording.note)], recording.note)

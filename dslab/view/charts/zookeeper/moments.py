@@ -141,7 +141,8 @@ def _read(trace: Trace) -> Recording:
                    for key, value in (event.detail or {}).items() if isinstance(value, list | bool)}
         moments.append(Moment(at, _text(event.kind), name, detail, tuple(servers.values()), tuple(clients.values()),
                               znodes, len(written)))
-    if not {ZNODES, FILE} < set(trace.servers) or len(moments) < 2 or any(one.written > len(written) for one in moments):
+    is_whole = len(moments) > 1 and all(one.written <= len(written) for one in moments)
+    if not (is_whole and {ZNODES, FILE} < set(trace.servers)):
         raise ValueError(trace.system)
     lines = tuple(Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
                   for client, text, ticket, stored in written)
