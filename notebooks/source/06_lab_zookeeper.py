@@ -58,8 +58,8 @@ with ZooKeeperLab(chart=False) as lab:
     c1.create("/leader", b"c1", ephemeral=True)
     try:
         c2.create("/leader", b"c2", ephemeral=True)
-    except NodeExistsError:
-        print("c2 is too late.")
+    except NodeExistsError as error:
+        print("c2 is too late:", repr(error))
     c1.stop()  # closes c1's session
     c2.create("/leader", b"c2", ephemeral=True)
     print("The leader is now", c2.get("/leader")[0].decode())  # get returns (bytes, facts about the node)

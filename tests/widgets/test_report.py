@@ -8,6 +8,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from dslab import CheckFailed, Lab, verify
 from dslab.protocols import echo
 from dslab.widgets import report
+from dslab.widgets.shell import notebook_shell
 
 
 class Events:
@@ -79,7 +80,7 @@ def test_nothing_opens_without_a_kernel(monkeypatch):
     monkeypatch.setattr("IPython.core.getipython.get_ipython", lambda: None)
     with pytest.raises(CheckFailed):
         check(lambda command: None)
-    assert report.notebook_shell() is None
+    assert notebook_shell() is None
 
 
 def test_ipython_shows_only_the_text(capsys):

@@ -88,6 +88,7 @@ class Program:
         """SIGKILL."""
         if self.fault != "crashed":
             self.fault, self.ready = "crashed", False
+            self._each_process(psutil.Process.kill)  # first, or it would notice its closed connection and clean up
             self._background.call(self._task.cancel)
             self.log = self.log._replace(printed=self._server.stop().printed)
 

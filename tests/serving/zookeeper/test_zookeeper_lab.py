@@ -218,6 +218,15 @@ def test_an_odd_answer_is_told_what_happened(body, words):
         dslab.judge_lock("lock", defined(f"def f(zk, job):\n    {body}")["f"], "crash")
 
 
+def test_a_crashed_owner_gets_no_chance_to_clean_up():
+    lock = defined(answers()["zk-lock-mutant-ordinary-node"][1])["with_lock"]
+    with ZooKeeperLab(chart=False) as lab:
+        lab.start("c1", lock)
+        lab.write("c1")
+        lab.crash("c1")
+        assert [node.path for node in lab.stage.nodes()] == ["/lock"]
+
+
 def test_no_points_come_from_the_standin(monkeypatch):
     monkeypatch.setenv("DSLAB_GRADING", "1")
     with pytest.raises(MachineError, match="switched off"):
