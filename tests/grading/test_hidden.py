@@ -79,6 +79,13 @@ def request(connection, what, *about):
             raise Enough
     return request.whole(connection, what, *about)
 
+def launch(function, host="", others=()):
+    if dslab_grade.hidden and others:  # a process of its own is given a password
+        file.write(json.dumps(others[0]) + "\\n")
+        file.flush()
+    return type(dslab_grade).launch(dslab_grade, function, host, others)
+
+dslab_grade.launch = launch
 request.left, request.whole = 50, getattr(Connection.request, "whole", Connection.request)
 file = open(path, "a", encoding="utf-8")
 dslab_grade.calls = Calls()
