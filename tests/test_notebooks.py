@@ -115,6 +115,9 @@ def test_the_committed_notebook_is_its_source_built_and_proved(name, capfd):
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("name", NAMES)
 def test_no_reply_to_a_wrong_answer_shows_an_internal_name_or_a_garbled_value(name):
+    read = read_source(SOURCES[NAMES.index(name)])
+    if not proofs.judged_mutants(read):
+        pytest.skip(f"{', '.join(set(proofs.unprovable(read).values()))} is not installed")
     replies = [message_of(one) for _, ran in checked(name)[1] for one in ran.outcomes.values() if one.ename]
     assert replies and [reply for reply in replies if prose.reply_faults(reply)] == []
 

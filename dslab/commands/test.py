@@ -11,11 +11,13 @@ import tempfile
 import time
 import xml.etree.ElementTree as ElementTree
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from dslab.commands.components import find, why_missing
 from dslab.commands.environment import ROOT, say
+from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
 JS_TESTS = ROOT / "tests" / "js"
 NO_TESTS_COLLECTED = 5  # pytest's exit status
@@ -162,6 +164,9 @@ def test(extra: Sequence[str], strict: bool) -> int:
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter
     steps = [lambda: pytest("pytest", list(extra), strict)]
     if not extra:
+        for name in PRODUCTS:  # now, or a notebook would fetch it when other tests have been left out for its sake
+            with suppress(NotInstalledError):
+                provide(name)
         steps = [
             lambda: tool("ruff", "ruff", "check", "--output-format=concise", "."),
             lambda: tool("mypy", "mypy"),

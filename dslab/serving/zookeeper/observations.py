@@ -6,7 +6,7 @@ import threading
 import time
 from typing import Any, NamedTuple
 
-MOST = 3000  # later ones are left out of the trace
+MOST = 3000
 _LONGEST_TEXT = 80
 
 
@@ -41,9 +41,16 @@ class Observations:
         """Notes something that happens now, or at `time_us`. A node's `data` becomes text."""
         if "data" in detail:
             detail["data"] = as_text(detail["data"])
-        if len(self._all) < MOST or kind == "end":
+        if not self.is_full or kind == "end":
             self._all.append(Observation(time_us or now_us(), kind, node, detail))
+            if len(self._all) == MOST:
+                self._all.append(Observation(now_us(), "full", "", {}))
         self.changed.set()
+
+    @property
+    def is_full(self) -> bool:
+        """Whether later ones are left out."""
+        return len(self._all) >= MOST
 
     def in_order(self) -> list[Observation]:
         """All so far."""

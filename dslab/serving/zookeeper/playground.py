@@ -73,7 +73,7 @@ class Playground(EnsembleChart):
         for number in range(1, CLIENTS + 1):
             self._launch(stage, f"c{number}")
         end, step = time.monotonic() + SECONDS, 0.0
-        while time.monotonic() < end:
+        while time.monotonic() < end and not stage.seen.is_full:
             if time.monotonic() > step:
                 step = time.monotonic() + _STEP
                 for one in [one for one in stage.programs.values() if not one.fault]:

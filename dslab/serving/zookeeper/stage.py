@@ -35,7 +35,7 @@ class Stage:
     """Its methods are for one thread.
 
     Args:
-        show: gets the trace so far, four times a second, in another thread.
+        show: gets the trace so far, up to four times a second, in another thread.
 
     Attributes:
         programs: the clients that are processes. taps: the wires of all clients.
@@ -45,7 +45,7 @@ class Stage:
         self.ensemble, self._show, self.seen = ensemble, show, Observations()
         self.programs: dict[str, Program] = {}
         self.taps: dict[str, Tap] = {}
-        self._shown_us = 0
+        self._next_us = 0
         self._final: Trace | None = None
         with ExitStack() as stack:
             self.file = stack.enter_context(closing(SharedFile()))
@@ -71,9 +71,10 @@ class Stage:
                     program.crash()
 
     def _show_now_and_then(self) -> None:
-        if self._show and now_us() > self._shown_us + _EVERY_US:
+        """A long run takes longer to draw, and is shown less often, so that the wires keep most of the processor."""
+        if self._show and (begin_us := now_us()) > self._next_us:
             self._show(self.trace())
-            self._shown_us = now_us()
+            self._next_us = now_us() + max(_EVERY_US, 2 * (now_us() - begin_us))
 
     # ---- clients
 

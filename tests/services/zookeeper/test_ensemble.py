@@ -14,9 +14,11 @@ import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.protocol.states import ZnodeStat
+from kazoo.security import make_digest_acl
 
 import dslab.services
 from dslab.services.zookeeper import ServiceError, standin, zookeeper
+from dslab.services.zookeeper.inspector import Inspector
 
 SECONDS = 60
 QUIET = logging.Logger("kazoo", logging.CRITICAL + 1)
@@ -141,6 +143,17 @@ def test_members_listen_on_the_loopback_only(real):
     listening = [one.laddr.ip for process in psutil.Process().children(recursive=True) if "java" in process.name()
                  for one in process.net_connections() if one.status == "LISTEN"]
     assert len(listening) >= 7 and set(listening) == {"127.0.0.1"}
+
+
+@pytest.mark.needs("zookeeper")
+def test_no_access_list_hides_a_node_from_the_course(real, connect):
+    zk = connect(real.hosts)
+    zk.create("/hidden/below", makepath=True)
+    zk.set_acls("/hidden", [make_digest_acl("somebody", "else", all=True)])
+    with contextlib.closing(Inspector(real, real.leader(), SECONDS)) as inspector:
+        assert [one.path for one in inspector.tree(9, "/hidden")] == ["/hidden/below"]
+        inspector.delete_all()
+        assert inspector.tree(1) == []
 
 
 # ---- the same random requests to both

@@ -17,7 +17,7 @@ from dslab import CheckFailed, DslabError, Prediction, Trace, ZooKeeperLab, show
 from dslab.grading import sandbox
 from dslab.grading.session import Session
 from dslab.services.confined import MachineError
-from dslab.serving.zookeeper import herd, lessons, questions, recipes
+from dslab.serving.zookeeper import herd, lessons, observations, questions, recipes
 from dslab.serving.zookeeper import lab as lab_module
 from dslab.serving.zookeeper.playground import play_with
 from dslab.view.charts.drawing import still
@@ -148,6 +148,15 @@ def test_the_herd_is_counted_as_the_formula_says(capsys):
     herd.count_wake_ups(12)
     said = capsys.readouterr().out.splitlines()
     assert "stand-in, not ZooKeeper" in said[0] and [int(line.split()[-1]) for line in said[-2:]] == [12 * 11 // 2, 11]
+
+
+def test_a_recording_that_is_full_says_so(monkeypatch, shown):
+    monkeypatch.setattr(observations, "MOST", 20)
+    with ZooKeeperLab() as lab:
+        zk = lab.connect("c1")
+        for _ in range(50):
+            zk.create("/n-", sequence=True)
+    assert len(lab.trace) < 30 and shown[0].drawing.captions[-1].headline == "The recording is full"
 
 
 def test_a_mistake_in_a_lab_is_told_in_a_sentence():

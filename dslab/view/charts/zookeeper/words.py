@@ -136,6 +136,8 @@ def _of_nodes(now: Moment, told: int) -> Said:
         case "told":
             what = _TOLD.get(str(now.detail.get("what")), "has changed")
             return f"{name} is told that {path} {what}", f"This is wake-up number {told}."
+        case "full":
+            return "The recording is full", "Later events are not shown."
         case "hold":
             return f"{name}'s request for {path} is slow", "It has not reached ZooKeeper yet."
         case "lose":
