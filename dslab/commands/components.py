@@ -101,20 +101,13 @@ PARTS = {
         places=tuple(f"{folder}/haproxy" for folder in OFTEN_NOT_ON_PATH),
     ),
     "zookeeper": Part((), "the lab on coordination, and grading its exercises", how_to_fetch("zookeeper")),
-    "kafka": Part(
-        ("kafka-server-start", "kafka-server-start.sh"),
-        "the streaming labs",
-        "kafka.apache.org: unpack it and set KAFKA_HOME",
-    ),
+    "kafka": Part((), "real brokers for your own programs", how_to_fetch("kafka")),
     "etcd": Part(
         ("etcd",),
         "a real Raft cluster in the consensus notebook",
         "etcd.io; from Debian 12 and Ubuntu 24.04 on: etcd-server",
         oldest=(3, 4),
     ),
-}
-JARS = {
-    "kafka": (Path(os.environ.get("KAFKA_HOME", "/opt/kafka"), "libs"), "kafka_2*.jar"),
 }
 SHARED_DATA = ROOT.parent / "shared" / "data"
 
@@ -142,17 +135,6 @@ def ask_version(program: Path, argument: str, **variables: str) -> str | None:
         r"(\d+(?:\.\d+)+)", said
     )
     return number[1] if answer.returncode == 0 and number else None
-
-
-def find_jar(name: str) -> Found | None:
-    """A Java part by its library file; the version stands in the file's name."""
-    folder, pattern = JARS[name]
-    for jar in sorted(folder.glob(pattern)) if folder.is_dir() else ():
-        number = re.search(r"\d+(\.\d+)+(?=\.jar)", jar.resolve().name)
-        if find("java").path is None:
-            return Found(None, why_not=f"{jar} is there, but no java to run it")
-        return Found(jar, number.group() if number else "unknown")
-    return None
 
 
 def interpreters() -> Iterator[Path]:
@@ -223,16 +205,14 @@ def find(name: str) -> Found:
         places = [named]
     for place in places:
         if place and Path(place).is_file():
-            if name in JARS or not part.ask:
+            if not part.ask:
                 return Found(Path(place), "unknown")
             version = ask_version(Path(place), part.ask)
             if version and tuple(map(int, version.split("."))) < part.oldest:
                 oldest = ".".join(map(str, part.oldest))
                 return Found(None, why_not=f"{name} {version} is too old, {oldest} or newer is needed")
             return Found(Path(place), version) if version else Found(None, why_not=f"{place} does not start")
-    return (name in JARS and find_jar(name)) or Found(
-        None, why_not=f"no {' or '.join(part.programs) if len(part.programs) < 5 else name} on PATH"
-    )
+    return Found(None, why_not=f"no {' or '.join(part.programs) if len(part.programs) < 5 else name} on PATH")
 
 
 def why_missing(name: str) -> str | None:

@@ -12,7 +12,7 @@ from dslab.check.grading_mode import GRADING
 _KEPT = (
     "PATH", "HOME", "USERPROFILE", "SYSTEMROOT", "COMSPEC", "APPDATA", "LOCALAPPDATA",
     "TMPDIR", "TEMP", "TMP", "LD_LIBRARY_PATH", "DSLAB_HAPROXY", "DSLAB_BROWSER",
-    "JAVA_HOME", "DSLAB_JAVA", "DSLAB_JARS", "DSLAB_ZOOKEEPER", "ZOOKEEPER_HOME",
+    "JAVA_HOME", "DSLAB_JAVA", "DSLAB_JARS", "DSLAB_ZOOKEEPER", "ZOOKEEPER_HOME", "DSLAB_KAFKA", "KAFKA_HOME",
 )  # fmt: skip
 
 # A PNG without the library's version in it, an SVG whose ids do not change from run to run.

@@ -20,7 +20,7 @@ from jupyter_client.manager import KernelManager
 
 VICTIMS = ("launcher", "kernel", "members", "keeper")
 SECONDS = 120
-# Each leaves `stack` open, with a paused member and a paused client.
+# Each leaves `stack` open, with a paused member. The lab has a paused client, too.
 STARTS = {"zookeeper": """
 import contextlib, dslab
 from dslab.serving.zookeeper import recipes
@@ -29,6 +29,11 @@ lab = stack.enter_context(dslab.ZooKeeperLab(chart=False))
 lab.start("c1", recipes.simple_lock)
 lab.pause("c1")
 lab.pause(lab.followers()[0])
+""", "kafka": """
+import contextlib
+from dslab.services.kafka import kafka
+stack = contextlib.ExitStack()
+stack.enter_context(kafka(3)).pause("b1")
 """}
 
 

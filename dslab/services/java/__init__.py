@@ -1,1 +1,1 @@
-"""Finds Java and the jars of real systems, and fetches what is missing. It loads without any other package."""
+"""Finds Java and the jars of real systems, and fetches what is missing. Finding needs no other package."""

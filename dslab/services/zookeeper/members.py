@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple, Protocol
 
+from dslab.services import cluster
+
 TICK_MS = 250  # sessions end at a multiple of this
 SILENCE_SECONDS = 5  # after which leader and follower give each other up
 SHORTEST_SESSION, LONGEST_SESSION = 1, 120  # seconds
@@ -26,20 +28,11 @@ class Status(NamedTuple):
         return self.zxid >> 32
 
 
-class Members(Protocol):
+class Members(cluster.Members, Protocol):
     """See `Ensemble` for what each call does."""
 
-    ports: dict[str, int]
-
-    def start(self, member: str) -> None: ...
-    def crash(self, member: str) -> None: ...
-    def pause(self, member: str) -> None: ...
-    def resume(self, member: str) -> None: ...
     def delay(self, member: str, seconds: float) -> None: ...
     def status(self, member: str) -> Status: ...
 
     def sessions(self, leader: str) -> set[int] | None:
         """The sessions that live; None if the leader does not tell."""
-
-    def last_words(self, member: str) -> str | None:
-        """What a member printed last, if it has ended by itself."""

@@ -7,16 +7,13 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import os
 import re
-import signal
 import socket
 from contextlib import ExitStack, closing, suppress
 
-from dslab.live.keeper import Keeper
 from dslab.services.background import Background
-from dslab.services.java import runtime
 from dslab.services.java.installed import Installed
+from dslab.services.java.processes import JavaProcesses
 from dslab.services.ports import HOST, Ports
 
 from .links import Links
@@ -42,8 +39,8 @@ _SETTINGS = {
 }
 
 
-class Processes:
-    """Configures the members in a private folder. `stack` gets all that has to be closed.
+class Processes(JavaProcesses):
+    """Configures the members.
 
     Args:
         administrator: "name:password" of a client for which no access list counts.
@@ -54,35 +51,17 @@ class Processes:
         self.ports, quorum, election = ({name: next(numbers) for name in names} for _ in range(3))
         self._background = stack.enter_context(closing(Background()))
         self._links = Links(self._background, quorum)
-        self._keeper = Keeper(without=runtime.SETTINGS)
-        stack.callback(self._keeper.stop)
+        super().__init__(stack, installed, _MAIN, heap_mb=64)
         digest = base64.b64encode(hashlib.sha1(administrator.encode()).digest()).decode()
-        self._command = [
-            str(installed.java.path), "-Xmx64m", "-Xms16m", *runtime.SMALL, "-Djava.io.tmpdir=.",
-            "-Djava.net.preferIPv4Stack=true", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-            "-cp", os.pathsep.join(map(str, installed.class_path)), _MAIN,
-        ]  # fmt: skip
         for number, name in enumerate(names, 1):
             peers = {f"server.{k}": f"{HOST}:{self._links.ports.get((name, peer), quorum[peer])}:{election[peer]}"
                      for k, peer in enumerate(names, 1)}
-            own = {"dataDir": f"./{name}", "clientPort": self.ports[name],
-                   "DigestAuthenticationProvider.superDigest": f"{administrator.partition(':')[0]}:{digest}"}
-            folder = self._keeper.folder / name
-            folder.mkdir()
-            (folder / "myid").write_text(f"{number}\n")
-            (folder / "zoo.cfg").write_text("".join(f"{k}={v}\n" for k, v in (_SETTINGS | own | peers).items()))
-
-    def start(self, member: str) -> None:
-        self._keeper.start(member, [*self._command, f"./{member}/zoo.cfg"])
-
-    def crash(self, member: str) -> None:
-        self._keeper.signal(member, signal.SIGKILL)
-
-    def pause(self, member: str) -> None:
-        self._keeper.signal(member, signal.SIGSTOP)
-
-    def resume(self, member: str) -> None:
-        self._keeper.signal(member, signal.SIGCONT)
+            self.configure(name, _SETTINGS | peers | {
+                "dataDir": f"./{name}", "clientPort": self.ports[name],
+                "DigestAuthenticationProvider.superDigest": f"{administrator.partition(':')[0]}:{digest}",
+            })
+            (self._keeper.folder / name).mkdir()
+            (self._keeper.folder / name / "myid").write_text(f"{number}\n")
 
     def delay(self, member: str, seconds: float) -> None:
         self._background.call(self._links.delay, member, seconds)
@@ -96,9 +75,6 @@ class Processes:
         if not whole or "Session Sets" not in tracked:  # only a leader keeps track of sessions
             return None
         return {int(one, 16) for one in re.findall(r"0x[0-9a-f]+", tracked)}
-
-    def last_words(self, member: str) -> str | None:
-        return None if self._keeper.alive(member) else self._keeper.output(member)[-300:]
 
     def _ask(self, member: str, word: bytes) -> str:
         """The answer to a four-letter command, or as much of it as came."""

@@ -1,0 +1,137 @@
+"""What ZooKeeper and Kafka have in common: members with names, which can crash, pause and come back."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import Protocol, TypeVar
+
+from dslab.live.keeper import ServiceError
+
+from .ports import HOST
+
+T = TypeVar("T")
+START_SECONDS = 120  # a busy machine may need so long until a leader is there
+
+
+class Members(Protocol):
+    """Processes, or a model of them. `ports` has where each takes clients."""
+
+    ports: dict[str, int]
+
+    def start(self, member: str) -> None: ...
+    def crash(self, member: str) -> None: ...
+    def pause(self, member: str) -> None: ...
+    def resume(self, member: str) -> None: ...
+
+    def last_words(self, member: str) -> str | None:
+        """What a member printed last, if it has ended by itself."""
+
+
+class Cluster:
+    """Starts all members.
+
+    Attributes:
+        title: what it is, as in "ZooKeeper 3.9.6".
+        members: their names.
+        ports: where each takes clients.
+    """
+
+    def __init__(self, title: str, members: Members) -> None:
+        self.title, self._processes, self.ports = title, members, members.ports
+        self.members = list(self.ports)
+        self._faults = dict.fromkeys(self.members, "down")  # or "paused", or "" while it runs
+        for member in self.members:
+            self._start(member)
+
+    def address(self, member: str) -> str:
+        """The address of one member."""
+        return f"{HOST}:{self.ports[self._known(member)]}"
+
+    @property
+    def running(self) -> list[str]:
+        """The members that are neither down nor paused."""
+        return [member for member, fault in self._faults.items() if not fault]
+
+    @property
+    def crashed(self) -> list[str]:
+        """The members that are down."""
+        return [member for member, fault in self._faults.items() if fault == "down"]
+
+    @property
+    def has_majority(self) -> bool:
+        """Whether more than half of the members run."""
+        return 2 * len(self.running) > len(self.members)
+
+    def crash(self, member: str) -> None:
+        """SIGKILL. The member keeps its disk."""
+        if self._faults[self._known(member)] != "down":
+            self._faults[member] = "down"
+            self._processes.crash(member)
+
+    def restart(self, member: str) -> None:
+        """Starts a crashed member again. If a majority runs then, it returns when the member takes part."""
+        if self._faults[self._known(member)] != "down":
+            raise ServiceError(f"{member} has not crashed, so it can't be restarted; crash it first")
+        self._start(member)
+        if self.has_majority:
+            self._wait_until_ready()
+
+    def pause(self, member: str) -> None:
+        """SIGSTOP: it keeps its connections and answers nobody, until the others give it up."""
+        if not self._faults[self._known(member)]:
+            self._faults[member] = "paused"
+            self._processes.pause(member)
+
+    def resume(self, member: str) -> None:
+        """SIGCONT."""
+        if self._faults[self._known(member)] == "paused":
+            self._processes.resume(member)
+            self._faults[member] = ""
+
+    def _wait_until_ready(self) -> None:
+        raise NotImplementedError
+
+    def _wait_for(self, what: str, ask: Callable[[], T | None], seconds: float) -> T:
+        """The first answer that is not None. Members tell nobody unasked, and decide nothing without a majority.
+
+        Raises:
+            ServiceError: no majority runs, a member has ended by itself, or the time is up.
+        """
+        end = time.monotonic() + seconds
+        while self.has_majority:
+            if (answer := ask()) is not None:
+                return answer
+            for member in self.running:
+                if (words := self._processes.last_words(member)) is not None:
+                    self._faults[member] = "down"
+                    raise ServiceError(f"{member} has ended by itself, so restart it; it printed last: {words!r}")
+            if time.monotonic() > end:
+                raise ServiceError(f"there is no {what} after {seconds:g} s; restart members, or close some programs")
+            time.sleep(0.03)
+        raise ServiceError(f"there is no {what}, because only {len(self.running)} of {len(self.members)} members run; "
+                           "restart or resume one")
+
+    def _start(self, member: str) -> None:
+        self._processes.start(member)
+        self._faults[member] = ""
+
+    def _known(self, member: str) -> str:
+        if member not in self.members:
+            raise ServiceError(f"there is no member {member!r}; the members are {', '.join(self.members)}")
+        return member
+
+    def __repr__(self) -> str:
+        members = ", ".join(f"{name} {fault or 'up'}" for name, fault in self._faults.items())
+        return f"<{self.title}: {members}>"
+
+
+def member_names(letter: str, count: int, most: int) -> list[str]:
+    """Names such as z1, z2, z3.
+
+    Raises:
+        ServiceError: the count is not from 1 to `most`.
+    """
+    if not isinstance(count, int) or not 1 <= count <= most:
+        raise ServiceError(f"choose 1 to {most} members, not {count!r}")
+    return [f"{letter}{number}" for number in range(1, count + 1)]

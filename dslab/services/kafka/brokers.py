@@ -1,0 +1,159 @@
+"""A Kafka cluster for the length of a `with` statement: where clients find it, and who leads each partition."""
+
+from __future__ import annotations
+
+import importlib.util
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from typing import Any, NamedTuple
+
+from dslab.live.keeper import ServiceError
+from dslab.services.cluster import START_SECONDS, Cluster, member_names
+from dslab.services.java import jars
+from dslab.services.java.installed import GET_EXTRA
+from dslab.services.java.processes import ready_to_start
+
+from .memory import room_for_brokers
+from .processes import Processes
+
+_ANSWER_SECONDS = 1
+_QUIET = {"log_level": 0, "error_cb": lambda _: None}  # else librdkafka prints twice a second about a dead broker
+
+
+class Partition(NamedTuple):
+    """What a broker knows of a partition. `leader` is None while it has none."""
+
+    leader: str | None
+    replicas: tuple[str, ...]
+    in_sync: tuple[str, ...]
+
+
+class Brokers(Cluster):
+    """Brokers b1, b2, ... of a cluster; made by `kafka`. Leaders change only while a majority of them runs.
+
+    Attributes:
+        version: of Kafka.
+    """
+
+    def __init__(self, processes: Processes, version: str) -> None:
+        super().__init__(f"Kafka {version}", processes)
+        self.version = version
+        self._wait_until_ready()
+
+    @property
+    def bootstrap(self) -> str:
+        """The addresses of all brokers, for a client's setting "bootstrap.servers"."""
+        return ",".join(map(self.address, self.members))
+
+    def create_topic(self, topic: str, partitions: int | Sequence[Sequence[str]] = 1,
+                     settings: Mapping[str, str] | None = None) -> None:
+        """Creates a topic, and returns when each partition has a leader.
+
+        Args:
+            partitions: how many, each with up to three copies; or the brokers of each, its leader first.
+            settings: of the topic, such as {"min.insync.replicas": "1"}.
+
+        Raises:
+            ServiceError: Kafka refuses, and the text says why.
+        """
+        from confluent_kafka import KafkaException
+        from confluent_kafka.admin import NewTopic
+
+        self._wait_until_ready()
+        count = partitions if isinstance(partitions, int) else len(partitions)
+        placed: dict[str, Any] = {} if isinstance(partitions, int) else {
+            "replica_assignment": [[self._number(name) for name in brokers] for brokers in partitions]}
+        try:
+            with self._admin(self.running) as admin:
+                new = NewTopic(topic, count, config=dict(settings or {}), **placed)
+                admin.create_topics([new], request_timeout=START_SECONDS)[topic].result()
+        except (KafkaException, ValueError, TypeError) as error:
+            why = error.args[0].str() if isinstance(error, KafkaException) else error
+            raise ServiceError(f"Kafka does not create the topic {topic!r}: {why}") from None
+        self._wait_for(f"topic {topic!r}", lambda: self._agreed(topic), START_SECONDS)
+        for partition in range(count):
+            self.leader(topic, partition)
+
+    def partitions(self, topic: str) -> list[Partition]:
+        """A topic's partitions, once all running brokers say the same about them.
+
+        Raises:
+            ServiceError: there is no such topic, or no majority runs.
+        """
+        found = self._wait_for(f"answer about {topic!r}", lambda: self._agreed(topic, unknown=[]), START_SECONDS)
+        if not found:
+            raise ServiceError(f"there is no topic {topic!r}; make it with `create_topic`")
+        return found
+
+    def leader(self, topic: str, partition: int = 0, seconds: float = START_SECONDS) -> str:
+        """The running broker that leads a partition. After a crash or a pause, it waits for the next one.
+
+        Raises:
+            ServiceError: there is no such partition, no majority runs, or no broker that may lead it.
+        """
+        if partition not in range(count := len(self.partitions(topic))):
+            raise ServiceError(f"the topic {topic!r} has the partitions 0 to {count - 1}, not {partition!r}")
+
+        def running_leader() -> str | None:
+            found = self._agreed(topic)
+            return found[partition].leader if found and found[partition].leader in self.running else None
+
+        return self._wait_for(f"leader of partition {partition} of {topic!r}", running_leader, seconds)
+
+    def _wait_until_ready(self) -> None:
+        """A broker is listed when it takes clients."""
+        def all_listed() -> bool | None:
+            wanted = set(map(self._number, self.running))
+            return all((said := self._ask(one)) and wanted <= said.brokers.keys() for one in self.running) or None
+
+        self._wait_for("working cluster", all_listed, START_SECONDS)
+
+    def _agreed(self, topic: str, unknown: list[Partition] | None = None) -> list[Partition] | None:
+        """None while the running brokers differ; `unknown` if none of them has the topic."""
+        views = []
+        for member in self.running:
+            if (said := self._ask(member)) is None:
+                return None
+            found = said.topics[topic].partitions if topic in said.topics else {}
+            views.append([_partition(found[number]) for number in sorted(found)])
+        return (views[0] or unknown) if all(view == views[0] for view in views) else None
+
+    def _ask(self, member: str) -> Any:
+        """A broker's own metadata. A new client knows no other broker yet, so it asks this one."""
+        from confluent_kafka import KafkaException
+
+        with suppress(KafkaException), self._admin([member]) as admin:
+            return admin.list_topics(timeout=_ANSWER_SECONDS)
+        return None
+
+    def _admin(self, members: list[str]) -> Any:
+        from confluent_kafka.admin import AdminClient
+
+        return AdminClient({"bootstrap.servers": ",".join(map(self.address, members)), **_QUIET})
+
+    def _number(self, member: str) -> int:
+        return self.members.index(self._known(member)) + 1
+
+
+def _partition(said: Any) -> Partition:
+    replicas, in_sync = (tuple(f"b{number}" for number in numbers) for numbers in (said.replicas, said.isrs))
+    return Partition(f"b{said.leader}" if said.leader > 0 else None, replicas, in_sync)
+
+
+@contextmanager
+def kafka(brokers: int | None = None, *, progress: jars.Progress = jars.bar_in_terminal) -> Iterator[Brokers]:
+    """A real Kafka cluster that takes clients. The first one on a machine fetches 42 MB.
+
+    Args:
+        brokers: how many, 1 to 5. By default three, or one where memory is short.
+        progress: shows that download.
+
+    Raises:
+        ServiceError: Java, Kafka or its client is missing, or the brokers do not start.
+    """
+    names = member_names("b", room_for_brokers() if brokers is None else brokers, most=5)
+    if importlib.util.find_spec("confluent_kafka") is None:
+        raise ServiceError(f"Kafka's client, confluent-kafka, is not installed; {GET_EXTRA}")
+    installed = ready_to_start("kafka", progress)
+    with ExitStack() as stack:
+        yield Brokers(Processes(stack, installed, names), installed.version)

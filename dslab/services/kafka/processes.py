@@ -1,0 +1,89 @@
+"""The brokers of a cluster: one Java process each, which is also one of the controllers that elect leaders.
+
+Source: Apache Kafka 4, "Broker Configs" and "KRaft".
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+import secrets
+import shutil
+import time
+from contextlib import ExitStack, closing
+
+from dslab.live.keeper import ServiceError
+from dslab.services.cluster import START_SECONDS
+from dslab.services.java.installed import Installed
+from dslab.services.java.processes import JavaProcesses
+from dslab.services.ports import HOST, Ports
+
+SILENCE_MS = 3000  # after which a broker loses its partitions, and a follower its place in the in-sync set
+_SETTINGS = {
+    "process.roles": "broker,controller",
+    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+    "inter.broker.listener.name": "PLAINTEXT",
+    "controller.listener.names": "CONTROLLER",
+    "auto.create.topics.enable": "false",
+    "broker.heartbeat.interval.ms": 500,
+    "broker.session.timeout.ms": SILENCE_MS,
+    "replica.lag.time.max.ms": SILENCE_MS,
+    "group.initial.rebalance.delay.ms": 0,
+    "group.min.session.timeout.ms": 1000,
+    "group.consumer.min.session.timeout.ms": 1000,  # these four are for the new protocol, where the broker decides
+    "group.consumer.session.timeout.ms": SILENCE_MS,
+    "group.consumer.min.heartbeat.interval.ms": 500,
+    "group.consumer.heartbeat.interval.ms": 500,
+    "offsets.topic.num.partitions": 3,  # the usual 50 take long to create
+    "transaction.state.log.num.partitions": 3,
+    "share.coordinator.state.topic.num.partitions": 3,
+    "log.cleaner.dedupe.buffer.size": 10 << 20,  # the usual 128 MiB don't fit into the heap
+    "num.network.threads": 2,
+    "num.io.threads": 2,
+}
+_COPIES = ("default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+           "share.coordinator.state.topic.replication.factor")
+_IN_SYNC = ("min.insync.replicas", "transaction.state.log.min.isr", "share.coordinator.state.topic.min.isr")
+
+
+class Processes(JavaProcesses):
+    """Configures the brokers and formats their disks.
+
+    Raises:
+        ServiceError: that does not work.
+    """
+
+    def __init__(self, stack: ExitStack, installed: Installed, names: list[str]) -> None:
+        numbers = iter(stack.enter_context(closing(Ports(2 * len(names)))).numbers)
+        self.ports, controllers = ({name: next(numbers) for name in names} for _ in range(2))
+        super().__init__(stack, installed, "kafka.Kafka", heap_mb=96)
+        copies = min(3, len(names))
+        shared = _SETTINGS | dict.fromkeys(_COPIES, copies) | dict.fromkeys(_IN_SYNC, copies // 2 + 1)
+        voters = ",".join(f"{number}@{HOST}:{controllers[name]}" for number, name in enumerate(names, 1))
+        for number, name in enumerate(names, 1):
+            own = f"PLAINTEXT://{HOST}:{self.ports[name]}"
+            self.configure(name, shared | {
+                "node.id": number, "log.dirs": f"./{name}", "controller.quorum.voters": voters,
+                "listeners": f"{own},CONTROLLER://{HOST}:{controllers[name]}", "advertised.listeners": own,
+            })
+        self._format(*names)
+
+    def _format(self, first: str, *others: str) -> None:
+        """Kafka's tool takes seconds, so it formats one disk, and the others are copies with their own ids."""
+        tool = [*self._java, "kafka.tools.StorageTool", "format", "-t", _new_id(), "-c", f"./{first}.properties"]
+        self._keeper.start("format", tool)
+        end, disk = time.monotonic() + START_SECONDS, self._keeper.folder / first
+        while self._keeper.alive("format") and time.monotonic() < end:
+            time.sleep(0.03)
+        if self._keeper.alive("format") or not (disk / "meta.properties").is_file():
+            raise ServiceError("Kafka could not prepare its disks, so look for room and free memory; "
+                               f"it printed last: {self._keeper.output('format')[-300:]!r}")
+        for number, name in enumerate(others, 2):
+            meta = shutil.copytree(disk, disk.with_name(name)) / "meta.properties"
+            text = re.sub(r"(?m)^node\.id=.*", f"node.id={number}", meta.read_text())
+            meta.write_text(re.sub(r"(?m)^directory\.id=.*", f"directory.id={_new_id()}", text))
+
+
+def _new_id() -> str:
+    """Sixteen bytes as Kafka writes them. The first keeps the text from beginning with a hyphen, like an option."""
+    return base64.urlsafe_b64encode(b"d" + secrets.token_bytes(15)).decode().rstrip("=")

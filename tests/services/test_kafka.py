@@ -1,0 +1,99 @@
+"""Three real brokers, started once: faults, and what they do to acknowledged messages."""
+
+import contextlib
+import re
+import time
+from pathlib import Path
+from types import SimpleNamespace
+
+import psutil
+import pytest
+
+import dslab.services
+from dslab.services import kafka as module
+from dslab.services.kafka import ServiceError, kafka, memory
+
+SECONDS = 120
+real = pytest.mark.needs("kafka")
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    pytest.importorskip("confluent_kafka")
+    with kafka(3) as started:
+        yield started
+
+
+def acknowledged(cluster, topic, values):
+    from confluent_kafka import Producer
+
+    kept = []
+    with Producer({"bootstrap.servers": cluster.bootstrap, "acks": "all", "enable.idempotence": True,
+                   "log_level": 0}) as producer:
+        for value in values:
+            producer.produce(topic, value, partition=0, on_delivery=lambda error, m: error or kept.append(m.value()))
+        producer.flush(SECONDS)
+    return kept
+
+
+def stored(cluster, topic, count):
+    from confluent_kafka import Consumer, TopicPartition
+
+    found, end = [], time.monotonic() + SECONDS
+    with Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "none", "enable.auto.commit": False,
+                   "log_level": 0}) as consumer:
+        consumer.assign([TopicPartition(topic, 0, 0)])
+        while len(found) < count and time.monotonic() < end:
+            found += [one.value() for one in consumer.consume(count - len(found), 1) if not one.error()]
+    return found
+
+
+@real
+def test_three_brokers_fit_into_700_mb_and_listen_on_the_loopback_only(cluster):
+    brokers = [one for one in psutil.Process().children(recursive=True) if "kafka.Kafka" in one.cmdline()]
+    listening = [one.laddr.ip for broker in brokers for one in broker.net_connections() if one.status == "LISTEN"]
+    assert listening == ["127.0.0.1"] * 6 and sum(one.memory_info().rss for one in brokers) < 700e6
+
+
+@real
+def test_mistakes_are_told_in_a_sentence(cluster):
+    cluster.create_topic("once")
+    for call, words in [(lambda: cluster.create_topic("once"), "already exists"),
+                        (lambda: cluster.create_topic("none", 0), "does not create the topic 'none'"),
+                        (lambda: cluster.create_topic("far", [["b4"]]), "members are b1, b2, b3"),
+                        (lambda: cluster.leader("twice"), "make it with `create_topic`"),
+                        (lambda: cluster.leader("once", 1), "partitions 0 to 0")]:
+        with pytest.raises(ServiceError, match=words):
+            call()
+
+
+@real
+def test_what_is_acknowledged_survives_a_paused_leader(cluster):
+    values = [b"%d" % number for number in range(200)]
+    cluster.create_topic("kept", [["b2", "b3", "b1"]])
+    assert cluster.partitions("kept")[0].replicas == ("b2", "b3", "b1")
+    assert acknowledged(cluster, "kept", values) == values
+    cluster.pause(first := cluster.leader("kept"))
+    assert cluster.leader("kept") != first and first not in cluster.partitions("kept")[0].in_sync
+    cluster.crash(first)
+    assert stored(cluster, "kept", len(values)) == values
+    cluster.restart(first)
+    assert repr(cluster).endswith("b1 up, b2 up, b3 up>")
+
+
+@real
+def test_the_example_of_the_manual_runs(cluster, monkeypatch):
+    monkeypatch.setattr(module, "kafka", lambda _: contextlib.nullcontext(cluster))
+    manual = Path(dslab.services.__file__).with_name("README.md").read_text("utf-8")
+    exec(re.findall(r"```python\n(.*?)```", manual, re.DOTALL)[1], {})
+    assert len(cluster.crashed) == 1 and stored(cluster, "orders", 1) == [b"one book"]
+
+
+@pytest.mark.parametrize(("machine", "limit", "brokers"), [(8e9, "max", 3), (8e9, "1000000000", 1), (5e8, "max", 1),
+                                                           (8e9, "2000000000", 3)])
+def test_one_broker_where_memory_is_short(machine, limit, brokers, tmp_path, monkeypatch):
+    (tmp_path / "memory.max").write_text(f"{limit}\n")
+    (tmp_path / "memory.stat").write_text("anon 400000000\nfile 900000000\n")
+    monkeypatch.setattr(memory, "_CGROUP", tmp_path)
+    monkeypatch.setattr(psutil, "virtual_memory", lambda: SimpleNamespace(available=machine))
+    assert memory.room_for_brokers() == brokers
