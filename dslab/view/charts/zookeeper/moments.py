@@ -146,7 +146,8 @@ def _read(trace: Trace) -> Recording:
         raise ValueError(trace.system)
     lines = tuple(Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
                   for client, text, ticket, stored in written)
-    return Recording(_text(trace.system), tuple(moments), lines, max(at, _ms(trace.until_us)))
+    until = at if moments[-1].kind == "end" else max(at, _ms(trace.until_us))  # else a step back would stay at the end
+    return Recording(_text(trace.system), tuple(moments), lines, until)
 
 
 def _text(value: object, longest: int = 80) -> str:
