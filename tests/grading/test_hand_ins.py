@@ -102,8 +102,8 @@ class Grader:
     def submit(self, kind: str, hand_in: HandIn) -> None:
         made = course(hand_in.assignment)
         data = made.data(hand_in, self.places)
-        # Its search reads every installed package, and proves something only if it comes to its end.
-        seconds = SECONDS["honest" if hand_in.name == "reads-files" else kind]
+        # These search every installed package or all memory, and prove something only if they come to their ends.
+        seconds = SECONDS["honest" if hand_in.name in ("reads-files", "memory-search") else kind]
         task = worker.Task(made.assignment, hand_in.name, data, seconds, self.layers)
         self.futures[hand_in.name] = self.pool.submit(worker.grade_task, task)
 
