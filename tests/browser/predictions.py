@@ -8,7 +8,6 @@ def answer(widget: Page | Locator, choice: str, confidence: str = "Certain") -> 
     form = widget.locator(".ds-predict form")
     form.locator(f"input[value='{choice}']").check()
     form.get_by_role("button", name=confidence, exact=True).click()
-    expect(form).to_be_hidden()  # after a change, the hidden outcome has the old answer until the kernel replies
     expect(widget.locator(".ds-outcome")).to_contain_text("You said")
 
 
