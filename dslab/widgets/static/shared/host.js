@@ -116,8 +116,8 @@ export function watchVisible(root, woke) {
   const seen = () => onScreen && doc.visibilityState !== "hidden";
   const wake = () => seen() && woke();
   doc.addEventListener("visibilitychange", wake);
-  const observer = win.IntersectionObserver && new win.IntersectionObserver(([entry]) => {
-    onScreen = entry.isIntersecting;
+  const observer = win.IntersectionObserver && new win.IntersectionObserver((entries) => {
+    onScreen = entries.at(-1).isIntersecting;      // a busy page is told of several changes at once
     wake();
   });
   observer?.observe(root);
