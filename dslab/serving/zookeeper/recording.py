@@ -146,7 +146,8 @@ class _Run:
         self._tree_event(kind, client=node, path=path, data=detail["data"])
 
     def on_tree(self, kind: str, _: str, detail: dict[str, Any]) -> None:
-        true = {one["path"]: one for one in detail["nodes"]}
+        """The end of a session may be known a moment before its nodes are gone."""
+        true = {one["path"]: one for one in detail["nodes"] if one["session"] not in self._ended}
         for path in [path for path in self._nodes if path not in true and len(true) < MOST_NODES]:
             self._is_gone(path)
         if true != self._nodes:

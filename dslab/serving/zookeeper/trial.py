@@ -183,6 +183,7 @@ class Trial:
     def _must_own(self, client: Program) -> None:
         name = client.name
         if client in self._without_session:
+            self._left_behind("the lock frees itself")
             raise WrongError(f"{name} stops, because its node is gone", f"{name} begins another line",
                              "kazoo opens a new session by itself, so being connected proves nothing. "
                              "What can you ask ZooKeeper before each line?")

@@ -20,6 +20,7 @@ from dslab.services.confined import MachineError
 from dslab.serving.zookeeper import herd, lessons, observations, questions, recipes
 from dslab.serving.zookeeper import lab as lab_module
 from dslab.serving.zookeeper.playground import play_with
+from dslab.serving.zookeeper.recording import trace_of
 from dslab.view.charts.drawing import still
 from dslab.view.charts.zookeeper import draw_ensemble, read_recording
 
@@ -84,6 +85,14 @@ def test_every_dashed_box_belongs_to_an_open_session(paused):
     owners = [(node.owner, now) for now in moments for node in now.znodes]
     assert {owner for owner, _ in owners} == {"c1", "c2"}
     assert all(owner in [one.name for one in now.clients if one.session == "open"] for owner, now in owners)
+
+
+def test_a_tree_that_was_read_too_early_does_not_bring_a_node_back():
+    node = {"path": "/lock", "data": "", "version": 0, "created": 5, "session": 7}
+    seen = [("join", "c1", {}), ("connect", "c1", {"server": "z1", "session": 7, "timeout_ms": 1000}),
+            ("create", "c1", node), ("expire", "c1", {"session": 7}), ("tree", "", {"nodes": [node]})]
+    trace = trace_of("", ["z1"], [observations.Observation(at, *one) for at, one in enumerate(seen)], 0, 9)
+    assert [len(one.znodes) for one in read_recording(trace).moments][-3:] == [1, 1, 0]
 
 
 def test_a_saved_run_plays_again(paused, tmp_path):
