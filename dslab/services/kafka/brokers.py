@@ -17,7 +17,7 @@ from .memory import room_for_brokers
 from .processes import Processes
 
 _ANSWER_SECONDS = 1
-_QUIET = {"log_level": 0, "error_cb": lambda _: None}  # else librdkafka prints twice a second about a dead broker
+_QUIET: dict[str, Any] = {"log_level": 0, "error_cb": lambda _: None}  # else it prints twice a second of a dead broker
 
 
 class Partition(NamedTuple):
