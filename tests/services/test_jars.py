@@ -50,7 +50,7 @@ def repository(tmp_path, monkeypatch):
         monkeypatch.setenv("DSLAB_JARS", str(tmp_path / "jars"))
         monkeypatch.setenv("DSLAB_JAVA", str(java_at(tmp_path / "java", 'openjdk version "17.0.1"')))
         monkeypatch.setattr(jars, "pinned", lambda _: PINNED)
-        monkeypatch.setitem(installed.PRODUCTS, "zookeeper", installed.PRODUCTS["zookeeper"]._replace(debian=()))
+        monkeypatch.setattr(installed, "DEBIAN", tmp_path)
         yield served, asked
         server.shutdown()
         thread.join()
@@ -102,6 +102,12 @@ def test_the_machines_own_copy_comes_first_unless_it_is_too_old(repository, tmp_
     monkeypatch.setenv("ZOOKEEPER_HOME", str(tmp_path))
     assert installed.provide("zookeeper", counting([])).version == used
     assert bool(repository[1]) == (used != version)
+
+
+def test_debians_package_is_found_by_the_link_that_has_its_version(repository, tmp_path):
+    (tmp_path / "zookeeper.jar").touch()
+    (tmp_path / "zookeeper-3.8.0.jar").symlink_to("zookeeper.jar")
+    assert installed.find("zookeeper").version == "3.8.0"
 
 
 @pytest.mark.parametrize(("says", "status", "taken"), [

@@ -14,6 +14,7 @@ from dslab.sim import DslabError
 from . import jars
 from .runtime import Java, find_java
 
+DEBIAN = Path("/usr/share/java")
 GET_EXTRA = 'run `pip install ".[clusters]"` in the course\'s folder (45 MB)'
 
 
@@ -25,7 +26,7 @@ class Product(NamedTuple):
         main_jar: matches the name of the jar that tells its version.
         oldest: the first version of such a copy that the course can use.
         libraries: the folder of jars below NAME_HOME.
-        debian: the class path of Debian's package.
+        debian: patterns for the class path of Debian's package.
     """
 
     title: str
@@ -38,7 +39,7 @@ class Product(NamedTuple):
 
 PRODUCTS = {
     "zookeeper": Product("ZooKeeper", 8, r"zookeeper-(\d+(?:\.\d+)+)\.jar", (3, 6), "lib",
-                         ("/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar")),
+                         ("zookeeper-[0-9]*.jar", "slf4j-simple.jar")),
     "kafka": Product("Kafka", 17, r"kafka_2\.\d+-(\d+(?:\.\d+)+)\.jar", (4, 0), "libs"),
 }
 
@@ -63,7 +64,7 @@ def find(name: str) -> Installed:
     """
     product, java = PRODUCTS[name], _java_for(name)
     for class_path in _class_paths(name):
-        for found in filter(None, (re.fullmatch(product.main_jar, jar.resolve().name) for jar in class_path)):
+        for found in filter(None, (re.fullmatch(product.main_jar, jar.name) for jar in class_path)):
             if tuple(map(int, found[1].split("."))) >= product.oldest:
                 return Installed(java, class_path, found[1])
     raise NotInstalledError(f"{product.title} is not on this computer yet; {how_to_fetch(name)}")
@@ -122,6 +123,6 @@ def _class_paths(name: str) -> Iterator[list[Path]]:
     product = PRODUCTS[name]
     if home := os.environ.get(f"{name.upper()}_HOME"):
         yield sorted(Path(home, product.libraries).absolute().glob("*.jar"))
-    yield [path for path in map(Path, product.debian) if path.is_file()]
+    yield [path for pattern in product.debian for path in sorted(DEBIAN.glob(pattern))]
     if all(jar.is_here for jar in jars.pinned(name)):
         yield [jar.path for jar in jars.pinned(name)]
