@@ -28,7 +28,7 @@ FAILS = {
     },
 }
 
-# right answers in another style than the reference's
+# Right answers in another style than the reference's. Their sleeps are a student's polling, which must pass.
 RIGHT = {
     "zk-lock": {
         "without-a-break": """
