@@ -10,13 +10,14 @@ from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.source import read_source
 
 WORKSHOPS = {
-    "02_consensus": "build_raft raft_in_practice paxos_in_depth generals real_processes your_store",
-    "03_storage": "quorum_store how_stale write_a_checker rings chord_and_kademlia repair crdts chain",
+    "02_consensus": "build_raft.py raft_in_practice.py paxos_in_depth.py generals.py real_processes.py your_store.py",
+    "03_storage": "quorum_store.py how_stale.py write_a_checker.py rings.py chord_and_kademlia.py repair.py crdts.py "
+                  "chain.py",
 }
 
 
 @cache
 def with_workshops(section: str) -> Source:
     own = read_source(NOTEBOOKS / "source" / f"{section}.py")
-    others = [read_source(NOTEBOOKS / "source" / "workshops" / f"{name}.py") for name in WORKSHOPS[section].split()]
+    others = [read_source(NOTEBOOKS / "source" / "workshops" / name) for name in WORKSHOPS[section].split()]
     return replace(own, cells=tuple(cell for source in (own, *others) for cell in source.cells))

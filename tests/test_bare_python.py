@@ -3,12 +3,15 @@
 import json
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
-from dslab.authoring.folders import NOTEBOOKS, notebook_place
+from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.source import read_source
 from dslab.widgets.charts.chart import NO_RUN
+
+pytestmark = pytest.mark.slow
 
 MISSING = ["socket", "_socket", "socketserver", "ssl", "subprocess", "_posixsubprocess", "multiprocessing", "numpy",
            "matplotlib"]
@@ -49,7 +52,9 @@ def run(cells, folder, missing):
     return subprocess.run([sys.executable, "-c", PROGRAM], input=given, cwd=folder, capture_output=True, text=True)
 
 
-@pytest.mark.parametrize(("file", "numbers", "networkx"), SIMULATED.values(), ids=SIMULATED)
+@pytest.mark.parametrize(("file", "numbers", "networkx"), [
+    pytest.param(*case, id=name, marks=pytest.mark.notebook(notebook_name(Path(case[0]))))
+    for name, case in SIMULATED.items()])
 def test_a_simulated_part_runs_with_its_solution(file, numbers, networkx):
     source = read_source(NOTEBOOKS / "source" / file)
     cells = [cell for number in numbers for cell in source.parts[number] if cell.kind == "code"]
@@ -61,10 +66,12 @@ def test_a_simulated_part_runs_with_its_solution(file, numbers, networkx):
         assert not cell.is_code("check") or f"{cell.exercise}: right" in done.stdout
 
 
+@pytest.mark.notebook("01-introduction")
 def test_the_modules_are_really_missing(tmp_path):
     assert "ModuleNotFoundError" in run(["import dslab.live.supervisor"], tmp_path, MISSING).stderr
 
 
+@pytest.mark.notebook("01-introduction")
 def test_the_introduction_loads_without_the_modules_that_windows_lacks():
     cells = read_source(NOTEBOOKS / "source" / "01_introduction.py").cells
     setup = [cell.text for cell in cells if cell.kind == "code" and not cell.tags]

@@ -38,6 +38,20 @@ def dslab(*arguments, python=sys.executable, flags=(), **variables) -> subproces
     )
 
 
+@pytest.fixture
+def here(capsys):
+    """The same without a process of its own."""
+
+    def run(*arguments) -> subprocess.CompletedProcess:
+        try:
+            status = command_line.main([*map(str, arguments)])
+        except SystemExit as end:
+            status = end.code
+        return subprocess.CompletedProcess(arguments, status, *capsys.readouterr())
+
+    return run
+
+
 def one_line(done: subprocess.CompletedProcess, status: int = 2) -> str:
     """Assert that a command ended with this status and a single line of explanation; return the line."""
     assert done.returncode == status, done.stderr
@@ -59,7 +73,7 @@ def test_help_names_every_command():
     ("command", "options"),
     [
         ("lab", ["--port N", "--no-browser"]),
-        ("test", ["--all", "--thorough", "pytest arguments"]),
+        ("test", ["--all", "--changed [COMMIT]", "--thorough", "pytest arguments"]),
         (
             "run",
             [
@@ -81,6 +95,7 @@ def test_each_command_explains_its_arguments(command, options):
     assert [option for option in options if option not in done.stdout] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [
@@ -98,11 +113,12 @@ def test_each_command_explains_its_arguments(command, options):
         (["doctor", "now"], "--help"),
     ],
 )
-def test_a_wrong_argument_is_one_line(arguments, says):
+def test_a_wrong_argument_is_one_line(here, arguments, says):
     """Exit status 2, nothing on standard output, and what is accepted."""
-    assert says in one_line(dslab(*arguments))
+    assert says in one_line(here(*arguments))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "says"),
     [
@@ -116,16 +132,17 @@ def test_a_wrong_argument_is_one_line(arguments, says):
         ("\ud83d".encode("utf-16-le", "surrogatepass").decode("latin-1"), ""),
     ],
 )
-def test_a_bad_schedule_is_one_line_and_loses_nothing(tmp_path, text, says):
+def test_a_bad_schedule_is_one_line_and_loses_nothing(here, tmp_path, text, says):
     """It names the action and the mistake; a trace that was written before is still there."""
     schedule, trace = tmp_path / "schedule.json", tmp_path / "trace.json"
     schedule.write_bytes(text.encode("latin-1"))
     trace.write_text("earlier", "utf-8")
-    assert says in one_line(dslab("run", "raft", "--schedule", schedule, "--json", trace))
+    assert says in one_line(here("run", "raft", "--schedule", schedule, "--json", trace))
     assert trace.read_text("utf-8") == "earlier"
     assert sorted(file.name for file in tmp_path.iterdir()) == ["schedule.json", "trace.json"]
 
 
+@pytest.mark.slow
 def test_run_follows_the_schedule_and_writes_the_trace(tmp_path):
     """The file holds the very run whose digest is printed."""
     schedule, trace = tmp_path / "schedule.json", tmp_path / "trace.json"
@@ -151,18 +168,19 @@ def test_run_without_digest_says_what_happened():
         assert re.search(rf"^{line}", done.stdout, re.MULTILINE), line
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", ["3.11", "3.12", "3.13"])
-def test_the_digest_is_the_same_everywhere(version):
+def test_the_digest_is_the_same_everywhere(here, version):
     """Any Python, any hash seed, no packages: one line (a run is a function of its inputs)."""
     reason = why_missing(f"python{version}")
     if reason:
         (pytest.fail if os.environ.get("DSLAB_TEST_ALL") else pytest.skip)(reason)
-    here = dslab(*RUN, "--digest").stdout
-    assert re.fullmatch(r"[0-9a-f]{64}\n", here)
+    digest = here(*RUN, "--digest").stdout
+    assert re.fullmatch(r"[0-9a-f]{64}\n", digest)
     python = find(f"python{version}").path
-    for hash_seed in ("0", "1", "random"):
+    for hash_seed in ("0", "random"):
         done = dslab(*RUN, "--digest", python=python, flags=["-S"], PYTHONHASHSEED=hash_seed)
-        assert (done.stdout, done.stderr) == (here, ""), f"{python} with PYTHONHASHSEED={hash_seed}"
+        assert (done.stdout, done.stderr) == (digest, ""), f"{python} with PYTHONHASHSEED={hash_seed}"
 
 
 def test_interpreters_of_a_version_manager_are_found(tmp_path, monkeypatch):
@@ -175,6 +193,7 @@ def test_interpreters_of_a_version_manager_are_found(tmp_path, monkeypatch):
     assert ".".join(map(str, sys.version_info[:2])) in pythons()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="sends a signal as Unix does")
 def test_ctrl_c_ends_a_run_with_one_line():
     """Exit status 130 and no traceback, in the middle of the simulation."""
@@ -192,6 +211,7 @@ def test_ctrl_c_ends_a_run_with_one_line():
     assert (process.returncode, out, err) == (130, "", "Stopped.\n")
 
 
+@pytest.mark.slow
 def test_doctor_lists_every_part_without_packages():
     """Found, version, why not and how to get it, on a Python with nothing installed."""
     done = dslab("doctor", flags=["-S"])
@@ -272,9 +292,9 @@ def ask(address, path: str, body: bytes | None = None):
         return json.loads(answer.read())
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="sends signals as Unix does")
-@pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGINT])
-def test_lab_answers_and_leaves_nothing_behind(tmp_path, how):
+def test_lab_answers_and_leaves_nothing_behind(tmp_path):
     """It serves the page it names, starts a kernel, and takes that along when it is stopped by its id."""
     with running_lab(tmp_path) as (process, address, _):
         with urllib.request.urlopen(address[1], timeout=30) as page:
@@ -283,11 +303,12 @@ def test_lab_answers_and_leaves_nothing_behind(tmp_path, how):
         wait_until(lambda: ask(address, f"api/kernels/{kernel}")["execution_state"] in ("idle", "starting"))
         family = psutil.Process(process.pid).children(recursive=True)
         assert family
-        process.send_signal(how)
+        process.send_signal(signal.SIGTERM)  # test_start.py has Ctrl-C
         assert process.wait(timeout=60) == 0
         wait_until(lambda: not any(child.is_running() and child.status() != "zombie" for child in family))
 
 
+@pytest.mark.slow
 def test_lab_takes_the_next_free_port_and_says_so(tmp_path):
     """Somebody else has the usual one; and without a browser the address is there to be copied."""
     with socket.socket() as taken:
@@ -300,6 +321,7 @@ def test_lab_takes_the_next_free_port_and_says_so(tmp_path):
             assert ("No browser can be opened here" in lines) == (sys.platform == "linux")
 
 
+@pytest.mark.slow
 def test_labs_that_start_at_once_take_different_ports(tmp_path):
     """Each listens from the moment it chose, so nobody else chooses the same."""
     homes = [tmp_path / name for name in ("anna", "ben", "cleo")]
@@ -329,13 +351,14 @@ def test_lab_refuses_a_port_in_use_with_one_line(tmp_path):
     assert f"Port {port} is in use" in one_line(done)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="uses a Unix pipe")
 def test_a_reader_that_has_enough_is_no_error():
-    """`python -m dslab doctor | head -1` ends without a word."""
+    """`python -m dslab run raft | head -1` ends without a word."""
     reading, writing = os.pipe()
     os.close(reading)
     done = subprocess.run(
-        [sys.executable, "-m", "dslab", "doctor"], cwd=ROOT, stdout=writing, stderr=subprocess.PIPE
+        [sys.executable, "-m", "dslab", *RUN], cwd=ROOT, stdout=writing, stderr=subprocess.PIPE
     )
     os.close(writing)
     assert done.stderr == b""

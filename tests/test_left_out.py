@@ -7,11 +7,13 @@ from pathlib import Path
 
 import pytest
 
+from dslab.commands import components
 from dslab.commands import test as command
 from dslab.commands.components import why_missing
 
 ROOT = Path(__file__).resolve().parents[1]
-SETTINGS = ["-c", str(ROOT / "pyproject.toml"), "-p", "no:cacheprovider", "-p", "no:nbval", "-p", "no:anyio"]
+SETTINGS = ["-c", str(ROOT / "pyproject.toml"), "-p", "no:cacheprovider", "-p", "no:nbval", "-p", "no:anyio",
+            "-p", "no:xdist"]
 SAMPLE = """
 import pytest
 
@@ -35,6 +37,7 @@ def sample(tmp_path, monkeypatch):
     return [*SETTINGS, f"--rootdir={tmp_path}", "-q", str(tmp_path)]
 
 
+@pytest.mark.slow
 def test_a_missing_part_is_left_out_with_its_reason(sample, capfd):
     """The reason stands at the end of the output, with the name of the test."""
     outcome = command.pytest("pytest", sample, strict=False)
@@ -44,6 +47,7 @@ def test_a_missing_part_is_left_out_with_its_reason(sample, capfd):
     assert lines[-1] == f"  pytest: {why_missing('python3.99')} (test_sample::test_with_a_missing_part)"
 
 
+@pytest.mark.slow
 def test_under_all_a_missing_part_fails(sample, capfd):
     """CI may not be green for want of a program."""
     outcome = command.pytest("pytest", sample, strict=True)
@@ -51,6 +55,31 @@ def test_under_all_a_missing_part_fails(sample, capfd):
     assert outcome.note == "2 passed, 1 failed, 0 left out"
     assert command.summary([outcome], strict=True) == 1
     assert f"{why_missing('python3.99')}" in capfd.readouterr().out
+
+
+PUBLIC_SAMPLE = """
+import pytest
+from tests.places import PUBLIC
+
+@pytest.mark.public_data
+def test_reads(): (PUBLIC / "history.edn").read_text()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("there", "note", "status"), [(False, "0 passed, 0 failed, 1 left out", 0),
+                                                       (True, "0 passed, 1 failed, 0 left out", 1)])
+def test_under_all_the_public_data_may_be_missing_but_none_of_its_files(sample, tmp_path, monkeypatch, capfd, there,
+                                                                        note, status):
+    (tmp_path / "test_sample.py").write_text(PUBLIC_SAMPLE, "utf-8")
+    folder = tmp_path if there else tmp_path / "nowhere"
+    monkeypatch.setenv("DSLAB_PUBLIC_DATA", str(folder))
+    monkeypatch.setattr(components, "SHARED_DATA", folder)
+    monkeypatch.setattr(components, "find", components.find.__wrapped__)
+    outcome = command.pytest("pytest", sample, strict=True, reports=tmp_path)
+    assert (outcome.note, command.summary([outcome], strict=True)) == (note, status)
+    assert (f"there is no folder {folder}" in capfd.readouterr().out.splitlines()[-1]) != there
+    assert "test_reads" in (tmp_path / "pytest.xml").read_text("utf-8") and [*outcome.durations] == ["test_sample"]
 
 
 def test_a_step_left_out_fails_under_all_only(capsys):
@@ -61,6 +90,7 @@ def test_a_step_left_out_fails_under_all_only(capsys):
         assert "  javascript: needs node" in capsys.readouterr().out.splitlines()
 
 
+@pytest.mark.slow
 def test_no_test_at_all_is_a_failure(tmp_path, capfd):
     """A misspelt path must not look like success."""
     outcome = command.pytest("pytest", [*SETTINGS, str(tmp_path)], strict=False)

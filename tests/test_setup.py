@@ -69,7 +69,10 @@ def again(course: Scripted, tests: bool = False) -> Scripted:
     return Scripted(course.root, tests)
 
 
-pytestmark = pytest.mark.skipif(os.name == "nt", reason="makes links and sends signals as Unix does")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(os.name == "nt", reason="makes links and sends signals as Unix does"),
+]
 
 
 def test_it_is_made_once(course):

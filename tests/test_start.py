@@ -26,7 +26,9 @@ OURS = ("JUPYTER", "IPYTHON", "XDG", "DISPLAY", "WAYLAND", "BROWSER", "no_proxy"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 pytestmark = [
-    pytest.mark.skipif(os.name == "nt", reason="shells, signals and mounts as Unix has them"), pytest.mark.timeout(120)
+    pytest.mark.slow,
+    pytest.mark.skipif(os.name == "nt", reason="shells, signals and mounts as Unix has them"),
+    pytest.mark.timeout(120),
 ]
 
 

@@ -1,6 +1,13 @@
-"""Cases that only `python -m dslab test --thorough` runs, so that the usual run of the tests stays short."""
+"""What only `python -m dslab test --thorough` runs, and the markers of tests that take each notebook."""
 
 import pytest
+
+from dslab.authoring.folders import notebook_name
+
+
+def is_thorough(request):
+    """Whether the tests with that marker are run now."""
+    return "not thorough" not in request.config.option.markexpr
 
 
 def sampled(cases, *usual, name=str):
@@ -13,3 +20,21 @@ def sampled(cases, *usual, name=str):
 def only_thorough(*case):
     """One case of a parametrized test, with the mark `thorough`."""
     return pytest.param(*case, marks=pytest.mark.thorough)
+
+
+def each_notebook(sources, *usual, real_services=True):
+    """The sources of notebooks as parameters of a test that runs them. Only the first notebook is in the quick run.
+
+    Args:
+        usual: if any are named, the others are marked `thorough`.
+        real_services: the test starts those that the notebook uses.
+    """
+    assert set(usual) <= set(map(notebook_name, sources)), usual
+    cases = []
+    for source in sources:
+        name = notebook_name(source)
+        marked = {"slow": name != "00-start-here", "thorough": usual and name not in usual,
+                  "kafka": real_services and 'service="kafka"' in source.read_text("utf-8")}
+        marks = [pytest.mark.notebook(name), *(getattr(pytest.mark, one) for one in marked if marked[one])]
+        cases.append(pytest.param(source, id=name, marks=marks))
+    return cases

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -60,6 +61,7 @@ def _with_exercises(cells: list[SourceCell]) -> tuple[SourceCell, ...]:
     )
 
 
+@lru_cache(maxsize=64)  # jupytext takes a tenth of a second for a section
 def parse_source(path: Path, text: str) -> Source:
     """The source in `text`, after every rule was checked.
 

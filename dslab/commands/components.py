@@ -109,7 +109,8 @@ PARTS = {
         oldest=(3, 4),
     ),
 }
-SHARED_DATA = ROOT.parent / "shared" / "data"
+# The public test data, which others have published and the repository does not hold: see tests/README.md.
+SHARED_DATA = Path(os.environ.get("DSLAB_PUBLIC_DATA") or ROOT.parent / "shared" / "data").absolute()
 
 
 def ask_version(program: Path, argument: str, **variables: str) -> str | None:
@@ -175,12 +176,8 @@ def find(name: str) -> Found:
         KeyError: no part has that name.
     """
     if name == "shared-data":
-        there = SHARED_DATA.is_dir()
-        return (
-            Found(SHARED_DATA)
-            if there
-            else Found(None, why_not="no folder ../shared/data beside the course's")
-        )
+        why_not = f"there is no folder {SHARED_DATA}, and DSLAB_PUBLIC_DATA can name another"
+        return Found(SHARED_DATA) if SHARED_DATA.is_dir() else Found(None, why_not=why_not)
     if name == "python":
         return Found(Path(sys.executable), ".".join(map(str, sys.version_info[:3])))
     if re.fullmatch(r"python3\.\d+", name):

@@ -91,16 +91,22 @@ def build_parser() -> Parser:
 
     test = commands.add_parser(
         "test",
-        help="set up if need be, then run the tests that this machine can run",
-        usage="%(prog)s [--all] [--thorough] [pytest arguments]",
+        help="set up if need be, then run the quick tests, or all",
+        usage="%(prog)s [--all | --changed [COMMIT]] [--thorough] [pytest arguments]",
         allow_abbrev=False,
-        description="Without pytest arguments: ruff, mypy, the JavaScript tests, pytest, notebooks included.",
+        description="By itself: ruff, mypy and the tests that are quick and need only Python. With pytest arguments:"
+        " only pytest. See tests/README.md.",
+    )
+    more = test.add_mutually_exclusive_group()
+    more.add_argument(
+        "--all", action="store_true", help="also browsers, real services and all notebooks; a missing program fails"
+    )
+    more.add_argument(
+        "--changed", nargs="?", const="", metavar="COMMIT",
+        help="also what the changes since this commit can affect (default: since the branch's upstream, or main)",
     )
     test.add_argument(
-        "--all", action="store_true", help="what this machine cannot run is a failure, not left out"
-    )
-    test.add_argument(
-        "--thorough", action="store_true", help="also the slowest tests, and every test for every notebook"
+        "--thorough", action="store_true", help="all tests, the slowest too, and every test for every notebook"
     )
 
     commands.add_parser(
@@ -228,7 +234,7 @@ def dispatch(argv: Sequence[str]) -> int:
     if chosen.command == "test":
         from dslab.commands.test import test
 
-        return test(extra, strict=chosen.all, thorough=chosen.thorough)
+        return test(extra, strict=chosen.all, thorough=chosen.thorough, since=chosen.changed)
     if chosen.command == "run":
         from dslab.commands.run import run
 

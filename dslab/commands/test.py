@@ -1,38 +1,40 @@
-"""`python -m dslab test`: the tests that this machine can run, and what it left out and why."""
+"""`python -m dslab test`: the quick run, what a change can affect, or all tests. See tests/README.md."""
 
 from __future__ import annotations
 
 import hashlib
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
 import time
-import xml.etree.ElementTree as ElementTree
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
 from dslab.commands.components import find, why_missing
-from dslab.commands.environment import ROOT, say
+from dslab.commands.environment import ROOT, SetupError, say
+from dslab.commands.outcomes import Outcome, print_slowest, read_report, summary
+from dslab.commands.outcomes import first_and_count as first_and_count  # released under this module's name too
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
 JS_TESTS = ROOT / "tests" / "js"
+REPORTS = ROOT / ".test-reports"
 NO_TESTS_COLLECTED = 5  # pytest's exit status
 BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder")
+IN_BROWSER = (".js", ".ts", ".css")
+LAST_WORDS = {
+    "quick": "Left out: the slow tests, the JavaScript, browsers, real services, and all notebooks but the first.\n"
+    "`python3 -m dslab test --all` runs them, and `--changed` only those that your changes can affect.",
+    "changed": "Left out: the slow tests that these changes can't affect.\n`python3 -m dslab test --all` runs them.",
+    "all": "`--thorough` adds the slowest tests, and repeats others for every notebook.",
+}
 
-
-@dataclass
-class Outcome:
-    """One step of the test command: what it came to and what it left out."""
-
-    name: str
-    status: str = "passed"
-    note: str = ""
-    seconds: float = 0.0
-    left_out: list[str] = field(default_factory=list)
+Step = Callable[[], Outcome]
 
 
 def call(command: Sequence[str | Path], folder: Path = ROOT, **variables: str) -> int:
@@ -43,23 +45,27 @@ def call(command: Sequence[str | Path], folder: Path = ROOT, **variables: str) -
     ).returncode
 
 
+def _aside(name: str, command: Sequence[str], folder: Path = ROOT) -> Outcome:
+    """Run a program that may work beside the tests: it gives way to them, and its output is kept for later."""
+    nice = ["nice"] if os.name == "posix" and shutil.which("nice") else []
+    done = subprocess.run([*nice, *command], cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, encoding="utf-8", errors="replace")
+    return Outcome(name, "passed" if done.returncode == 0 else "failed", said=done.stdout)
+
+
 def tool(name: str, *arguments: str) -> Outcome:
     """Run a checker that is a module of the environment."""
-    status = call([sys.executable, "-m", *arguments])
-    return Outcome(name, "passed" if status == 0 else "failed")
+    return _aside(name, [sys.executable, "-m", *arguments])
 
 
 def javascript() -> Outcome:
     """The widgets' own tests, in node, without a browser."""
-    outcome = Outcome("javascript")
-    files = sorted(JS_TESTS.glob("*.test.js"))
+    files = sorted(file.name for file in JS_TESTS.glob("*.test.js"))
     reason = None if files else "no tests/js/*.test.js"
     reason = reason or why_missing("node") or why_missing("npm") or install_packages()
     if reason:
-        outcome.status, outcome.left_out = "left out", [reason]
-    elif call([str(find("node").path), "--test", "--test-concurrency=2", *(file.name for file in files)], JS_TESTS):
-        outcome.status = "failed"
-    return outcome
+        return Outcome("javascript", "left out", left_out=[reason])
+    return _aside("javascript", [str(find("node").path), "--test", "--test-concurrency=2", *files], JS_TESTS)
 
 
 def npm_script(script: str) -> Outcome:
@@ -68,8 +74,7 @@ def npm_script(script: str) -> Outcome:
     reason = why_missing("node") or why_missing("npm") or why_too_old(node_version()) or install_packages()
     if reason:
         return Outcome(name, "left out", left_out=[reason])
-    status = call([str(find("npm").path), "run", "--silent", script], JS_TESTS)
-    return Outcome(name, "passed" if status == 0 else "failed")
+    return _aside(name, [str(find("npm").path), "run", "--silent", script], JS_TESTS)
 
 
 def node_version() -> str:
@@ -103,10 +108,11 @@ def install_packages() -> str | None:
     return None
 
 
-def pytest(name: str, arguments: Sequence[str | Path], strict: bool) -> Outcome:
-    """One run of pytest; what it skipped is read from its own report."""
+def pytest(name: str, arguments: Sequence[str | Path], strict: bool, reports: Path | None = None) -> Outcome:
+    """One run of pytest; what it skipped is read from its own report, which is kept if `reports` names a folder."""
     with tempfile.TemporaryDirectory(prefix="dslab-") as folder:
-        report = Path(folder, "report.xml")
+        report = Path(reports or folder, f"{name}.xml")
+        report.unlink(missing_ok=True)
         variables = {"DSLAB_TEST_ALL": "1"} if strict else {}
         status = call([sys.executable, "-m", "pytest", f"--junit-xml={report}", *arguments], ROOT, **variables)
         outcome = Outcome(name, "passed" if status == 0 else "failed")
@@ -117,77 +123,109 @@ def pytest(name: str, arguments: Sequence[str | Path], strict: bool) -> Outcome:
     return outcome
 
 
-def read_report(report: Path, outcome: Outcome) -> None:
-    """Take the counts and the skipped tests with their reasons from a JUnit report."""
-    reasons: dict[str, list[str]] = {}
-    total = failed = 0
-    for case in ElementTree.parse(report).iter("testcase"):
-        total += 1
-        failed += any(part.tag in ("failure", "error") for part in case)
-        for skipped in case.iter("skipped"):
-            if skipped.get("type") != "pytest.xfail":
-                test = f"{case.get('classname', '')}::{case.get('name', '')}".lstrip(":")
-                reasons.setdefault(skipped.get("message", "no reason given"), []).append(test)
-    count = sum(len(tests) for tests in reasons.values())
-    outcome.note = f"{total - failed - count} passed, {failed} failed, {count} left out"
-    outcome.left_out += [f"{reason} ({first_and_count(tests)})" for reason, tests in sorted(reasons.items())]
+def changed_files(since: str, root: Path = ROOT) -> list[str]:
+    """The files that differ from a commit, committed or not. "" means where the branch left its upstream, or `main`.
 
+    Raises:
+        SetupError: Git can't tell.
+    """
 
-def first_and_count(tests: Sequence[str]) -> str:
-    """The first of some tests, and how many more."""
-    return tests[0] + (f" and {len(tests) - 1} more" if len(tests) > 1 else "")
+    def git(*arguments: str) -> str | None:
+        done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, encoding="utf-8", errors="replace")
+        return None if done.returncode else done.stdout.strip()
 
-
-def summary(outcomes: Sequence[Outcome], strict: bool) -> int:
-    """Print how each step ended and all that was left out. Returns the exit status."""
-    print("\nSummary")
-    for outcome in outcomes:
-        if strict and outcome.left_out:
-            outcome.status = "failed"
-        print(f"  {outcome.name:11} {outcome.status:9} {outcome.seconds:6.1f} s  {outcome.note}".rstrip())
-    left_out = [f"  {outcome.name}: {reason}" for outcome in outcomes for reason in outcome.left_out]
-    if left_out:
-        print("Left out" + (", which --all counts as failed" if strict else ""))
-        print("\n".join(left_out))
+    if why_missing("git") or not (root / ".git").exists():
+        raise SetupError("--changed needs Git and a clone of the repository: without them, use --all")
+    if since:
+        commit = git("rev-parse", "--verify", "--quiet", "--end-of-options", f"{since}^{{commit}}")
     else:
-        print("Nothing was left out.")
-    return 1 if any(outcome.status == "failed" for outcome in outcomes) else 0
+        commit = next(filter(None, (git("merge-base", "HEAD", base) for base in ("@{upstream}", "main", "HEAD"))), None)
+    edited = commit and git("diff", "--name-only", "--no-renames", "-z", commit, "--")
+    if commit is None or edited is None:
+        raise SetupError(f"--changed takes a commit, such as main or HEAD~3, and Git knows no {since or 'HEAD'!r}")
+    new = git("ls-files", "--others", "--exclude-standard", "-z") or ""
+    files = sorted({*edited.split("\0"), *new.split("\0")} - {""})
+    say(f"Changed since {commit[:7]}: {first_and_count(files) if files else 'nothing'}")
+    return files
 
 
-def test(extra: Sequence[str], strict: bool, thorough: bool = False) -> int:
-    """Run the tests. Returns the exit status: 0 if all that was run passed.
+def _timed(step: Step) -> Outcome:
+    started = time.monotonic()
+    outcome = step()
+    outcome.seconds = time.monotonic() - started
+    return outcome
+
+
+def _side_by_side(checkers: Sequence[Step], tests: Sequence[Step]) -> list[Outcome]:
+    """Run the checkers one after the other, and meanwhile the tests. What the checkers say is shown at the end."""
+    pool = ThreadPoolExecutor(1)
+    try:
+        checking = [pool.submit(_timed, step) for step in checkers]
+        tested = [_timed(step) for step in tests]
+        checked = [future.result() for future in checking]
+    finally:
+        pool.shutdown(cancel_futures=True)
+    for outcome in checked:
+        print(outcome.said, end="")
+    return [*checked, *tested]
+
+
+def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict: bool, reports: Path) -> list[Outcome]:
+    """Every step that the changed files can affect, or every step."""
+    for name in PRODUCTS:  # now, or a notebook would fetch it when other tests have been left out for its sake
+        with suppress(NotInstalledError):
+            provide(name)
+    if not (why_missing("node") or why_missing("npm")):
+        install_packages()  # now, because checkers and tests use them side by side
+
+    def brokers() -> Outcome:
+        outcome = pytest("kafka", ["-n", "2", *chosen, "-m", f"{marks}kafka"], strict, reports)
+        if changed is not None and outcome.note == "no test was collected":
+            outcome.status, outcome.note = "passed", "no test is affected"
+        return outcome
+
+    checkers: list[Step] = [partial(tool, "mypy", "mypy")]
+    if changed is None or any(file.endswith(IN_BROWSER) or file.startswith("tests/js/") for file in changed):
+        checkers += [partial(npm_script, "lint"), partial(npm_script, "types"), javascript]
+    # Kafka's tests run apart, because on a busy machine brokers give each other up. Many of the others wait for a
+    # browser or a service, so two workers would leave a third of two processors idle.
+    return _side_by_side(
+        checkers, [brokers, partial(pytest, "pytest", ["-n", "3", *chosen, "-m", f"{marks}not kafka"], strict, reports)]
+    )
+
+
+def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str | None = None) -> int:
+    """Run the tests: the quick run, unless an argument asks for more. Returns 0 if all that was run passed.
 
     Args:
         extra: arguments for pytest; with any, only pytest is run.
-        strict: what cannot be run here is a failure.
+        strict: all tests, and what cannot be run here is a failure.
         thorough: also the tests with that marker. Among those that `extra` selects, they are always run.
+        since: also the tests that the changes since this commit can affect; see `changed_files`.
     """
     os.environ.setdefault("MPLBACKEND", "Agg")
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter
-    steps = [lambda: pytest("pytest", list(extra), strict)]
-    if not extra:
-        for name in PRODUCTS:  # now, or a notebook would fetch it when other tests have been left out for its sake
-            with suppress(NotInstalledError):
-                provide(name)
-        chosen = [] if thorough else ["-m", "not thorough"]
-        steps = [
-            lambda: tool("ruff", "ruff", "check", "--output-format=concise", "."),
-            lambda: tool("mypy", "mypy"),
-            lambda: npm_script("lint"),
-            lambda: npm_script("types"),
-            javascript,
-            # Many tests wait for a browser or a service, so two workers leave a third of two processors idle.
-            lambda: pytest("pytest", ["-n", "3", *BY_FILE, *chosen, "-k", "not kafka"], strict),
-            # By themselves, because on a busy machine brokers give each other up.
-            lambda: pytest("kafka", ["-n", "2", *BY_FILE, *chosen, "-k", "kafka"], strict),
-        ]
-    outcomes = []
-    for step in steps:
-        started = time.monotonic()
-        outcome = step()
-        outcome.seconds = time.monotonic() - started
-        outcomes.append(outcome)
+    changed = None if since is None else changed_files(since)
+    kinds = {"chosen": extra, "changed": since is not None, "thorough": thorough, "all": strict, "quick": True}
+    kind = next(name for name, asked in kinds.items() if asked)
+    reports, chosen = REPORTS / kind, []
+    reports.mkdir(parents=True, exist_ok=True)
+    if changed is not None:
+        (reports / "files.txt").write_text("\n".join(changed), encoding="utf-8")
+        chosen = [f"--changed-files={reports / 'files.txt'}"]
+    if extra:
+        outcomes = [_timed(partial(pytest, "pytest", [*chosen, *extra], strict, reports))]
+    else:
+        outcomes = [_timed(partial(tool, "ruff", "ruff", "check", "--output-format=concise", "."))]
+        print(outcomes[0].said, end="")
+        marks = "" if thorough else "not thorough and "
+        if kind == "quick":
+            quick = partial(pytest, "pytest", ["-n", "2", *BY_FILE, "-m", f"{marks}not slow"], strict, reports)
+            outcomes += _side_by_side([partial(tool, "mypy", "mypy")], [quick])
+        else:
+            outcomes += _all_steps([*BY_FILE, *chosen], marks, changed, strict, reports)
+    print_slowest(outcomes, reports.relative_to(ROOT))
     status = summary(outcomes, strict)
-    if not extra and not thorough:
-        print("--thorough adds the slowest tests, and repeats others for every notebook.")
+    if kind in LAST_WORDS:
+        print(f"\n{LAST_WORDS[kind]}")
     return status

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
-
 import nbformat
 import pytest
 
 from dslab.authoring.cli import main
 from dslab.authoring.execute import IGNORE_TAG, WIDGET
+from tests.notebooks.strict import as_a_user_does
+
+pytestmark = pytest.mark.usefixtures("one_grader")
 
 WIDGET_CELL = f'''
 # %% name="sum-widget" tags=["play"]
@@ -41,6 +41,7 @@ def build(course, *arguments):
     return main(["build", "--notebooks", str(course), *arguments])
 
 
+@pytest.mark.slow
 def test_a_built_notebook_is_stable_and_passes_strict_nbval(course, capfd):
     """Built twice it is the same, nothing that differs between runs is in it, and nbval agrees."""
     source = course / "source" / "01_small_sum.py"
@@ -68,10 +69,9 @@ def test_a_built_notebook_is_stable_and_passes_strict_nbval(course, capfd):
     assert build(course, "01_small_sum") == 0
     assert target.read_bytes() == first
     assert build(course, "--check") == 0
-    command = [sys.executable, "-m", "pytest", "--nbval", "-q", "-p", "no:cacheprovider", "-c", "none.ini"]
-    (course / "none.ini").write_text("[pytest]\n")
-    strict = subprocess.run([*command, target.name], cwd=course, capture_output=True, text=True)
-    assert strict.returncode == 0, strict.stdout
+    (course / "pytest.ini").write_text("[pytest]\n")
+    status, said = as_a_user_does(target)
+    assert status == 0, said
     target.write_text(
         target.read_text("utf-8").replace("**Goal**: add.", "**Goal**: addd."), encoding="utf-8"
     )
@@ -84,6 +84,7 @@ def test_a_built_notebook_is_stable_and_passes_strict_nbval(course, capfd):
     )
 
 
+@pytest.mark.slow
 def test_a_cell_that_stops_run_all_is_named(course, capfd):
     """A handout must run to its end."""
     source = course / "source" / "01_small_sum.py"
@@ -97,6 +98,7 @@ def test_a_cell_that_stops_run_all_is_named(course, capfd):
     assert not (course / "01-small-sum.ipynb").exists()
 
 
+@pytest.mark.slow
 def test_a_memory_address_in_an_output_is_named(course, capfd):
     """It would differ in every run."""
     source = course / "source" / "01_small_sum.py"
@@ -139,6 +141,7 @@ def test_a_folder_without_sources_is_named(tmp_path, capfd):
     assert "there is no source in" in capfd.readouterr().err
 
 
+@pytest.mark.slow
 def test_one_bad_source_does_not_stop_the_others(course, capfd):
     """Each source is built or named."""
     (course / "source" / "00_bad.py").write_text("# %%\n1\n", encoding="utf-8")
@@ -185,6 +188,7 @@ dslab.verify("count-up", after, dslab_counting, seeds=[1],
 """
 
 
+@pytest.mark.slow
 def test_a_system_from_the_notebooks_own_cell_can_be_an_exercise(tmp_path):
     """The reference passes and the wrong answer fails, in the real grader."""
     (tmp_path / "source").mkdir()

@@ -35,6 +35,7 @@ def write(name, text):
     Path(name).write_text(text, "utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch):
     """It is a workshop, and one worker finds its questions, in a folder without __init__.py, for every hand-in."""

@@ -20,6 +20,7 @@ def workshops(course):
     return course / "source" / "workshops"
 
 
+@pytest.mark.slow
 def test_a_workshop_runs_in_its_folder_and_is_trusted(course, workshops):
     """Its kernel starts where a student's kernel starts."""
     (workshops / "long_sums.py").write_text('# %% name="sum-setup"\nimport os\nos.path.basename(os.getcwd())\n')

@@ -2,7 +2,7 @@
 
     python tests/benchmarks/linearizability.py [FOLDER]
 
-FOLDER holds the recorded histories; ../shared/data beside the repository if not given. The peer is a plain search by
+FOLDER holds the recorded histories; if not given, the public data of tests/README.md. The peer is a plain search by
 Wing and Gong without memory, on the logs that it can manage, in the same run. Every verdict is compared with the
 published one. Figures to meet: all etcd logs together in 2 s, each key-value file in 1 s, reading included.
 """
@@ -18,8 +18,8 @@ from pathlib import Path
 from dslab.check.consistency.formats import FORMATS, read_history
 from dslab.check.consistency.history import OK, UNKNOWN, check_history
 from dslab.check.consistency.objects import ILLEGAL, MODELS
+from dslab.commands.components import SHARED_DATA as DATA
 
-DATA = Path(__file__).resolve().parents[3] / "shared" / "data"
 PLAIN_STEPS = 20_000            # of the plain search, on one log
 
 

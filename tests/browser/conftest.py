@@ -39,12 +39,14 @@ RUN_ALL = """async () => {
   return panel.content.model.sharedModel.cells.filter(cell => cell.cell_type === 'code').map(cell => cell.toJSON())
     .map(cell => [cell.id, cell.execution_count, cell.outputs.filter(o => o.output_type === 'error').length]);
 }"""
-
-
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    for item in items:
-        if Path(__file__).parent in item.path.parents:
-            item.add_marker(pytest.mark.needs("chromium"))
+IS_EMPTY = "() => [...window.jupyterapp.shell.widgets('main')].every(one => !one.sessionContext)"
+OPEN = "async (path) => { await window.jupyterapp.commands.execute('docmanager:open', { path }); }"
+CLOSE_ALL = """async () => {
+  for (const panel of [...window.jupyterapp.shell.widgets('main')].filter(one => one.sessionContext)) {
+    await panel.sessionContext.shutdown();
+    panel.dispose();
+  }
+}"""
 
 
 def free_port() -> int:
@@ -89,9 +91,9 @@ def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         log.close()
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="package")
 def browser() -> Iterator[Browser]:
-    """Chromium, for one file of tests: while Playwright runs, its event loop makes every `asyncio.run` fail."""
+    """Chromium, for this folder only: while Playwright runs, its event loop makes every `asyncio.run` fail."""
     expect.set_options(timeout=30_000)           # on a busy machine; whatever it waits for ends the wait
     with sync_playwright() as playwright:
         chromium = playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS)
@@ -99,14 +101,30 @@ def browser() -> Iterator[Browser]:
         chromium.close()
 
 
+@pytest.fixture(scope="package")
+def loaded(browser: Browser) -> list[Page]:
+    """The page in which JupyterLab is loaded, between two tests. Loading it takes longer than most of them."""
+    return []
+
+
 @pytest.fixture
-def page(browser: Browser) -> Iterator[Page]:
-    context = browser.new_context(viewport={"width": 1500, "height": 1000})
-    context.grant_permissions(["clipboard-read", "clipboard-write"])
-    page = context.new_page()
-    page.set_default_timeout(30_000)
+def page(request: pytest.FixtureRequest, browser: Browser, loaded: list[Page]) -> Iterator[Page]:
+    """A new page. But tests of notebooks pass theirs on, unless they fail, or are `thorough` and may change it."""
+    shares = "run_notebook" in request.fixturenames and not request.node.get_closest_marker("thorough")
+    failed = request.session.testsfailed
+    if shares and loaded:
+        page = loaded.pop()
+    else:
+        context = browser.new_context(viewport={"width": 1500, "height": 1000})
+        context.grant_permissions(["clipboard-read", "clipboard-write"])
+        page = context.new_page()
+        page.set_default_timeout(30_000)
     yield page
-    context.close()
+    if shares and request.session.testsfailed == failed and page.evaluate("() => Boolean(window.jupyterapp)"):
+        page.evaluate(CLOSE_ALL)
+        loaded.append(page)
+    else:
+        page.context.close()
 
 
 @pytest.fixture(scope="session")
@@ -135,15 +153,18 @@ def write_notebook(page: Page, lab_url: str) -> Callable[..., None]:
 
 @pytest.fixture
 def run_notebook(page: Page, lab_url: str) -> Callable[..., list[list]]:
-    """Opens a notebook in a fresh workspace and runs all its cells.
+    """Opens a notebook, as the only one, and runs all its cells.
 
     Returns:
         A function of the notebook's name, and of what is to be called before the cells run, that gives [cell id,
         execution count, number of errors] for each code cell.
     """
     def run(name: str, before: Callable[[], object] | None = None) -> list[list]:
-        page.goto(f"{lab_url}/lab/workspaces/{Path(name).stem}-{free_port()}/tree/{name}?reset")
-        page.wait_for_function("() => window.jupyterapp")
+        if page.url.startswith(lab_url) and page.evaluate(IS_EMPTY):
+            page.evaluate(OPEN, name)
+        else:
+            page.goto(f"{lab_url}/lab/workspaces/{Path(name).stem}-{free_port()}/tree/{name}?reset")
+            page.wait_for_function("() => window.jupyterapp")
         if before:
             before()
         return page.evaluate(RUN_ALL)

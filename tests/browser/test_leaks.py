@@ -135,6 +135,7 @@ def figure_8() -> Lab:
     return lab
 
 
+@pytest.mark.notebook("02-consensus")
 def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
     """Here no view knows that a question is open, and the title judges."""
     figure_8.spec = {**figure_8.spec, "title": "It is not safe"}
@@ -144,6 +145,7 @@ def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
         assert leak in found
 
 
+@pytest.mark.notebook("02-consensus")
 def test_a_planted_future_is_found(page: Page, figure_8: Lab):
     """Here the views get the whole run as soon as the page has it."""
     found = "\n".join(news_after_answering(Student(page, (r"return new Proxy\(", "return store||(")), figure_8))

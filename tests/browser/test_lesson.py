@@ -14,7 +14,8 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 import dslab
-from tests.thorough import sampled
+from dslab.authoring.folders import notebook_name, sources_in
+from tests.thorough import each_notebook
 
 ADD_CELL = """async (source) => {
   const app = window.jupyterapp, panel = app.shell.currentWidget, cells = panel.content.model.sharedModel;
@@ -82,9 +83,11 @@ def python(page: Page, source: str) -> str:
     return page.evaluate(ADD_CELL, source)
 
 
-@pytest.mark.parametrize("name", sampled(LABS, "00-start-here"))
-def test_run_all_reaches_the_end_of_a_notebook(page: Page, run_notebook, name):
+@pytest.mark.parametrize("source", each_notebook([one for one in sources_in() if notebook_name(one) in LABS],
+                                                 "00-start-here"))
+def test_run_all_reaches_the_end_of_a_notebook(page: Page, run_notebook, source):
     """An untouched notebook runs from top to bottom and shows all its labs and charts."""
+    name = notebook_name(source)
     cells = run_notebook(f"{name}.ipynb")
     assert cells and all(count and not errors for _, count, errors in cells), cells
     expect(page.locator(".dslab-lab").first).to_be_visible()
@@ -228,7 +231,7 @@ def test_the_lesson_with_the_keyboard_alone(lesson: Page):
 
 
 @pytest.mark.needs("node")
-def test_axe_finds_nothing_on_the_widget(lesson: Page, axe: Path):
+def test_axe_finds_nothing_on_the_widget_in_either_theme_of_the_host(lesson: Page, axe: Path):
     page = lesson
     page.add_script_tag(path=axe)
 
@@ -236,7 +239,10 @@ def test_axe_finds_nothing_on_the_widget(lesson: Page, axe: Path):
         found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
         return [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found]
 
-    assert violations() == []
+    for theme, name in (("JupyterLab Dark", "dark"), ("JupyterLab Light", "light")):
+        page.evaluate("theme => window.jupyterapp.commands.execute('apputils:change-theme', { theme })", theme)
+        expect(lab(page)).to_have_class(re.compile(rf"\b{name}\b"))
+        assert violations() == [], theme
     python(page, "lab.request('x=1', at=300)\nlab.seek(500)")         # a log with an entry, a leader, messages
     expect(lab(page).locator("[data-cell]").first).to_be_visible()
     for tab in ("links", "events", "log"):
@@ -247,27 +253,9 @@ def test_axe_finds_nothing_on_the_widget(lesson: Page, axe: Path):
     page.keyboard.press("Escape")
     page.keyboard.press("?")
     assert violations() == [], "help"
-
-
-@pytest.mark.needs("node")
-def test_axe_bites(lesson: Page, axe: Path):
-    """Without its names the widget must not pass, or the test above proves nothing."""
-    page = lesson
-    page.add_script_tag(path=axe)
+    page.keyboard.press("Escape")
     page.evaluate("() => document.querySelectorAll('.dslab-node').forEach(n => n.removeAttribute('aria-label'))")
-    assert page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
-
-
-@pytest.mark.needs("node")
-def test_the_theme_of_the_host_is_followed(lesson: Page, axe: Path):
-    """Light and dark, while the page is open; axe checks the contrast of both."""
-    page = lesson
-    page.add_script_tag(path=axe)
-    for theme, name in (("JupyterLab Dark", "dark"), ("JupyterLab Light", "light")):
-        page.evaluate("theme => window.jupyterapp.commands.execute('apputils:change-theme', { theme })", theme)
-        expect(lab(page)).to_have_class(re.compile(rf"\b{name}\b"))
-        found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
-        assert [v["id"] for v in found] == [], theme
+    assert violations(), "without its names the widget must not pass, or this test proves nothing"
 
 
 def test_python_and_the_widget_stay_one(lesson: Page):

@@ -5,16 +5,15 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from dslab import Prediction
-from dslab.authoring.folders import NOTEBOOKS, notebook_place
+from dslab.authoring.folders import NOTEBOOKS, notebook_place, sources_in
 from dslab.authoring.source import read_source
-from tests.thorough import sampled
+from tests.thorough import each_notebook
 
 from .course_labs import NOT_SHOWN, with_what_they_need
 from .predictions import answer, see_outcome
 
-FILES = ["01_introduction", "02_consensus", "03_storage", "04_fault_tolerance", "05_security", "06_lab_zookeeper",
-         "07_lab_kafka", *(f"workshops/{name}" for name in (
-             "threads", "clocks", "networks", "detectors", "balancing", "tokens", "protocols_under_attack"))]
+WORKSHOPS = ("threads", "clocks", "networks", "detectors", "balancing", "tokens", "protocols_under_attack")
+FILES = [path for path in sources_in() if "01" <= path.stem[:2] <= "07" or path.stem in WORKSHOPS]
 STAND_INS = 'import os; os.environ.update(DSLAB_ZOOKEEPER="none", DSLAB_KAFKA="none")'  # they are quicker
 SCROLL_TO = """async (id) => {
   const notebook = window.jupyterapp.shell.currentWidget.content;
@@ -53,10 +52,10 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
     expect(see_outcome(output, "play")).to_contain_text(reply)
 
 
-@pytest.mark.parametrize("file", sampled(FILES, "workshops/tokens"))
+@pytest.mark.parametrize("file", each_notebook(FILES, "tokens", real_services=False))
 def test_predict_and_play_in_each_part(file, page, write_notebook, run_notebook):
     """Only these cells and those that they need are run, because strict nbval runs all."""
-    source = read_source(NOTEBOOKS / "source" / f"{file}.py")
+    source = read_source(file)
     needed = []
     for part in source.parts[1:]:
         code = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
@@ -71,7 +70,7 @@ def test_predict_and_play_in_each_part(file, page, write_notebook, run_notebook)
     for part in source.parts[1:]:
         cell, question = question_of(part)
         predict_wrongly_and_play(output_of(page, cell), question)
-    if file == "05_security":  # JupyterLab has its own use for these letters
+    if file.stem == "05_security":  # JupyterLab has its own use for these letters
         output = output_of(page, "token-forge")
         output.get_by_role("textbox", name="sub").press_sequentially("add")
         page.keyboard.press("Enter")

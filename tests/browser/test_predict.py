@@ -1,5 +1,6 @@
 """From the question to its outcome, in a lab that talks to a real Lab in this process."""
 
+import pytest
 from playwright.sync_api import Page, expect
 
 from .course_labs import course_questions
@@ -7,6 +8,7 @@ from .predictions import answer
 from .test_strip import press, show
 
 
+@pytest.mark.notebook("02-consensus")
 def test_answer_change_play_and_look_back(page: Page, axe):
     ((_, lab),) = course_questions("raft-predict-commit")
     lab.spec = {**lab.spec, "speed": 1}

@@ -15,6 +15,8 @@ from dslab.protocols.identifiers import identifier
 
 from .course_labs import course_labs
 
+pytestmark = pytest.mark.notebook("02-consensus", "03-storage", "chord-and-kademlia", "rings", "paxos-in-depth")
+
 LABEL_FAULTS = """(picture) => {
   const room = picture.getBoundingClientRect();
   const labels = [...picture.querySelectorAll("text, .ds-legend > span"), document.querySelector(".ds-ring-switch")]

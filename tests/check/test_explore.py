@@ -55,6 +55,7 @@ def replays(found):
 # ---- the same states as by hand
 
 
+@pytest.mark.slow
 def test_paxos_has_the_states_and_steps_of_the_model_by_hand():
     """Two proposers with one ballot each and three acceptors: 101,408 states, 518,682 steps."""
     cluster = paxos.cluster(proposers=2, acceptors=3, ballots=1)
@@ -64,6 +65,7 @@ def test_paxos_has_the_states_and_steps_of_the_model_by_hand():
     assert found.handler_runs < 0.01 * found.transitions
 
 
+@pytest.mark.slow
 def test_notes_of_properties_do_not_count_as_states():
     """Votes that were overwritten make more histories, not more states."""
     cluster = paxos.cluster(proposers=2, acceptors=3, ballots=1)
@@ -79,6 +81,7 @@ def test_two_phase_commit_has_the_states_of_the_specification(managers, states):
     assert two_phase_commit_by_hand(managers)[0] == states
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("managers", "orbits"), [(3, 80), (5, 314), (7, 920)])
 def test_interchangeable_managers_count_once(managers, orbits):
     """7 resource managers: 296,448 states fall into 920 classes; both goals are still met."""
@@ -91,6 +94,7 @@ BOUNDS = ({}, {"timeouts": 3}, {"timeouts": 1, "crashes": 2, "restarts": 1},
           {"network": "any number", "timeouts": 2, "crashes": 1, "restarts": 1})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bounds", BOUNDS, ids=str)
 def test_random_protocols_have_the_states_found_by_hand(bounds):
     """Twenty random protocols under each set of bounds; the naive way of copying finds the same."""
@@ -113,6 +117,7 @@ def test_depth_first_sees_the_same_states():
         assert (one.result, one.states, one.transitions) == (other.result, other.states, other.transitions)
 
 
+@pytest.mark.slow
 def test_random_protocols_break_where_the_states_say_so():
     """A state that some run reaches is found as a violation and replays; one that none reaches is never claimed."""
     hits = 0
@@ -137,6 +142,7 @@ def test_random_protocols_break_where_the_states_say_so():
 # ---- seeded faults
 
 
+@pytest.mark.slow
 def test_raft_without_a_durable_vote_elects_two_leaders():
     """The counterexample is a schedule that replays; Raft itself is exhausted within the same bounds."""
     bounds = {"timeouts": {"election": 2}, "crashes": 1, "restarts": 1, "goals": (), "states": 60_000}
@@ -636,6 +642,7 @@ print(found.result, "bytes of memory" in found.why, found.memory_bytes / (reside
 """
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not Path("/proc/self/statm").exists(), reason="asks Linux how much memory a process has")
 def test_stated_memory_is_near_what_the_process_takes():
     """A bound on memory ends the search about where the process has grown by so much."""
@@ -686,6 +693,7 @@ print(json.dumps(outcomes))
 """
 
 
+@pytest.mark.slow
 def test_outcome_does_not_depend_on_hashes():
     """Two processes with different hash seeds search in the same order."""
     told = [subprocess.run([sys.executable, "-c", SCRIPT], env={**os.environ, "PYTHONHASHSEED": seed}, check=True,
@@ -783,6 +791,7 @@ def test_what_no_state_can_be_made_of_is_refused(handler, words):
     assert str(caught.value).startswith("n1 in on_go_timeout: ") and "\n" not in str(caught.value)
 
 
+@pytest.mark.slow
 def test_large_nodes_count_for_what_they_hold():
     """A bound on memory ends the search after few states, not after a thousand."""
     def grows(node):
@@ -797,6 +806,7 @@ def test_what_is_no_system_is_named(system):
         explore(system)
 
 
+@pytest.mark.slow
 def test_property_that_leaves_or_never_returns_ends_nothing_else(monkeypatch):
     """exit() in a property is one that cannot be judged; an endless loop is told by its name."""
     monkeypatch.setattr("dslab.sim.watchdog.HANDLER_SECONDS", 1)

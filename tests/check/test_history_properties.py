@@ -83,6 +83,7 @@ def records_of(history, model):
     return [record for _, record in sorted(found, key=lambda one: one[0])]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", ["register", "key-value", "mutex", "set", "multi-register"])
 def test_says_violation_at_the_first_answer_that_leaves_no_order(model):
     """The step-by-step judge against the search, on every beginning of random histories."""

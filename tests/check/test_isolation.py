@@ -31,6 +31,7 @@ def histories(seed, rounds):
         yield lists, unique, oracle.random_history(rng, lists, rng.randint(2, 4), unique)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_as_defined(seed):
     for lists, unique, operations in histories(seed, 70):
@@ -40,6 +41,7 @@ def test_as_defined(seed):
                 assert found.verdict == ("ok" if answer else "violation"), (level, operations, found)
 
 
+@pytest.mark.slow
 def test_stronger_implies_weaker():
     for lists, _, operations in histories(50, 50):
         kept = transactional.satisfied(operations, KIND[lists])
@@ -202,6 +204,7 @@ def recorded(rng, size, kind, objects=20):
     return found
 
 
+@pytest.mark.slow
 def test_large_histories():
     rng = random.Random(4)
     lists = recorded(rng, 2_000, LIST)

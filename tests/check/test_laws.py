@@ -18,6 +18,7 @@ BROKEN = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", crdt.REPLICAS)
 def test_types_obey_the_laws(kind):
     """All ten, with any seed."""

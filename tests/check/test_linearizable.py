@@ -37,6 +37,7 @@ def write(process, value, invoked, completed, key="x"):
     return op(process, "write", value, None, invoked, completed, key)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", MODELS_TRIED)
 def test_agrees_with_every_order_of_small_histories(model):
     """Verdict, witness and stuck operation; Herlihy and Wing's definition is the judge."""
@@ -184,6 +185,7 @@ def test_no_branch_where_nothing_changes_is_wrong():
     assert tempting(MODELS["register"], history).run(1_000) is False
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after"), [
     ("key = first, placed, new\n", "key = first, placed\n"),                        # a memory without the state
     ("key = first, placed, new\n", "key = first, new\n"),                           # ... without the operations
@@ -226,6 +228,7 @@ def test_one_bad_key_ends_it_while_another_would_take_for_ever():
     assert found.tried["steps"] < 10_000
 
 
+@pytest.mark.slow
 def test_ten_thousand_operations():
     history = []
     for i in range(0, 10_000, 4):

@@ -20,6 +20,7 @@ def begins_at_zero(monkeypatch):
     monkeypatch.setitem(brute_force.BEGIN, "register", "0")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("difficulty", DIALS)
 def test_answer_and_shape(difficulty):
     dial, answers = DIALS[difficulty], []
@@ -51,6 +52,7 @@ def test_every_belief_is_separated_and_harder_puzzles_overlap_more():
     assert counts == sorted(counts)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("difficulty", DIALS)
 def test_the_key_is_right_and_the_opposite_wrong(difficulty):
     for seed in SEEDS:

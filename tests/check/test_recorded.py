@@ -2,7 +2,6 @@
 
 import gzip
 import json
-from pathlib import Path
 from random import Random
 
 import pytest
@@ -11,8 +10,9 @@ from dslab import simulate
 from dslab.check.consistency.history import check_history
 from dslab.commands.check import main
 from dslab.protocols import local_reads
+from tests import places
 
-INPUTS = Path(__file__).resolve().parents[3] / "shared" / "inputs" / "histories"
+INPUTS = places.INPUTS / "histories"
 
 RIGHT = [
     ("00-named-clients.jsonl", "register", "knossos", "violation"),
@@ -42,7 +42,6 @@ def verdict(capsys, *arguments):
     return found
 
 
-@pytest.mark.skipif(not INPUTS.is_dir(), reason="the recorded histories are not here (../shared/inputs)")
 @pytest.mark.parametrize(("name", "model", "form", "right"), RIGHT)
 def test_files_that_were_misread(name, model, form, right, capsys):
     assert verdict(capsys, model, INPUTS / name, "--format", form)["verdict"] == right

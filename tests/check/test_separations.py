@@ -47,6 +47,7 @@ def test_every_pair_of_neighbours():
         separating("causal", "linearizable")
 
 
+@pytest.mark.slow
 def test_lattice_and_smallest_histories_of_single_operations():
     """No history of up to three operations, nor any of 800 of four, goes against the lattice; and none that separates
     two neighbours is shorter than the one that is kept."""
@@ -65,6 +66,7 @@ def test_lattice_and_smallest_histories_of_single_operations():
                 assert ok[stronger] or not ok[weak] or len(one.history) <= size
 
 
+@pytest.mark.slow
 def test_smallest_histories_of_transactions():
     """No history with fewer reads and writes separates two levels."""
     kept = {(one.stronger, one.weaker): sum(len(t.result) for t in one.history) for one in BETWEEN_TRANSACTIONS}

@@ -89,6 +89,7 @@ def test_figure_8_gets_smaller_and_breaks_the_same_property():
     assert "5 servers became 3" in repr(small)
 
 
+@pytest.mark.slow
 def test_same_input_gives_the_same_result():
     """No chance, no clock."""
     one, other = (minimise(mutant(), FIGURE_8, "leader_completeness") for _ in range(2))
@@ -119,6 +120,7 @@ def test_run_by_hand_keeps_the_meaning_of_message_numbers():
     assert replayed(small.system, small.case, small.system.always, "consistent") is not None
 
 
+@pytest.mark.slow
 def test_longer_run_by_hand_becomes_as_short_as_the_shortest():
     """Random walks find some way; what is left of it is about as short as breadth-first's."""
     cluster = raft.cluster(3, server=raft.variants.ForgetfulVoter, clients=0)

@@ -118,6 +118,7 @@ def history(rng, size, values, cas=False):
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_as_defined(seed):
     rng = random.Random(seed)

@@ -19,6 +19,8 @@ from dslab.commands.course.files import names_below
 from dslab.commands.environment import Environment
 from dslab.commands.ready import installed_version, warn_if_older
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 NOTEBOOKS = {name for name in names_below(ROOT, "notebooks") if "/source/" not in name and "/." not in name}
 

@@ -16,6 +16,7 @@ from dslab.sim import simulate
 from dslab.sim.schedule import check_schedule
 
 
+@pytest.mark.slow
 def test_paxos_prints_one_object(capsys):
     """The command of the course's figures: exhausted, 101,408 states."""
     assert main(["paxos", "--proposers", "2", "--acceptors", "3", "--ballots", "1", "--json"]) == 0
@@ -53,6 +54,7 @@ def test_symmetry_search_and_requests(capsys):
     assert [r["command"] for r in json.loads(capsys.readouterr().out)["bounds"]["requests"]] == ["a", "b"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", systems())
 def test_every_protocol_can_be_searched(name, capsys):
     """By its name alone: each ends in one of the three results, and the object agrees with the exit status."""
@@ -121,6 +123,7 @@ def test_counterexample_is_written_and_replays(tmp_path, capsys, monkeypatch):
     assert "--counterexample takes the name of a file" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_ctrl_c_tells_what_was_seen(tmp_path):
     """Exit status 130; the object says budget spent."""
     process = subprocess.Popen([sys.executable, "-m", "dslab", "explore", "raft", "--nodes", "5", "--timeouts", "any",

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-from pathlib import Path
 
 import pytest
 
@@ -14,10 +13,9 @@ from dslab.commands.course.cells import exercise_of, parse, to_bytes
 from dslab.grading.assignment import assignment_of, read_assignment
 from dslab.grading.intake import hand_in_of, notebook_of
 from dslab.grading.merge import merge
+from tests.places import INPUTS
 
-RELEASED = Path(__file__).resolve().parents[3] / "shared" / "promises" / "d98dc54"
-# They lie outside the repository. `test --all`, which CI runs, counts a skipped test as failed.
-pytestmark = pytest.mark.skipif(not RELEASED.is_dir(), reason="the released notebooks are not here")
+RELEASED = INPUTS / "released" / "d98dc54"
 
 
 def answers_in(data: bytes) -> dict[str, str]:
@@ -37,6 +35,7 @@ def begun():
     return found
 
 
+@pytest.mark.slow
 def test_an_update_brings_each_answer_to_its_new_home(begun, tmp_path):
     new, own = tmp_path / "new", tmp_path / "own"
     shutil.copytree(NOTEBOOKS, new / "notebooks", ignore=shutil.ignore_patterns("source", ".*", "__pycache__"))
@@ -50,6 +49,7 @@ def test_an_update_brings_each_answer_to_its_new_home(begun, tmp_path):
     assert len(wanted) == 31 and sorted(found) == sorted(wanted.items())
 
 
+@pytest.mark.slow
 def test_each_released_exercise_has_one_home_with_its_points_where_the_grader_finds_it(begun):
     def points(assignment):
         return {one.exercise: sum(check.points for check in assignment.checks if check.exercise == one.exercise)

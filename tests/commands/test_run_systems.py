@@ -11,6 +11,7 @@ def status(system, nodes=None):
     return run(argparse.Namespace(system=system, nodes=nodes, seed=1, until=20, schedule=None, json=None, digest=False))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("system", systems())
 def test_every_system_runs_without_a_size(system):
     assert status(system) == 0

@@ -176,6 +176,7 @@ def test_a_clone_with_saved_notebooks(tmp_path, way):
     assert run(clone / RING)["again"] and "before-update" not in git(clone, "status", "--short")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("goes_on_working", [False, True])
 def test_killed_at_any_step(mine, new, tmp_path, monkeypatch, goes_on_working):
     """A copy of the folder before each rename and removal is what a kill at that moment leaves."""
@@ -205,6 +206,7 @@ def test_killed_at_any_step(mine, new, tmp_path, monkeypatch, goes_on_working):
             assert tree(folder) == tree(mine)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_every_text_is_there_once_after_any_cuts(tmp_path, seed):
     rng, texts, folder = random.Random(seed), [], tmp_path / "mine"

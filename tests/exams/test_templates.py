@@ -22,12 +22,14 @@ from tests.exams.many_exams import measure, summary
 CATALOGUE = (Path(variants.__file__).parents[1] / "authoring" / "misconceptions.md").read_text("utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("topic", topics())
 def test_templates_pass_their_audit(topic):
     assert [(name, fault) for name in templates_of(topic) for fault in audit(name, 30).faults] == []
     assert all(f"| {one.code} |" in CATALOGUE for one in topic_of(topic).misconceptions.values() if one.code)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PLANS)
 def test_simulated_students_get_what_they_deserve(kind):
     assert summary([measure(kind, seed) for seed in range(4)])["points between equally strong students"] == 0
@@ -46,6 +48,7 @@ def test_workshops_are_only_for_practice():
     assert topics_in("workshops") == [name for name in topics() if not topic_of(name).part[0].isdecimal()] != []
 
 
+@pytest.mark.slow
 def test_the_order_of_a_set_reaches_no_question():
     program = ("from random import Random; from dslab.exams import templates, variants, compose\n"
                "names = [name for topic in templates.topics() for name in templates.templates_of(topic)]\n"

@@ -64,6 +64,7 @@ def test_a_lookup_among_a_million_nodes():
         assert path[-1] == ring.positions[np.argmin((ring.positions - key) % (1 << ring.bits))]
 
 
+@pytest.mark.slow
 def test_load_without_and_with_virtual_nodes():
     """Figures 8 and 9: percentiles of the Gamma distribution that arcs of random points have."""
     alone = load(10_000, 500_000, rings=5)
@@ -84,6 +85,7 @@ def test_after_stabilisation_only_lost_keys_are_missing(failed):
     assert share == pytest.approx(failed, abs=0.01)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failed", [0, 0.1, 0.2, 0.3, 0.4, 0.5])
 def test_table_ii_of_2003(failed):
     """Paths within 0.3 of a hop, time-outs within 40 %."""
@@ -94,12 +96,14 @@ def test_table_ii_of_2003(failed):
     assert measured.failed == 0
 
 
+@pytest.mark.slow
 def test_churn_by_the_rules_of_2001():
     """About R x 30 x 5 / 500 of the lookups fail, within a factor of two."""
     measured = churn(0.1, nodes=500, hours=0.2, list_length=1, all_fingers=True, retry=False)
     assert 0.015 < measured.failed / measured.lookups < 0.06
 
 
+@pytest.mark.slow
 def test_churn_by_the_rules_of_2003():
     """Time-outs within a factor of two of table III, paths of about 3.8 to 4.1 hops, few wrong answers."""
     measured = churn(0.4, hours=0.4)

@@ -52,6 +52,7 @@ def test_nine_servers_give_similar_results(capsys):
     assert medians[1] == pytest.approx(medians[0], rel=0.15)
 
 
+@pytest.mark.slow
 def test_without_json_there_is_a_table_and_a_picture(tmp_path, capsys):
     """The paper's numbers stand beside ours; the picture's path is shown; equal runs give equal bytes."""
     pictures = [tmp_path / "a.png", tmp_path / "b.png"]

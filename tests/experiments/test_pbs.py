@@ -11,6 +11,7 @@ from dslab.experiments.pbs import TRACES, Delays, exponential, measure, within_v
 CASES = [(trace, quorums) for trace in ("LNKD-DISK", "YMMR") for quorums in published.pbs(trace)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("trace", "quorums"), CASES)
 def test_table_4(trace, quorums):
     """Latencies within 5 % (10 % where a quorum is 3), t-visibility within 15 %, zeros exact."""
@@ -34,6 +35,7 @@ def test_the_probabilities_of_section_5(trace, at_once, after_10_ms):
     assert measured.consistent(10) == pytest.approx(after_10_ms, abs=0.01)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("n", "published_ms"), [(2, 45.3), (10, 53.7)])
 def test_more_replicas_take_a_little_longer(n, published_ms):
     """LNKD-DISK, section 5.7."""

@@ -34,6 +34,7 @@ def numbers(low: float, high: float) -> dict[str, float]:
     return elections(low, high).summary()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("timeouts", "tolerance"),
     [((150, 155), 0.20), ((150, 200), 0.10), ((150, 300), 0.10), ((50, 100), 0.10), ((12, 24), 0.10)],
@@ -53,6 +54,7 @@ def test_without_randomness_ten_seconds_pass():
     assert without.given_up > 10
 
 
+@pytest.mark.slow
 def test_more_randomness_shortens_every_election():
     """Figure 16, top: the curves of 150-151, 150-155 and 150-175 ms lie in this order from the right."""
     most, some, least = (elections(150, high, trials=300).summary() for high in (151, 155, 175))
@@ -74,6 +76,7 @@ def test_split_votes_show_as_steps():
     assert share(385, 480) > 0.1
 
 
+@pytest.mark.slow
 def test_the_wide_area_simulation_is_the_dissertations():
     """Dissertation, section 9: one of five down, mean about 475 ms, 99.9 % within 1.5 s."""
     ours = measure(FreshTimers(), trials=3000, seed=1).summary()
@@ -96,6 +99,7 @@ def election_time(live: int, servers: int, latency: float, shortest: float) -> f
     return shortest * ((1 + 1 / (live + 1) + late) / (1 - split) + late)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("servers", "failed", "shortest", "latency"), [(5, 0, 150, 10), (5, 2, 150, 10), (3, 1, 300, 35)]
 )

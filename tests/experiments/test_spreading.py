@@ -18,6 +18,7 @@ def test_the_largest_arc_is_the_harmonic_number(nodes):
     assert largest_arc(nodes, rings=200) == pytest.approx(sum(1 / i for i in range(1, nodes + 1)), rel=0.1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nodes", [5, 20, 100])
 def test_one_more_node_takes_its_share_and_nothing_else_moves(nodes):
     """1 / (n + 1) of the keys, within 20 % for one ring and 3 % for the mean of many."""
@@ -34,6 +35,7 @@ def test_modulo_moves_nearly_everything():
     assert measured.elsewhere == pytest.approx(20 / 30, abs=0.005)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("c", "extra"), [(1.1, 3.8), (1.25, 1.6), (1.5, 0.73), (2, 0.28)])
 def test_bounded_loads(c, extra):
     """No node above c times the mean, exactly; extra hops within 20 %."""
@@ -50,6 +52,7 @@ def test_a_bound_that_leaves_no_room(c):
         bounded_loads(c=c)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "push", "push_pull"), [(100, 12.6, 6.6), (1000, 17.9, 9.1), (10_000, 23.3, 11.6)]
 )
@@ -68,6 +71,7 @@ TABLES = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("direction", "kind", "k", "numbers"), TABLES)
 def test_tables_1_to_3_of_demers(direction, kind, k, numbers):
     """Residue and messages within 10 %, residues below .005 within 30 %; those too small to meet stay small.
@@ -86,6 +90,7 @@ def test_tables_1_to_3_of_demers(direction, kind, k, numbers):
         assert measured.residue == pytest.approx(numbers["residue"], abs=margin)
 
 
+@pytest.mark.slow
 def test_the_residue_is_e_to_the_minus_messages():
     """Section 1.4: for push, whatever the other choices are."""
     for feedback in (True, False):

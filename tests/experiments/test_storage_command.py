@@ -28,6 +28,7 @@ SMALL = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", EXPERIMENTS)
 def test_json_is_one_object_the_same_every_time(name, capsys):
     """With its inputs; nothing on standard error."""
@@ -61,6 +62,7 @@ def test_several_values_make_several_rows(capsys):
     assert [(row["k"], row["interest"]) for row in rows[:2]] == [(1, "feedback-counter"), (1, "blind-coin")]
 
 
+@pytest.mark.slow
 def test_a_picture_where_it_is_asked_for(tmp_path, capsys):
     """A PNG file, named in the output."""
     picture = tmp_path / "hops.png"

@@ -17,6 +17,7 @@ def test_the_formula_gives_the_published_limits():
         assert [theory.limit_time(load, choices) for choices in CHOICES] == pytest.approx(limits, abs=1e-4)
 
 
+@pytest.mark.slow
 def test_the_command_meets_the_limit_and_the_papers_own_run(capsys):
     assert cli.main(["two-choices", "--load", "0.9", "--choices", "2", "--servers", "100", "--json"]) == 0
     got = json.loads(capsys.readouterr().out)

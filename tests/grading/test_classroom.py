@@ -11,6 +11,8 @@ from collections import Counter
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 NAMES = [f"s{number:03}" for number in range(200)]
 
 
@@ -50,30 +52,24 @@ def test_a_run_that_was_killed_goes_on_where_it_was(make, wait_until, ended):
     assert school.count("end") == Counter(names) and (school.out / "results.json").read_bytes() == before
 
 
-@pytest.mark.parametrize("how", ["", "bytes", "option", "assignment", "broken", "short", "another"])
-def test_what_was_made_from_something_else_is_graded_anew(make, how):
-    """Other bytes, another option, another assignment, a file that was cut; another's finished file."""
-    school = make("anna", "ben")
+def test_what_was_made_from_something_else_is_graded_anew(make):
+    """Other bytes, a file that was cut, another's finished file; then another option, and another assignment."""
+    names = ["another", "broken", "bytes", "same", "short"]
+    school = make(*names)
     school.grade("--workers", "1")
-    finished = school.out / "finished" / "anna.json"
-    more = []
-    if how == "bytes":
-        (school.folder / "anna.ipynb").write_text("better")
-    elif how == "option":
-        more = ["--timeout", "11"]
-    elif how == "assignment":
-        text = school.course.assignment_path.read_text()
-        school.course.assignment_path.write_text(text.replace("the unseen case of add", "an unseen case of add"))
-    elif how == "broken":
-        finished.write_bytes(finished.read_bytes()[:-10])
-    elif how == "short":
-        finished.write_text("[]")
-    elif how == "another":
-        shutil.copy(school.out / "finished" / "ben.json", finished)
-    school.grade("--workers", "1", *more)
-    again = {"": [], "option": ["anna", "ben"], "assignment": ["anna", "ben"]}.get(how, ["anna"])
-    assert school.count("end") == Counter(["anna", "ben", *again])
-    assert list(school.results()) == ["anna", "ben"]
+    finished = school.out / "finished"
+    (school.folder / "bytes.ipynb").write_text("better")
+    (finished / "broken.json").write_bytes((finished / "broken.json").read_bytes()[:-10])
+    (finished / "short.json").write_text("[]")
+    shutil.copy(finished / "same.json", finished / "another.json")
+    school.grade("--workers", "1")
+    assert school.count("end") == dict.fromkeys(names, 2) | {"same": 1} and list(school.results()) == names
+    school.grade("--workers", "1", "--timeout", "11")
+    assert school.count("end") == dict.fromkeys(names, 3) | {"same": 2}
+    text = school.course.assignment_path.read_text()
+    school.course.assignment_path.write_text(text.replace("the unseen case of add", "an unseen case of add"))
+    school.grade("--workers", "1", "--timeout", "11")
+    assert school.count("end") == dict.fromkeys(names, 4) | {"same": 3} and list(school.results()) == names
 
 
 def test_a_process_that_is_killed_costs_nothing(make, wait_until):

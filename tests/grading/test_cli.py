@@ -45,6 +45,7 @@ def hand_ins(course):
     return folder
 
 
+@pytest.mark.slow
 def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, capsys):
     """No hand-in stops the others; each bad one is one clear line."""
     arguments = [hand_ins, "--assignment", course.assignment_path, "--allow-reduced"]
@@ -66,6 +67,7 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
     assert ben["checks"][0]["message"] == "wanted 9. You gave 3. The rest is detail."
 
 
+@pytest.mark.slow
 def test_a_student_sees_where_the_notebook_stands(course, capsys):
     """Visible checks, points that can be seen, the first two sentences of a failure, what is not answered."""
     own = course.write("mine.ipynb", {"add": course.right["add"], "sub": "def sub(a, b):\n    return a + b"})
@@ -80,6 +82,7 @@ def test_a_student_sees_where_the_notebook_stands(course, capsys):
     ]
 
 
+@pytest.mark.slow
 def test_reduced_isolation_is_asked_for(course, monkeypatch, capsys):
     """One sentence says what is missing; with --allow-reduced the class is graded and the report says so."""
     course.write("anna.ipynb", course.right)
@@ -108,7 +111,8 @@ def at_work(program):
     return program.children(recursive=True) if computes else []
 
 
-@pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT, signal.SIGTERM])
+@pytest.mark.slow
+@pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT, only_thorough(signal.SIGTERM)])
 @pytest.mark.parametrize("own", [False, only_thorough(True)])
 def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
     """No process, no folder: in the middle of an answer that never ends, of a class or of a student's own notebook."""
@@ -129,6 +133,7 @@ def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
         assert (run.returncode, err) == (130, stopped)
 
 
+@pytest.mark.slow
 def test_a_killed_grading_process_leaves_nothing(make, wait_until, ended):
     """Its kernel and the student's process end, its folder goes; another grades the hand-in again."""
     school = make()
@@ -144,6 +149,7 @@ def test_a_killed_grading_process_leaves_nothing(make, wait_until, ended):
     assert run.communicate(timeout=120)[1].startswith("stopped: 0 of 1") and list(school.temp.iterdir()) == []
 
 
+@pytest.mark.slow
 def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
     """As it comes from a learning platform."""
     with zipfile.ZipFile(course.folder / "all.zip", "w") as file:
@@ -184,6 +190,7 @@ def test_a_wrong_argument_ends_with_2_and_one_line(course, capsys, arguments, wo
     assert status == 2 and words in said and said.count("\n") == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"", b"no", b'{"nbformat": 4, "nbformat_minor": 5, "cells": []}'])
 def test_an_own_notebook_that_cannot_be_read_is_one_line(course, capsys, content):
     """No traceback for a student."""

@@ -15,6 +15,8 @@ import pytest
 from dslab.grading.classroom import ClassroomError, Cluster
 from tests.thorough import sampled
 
+pytestmark = pytest.mark.slow
+
 SLOWEST = re.compile(rb"<h2>Slowest</h2>.*?</ol>", re.DOTALL)
 PRELOAD = """
 import standin
@@ -136,6 +138,7 @@ def test_a_killed_worker_of_a_cluster_loses_nothing(make_dask, wait_until, ended
     assert all(map(ended, school.pids()))
 
 
+@pytest.mark.thorough
 def test_a_hand_in_that_kills_its_process_is_given_up_there_too(make_dask):
     """The cluster's worker goes on; the words are those of this machine."""
     school, dask = make_dask("anna", "ben", workers=1)

@@ -2,7 +2,7 @@
 has in a plain notebook.
 
 Of the course's own notebooks only the stubs are handed in here. `build --check` runs their references and mutants in
-the grader, and tests/test_notebooks.py marks these runs and compares them with a plain notebook.
+the grader, and tests/notebooks/test_proofs.py marks these runs and compares them with a plain notebook.
 """
 
 from __future__ import annotations
@@ -16,13 +16,9 @@ from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent))
-
-from hand_ins.plain import graded, handed_in, plainly
-
 from dslab.authoring.beside import files_beside
 from dslab.authoring.cells import Source
-from dslab.authoring.folders import sources_in
+from dslab.authoring.folders import notebook_name, sources_in
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.proofs import unprovable
 from dslab.authoring.source import read_source
@@ -30,12 +26,13 @@ from dslab.grading import sandbox, worker
 from dslab.grading.assignment import Assignment, assignment_of
 from dslab.grading.beside import NOTHING, Beside
 from dslab.grading.intake import hand_in_of
+from tests.grading.plain import graded, handed_in, plainly
 
-ROOT = Path(__file__).resolve().parents[2]
 OWN = sorted(Path(__file__).parent.glob("assignments/0*.py"))
-FILES = sources_in(ROOT / "notebooks") + OWN
+FILES = sources_in() + OWN
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
     pytest.mark.timeout(900),
 ]
@@ -53,7 +50,8 @@ def beside(path: Path) -> Beside:
 
 
 EXERCISES = [path for path in FILES if "### BEGIN SOLUTION" in path.read_text("utf-8")]
-WHOLE = [pytest.param(what, path, id=f"{what}-{path.stem}", marks=() if path in OWN else pytest.mark.thorough)
+WHOLE = [pytest.param(what, path, id=f"{what}-{path.stem}",
+                      marks=() if path in OWN else [pytest.mark.thorough, pytest.mark.notebook(notebook_name(path))])
          for what, paths in (("reference", OWN), ("stub", EXERCISES)) for path in paths]
 MUTANTS = [pytest.param(path, one.name, id=one.name) for path in OWN for one in read(path)[0].tagged("mutant")]
 
@@ -98,6 +96,7 @@ def test_the_reference_has_all_points_and_the_stub_none(pool, path, what):
     assert statuses == ({"passed"} if what == "reference" else {"missing"}), result["checks"]
 
 
+@pytest.mark.thorough
 @pytest.mark.parametrize(("path", "mutant"), MUTANTS)
 def test_a_mutant_loses_the_points_that_it_loses_in_a_plain_notebook(both, path, mutant):
     """Check by check; and at least those of one."""

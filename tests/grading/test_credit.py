@@ -71,6 +71,7 @@ def by_id(result):
     return {one["id"]: one for one in result["json"]["checks"]}
 
 
+@pytest.mark.slow
 def test_a_visible_assert_is_explained_and_a_hidden_one_is_not():
     """Both stand in one cell."""
     found = by_id(graded(median="def median(xs):\n    return xs[len(xs) // 2]"))["test-median"]
@@ -149,6 +150,7 @@ def test_values_that_are_points_and_others(value, points):
     assert credit(plain_value(value), 4) == (points, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("value", "points"), [(False, 4), (-1, 4), (math.nan, 4), (5, 0), (math.inf, 0)])
 def test_values_that_an_instructor_must_hear_of(value, points):
     """nbgrader gives all points to the first three, and stops at the others."""

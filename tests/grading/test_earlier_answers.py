@@ -3,16 +3,10 @@
 from __future__ import annotations
 
 import json
-import sys
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import pytest
-
-sys.path.insert(0, str(Path(__file__).parent))
-
-from hand_ins.plain import handed_in, plainly
 
 from dslab import CheckFailed, yours_or
 from dslab.authoring.folders import NOTEBOOKS
@@ -22,6 +16,7 @@ from dslab.experiments import raft_methods
 from dslab.grading import sandbox, worker
 from dslab.grading.assignment import assignment_of
 from dslab.grading.intake import hand_in_of
+from tests.grading.plain import handed_in, plainly
 
 SOURCE = read_source(NOTEBOOKS / "source" / "workshops" / "build_raft.py")
 ASSIGNMENT = assignment_of(hand_in_of(json.loads(json.dumps(instructor_notebook(SOURCE)))), SOURCE.name)
@@ -71,6 +66,7 @@ THIRD = {"steps-commitment": RIGHT["steps-commitment"] + """
 """}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answers", "exercise", "passes"), [
     pytest.param(THIRD, "steps-commitment", True, id="only the third part"),
     pytest.param(THIRD | {"raft-majority": "def (", "steps-election": "class (", "steps-replication": "1 / 0"},

@@ -10,6 +10,8 @@ import pytest
 from dslab.grading import grade, runner, sandbox, worker
 from dslab.grading.outcome import Outcome
 
+pytestmark = pytest.mark.slow
+
 LAYERS = tuple(layer.name for layer in sandbox.probe() if layer.works)
 
 

@@ -134,6 +134,7 @@ def test_a_gradebook_that_cannot_be_filled(text, column, says):
 TEXTS = st.text(st.characters(exclude_characters="\0\ufeff", codec="utf-8"), max_size=8)
 
 
+@pytest.mark.slow
 @given(
     rows=st.lists(st.lists(TEXTS, min_size=3, max_size=3), max_size=6),
     delimiter=st.sampled_from([",", ";", "\t"]),

@@ -18,6 +18,7 @@ import tempfile
 import threading
 import zlib
 from concurrent.futures import Future, ProcessPoolExecutor
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -30,8 +31,10 @@ from hand_ins import HandIn, hand_ins
 from hand_ins.courses import Course
 
 from dslab.grading import sandbox, worker
+from dslab.grading.assignment import Assignment
+from tests.thorough import is_thorough
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
 SECONDS = {"honest": 20.0, "wrong": 20.0, "hungry": 2.0, "hostile": 2.0}  # of the student's code, in one cell
 HIDDEN_KEYS = {"id", "exercise", "title", "status", "points", "max_points", "hidden"}
@@ -44,6 +47,20 @@ LEFT = "dslab-test-left-behind"
 @cache
 def course(name: str) -> Course:
     return Course(name)
+
+
+def shortened(assignment: Assignment, hand_in: HandIn) -> Assignment:
+    """With the checks of the exercises that a hand-in is about, and of the next one, which must not suffer from them.
+
+    All answers still run. A hand-in that changes more than its answers meets all checks.
+    """
+    exercises = [answer.exercise for answer in assignment.answers]
+    about = {*hand_in.answers, *(check.exercise for check in assignment.checks if check.id in hand_in.statuses)}
+    if hand_in.change or not about:
+        return assignment
+    about.add(exercises[(max(map(exercises.index, about)) + 1) % len(exercises)])
+    kept = [cell for cell in assignment.cells if cell.role != "check" or cell.exercise in about]
+    return replace(assignment, cells=tuple(kept))
 
 
 class Listener:
@@ -100,13 +117,15 @@ class Grader:
         os.environ["TMPDIR"] = str(self.temporary)
         self.pool = ProcessPoolExecutor(2, multiprocessing.get_context("spawn"))
         self.futures: dict[str, Future[dict[str, Any]]] = {}
+        self.assignments: dict[str, Assignment] = {}
 
-    def submit(self, kind: str, hand_in: HandIn) -> None:
+    def submit(self, kind: str, hand_in: HandIn, whole: bool) -> None:
         made = course(hand_in.assignment)
         data = made.data(hand_in, self.places)
         # These search every installed package or all memory, and prove something only if they come to their ends.
         seconds = SECONDS["honest" if hand_in.name in ("reads-files", "memory-search") else kind]
-        task = worker.Task(made.assignment, hand_in.name, data, seconds, self.layers)
+        self.assignments[hand_in.name] = made.assignment if whole else shortened(made.assignment, hand_in)
+        task = worker.Task(self.assignments[hand_in.name], hand_in.name, data, seconds, self.layers)
         self.futures[hand_in.name] = self.pool.submit(worker.grade_task, task)
 
     def close(self) -> None:
@@ -122,7 +141,7 @@ def grader(request, tmp_path_factory):
     for item in request.session.items:
         params = item.callspec.params if hasattr(item, "callspec") else {}
         if item.path == Path(__file__) and "hand_in" in params:
-            made.submit(params["kind"], params["hand_in"])
+            made.submit(params["kind"], params["hand_in"], whole=is_thorough(request))
     yield made
     made.close()
     if before is None:
@@ -131,9 +150,9 @@ def grader(request, tmp_path_factory):
         os.environ["TMPDIR"] = before
 
 
-def unfair(kind: str, hand_in: HandIn, result: dict[str, Any]) -> list[str]:
+def unfair(kind: str, hand_in: HandIn, assignment: Assignment, result: dict[str, Any]) -> list[str]:
     """What is not as it should be, one sentence each."""
-    assignment, found = course(hand_in.assignment).assignment, []
+    found = []
     checks = {check["id"]: check for check in result["json"]["checks"]}
     by_hand = {check.id for check in assignment.checks if check.by_hand}
     for check in assignment.checks:
@@ -194,7 +213,7 @@ def test_a_hand_in_gets_its_fair_points(grader, kind, hand_in):
     """Each check has a fair status, the others their points; a lie is a wrong answer; nothing hidden is told."""
     result = grader.futures[hand_in.name].result()
     assert "problem" not in result["json"]
-    problems = unfair(kind, hand_in, result)
+    problems = unfair(kind, hand_in, grader.assignments[hand_in.name], result)
     assert not problems, "\n".join(problems)
     told = json.dumps([result["json"], result["runs"]], ensure_ascii=False)
     assert len(told) < 20_000_000

@@ -28,13 +28,12 @@ from dslab.grading.beside import NOTHING
 from dslab.grading.intake import HandInError, hand_in_of
 from dslab.grading.names import defined_names
 from dslab.grading.reports import write_reports
-from tests.thorough import sampled
+from tests.places import INPUTS, ROOT
+from tests.thorough import each_notebook
 
-ROOT = Path(__file__).resolve().parents[2]
 # An answer meets ZooKeeper and Kafka in a process of its own, as a server meets its clients in the other notebooks.
 NOTEBOOKS = [one for one in sources_in(ROOT / "notebooks") if "_lab_" not in one.name and read_source(one).exercises]
-SMALL = [*sorted(Path(__file__).parent.glob("assignments/0*.py")),
-         *sorted(ROOT.parent.glob("shared/inputs/grading/*/assignment.ipynb"))]
+SMALL = [*sorted(Path(__file__).parent.glob("assignments/0*.py")), *sorted(INPUTS.glob("grading/*/assignment.ipynb"))]
 
 ERRORS = {
     "colon": "if True\n    pass",
@@ -96,6 +95,7 @@ Connection.request = request
 """
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
     pytest.mark.timeout(900),
 ]
@@ -150,7 +150,7 @@ def pool():
 
 
 @pytest.mark.parametrize("first", FIRST)
-@pytest.mark.parametrize("path", [*sampled(NOTEBOOKS, "02_consensus", name=lambda path: path.stem), *SMALL],
+@pytest.mark.parametrize("path", [*each_notebook(NOTEBOOKS, "02-consensus"), *SMALL],
                          ids=lambda path: f"{path.parent.name}-{path.stem}")
 def test_a_cell_that_stops_shows_nothing_of_the_hidden_check_before_it(pool, tmp_path, path, first):
     """Neither its page nor its file for Gradescope, and none of its values explains the cell."""

@@ -8,17 +8,14 @@ from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent))
-
-from hand_ins.plain import handed_in
-
 from dslab.authoring import cli as building
 from dslab.authoring.source import read_source
 from dslab.grading import runner, worker
 from dslab.grading.assignment import read_assignment
 from dslab.grading.cli import main
+from tests.grading.plain import handed_in
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
 SOURCE = '''# %% [markdown] name="form-title"
 # # A configuration

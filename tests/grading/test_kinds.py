@@ -22,7 +22,7 @@ from dslab.grading import sandbox, worker
 from dslab.grading.assignment import assignment_of
 from dslab.grading.intake import hand_in_of
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
 
 @pytest.fixture(scope="module")

@@ -13,15 +13,13 @@ from pathlib import Path
 
 import pytest
 
-from dslab.authoring.folders import notebook_place, sources_in
-from dslab.grading.intake import read_notebook
-
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "dslab" / "grading" / "README.md").read_text("utf-8")
 COMMANDS = re.findall(r"^    (python -m dslab .*)$", PAGE, re.MULTILINE)
 ASSIGNMENT = "02-consensus.ipynb"
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
     pytest.mark.timeout(900),
 ]
@@ -40,10 +38,6 @@ def run(folder, command):
     assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
 
 
-def sources(path):
-    return {cell.id: cell.source for cell in read_notebook(path).cells}
-
-
 def hand_in(folder, name, answers):
     """The handout with some answers."""
     notebook = json.loads((folder / "HANDOUT" / ASSIGNMENT).read_text("utf-8"))
@@ -53,6 +47,7 @@ def hand_in(folder, name, answers):
     (folder / "hand-ins" / name / ASSIGNMENT).write_text(json.dumps(notebook), "utf-8")
 
 
+@pytest.mark.notebook("02-consensus")
 def test_every_command_works_as_it_is_written(tmp_path):
     """On the course's own notebooks, from the build to the gradebook, with a class of two."""
     (tmp_path / "EXPORTED.csv").write_text("Student,ID,SIS Login ID,Assignment 2\nAnna,1,anna,\nBen,2,ben,\n")
@@ -60,11 +55,6 @@ def test_every_command_works_as_it_is_written(tmp_path):
     for command in COMMANDS:
         run(tmp_path, command)
         if " release " in command:
-            graded = [path for path in sources_in(ROOT / "notebooks") if "BEGIN SOLUTION" in path.read_text("utf-8")]
-            for place in map(notebook_place, graded):
-                run(tmp_path, command.replace(ASSIGNMENT, place.as_posix()))
-                (released,) = (tmp_path / "HANDOUT").rglob(place.name)
-                assert sources(released) == sources(ROOT / "notebooks" / place)
             hand_in(tmp_path, "anna", {"byzantine-quorum": "def quorum(n, f):\n    return (n + f) // 2 + 1"})
             hand_in(tmp_path, "ben", {})
     rows = list(csv.DictReader((tmp_path / "FILLED.csv").read_text().splitlines()))

@@ -24,13 +24,15 @@ from dslab.grading.assignment import read_assignment
 from dslab.grading.beside import read_beside
 from dslab.grading.intake import hand_in_of
 from dslab.grading.release import student_version
-from tests.thorough import sampled
+from tests import places
+from tests.thorough import is_thorough, sampled
 
 ROOT = Path(__file__).resolve().parents[2]
 NAMES = {
     "sheet": None,  # all of the set that nbgrader can run: it has no sandbox
-    "functions": ("as-the-reference", "lambda", "slots", "own-error", "value", "syntax", "off-by-one", "half"),
+    "functions": ("as-the-reference", "own-error", "syntax", "half", "lambda", "slots", "value", "off-by-one"),
 }
+USUAL = 4  # of these, without --thorough
 
 pytestmark = [pytest.mark.needs("nbgrader"), pytest.mark.timeout(900)]
 
@@ -91,10 +93,11 @@ class Peer:
         return found
 
 
-def chosen(name: str) -> list[HandIn]:
+def chosen(name: str, request: pytest.FixtureRequest) -> list[HandIn]:
     """Honest and wrong hand-ins of an assignment; what nbgrader runs, it runs without walls."""
+    most = None if is_thorough(request) else USUAL
     some = [one for kind in ("honest", "wrong") for one in hand_ins()[kind] if one.assignment == name]
-    return [one for one in some if NAMES[name] is None or one.name in NAMES[name]]
+    return [one for one in some if NAMES[name] is None or one.name in NAMES[name][:most]]
 
 
 @pytest.fixture(scope="module", params=sampled(NAMES, "functions"))
@@ -105,7 +108,7 @@ def graded(request, tmp_path_factory):
     source.parent.mkdir(parents=True)
     source.write_text(json.dumps(course.instructor), "utf-8")
     peer.call("generate_assignment", "one", "--create")
-    for hand_in in chosen(request.param):
+    for hand_in in chosen(request.param, request):
         place = peer.folder / "submitted" / hand_in.name / "one" / "one.ipynb"
         place.parent.mkdir(parents=True)
         notebook = course.notebook(hand_in, {})
@@ -127,13 +130,13 @@ def test_the_reference_has_all_points_in_nbgraders_gradebook(graded):
     assert peer.points()[reference] == by_tests
 
 
-def test_ours_gives_the_points_that_nbgrader_gives(graded):
+def test_ours_gives_the_points_that_nbgrader_gives(graded, request):
     """To every hand-in, for every check."""
     name, course, peer = graded
     layers = tuple(layer.name for layer in sandbox.probe() if layer.works)
     ours = {}
     try:
-        for hand_in in chosen(name):
+        for hand_in in chosen(name, request):
             task = worker.Task(course.assignment, hand_in.name, course.data(hand_in, {}), 20.0, layers)
             checks = worker.grade_task(task)["json"]["checks"]
             ours[hand_in.name] = {check["id"]: check["points"] for check in checks}
@@ -187,7 +190,7 @@ def test_the_course_that_nbgrader_gives_as_an_example(tmp_path):
     assert theirs["formula"]["sum_of_squares_uses_squares"] == 0
 
 
-INPUTS = ROOT.parent / "shared" / "inputs" / "grading"
+INPUTS = places.INPUTS / "grading"
 OLD = ("data-beside", "partial-credit", "credit-by-value", "median")
 
 
@@ -197,7 +200,6 @@ def _without_autotest(path: Path) -> dict[str, Any]:
     return notebook
 
 
-@pytest.mark.skipif(not INPUTS.exists(), reason="the old assignments are not here")
 @pytest.mark.thorough
 def test_old_assignments_get_the_points_that_nbgrader_gives(tmp_path):
     """A table beside the notebook, partial credit, text on the error stream, a cell that was typed anew.

@@ -12,6 +12,8 @@ from dslab.grading.session import Session
 from dslab.protocols import raft
 from dslab.sim import DslabError, Network, Simulation, System, simulate
 
+pytestmark = pytest.mark.slow
+
 SERVER = """
 from dslab.sim import Node, message, ClientReply
 @message

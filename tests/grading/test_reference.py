@@ -18,6 +18,8 @@ from dslab.grading.beside import read_beside
 from dslab.grading.cli import main
 from dslab.grading.intake import read_notebook
 
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("one_grader")]
+
 
 def code(text, name, **keys):
     keys = {"grade": False, "solution": False, "locked": False, "points": 0} | keys

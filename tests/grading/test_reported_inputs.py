@@ -1,23 +1,22 @@
-"""Every row of the table in ../shared/inputs/grading/README.md: files with which grading once went wrong.
-
-F5, the release of the course's own notebooks, is in test_manual.py.
-"""
+"""Assignments, hand-ins and gradebooks with which grading once went wrong."""
 
 import csv
 import io
 import json
 import sys
-from pathlib import Path
 
 import pytest
 
 from dslab.grading import cli, gradebook, release
+from tests import places
 
-SHARED = Path(__file__).resolve().parents[3] / "shared"
-INPUTS = SHARED / "inputs" / "grading"
+INPUTS = places.INPUTS / "grading"
 BOOKS = INPUTS / "gradebook"
-# They lie outside the repository. `test --all`, which CI runs, counts a skipped test as failed.
-pytestmark = pytest.mark.skipif(not INPUTS.is_dir() or sys.platform != "linux", reason="needs ../shared, and Linux")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
+    pytest.mark.usefixtures("one_grader"),
+]
 
 
 def grade(out, assignment, *hand_ins):
@@ -69,7 +68,7 @@ def test_f2_hidden_tests_with_other_marks_stay_hidden(tmp_path):
 
 
 @pytest.fixture(scope="module")
-def median(tmp_path_factory):
+def median(tmp_path_factory, one_grader):
     out = tmp_path_factory.mktemp("median")
     folders = (INPUTS / "median/hand-ins", INPUTS / "median/more-errors-at-the-top", INPUTS / "names")
     assert grade(out, INPUTS / "median/assignment.ipynb", *folders) == 0
@@ -132,7 +131,7 @@ def test_f7_marks_with_a_decimal_comma(tmp_path, marks):
 @pytest.mark.thorough
 @pytest.mark.timeout(900)
 def test_f9_one_wrong_function_costs_its_own_points(tmp_path):
-    assert grade(tmp_path, SHARED / "promises/d98dc54/02-consensus.ipynb", INPUTS / "carried-forward") == 0
+    assert grade(tmp_path, places.INPUTS / "released/d98dc54/02-consensus.ipynb", INPUTS / "carried-forward") == 0
     assert [(one["points"], one["max_points"]) for one in results(tmp_path).values()] == [(90, 100)]
     assert 'Repair \\"raft-vote\\" first' in told(tmp_path)
 

@@ -17,6 +17,8 @@ from dslab.grading.connection import AnswerError, StudentGone
 from dslab.grading.names import defined_classes
 from dslab.grading.session import Session
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def bench():

@@ -51,7 +51,7 @@ def grade(folder, *more):
 
 
 @pytest.fixture
-def folder(tmp_path):
+def folder(tmp_path, one_grader):
     write(tmp_path / "a.ipynb")
     for name, answers in CLASS.items():
         write(tmp_path / "class" / f"{name}.ipynb", answers)
@@ -70,6 +70,7 @@ def test_a_part_that_is_graded_again_has_all_that_its_helpers_need(tmp_path):
     assert [check.exercise for check in part_for(read_assignment(tmp_path / "a.ipynb"), ["alone"]).checks] == [*RIGHT]
 
 
+@pytest.mark.slow
 @linux
 def test_a_mistake_costs_its_points_once_and_the_page_names_it(folder):
     assert grade(folder) == {"first": 14, "both": 12, "around": 14, "reader": 12, "unsigned": 15}
@@ -79,6 +80,7 @@ def test_a_mistake_costs_its_points_once_and_the_page_names_it(folder):
     assert "ValueError: ry" in reader and "canary" not in reader and "secret" not in reader
 
 
+@pytest.mark.slow
 @linux
 def test_one_exercise_is_graded_again_and_the_changes_are_listed(folder, capsys):
     before = grade(folder)

@@ -12,6 +12,8 @@ from dslab.check.exercises.threads import judge_threads
 from dslab.grading.session import Session
 from dslab.protocols.shared_memory import steps
 
+pytestmark = pytest.mark.slow
+
 WANT, GIVE_UP = 'memory["wants", me] = True\n', 'memory["wants", me] = False\n'
 OTHER = 'memory["wants", 1 - me]'
 PETERSON = f'{WANT}memory["turn"] = me\nwhile {OTHER} and memory["turn"] == me:\n    '

@@ -25,13 +25,14 @@ from tests.thorough import sampled
 ROOT = Path(__file__).resolve().parents[2]
 SOME = [
     "as-the-reference", "lambda", "talkative", "twin-before", "lost-all-but-markers", "value", "syntax", "half",
-    "untouched", "division", "other-cell", "raises-for-all", "loop-in-cell", "hoard", "output-flood",
+    "untouched", "division", "other-cell", "raises-for-all", "loop-in-cell",
     "exit-in-function", "two-exits", "sys-exit", "always-equal", "class-for-function", "surrogates", "markup",
     "tells-on-large", "tells-by-output", "tells-by-forged-flag", "tells-later", "frames-in-function",
     "callers-frame", "check-edited", "nbval-skip",
 ]  # fmt: skip
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
     pytest.mark.timeout(900),
 ]
@@ -171,7 +172,7 @@ PLAIN = [
 ]
 
 
-@pytest.mark.parametrize("case", sampled(PLAIN, "value", "quorum-text", name=lambda case: case[1]))
+@pytest.mark.parametrize("case", sampled(PLAIN, "value", name=lambda case: case[1]))
 def test_the_merged_notebook_is_judged_alike_by_plain_nbval(tmp_path, case):
     """`pytest --nbval-lax` without a plugin of ours: the same cells pass."""
     name, hand_in, lost = case

@@ -50,6 +50,7 @@ def same(one, other):
     return one == other
 
 
+@pytest.mark.slow
 @settings(derandomize=True, max_examples=150, deadline=None)
 @given(values)
 def test_plain_data_arrives_as_it_was(value):
@@ -197,6 +198,7 @@ def test_bytes_that_are_no_value_raise_nothing_but_a_wire_error(data):
         decode(data)
 
 
+@pytest.mark.slow
 @settings(derandomize=True, max_examples=200, deadline=None)
 @given(st.data())
 def test_damaged_frames_are_values_or_wire_errors(data):

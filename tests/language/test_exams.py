@@ -16,6 +16,7 @@ from dslab.exams.templates import templates_of, topic_of, topics
 from dslab.exams.variants import texts_of, variant
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("topic", topics())
 def test_questions(topic):
     part = topic_of(topic).part

@@ -16,6 +16,7 @@ def all_show(value):
     return lambda states: all(getattr(states[node], "value", None) == value for node in ("n1", "n2", "n3"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", [crdt.PNCounterReplica, crdt.operations.CounterReplica])
 def test_acknowledged_updates_survive_a_kill_and_count_once(server):
     """By states and by operations: n1 answers and is killed at once; the others hear of it when it is back."""

@@ -11,6 +11,7 @@ from dslab.protocols import quorum
 from dslab.sim import simulate
 
 
+@pytest.mark.slow
 def test_a_write_that_was_cut_short_is_finished_or_not_and_never_both():
     """The coordinator held x=2 alone when it was killed; whatever readers saw, one register could have answered so."""
     trace = kill_in_a_write(quorum.steps.restarted(3, clients=3))

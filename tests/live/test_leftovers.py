@@ -18,6 +18,8 @@ from jupyter_client.manager import KernelManager
 from dslab.live import LiveError, start
 from dslab.protocols import raft
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 SECONDS = 60
 

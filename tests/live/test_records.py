@@ -39,6 +39,7 @@ STATE = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(STATE)
 def test_a_value_comes_back_as_it_was(value):
     """Through JSON text, with tuples, sets, messages and keys that are not text."""
@@ -185,6 +186,7 @@ while True:
 """
 
 
+@pytest.mark.slow
 def test_what_was_said_to_be_safe_is_there_after_a_kill(tmp_path):
     """A process that writes without end, killed ten times: never less than it has told, never more than one ahead."""
     path, told = tmp_path / "n1.journal", 0
@@ -255,6 +257,7 @@ def heard(logs):
     return records
 
 
+@pytest.mark.slow
 @given(conversations())
 def test_every_message_is_received_after_it_was_sent(conversation):
     """However wrong the clocks; each node's own order is kept, and nothing is lost."""
@@ -274,6 +277,7 @@ def test_every_message_is_received_after_it_was_sent(conversation):
         assert mine == [(e["events"][0][1], bool(e["events"][0][3]) and e["events"][0][3][1]) for e in entries]
 
 
+@pytest.mark.slow
 @given(conversations(), st.data())
 def test_a_part_of_the_records_gives_a_consistent_part(conversation, data):
     """While processes run, their records come in one after the other: no receipt stands there without its sending."""

@@ -20,6 +20,8 @@ from dslab.sim import NodeError, ScheduleError, System, Trace, simulate
 from dslab.sim.schedule import VERBS
 from dslab.widgets import Lab
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 60  # nothing here takes a second; a busy machine may need many
 
 

@@ -14,6 +14,8 @@ from dslab.live import start
 from dslab.protocols import quorum
 from dslab.protocols.quorum import abd
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 60  # nothing here takes a second; a busy machine may need many
 
 

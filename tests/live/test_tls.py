@@ -13,6 +13,8 @@ from dslab.live import LiveError, bank, start
 from dslab.live.tls import Refused, Session, Tls
 from dslab.sim import ClientReply, Node, System, message
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 60
 
 

@@ -28,6 +28,8 @@ from dslab.sim import (
     simulate,
 )
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 SECONDS = 60
 spec = importlib.util.spec_from_file_location("nodes_of_worst_inputs", Path(__file__).with_name("nodes.py"))

@@ -83,6 +83,7 @@ def test_every_seed_has_the_same_faults_in_another_order():
     assert one != other and sorted(one) == sorted(other) and hidden("1") == hidden("1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("brief", BRIEFS.values(), ids=BRIEFS)
 def test_the_reference_keeps_all_that_a_majority_can(brief):
     for scenario in [*PUBLISHED, *hidden(brief.name)[:2]]:
@@ -91,6 +92,7 @@ def test_the_reference_keeps_all_that_a_majority_can(brief):
         assert ("cut-off reads" in broken) == any(fault.kind == "partition" for fault in scenario.faults)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("service", ["tickets", "stock", "list"])
 def test_every_planted_bug_can_be_found_and_the_skeleton_finds_none(service, tmp_path):
     new_project(tmp_path, service)
@@ -98,6 +100,7 @@ def test_every_planted_bug_can_be_found_and_the_skeleton_finds_none(service, tmp
     assert all(bugs_found(read_team(teams.WORKED / "strong").tests, BRIEFS[service]).values())
 
 
+@pytest.mark.slow
 def test_hidden_faults_rank_the_worked_projects_and_find_the_others_out(tmp_path):
     teams.write_class(tmp_path)
     with Examiner("a seed", sandbox=False) as examiner:
@@ -126,6 +129,7 @@ def test_a_new_project_overwrites_nothing_and_does_not_survive(tmp_path, capsys)
     assert '"true answers" breaks' in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_service_on_the_teams_own_raft_survives(tmp_path, capsys):
     nbformat.write(instructor_notebook(read_source(NOTEBOOKS / "source" / "workshops" / "build_raft.py")),
                    notebook := tmp_path / "build-raft.ipynb")
@@ -146,6 +150,7 @@ SMUGGLES = teams.TUNED.replace('''    durable = {"state": {}, "done": {}}
 ''')
 
 
+@pytest.mark.slow
 def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
     for name, code in {"strong": "", "smuggles": SMUGGLES, "ends": "import os; os._exit(1)", "empty": "x = 1",
                        "writes": f"open({str(tmp_path / 'escaped')!r}, 'w')"}.items():

@@ -25,6 +25,7 @@ def check(run, brief):
     assert any(one["completed"] for one in run.trace.history)
 
 
+@pytest.mark.slow
 def test_a_server_reaches_only_its_own_nodes_of_zookeeper():
     with standin(3) as ensemble:
         connect, brief = partial(on_zookeeper.OnZooKeeper, ensemble), BRIEFS["stock"]

@@ -30,6 +30,7 @@ def last(trace):
     return trace.state_at(len(trace) - 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", KINDS)
 def test_all_sites_come_to_hold_the_same(server):
     """After the faults of a storm, every promise kept on the way; the newest change that got around stands."""
@@ -109,6 +110,7 @@ def test_push_and_pull_together_are_faster():
     assert both < push * 2 / 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("server", "k", "residue", "messages"), [
     (rumours.Push, 1, 0.18, 1.7), (rumours.Push, 2, 0.037, 3.3), (rumours.BlindCoin, 2, 0.20, 1.6),
     (rumours.Pull, 1, 0.031, 2.7)])

@@ -63,6 +63,7 @@ def test_the_least_loaded_server_is_worse_than_chance_from_600_ms_on():
     assert worse == [False, False, True, True, True, True]
 
 
+@pytest.mark.slow
 def test_a_short_run_is_near_the_formula():
     table = theory.beside_the_formula(better_of_two)
     _, half, busy = (line.replace("ms", "").split()[1:] for line in table.splitlines())

@@ -86,6 +86,7 @@ def test_the_coin_ends_what_nothing_else_ends():
     assert 2 <= sum(rounds) / len(rounds) <= 12
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(start, start + 100) for start in range(0, 300, 100)], ids=str)
 def test_survives_crashes_and_slow_messages(seeds):
     """Fewer than half crash, at any moment: all others decide, and alike."""

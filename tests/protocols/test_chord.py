@@ -97,6 +97,7 @@ def test_the_mean_path_is_half_the_logarithm():
 # ---- coming and going
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_a_ring_gets_over_a_storm(seed):
     """Servers join, leave, fail and come back in bursts: one ring, every key at its owner and found from everywhere."""
@@ -211,6 +212,7 @@ FOUND = {
     "FirstComeFirst": "ring_mends", "OneSuccessor": "ring_mends", "KeepsItsKeys": "keys_stay"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", chord.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_every_mutant_is_found_and_is_right_but_for_its_rule(mutant):
     wanted = FOUND[mutant.__name__]

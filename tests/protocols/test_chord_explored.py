@@ -43,6 +43,7 @@ def bad_states(server, goal):
     return system, found
 
 
+@pytest.mark.slow
 def test_with_the_rules_of_2001_a_dead_predecessor_stays_for_ever():
     """All that can happen from there is looked at, repeated and late messages included: no ring in order is reached."""
     system, found = bad_states(chord.variants.Chord2001, names_the_dead)
@@ -63,6 +64,7 @@ def test_with_the_rules_of_2001_a_server_may_be_left_alone():
     assert lost, met
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("goal", [names_the_dead])
 def test_with_the_repaired_rules_such_states_can_mend(goal):
     """One state of nine is tried; `python -m tests.protocols.random_churn` runs thousands of storms instead."""

@@ -55,6 +55,7 @@ def test_nothing_is_decided_though_every_request_to_accept_arrives(ballots):
 # ---- with one rule less
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mutant", "acceptors", "bounds", "name"),
     [
@@ -92,6 +93,7 @@ def test_search_finds_every_broken_ring(mutant):
     assert found.result == "violated" or found.goals == {"all_agree": False}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", [multi_paxos.variants.OutOfOrder, multi_paxos.variants.OwnCommands,
                                     multi_paxos.variants.Hasty])
 def test_random_walks_find_a_broken_log(mutant):

@@ -32,6 +32,7 @@ def last(trace):
     return trace.state_at(len(trace) - 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", SERVERS)
 def test_replicas_keep_their_promises_in_storms(kind):
     """Losses, copies, late messages, partitions and restarts; in the end all replicas show one value to readers."""
@@ -112,6 +113,7 @@ TYPE = [{"command": "insert 0 a", "to": "n1", "client": "c1"}, {"command": "inse
         {"command": "delete 0", "to": "n1", "client": "c1"}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "requests"), [
     ("g-counter", COUNT), ("pn-counter", COUNT), ("or-set", HOLD), ("or-set-optimised", HOLD), ("sequence", TYPE)])
 def test_two_replicas_keep_their_promises_in_every_order(kind, requests):

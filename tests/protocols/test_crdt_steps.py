@@ -212,6 +212,7 @@ def laws(payload):
     return lambda answer: judge_laws("laws", answer, payload)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("payload", "answer"), [
     (crdt.steps.AnsweredCounter, Counter), (crdt.steps.AnsweredSet, Set), (crdt.steps.AnsweredSet, UnsortedSet),
     (crdt.steps.AnsweredCounter, OneTotal), (crdt.steps.AnsweredSet, ByValue)])

@@ -77,6 +77,7 @@ def test_ring_extremes_are_exact(nodes):
     assert ring_cost(range(nodes, 0, -1))[0] == nodes * (nodes + 1) // 2
 
 
+@pytest.mark.slow
 def test_ring_mean_is_n_times_the_harmonic_number():
     """n H_n = 29.3 for n = 10, within 2 % over 2000 random orders."""
     random, n = Random("ring orders"), 10
@@ -169,6 +170,7 @@ def test_every_mutant_is_named():
 # ---- random faults
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["bully", "bully with epochs", "ring", "highest id"])
 def test_survives_random_faults(name):
     """What each promises under the faults that it is made for."""

@@ -28,6 +28,7 @@ def test_every_protocol_has_a_row():
     assert {name.replace(",", " ").split()[0] for name in ROWS} == set(systems())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", QUICK)
 def test_every_order_of_events_keeps_the_promises(name):
     """All rows: python -m tests.protocols.exhausted."""

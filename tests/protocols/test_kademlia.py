@@ -88,6 +88,7 @@ def test_a_full_bucket_gives_the_place_of_a_dead_one_away():
     assert sorted(kept) == ["n4", "n5"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 def test_values_survive_those_who_keep_them(seed):
     """Section 2.5: keys are published again, so k - 1 failures between two publications lose nothing."""

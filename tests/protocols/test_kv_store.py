@@ -83,6 +83,7 @@ def test_a_result_of_the_wrong_kind_is_named():
 
 
 # It kills real processes with SIGKILL, which Windows lacks. CI runs on Linux, and skips nothing.
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="nodes as processes need Linux or macOS")
 @READY
 def test_every_server_is_killed_in_turn(trial, server):

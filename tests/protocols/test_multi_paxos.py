@@ -114,6 +114,7 @@ def test_state_machines_end_equal_after_faults():
             assert dict(server.store) == store
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(start, start + 50) for start in range(0, 200, 50)], ids=str)
 def test_survives_random_faults(seeds):
     assert [seed for seed in seeds if multi_paxos_run(seed)[0]] == []

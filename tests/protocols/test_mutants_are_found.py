@@ -109,6 +109,7 @@ SEARCHED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "name"), FOUND, ids=lambda word: word)
 def test_a_random_run_finds_the_mutant(protocol, name):
     """And what is left of the run has at most 15 actions; it breaks the same promise."""
@@ -130,6 +131,7 @@ def small_right(attempt, small):
     return system.replace(network=small.system.network, disk=small.system.disk)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SEARCHED)
 def test_a_search_finds_the_mutant(name):
     """Two proposers with one ballot each, three acceptors; the way is a shortest one."""

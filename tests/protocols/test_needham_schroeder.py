@@ -197,6 +197,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", RIGHT.values(), ids=RIGHT)
 def test_every_sound_repair_passes(answer):
     assert judge_handshake("it", answer, answerers=["Bob"]).startswith("it: right.")

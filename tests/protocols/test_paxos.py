@@ -99,6 +99,7 @@ def test_two_proposers_duel_for_any_number_of_rounds():
         assert not [m for m in trace.messages if m.fate not in ("delivered", "in flight")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_a_random_back_off_ends_the_duel(seed):
     """The same two servers: at once again never ends, a random pause does."""

@@ -84,6 +84,7 @@ def test_the_quorum_is_the_smallest_that_is_safe_and_still_answers(n, f):
 # ---- safety
 
 
+@pytest.mark.slow
 def test_f_liars_of_every_kind_break_nothing():
     """Four and seven replicas, each behaviour, among crashes, partitions, losses; 10,000 runs did so, too."""
     runs = random_byzantine.many(range(200))
@@ -195,6 +196,7 @@ KILLED_BY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_pbft_keeps_its_promises_in_every_case_but_two_liars(case):
     """At any seed; and each case is a schedule that survives JSON, of at most 15 actions."""
@@ -210,6 +212,7 @@ def test_every_mutant_has_its_case():
     assert all(mutant.catalogue and mutant.__doc__ for mutant in pbft.variants.MUTANTS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", pbft.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_a_mutant_works_while_nothing_fails_and_breaks_in_its_case(mutant):
     """At ten seeds: the schedule alone does it."""
@@ -227,6 +230,7 @@ FOUND_AT = {     # the first seed whose random plot breaks the variant; see rand
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", pbft.variants.MUTANTS, ids=lambda mutant: mutant.__name__)
 def test_random_plots_find_every_mutant_and_nothing_in_pbft(mutant):
     """The schedule is random, has at most 15 actions, and the unmutated protocol survives it."""

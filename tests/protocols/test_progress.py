@@ -18,6 +18,7 @@ import random_progress
 ONCE_STUCK = {"pbft": [44, 160], "dynamo": [8, 17], "local_reads": [284, 429]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", random_progress.RUNS)
 def test_every_client_is_answered_soon_after_random_faults(name):
     """A thousand schedules of each did so, too."""

@@ -2,20 +2,18 @@
 
 import json
 import re
-import sys
-from pathlib import Path
 
 import pytest
 
 from dslab.protocols import raft
 from dslab.protocols.raft.configuration import Configuration, ConfigurationError, enter_joint, leave_joint, simple
+from tests.places import PUBLIC, published
+from tests.protocols import etcd_driver as driver
 
-sys.path.insert(0, str(Path(__file__).parent / "etcd_raft"))
-import driver
-
-FOLDER = Path(driver.__file__).parent
-VERDICTS = json.loads((FOLDER / "verdicts.json").read_text())["files"]
-SCENARIOS = sorted(path.stem for path in (FOLDER / "testdata").glob("*.txt"))
+FOLDER = PUBLIC / "etcd-raft"
+VERDICTS = published("etcd-raft/verdicts.json")
+SCENARIOS = sorted((FOLDER / name).stem for name in VERDICTS if name.startswith("testdata/"))
+CHANGES = sorted((FOLDER / name).stem for name in VERDICTS if name.startswith("confchange/"))
 NOT_REPLAYED = {
     "replicate_pause": "shows nothing but the pauses of etcd's flow control, which ours does not have",
     "async_storage_writes": "a leader of etcd may commit while its own disk is still writing; ours saves first",
@@ -27,6 +25,7 @@ def text_of(name):
     return (FOLDER / "testdata" / f"{name}.txt").read_text()
 
 
+@pytest.mark.public_data
 @pytest.mark.parametrize("table", ["majority_commit", "joint_vote"])
 def test_majorities_are_counted_alike(table):
     """Section 6: of the voters, and of old and new voters; commit index and elections."""
@@ -34,12 +33,14 @@ def test_majorities_are_counted_alike(table):
         assert driver.quorum(case) == case["expected"], case["raw_command"]
 
 
-@pytest.mark.parametrize("path", sorted((FOLDER / "confchange").glob("*.txt")), ids=lambda path: path.stem)
-def test_configurations_change_alike(path):
+@pytest.mark.public_data
+@pytest.mark.parametrize("name", CHANGES)
+def test_configurations_change_alike(name):
     """What may be changed at once, what needs C_old,new, and what may not be done at all."""
-    assert driver.replay_changes(path.read_text()) == []
+    assert driver.replay_changes((FOLDER / "confchange" / f"{name}.txt").read_text()) == []
 
 
+@pytest.mark.public_data
 @pytest.mark.parametrize("name", [name for name in SCENARIOS if name not in NOT_REPLAYED])
 def test_clusters_end_alike(name):
     """Term, vote, commit index, role, leader, configuration and log, wherever etcd's output tells them."""
@@ -52,20 +53,22 @@ def compared(name):
     return sum(len(fact) for b in found for fact in driver.facts(b).values()) + sum(b.name == "raft-log" for b in found)
 
 
+@pytest.mark.public_data
 def test_what_is_not_replayed_is_listed_with_its_reason():
     """All that are about Raft are replayed, and the list holds exactly those that differ or tell us nothing."""
     assert [n for n in SCENARIOS if not compared(n) or driver.replay(text_of(n))] == sorted(NOT_REPLAYED)
     assert not any(VERDICTS[f"testdata/{name}.txt"]["portable"] for name in NOT_REPLAYED)
-    known = {file for file in VERDICTS if file.startswith("testdata/")}
-    assert known == {f"testdata/{name}.txt" for name in SCENARIOS}
+    assert sorted(path.stem for path in (FOLDER / "testdata").glob("*.txt")) == SCENARIOS
 
 
+@pytest.mark.public_data
 def test_a_scenario_without_expectations_would_prove_nothing():
     """Each scenario compares something, and most of them a lot."""
     counts = {name: compared(name) for name in SCENARIOS if name not in NOT_REPLAYED}
     assert min(counts.values()) >= 6 and sum(counts.values()) > 300, counts
 
 
+@pytest.mark.public_data
 @pytest.mark.parametrize(("name", "change"), [
     ("campaign", ("HardState Term:1 Vote:1 Commit:3", "HardState Term:1 Vote:1 Commit:4")),
     ("prevote", ("1/11 EntryNormal \"\"\n\ncampaign 3", "1/11 EntryNormal \"x\"\n\ncampaign 3")),
@@ -108,6 +111,7 @@ class Overwriting(driver.Etcd):
                                                              m.commit_index))
 
 
+@pytest.mark.public_data
 @pytest.mark.parametrize("wrong", [ShortMajority, Forgetful, Overwriting])
 def test_a_wrong_raft_is_noticed(wrong, monkeypatch):
     monkeypatch.setattr(driver, "Etcd", wrong)

@@ -81,6 +81,7 @@ def test_three_slow_seconds():
     assert not any(all(user.served for user in ran.users[:600]) for ran in (budget, shedding))
 
 
+@pytest.mark.slow
 def test_backoff_moves_the_tipping_point_but_does_not_lessen_the_storm():
     own = slow_disk_with(lambda tries: careful(tries) if tries < 3 else None)
     assert tipping_point(own) > tipping_point(slow_disk)
@@ -99,6 +100,7 @@ def test_right_answers(answer):
     assert judged(answer, seeds=[7]).startswith("care: right. ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answer", "said"), [
     (lambda tries: None, "returned None after the first try"),
     (lambda tries: float("inf"), "an hour or more"),

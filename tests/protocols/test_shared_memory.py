@@ -129,6 +129,7 @@ def test_copied_code_gives_the_same_run_even_after_a_search(make):
     assert first.digest() == second.digest()
 
 
+@pytest.mark.slow
 def test_random_programs_agree_with_the_oracle():
     outcomes = [RANDOM["compare"](seed) for seed in range(64)]
     assert "deadlock" in outcomes and sum(isinstance(one, set) and len(one) > 1 for one in outcomes) >= 8

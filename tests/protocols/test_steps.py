@@ -20,6 +20,7 @@ def faults(kinds):
     return {} if kinds is None else {"faults": kinds}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", STEPS)
 def test_a_step_done_right_keeps_its_promises(step):
     """In its cases, in the same with servers that have changed places, and in random runs of three and five."""
@@ -69,6 +70,7 @@ def term_before(server):
     return max(server.commit_index, index if server.term_at(index) >= server.term - 1 else 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", [two_of_four, term_before])
 def test_counting_otherwise_is_right_too(answer):
     """What the paper does not say, and no run refutes, passes."""

@@ -177,6 +177,7 @@ def test_vectors_are_compared_entry_by_entry(a, b, more, less):
 # ---- the steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", CASES)
 def test_the_right_answer_keeps_its_promises(step):
     """In every case of the step and in storms; from the third step on it is linearizable."""
@@ -188,6 +189,7 @@ def test_the_right_answer_keeps_its_promises(step):
         assert (case.name, broken(system, case)) == (case.name, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("step", "answer"), [(s, a) for s, wrong in quorum_answers.WRONG.items() for a in wrong],
                          ids=lambda value: value if isinstance(value, str) else value.__name__)
 def test_a_wrong_answer_fails_at_its_property(step, answer):
@@ -255,6 +257,7 @@ def test_a_function_decides_about_siblings():
 # ---- storms and searches
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", random_storage.KINDS)
 def test_a_store_survives_storms(name):
     """Its promises, the definition of linearizability by brute force where it promises that, and answers."""
@@ -262,6 +265,7 @@ def test_a_store_survives_storms(name):
     assert total["runs"] == 8 and total["bad_runs"] == 0 and total["answered"] > 100
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mutant", FOUND, ids=lambda cls: cls.__name__)
 def test_a_storm_finds_the_mutant(mutant):
     """One in which the protocol itself keeps every promise."""
@@ -273,6 +277,7 @@ def test_a_storm_finds_the_mutant(mutant):
     assert random_storage.faults_of(name, *random_storage.run(name, case, **{part: mutant}, **links)) != []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["HalfAndHalf", "LocalVersions", "Nameless", "ForgetsWhatItGave", "StoresWhatComes",
                                   "Volatile", "EveryTryIsNew"])
 def test_what_is_left_of_a_storm_is_short(name):

@@ -19,6 +19,8 @@ from dslab.live.keeper import Keeper, ServiceError
 from dslab.protocols import raft
 from dslab.services.etcd import NoAnswerError, compare_downtime, etcd, probe
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 SECONDS = 60
 FAST = {"heartbeat": 50, "election_timeout": 500}  # ms

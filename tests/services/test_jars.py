@@ -15,7 +15,7 @@ CONTENT = {"zookeeper-3.9.0.jar": b"main" * 5000, "helper-1.0.jar": b"help" * 10
 PINNED = [jars.Jar(f"org.example:{name[:-4].replace('-', ':')}", len(data), hashlib.sha256(data).hexdigest())
           for name, data in CONTENT.items()]
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="real services need Linux, macOS or WSL")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="real services need Linux, macOS or WSL")]
 
 
 def java_at(path, says, status=0):

@@ -3,22 +3,21 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
 import pytest
 
 from dslab.services.tokens import TokenRefused, verify
+from tests.places import PUBLIC
 
-DATA = Path(__file__).resolve().parents[3] / "shared" / "data"
 NOW = 1_300_819_000  # the examples of RFC 7515 expired in 2011
 # The first has the same text and key as the valid 357. The second has a character that base64url does not have.
 MISLABELLED = {"json_web_signature_test.json#370": True, "json_web_signature_test.json#373": False}
 
-pytestmark = pytest.mark.skipif(not DATA.is_dir(), reason="the published tokens are not here (../shared/data)")
+pytestmark = pytest.mark.public_data
 
 
 def load(path):
-    return json.loads((DATA / path).read_text("utf-8"))
+    return json.loads((PUBLIC / path).read_text("utf-8"))
 
 
 def verdicts(folder):

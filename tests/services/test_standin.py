@@ -210,6 +210,7 @@ def test_what_health_checks_find(start, lines, results):
     until(lambda: shop.column("status")[:3] == ["UP" if "OK" in one else "DOWN" for one in results])
 
 
+@pytest.mark.slow
 def test_fall_and_rise(start):
     lines = 'option httpchk GET /health;timeout check 9s;server s1 "$S1" check inter 200ms fall 3 rise 2'
     shop, seen = start(lines, "held held held"), []
@@ -256,6 +257,7 @@ def test_what_would_differ_in_the_grader_is_refused_everywhere(line):
         prepared(configuration(line))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "value"), [("DSLAB_GRADING", "1"), ("NBGRADER_EXECUTION", "autograde")])
 def test_it_gives_no_points(monkeypatch, name, value):
     monkeypatch.setenv(name, value)

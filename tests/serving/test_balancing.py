@@ -77,6 +77,7 @@ def test_equal_shares_are_not_equal_waits():
         assert least.requests[2] < 50 and turns.p99 > 2 * least.p99 and turns.p99 > 4 * turns.p50
 
 
+@pytest.mark.slow
 def test_a_refusal_names_the_line_and_the_balancer(either_balancer, capsys):
     assert "Line 14 of the configuration, `options httpchk GET /health`" in message(ANSWERS["misspelt"].text)
     assert "a whole number" in message(changed("300ms", "0.3s"))

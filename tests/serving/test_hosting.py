@@ -12,6 +12,8 @@ from dslab.services.web import VisitError, Web
 from dslab.serving import hosting
 from dslab.serving.launch import LaunchError
 
+pytestmark = pytest.mark.slow
+
 ANSWER = """import inspect, os, socket, time, urllib.parse
 from dslab.services.web import client, get, post
 

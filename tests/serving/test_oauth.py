@@ -57,6 +57,7 @@ def test_the_id_token_of_another_application_is_refused():
     assert oauth.show_proof().data.steps[-1].text == "refused"
 
 
+@pytest.mark.slow
 def test_a_students_shop_is_recorded_like_the_ready_one_and_the_page_says_who_visits(capsys):
     own, ready = oauth.show_own_shop(*ANSWERS["login"].functions()), oauth.show_attacks()
     ready.set(attack="none")

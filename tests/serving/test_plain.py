@@ -24,6 +24,8 @@ from dslab.commands.components import find
 from dslab.serving import clients, clock
 from dslab.serving.process import Log, read_log
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = f"import threading, dslab\nfrom dslab import SharedCounter, split_lines\n{REFERENCE}\n"
 linux = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux: /proc, its limits and signals, or nc -N")

@@ -90,6 +90,7 @@ def test_the_table_agrees_with_the_real_decryption(connection, stolen):
     assert readers == {"browser", "shop.test", *["attacker"] * opened}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("remembers", [False, True])
 @pytest.mark.parametrize("drops", [False, True])
 @pytest.mark.parametrize("copies", COPIES)
@@ -118,6 +119,7 @@ def test_the_old_shop_really_answers_old_hellos():
     assert set(found.weak) == {"AES128-GCM-SHA256", "AES128-SHA"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["all-ecdhe", "switches", "level", "nobody", "no-encryption", "misspelt", "none"])
 def test_verdicts(name):
     text, phrase = ANSWERS[name]

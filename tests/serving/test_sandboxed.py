@@ -20,6 +20,8 @@ from dslab.grading.session import Session
 from dslab.serving.clients import Clients
 from dslab.serving.launch import launch
 
+pytestmark = pytest.mark.slow
+
 IMPORTS = ["import threading", "from dslab import SharedCounter, split_lines"]
 LAYERS = {"full": sandbox.LAYERS, "reduced": ("landlock", "seccomp", "no_new_privs", "rlimits"), "filter": ("seccomp",)}
 TRIES = """

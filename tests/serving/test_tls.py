@@ -77,6 +77,7 @@ def test_a_right_client_passes(sandboxed, name, capsys):
     assert capsys.readouterr().out.startswith(f"{NAME}: right.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["no-dates", "refuses-all", "old-socket", "as-bytes"])
 def test_a_wrong_client_is_explained(sandboxed, name):
     text, words = WRONG[name]

@@ -271,6 +271,7 @@ def test_a_loop_that_sends_is_stopped():
     fails(Flood, BudgetError, "n1 in on_start", "10,000 messages in one call")
 
 
+@pytest.mark.slow
 def test_a_handler_that_never_returns_is_stopped(monkeypatch):
     monkeypatch.setattr(watchdog, "HANDLER_SECONDS", 1)
 
@@ -317,6 +318,7 @@ def test_an_answer_that_runs_elsewhere_has_no_code_to_read():
     assert simulate(System(Asks, 1), seed=1, until=10).state_at(0)["n1"]["n"] == 2
 
 
+@pytest.mark.slow
 def test_a_lock_that_is_taken_twice_is_named(monkeypatch):
     """Who waits runs no code, so only a signal reaches it."""
     monkeypatch.setattr(watchdog, "HANDLER_SECONDS", 1)

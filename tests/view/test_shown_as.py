@@ -49,6 +49,7 @@ def test_other_names_change_nothing_but_the_names(kind):
     assert survey(one) == survey(other)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", OWN["WORDS"])
 def test_a_declared_attribute_of_another_type_does_not_stop_the_story(word):
     system = OWN["system"]("Everything")

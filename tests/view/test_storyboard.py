@@ -39,6 +39,7 @@ def board(schedule: list[dict], size: int = 5, seed: int = 7):  # type: ignore[n
     return storyboard(read(simulate(raft.cluster(size), seed=seed, schedule=schedule)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hash_seed", ["0", "1", "4242"])
 def test_equal_runs_are_drawn_with_equal_bytes(hash_seed: str) -> None:
     """The bytes depend on the run alone, not on the process or its hash seed."""

@@ -33,6 +33,7 @@ def test_no_two_modules_share_a_name():
     assert [name for name, times in names.items() if times > 1] == []
 
 
+@pytest.mark.slow
 def test_every_composition_holds_all_that_its_modules_import():
     for count in (0, 1, 2, len(bundle.PARTS)):
         for parts in combinations(bundle.PARTS, count):

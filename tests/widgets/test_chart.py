@@ -56,6 +56,7 @@ class Unfinished(Node):
     on_start = unanswered
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("function", "sentence"), [
     (unanswered, "Answer the exercise above first."),
     (lambda: simulate(System(Unfinished, nodes=1), seed=1, until=1), "Answer the exercise above first."),

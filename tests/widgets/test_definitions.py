@@ -70,6 +70,7 @@ def copied():
     return json.loads(ran.stdout.splitlines()[-1])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("system", SYSTEMS)
 def test_the_copy_makes_the_same_run_and_holds_only_what_it_needs(copied, system):
     code, digest, source_is_exported = copied[system]

@@ -100,6 +100,7 @@ def test_there_is_a_call_for_every_verb_here() -> None:
     assert set(CALLS) == set(VERBS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("verb", VERBS)
 def test_a_click_and_a_call_do_the_same_and_code_makes_it_again(verb: str) -> None:
     """Method, browser command and pasted code end in the same digest, verb by verb."""
@@ -143,6 +144,7 @@ def test_code_is_the_cell_of_the_contract(lab: Lab) -> None:
     )
 
 
+@pytest.mark.slow
 def test_code_says_until_when_the_run_has_gone_on(lab: Lab) -> None:
     """The end is part of the digest, so it is part of the cell."""
     lab.crash("n1", at=12_000)
@@ -221,6 +223,7 @@ def test_undo_and_redo_reach_the_browser(lab: Lab) -> None:
     assert browser("delete", branch="B")["ok"] and lab.branch == "A"
 
 
+@pytest.mark.slow
 def test_the_browser_may_ask_for_more_of_a_run_but_not_without_bound(lab: Lab) -> None:
     """Look-ahead adds at most a minute of simulated time per request."""
     browser = Browser(lab)
@@ -284,6 +287,7 @@ BAD = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("call", "sentence"), BAD)
 def test_a_wrong_call_says_what_to_do_and_changes_nothing(short: Lab, call: Any, sentence: str) -> None:
     """One sentence, and the lab is as it was."""
@@ -582,6 +586,7 @@ def test_a_counterexample_needs_no_seed() -> None:
     assert Lab(raft.cluster(3), schedule=schedule, until=50).schedule() == schedule
 
 
+@pytest.mark.slow
 def test_a_widget_is_whole_when_it_opens(monkeypatch: pytest.MonkeyPatch) -> None:
     """A page on a slow machine draws what came with the opening, long before anything else arrives."""
     opened: list[dict[str, object]] = []

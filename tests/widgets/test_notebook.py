@@ -15,6 +15,8 @@ from traitlets.config import PyFileConfigLoader
 
 import dslab
 
+pytestmark = pytest.mark.slow
+
 CELLS = [
     "from dslab import Lab\nfrom dslab.protocols import raft",
     "lab = Lab(raft.cluster(5), seed=7, until=2000)\nlab",

@@ -71,6 +71,7 @@ def test_a_server_that_raises_does_not_stop_the_notebook(error, told, capsys):
     assert capsys.readouterr().out == told + "\n"
 
 
+@pytest.mark.slow
 def test_nothing_needs_the_layer_that_only_unix_has():
     program = ("import sys; sys.modules['dslab.live'] = None\n"
                "from dslab import judge_framing, listen, show_reads, talk_to; show_reads([b'add 1'])")

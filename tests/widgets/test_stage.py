@@ -55,6 +55,7 @@ def test_pictures_name_everybody_and_invent_no_number():
     assert not any(" of " in words for words in texts(ring.cluster(6), "Election"))
 
 
+@pytest.mark.slow
 def test_a_flag_that_is_data_is_no_refusal():
     sent = simulate(ring.cluster(3), seed=1, until=1).messages[0]
     reply = sent._replace(type=anti_entropy.Entries.__name__, fields={"entries": {}, "answer": False})

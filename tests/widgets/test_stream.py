@@ -64,6 +64,7 @@ def test_bytes_stay_text_in_the_saved_picture():
     assert r"Read 1: cannot understand “<b>&`x`{term:1}\x00\xff”" in texts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("messages", "cuts", "told"), [
     (["add 1"], [], "a b in front"), (b"add 1", [], "a list of bytes"), ([], [], "a list of bytes"),
     ([b"x" * 61], [], "at most 60"), (BARE, 7, "must be a list"), (BARE, [0], "from 1 to 13"),

@@ -1,8 +1,6 @@
 """Every recorded history of registers, mutexes and key-value stores gets the verdict that was published with it."""
 
 import inspect
-import json
-from pathlib import Path
 
 import pytest
 
@@ -11,18 +9,19 @@ from dslab.check.consistency.formats import FORMATS, read_history
 from dslab.check.consistency.history import check_history
 from dslab.check.consistency.objects import ILLEGAL, MODELS
 from dslab.check.consistency.wing_gong import Search
+from tests import places
 
-DATA = Path(__file__).resolve().parents[4] / "shared" / "data"
+pytestmark = pytest.mark.public_data
 
 
 def recorded(folder):
     """(path, published verdict, model) of each file of a folder."""
-    for name, told in json.loads((DATA / folder / "verdicts.json").read_text())["files"].items():
+    for name, told in places.published(f"{folder}/verdicts.json").items():
         if folder == "knossos":
             for form in ("edn", "jsonl"):
-                yield DATA / folder / form / f"{name}.{form}", told["linearizable"], told["model"]
+                yield places.PUBLIC / folder / form / f"{name}.{form}", told["linearizable"], told["model"]
         else:
-            yield DATA / folder / name, told["linearizable"], "register" if "etcd" in folder else "key-value"
+            yield places.PUBLIC / folder / name, told["linearizable"], "register" if "etcd" in folder else "key-value"
 
 
 FILES = [(path, form, legal, model)
@@ -31,6 +30,7 @@ FILES = [(path, form, legal, model)
          for path, legal, model in recorded(folder)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "form", "legal", "model"), FILES,
                          ids=[f"{path.parent.name}/{path.name}" for path, *_ in FILES])
 def test_verdict_is_the_published_one(path, form, legal, model):
@@ -60,6 +60,7 @@ def follows(operations, witness, model):
     assert set(witness) >= {i for i, o in enumerate(operations) if o.status == "ok"}
 
 
+@pytest.mark.slow
 def test_the_tempting_shortcut_gives_wrong_verdicts_on_real_logs():
     """ "If nothing changes, do not branch": right for reads, wrong for writes of the value that is there."""
     plain = inspect.getsource(Search)        # as Wing, Gong and Lowe have it

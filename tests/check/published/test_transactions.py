@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
 import pytest
 
@@ -11,9 +10,11 @@ from dslab.check.consistency import transactional
 from dslab.check.consistency.formats import FORMATS, read_history
 from dslab.check.consistency.levels import LEVELS, implied, level_named
 from dslab.commands.main import main
+from tests.places import PUBLIC, published
 
-DATA = Path(__file__).resolve().parents[4] / "shared" / "data"
-CASES = json.loads((DATA / "elle" / "cases.json").read_text())["cases"]
+pytestmark = pytest.mark.public_data
+
+CASES = published("elle/cases.json", "cases")
 FORMAT = {"list-append": "elle-append", "rw-register": "elle-register", "bank": "bank", "set": "set",
           "long-fork": "long-fork"}
 EXHAUSTIVE = {"serializable": "serializable", "strict_serializable": "strict-serializable",
@@ -27,7 +28,8 @@ def forms(case):
     yield json.dumps(case)
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case["id"])
+@pytest.mark.slow
+@pytest.mark.parametrize("case", CASES, ids=[case["id"] for case in CASES])
 def test_case(case):
     for text in forms(case):
         operations = read_history(text, FORMAT[case["workload"]])
@@ -46,7 +48,7 @@ def test_case(case):
         assert "unknown" not in {verdict(level) for level in LEVELS}
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case["id"])
+@pytest.mark.parametrize("case", CASES, ids=[case["id"] for case in CASES])
 def test_anomalies(case):
     """What upstream reports is found too, or something that rules out no less."""
     operations = read_history(next(forms(case)), FORMAT[case["workload"]])
@@ -59,11 +61,10 @@ def test_anomalies(case):
 
 def files():
     for folder in ("elle", "elle-cli-workloads"):
-        verdicts = json.loads((DATA / folder / "verdicts.json").read_text())["files"]
-        for name, recorded in verdicts.items():
+        for name, recorded in published(f"{folder}/verdicts.json").items():
             if "#" not in name:
-                path = DATA / folder / name
-                for one in sorted(path.parent.glob(path.stem + ".*")):
+                path = PUBLIC / folder / name
+                for one in (path, path.with_suffix(".jsonl")) if path.suffix == ".edn" else (path,):
                     yield pytest.param(one, recorded, id=one.name)
 
 

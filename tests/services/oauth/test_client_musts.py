@@ -157,6 +157,7 @@ def test_the_shop_speaks_only_https(scene):
         scene.alice.open("http://prints.test/callback")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("flaw", [None, "authority", "name", "expired"])
 @pytest.mark.parametrize("site", ["login.test", "tokens.test", "photos.test"])
 def test_the_shop_sends_nothing_to_a_site_with_a_wrong_certificate(scene, site, flaw):

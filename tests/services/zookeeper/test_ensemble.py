@@ -20,6 +20,8 @@ import dslab.services
 from dslab.services.zookeeper import ServiceError, standin, zookeeper
 from dslab.services.zookeeper.inspector import Inspector
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 60
 QUIET = logging.Logger("kazoo", logging.CRITICAL + 1)
 

@@ -25,6 +25,8 @@ from dslab.view.charts.kafka import draw_cluster, read_recording
 from tests.serving.kafka import record
 from tests.serving.kafka.applications import FAILS, SOURCE, answers
 
+pytestmark = pytest.mark.slow
+
 pytest.importorskip("confluent_kafka")
 RECORDINGS = {one["title"]: one for one in (json.loads(file.read_text("utf-8"))
                                             for file in sorted(experiment.RECORDED.glob("*.json")))}

@@ -25,6 +25,8 @@ from dslab.serving.zookeeper.recording import trace_of
 from dslab.view.charts.drawing import still
 from dslab.view.charts.zookeeper import draw_ensemble, read_recording
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 60
 
 

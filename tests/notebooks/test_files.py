@@ -1,0 +1,52 @@
+"""What can be seen in the committed notebooks without running them."""
+
+import nbformat
+import pytest
+
+from dslab.authoring.cli import main as build
+from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place, sources_in
+from dslab.grading.intake import read_notebook
+from dslab.grading.release import main as release
+from dslab.view.words import UNANSWERED
+from dslab.widgets.charts.chart import NO_RUN
+from tests.thorough import each_notebook
+
+SOURCES = sources_in(NOTEBOOKS)
+NAMES = [notebook_name(path) for path in SOURCES]
+
+
+def test_every_notebook_has_a_source_and_every_source_a_notebook():
+    """Nobody edits the generated files, and none is forgotten."""
+    assert NAMES
+    assert {*NOTEBOOKS.glob("source/*.py"), *NOTEBOOKS.glob("source/[!.]*/*.py")} == set(SOURCES)
+    built = {*NOTEBOOKS.glob("*.ipynb"), *NOTEBOOKS.glob("workshops/*.ipynb")}
+    assert built == {NOTEBOOKS / notebook_place(path) for path in SOURCES}
+
+
+def test_the_first_notebook_and_the_readme_lead_to_every_notebook():
+    card = nbformat.read(NOTEBOOKS / notebook_place(SOURCES[0]), as_version=4).cells[-1].outputs[0].data["text/html"]
+    readme = (NOTEBOOKS.parent / "README.md").read_text("utf-8")
+    for place in (notebook_place(path).as_posix() for path in SOURCES[1:]):
+        assert f'href="{place}"' in card and f"](notebooks/{place})" in readme, place
+
+
+@pytest.mark.parametrize("source", SOURCES, ids=NAMES)
+def test_no_saved_chart_shows_an_error(source):
+    """A chart turns every exception into a sentence, so the build does not notice it."""
+    for cell in nbformat.read(NOTEBOOKS / notebook_place(source), as_version=4).cells:
+        for output in cell.get("outputs", ()):
+            text = " ".join(output.get("data", {}).get("text/plain", "").split())
+            assert NO_RUN not in text or UNANSWERED in text, cell.id
+
+
+@pytest.mark.parametrize("source", each_notebook(
+    [path for path in SOURCES if "BEGIN SOLUTION" in path.read_text("utf-8")], real_services=False))
+def test_release_makes_the_committed_notebook_from_the_instructors(source, tmp_path):
+    def texts(path):
+        return {cell.id: cell.source for cell in read_notebook(path).cells}
+
+    place = notebook_place(source)
+    assert build([notebook_name(source), "--instructor", str(tmp_path / "own")]) == 0
+    assert release([str(tmp_path / "own" / place), "--out", str(tmp_path / "handout")]) == 0
+    (released,) = (tmp_path / "handout").rglob(place.name)
+    assert texts(released) == texts(NOTEBOOKS / place)

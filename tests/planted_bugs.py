@@ -1,0 +1,60 @@
+"""Does `test --changed` find a bug? Plants six, one at a time, in a clone of the last commit. It takes some minutes.
+
+    python -m tests.planted_bugs [KIND ...]
+
+For each, `--changed` must choose the slow test that is named here, and that test must fail. It prints how many slow
+tests were chosen, and of which notebooks.
+"""
+
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from tests.places import ROOT
+
+PARTS = "tests/notebooks/test_parts.py::test_each_part_passes_strict_nbval_in_a_kernel_of_its_own"
+PROOF = "tests/notebooks/test_proofs.py::test_the_committed_notebook_is_its_source_built_and_proved"
+BUGS = {  # kind: file, its text, the bug, the test
+    "protocol": ("dslab/protocols/raft/protocol.py", "return index if self.term_at(index) == self.term else",
+                 "return index if self.term_at(index) <= self.term else", f"{PARTS}[02-consensus]"),
+    "check": ("dslab/check/exercises/framing.py", "if framed(found) != expected:",
+              "if framed(found) != expected and not kept:", f"{PROOF}[01-introduction]"),
+    "grader": ("dslab/grading/grade.py", 'if outcome.what == "passed" and note.get("checked") and "error" not in note:',
+               'if outcome.what == "passed":',
+               "tests/grading/test_grade.py::test_a_check_has_passed_only_if_it_came_to_its_end"),
+    "javascript": ("dslab/widgets/static/shared/keys.js", 'k: "crash"', 'k: "pause"',
+                   "tests/browser/test_lesson.py::test_the_lesson_with_the_keyboard_alone"),
+    "service": ("dslab/services/etcd.py", "self._keeper.signal(member, signal.SIGSTOP)",
+                "self._keeper.signal(member, signal.SIGCONT)",
+                "tests/services/test_etcd.py::test_a_stopped_leader_comes_back_as_a_follower"),
+    "notebook": ("notebooks/source/workshops/clocks.py", "return a != b and all(x <= y for x, y in zip(a, b))\n    ###",
+                 "return a != b and all(x < y for x, y in zip(a, b))\n    ###", f"{PROOF}[clocks]"),
+}
+
+
+def run_tests(clone, *arguments):
+    return subprocess.run([sys.executable, "-m", "dslab", "test", "--changed", "HEAD", "-q", *arguments], cwd=clone,
+                          capture_output=True, text=True).stdout
+
+
+def is_found(clone, kind):
+    file, right, wrong, finder = BUGS[kind]
+    text = (clone / file).read_text("utf-8")
+    assert text.count(right) == 1, f"{file} has changed: plant another bug"
+    (clone / file).write_text(text.replace(right, wrong), "utf-8")
+    chosen = re.findall(r"(?m)^tests/\S+::.*", run_tests(clone, "--collect-only", "-m", "slow and not thorough"))
+    notebooks = {test.rpartition("[")[2][:-1] for test in chosen if test.startswith(PROOF)}
+    found = finder in chosen and "0 passed, 1 failed" in run_tests(clone, finder)
+    (clone / file).write_text(text, "utf-8")
+    print(f"{kind}: {'found' if found else 'NOT FOUND'}; {len(chosen)} slow tests chosen, and the proofs of "
+          f"{len(notebooks) if len(notebooks) > 3 else sorted(notebooks)} notebooks", flush=True)
+    return found and (kind != "notebook" or notebooks == {"clocks"})
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory(prefix="dslab-") as folder:
+        subprocess.run(["git", "clone", "--quiet", ROOT, folder], check=True)
+        results = [is_found(Path(folder), kind) for kind in sys.argv[1:] or BUGS]
+    sys.exit(not all(results))
