@@ -183,6 +183,7 @@ def test_the_digest_is_the_same_everywhere(here, version):
         assert (done.stdout, done.stderr) == (digest, ""), f"{python} with PYTHONHASHSEED={hash_seed}"
 
 
+@pytest.mark.slow
 def test_interpreters_of_a_version_manager_are_found(tmp_path, monkeypatch):
     """Its folder of versions is searched, not only its stubs on PATH."""
     python = tmp_path / "versions" / "3.11.99" / "bin" / "python"

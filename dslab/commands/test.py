@@ -25,7 +25,7 @@ from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 JS_TESTS = ROOT / "tests" / "js"
 REPORTS = ROOT / ".test-reports"
 NO_TESTS_COLLECTED = 5  # pytest's exit status
-BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder")
+BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "-rfE")  # the summary has what was skipped
 IN_BROWSER = (".js", ".ts", ".css")
 LAST_WORDS = {
     "quick": "Left out: the slow tests, the JavaScript, browsers, real services, and all notebooks but the first.\n"

@@ -7,8 +7,8 @@ import pytest
 from playwright.sync_api import expect
 
 from dslab.view.charts.drawing import still
+from tests.widgets.ramp import QUESTION, ramp
 
-from ..widgets.ramp import QUESTION, ramp
 from .charts import drag, refresh, seek, settle, show
 from .predictions import answer
 

@@ -5,8 +5,8 @@ from playwright.sync_api import expect
 from dslab import Prediction
 from dslab.view.charts.sequence import draw_sequence
 from dslab.widgets.charts.chart import Chart
+from tests.widgets.conversations import crowded
 
-from ..widgets.conversations import crowded
 from . import predictions
 from .charts import seek, settle, show
 

@@ -8,7 +8,6 @@ import subprocess
 import sys
 
 import pytest
-from ipykernel.kernelapp import launch_new_instance
 from jupyter_client.provisioning import local_provisioner
 
 NBVAL = ["--disable-plugin-autoload", "-p", "nbval.plugin", "-p", "no:cacheprovider", "--nbval", "-q", "--assert=plain"]
@@ -37,6 +36,8 @@ class _Kernel:
     stdin = stdout = stderr = None
 
     def __init__(self):
+        from ipykernel.kernelapp import launch_new_instance  # only here: it changes how widgets send their messages
+
         theirs, self._pipe = multiprocessing.Pipe(duplex=False)
         self.pid, self._status = os.fork(), None
         if not self.pid:
