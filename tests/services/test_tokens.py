@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import base64
 import hmac
 import itertools
 import json
+import runpy
 import time
+from contextlib import nullcontext
 from random import Random
 
 import jwt
@@ -15,6 +18,7 @@ from jwt.utils import base64url_encode, to_base64url_uint
 
 from dslab.services import tokens
 from dslab.services.tokens import TokenRefused, public, sign, verify
+from tests.places import INPUTS
 
 
 def b64(data):
@@ -92,6 +96,48 @@ def test_a_list_may_do_what_a_set_may_not(second):
     token, keys = sign({}, KEY), [second, public(KEY)]
     assert verify(token, keys) == verify(token, [{"keys": [key]} for key in keys]) == {}
     assert "set" in str(refusal(token, {"keys": keys})) and "set" in str(refusal(token, [{"keys": keys}]))
+
+
+@pytest.mark.parametrize(("name", "said"), [
+    ("one-kid-for-signing-and-encrypting", ""), ("one-kid-for-two-algorithms", ""), ("two-audiences", ""),
+    ("bearer-in-front", "begins with 'Bearer'"), ("no-key-set-at-all", "JWK set is at the address `jwks_uri`")])
+def test_calls_as_people_write_them(name, said):
+    with pytest.raises(TokenRefused, match=said) if said else nullcontext():
+        runpy.run_path(str(INPUTS / "answers" / f"k8-{name}.py"))
+
+
+def test_a_repeated_kid_matters_only_if_the_token_could_mean_two_keys():
+    token, mine, twin = sign({}, KEY), public(KEY), {**public(OTHER), "kid": "login"}
+    for others in ([mine], [{**twin, "use": "enc"}], [{**twin, "key_ops": ["deriveKey"]}], [{**twin, "alg": "Ed25519"}],
+                   [{**twin, "crv": "X25519"}], [{**twin, "kid": "old"}, {**mine, "kid": "old"}]):
+        for keys in ([*others, mine], [mine, *others]):
+            assert verify(token, {"keys": keys}) == {}
+            assert "does not fit" in str(refusal(sign({}, OTHER, kid="login"), {"keys": keys}))
+
+
+def test_a_key_may_be_written_in_plain_base64():
+    plain = {**public(KEY), "x": base64.b64encode(base64.urlsafe_b64decode(KEY["x"] + "=")).decode()}
+    assert verify(sign({}, KEY), plain) == verify(sign({}, KEY), {"keys": [plain, public(KEY)]}) == {}
+
+
+@pytest.mark.parametrize("kind", [list, tuple, set])
+@pytest.mark.parametrize(("claim", "argument"), [("aud", "audience"), ("iss", "issuer")])
+def test_a_receiver_may_accept_several_names(kind, claim, argument):
+    names = {argument: kind(["shop", "old"])}
+    assert verify(sign({claim: "old"}, KEY), KEY, **names) == {claim: "old"}
+    assert "is 'sho', not 'old' or 'shop'" in str(refusal(sign({claim: "sho"}, KEY), **names))
+    assert refusal(sign({claim: [["shop"]]}, KEY), **names).at == claim
+    for wrong in (kind(), kind([7]), 7, b"old"):
+        assert "must be a name" in str(refusal(sign({claim: "old"}, KEY), **{argument: wrong}))
+
+
+def test_a_refusal_says_what_was_given_in_place_of_a_token_or_a_key():
+    token = sign({}, KEY)
+    for text, said in ((f"Authorization: bearer {token}", "begins with"), (f"{token}\n", "line break"),
+                       (f'"{token}"', "quotation mark"), (f"{token}.a.b", "encrypted")):
+        assert said in str(refusal(text))
+    assert "json.loads" in str(refusal(token, json.dumps({"keys": [public(KEY)]})))
+    assert "`kty`" in str(refusal(token, {"login": "-----BEGIN CERTIFICATE-----"}))
 
 
 def test_one_valid_signature_is_enough():

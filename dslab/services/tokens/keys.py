@@ -25,6 +25,7 @@ ALGORITHMS = {
 GENERATED: dict[str, Any] = {"EdDSA": ("OKP", "Ed25519"), "ES256": ("EC", "P-256"), "RS256": ("RSA", 2048)}
 PRIVATE = ("d", "p", "q", "dp", "dq", "qi", "oth")
 FOR_VERIFYING = ("kty", "crv", "k", "n", "e", "x", "y")
+_URL_SAFE = str.maketrans("+/", "-_")
 
 
 def key_from_name(name: str) -> dict[str, Any]:
@@ -53,27 +54,47 @@ def public(key: Key) -> dict[str, Any]:
 
 def each_key(keys: object) -> list[Key]:
     """The keys in a JWK, a JWK set, or a list of them."""
-    found: list[Key] = []
-    for one in _mappings([keys] if isinstance(keys, Mapping) else keys):
-        found += _of_set(_mappings(one["keys"])) if "keys" in one else [one]
-    if not found:
+    return [key for one in each_set(keys) for key in one]
+
+
+def each_set(keys: object) -> list[list[Key]]:
+    """The same keys, set by set. A JWK that stands alone is a set of its own."""
+    given = _mappings([keys] if isinstance(keys, Mapping) else keys)
+    sets = [_mappings(one["keys"]) if "keys" in one else [one] for one in given]
+    if not any(sets):
         raise TokenRefused("no key was given, so nobody can tell who signed the token", "signature")
-    return found
+    if not any("kty" in key for one in sets for key in one):
+        advice = ("this describes a provider, whose JWK set is at the address `jwks_uri`"
+                  if any("jwks_uri" in one for one in given) else "a JWK has the entry `kty`, and a JWK set has `keys`")
+        raise TokenRefused(f"no key was given: {advice}", "signature")
+    if any(len({key.get("kty") == "oct" for key in one}) > 1 for one in sets):
+        raise TokenRefused("the set mixes secret and public keys, so anyone who gets it can sign tokens", "signature")
+    return sets
 
 
 def _mappings(listed: object) -> list[Key]:
     if not isinstance(listed, list | tuple) or not all(isinstance(one, Mapping) for one in listed):
-        raise TokenRefused("the keys must be a JWK, a JWK set, or a list of them", "signature")
+        advice = ", not a text; `json.loads` reads their JSON" if isinstance(listed, str | bytes) else ""
+        raise TokenRefused(f"the keys must be a JWK, a JWK set, or a list of them{advice}", "signature")
     return list(listed)
 
 
-def _of_set(keys: list[Key]) -> list[Key]:
-    if len({key.get("kty") == "oct" for key in keys}) > 1:
-        raise TokenRefused("the set mixes secret and public keys, so anyone who gets it can sign tokens", "signature")
-    names = [str(key["kid"]) for key in keys if "kid" in key]
-    if len(set(names)) < len(names):
-        raise TokenRefused("two keys of the set have the same `kid`", "signature")
-    return keys
+def is_ambiguous(keys: list[Key], kid: object, algorithm: str) -> bool:
+    """Whether different keys with this `kid` could check such a signature. RFC 7517, 4.5, allows other repeats."""
+    rivals = [_numbers(key) for key in keys
+              if "kid" in key and key["kid"] == kid and algorithm in algorithms_of(key) and _verifies(key)]
+    return any(one != rivals[0] for one in rivals)
+
+
+def _verifies(key: Key) -> bool:
+    operations = key.get("key_ops", ["verify"])
+    return key.get("use", "sig") == "sig" and isinstance(operations, list | tuple) and "verify" in operations
+
+
+def _numbers(key: Key) -> dict[str, Any]:
+    """What checks a signature. Some providers publish plain base64, with padding, in place of base64url."""
+    return {name: value.rstrip("=").translate(_URL_SAFE) if isinstance(value, str) else value
+            for name, value in key.items() if name in FOR_VERIFYING}
 
 
 def algorithms_of(key: Key) -> list[str]:
@@ -85,12 +106,11 @@ def algorithms_of(key: Key) -> list[str]:
 
 def for_verifying(key: Key, algorithm: str) -> Any:
     """joserfc's form of a key, if it is sound and made for checking signatures."""
-    operations = key.get("key_ops", ["verify"])
-    if key.get("use", "sig") != "sig" or not isinstance(operations, list | tuple) or "verify" not in operations:
+    if not _verifies(key):
         raise TokenRefused("the key is not meant for checking signatures", "signature")
     try:
-        if weak := weakness(key, algorithm):
+        if weak := weakness(_numbers(key), algorithm):
             raise TokenRefused(f"the key is weak: {weak}", "signature")
-        return jwk.import_key({name: key[name] for name in FOR_VERIFYING if name in key})
+        return jwk.import_key(_numbers(key))
     except (JoseError, ValueError, TypeError, KeyError, AttributeError):
         raise TokenRefused("the key is incomplete or damaged", "signature") from None

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from joserfc.util import urlsafe_b64decode
 
-from .refusal import TokenRefused
+from .refusal import TokenRefused, quoted
 
 LONGEST = 200_000  # characters of a token
 MOST_SIGNATURES = 32  # each one costs a calculation for each key
@@ -115,9 +116,15 @@ def _written(token: Mapping[str, Any]) -> str:
 
 
 def _compact(text: str) -> tuple[str, dict[str, Any]]:
+    if scheme := re.match(r"\s*((authorization:\s*)?(bearer|dpop))\s", text, re.IGNORECASE):
+        raise TokenRefused(f"the text begins with {quoted(scheme[1])}; pass only the token that follows it")
+    if text.count(".") == 4 and text.startswith("eyJ"):
+        raise TokenRefused("the token has five parts, as an encrypted one does; only signed tokens can be read here")
     if text.count(".") != 2:
         raise TokenRefused(NO_TOKEN)
     protected, payload, signature = text.split(".")
+    if re.search(r"""[\s"']""", protected + signature):
+        raise TokenRefused("the token has a space, a line break or a quotation mark in or around it; remove that")
     return payload, {"protected": protected, "signature": signature}
 
 
