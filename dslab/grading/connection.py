@@ -21,7 +21,7 @@ from dslab.grading.zygote import MEMORY_BYTES
 from dslab.sim import errors as sim_errors
 
 # The simulator replaces `time.monotonic` while a node's code runs; these stay what they are.
-_now, _clock = time.monotonic, time.clock_gettime
+_now, _clock = time.monotonic, getattr(time, "clock_gettime", None)  # Windows lacks the second
 _WORKING = {"R", "D"}  # states of a process, see proc(5)
 SHORT_REPLY = 2000  # bytes
 MALFORMED = (wire.WireError, TypeError, ValueError, AttributeError, LookupError)  # from reading a reply
@@ -207,6 +207,8 @@ class Connection:
             self.session.lose(self, "timeout", "it did not end in time")
 
     def _note_use(self) -> None:
+        if _clock is None:
+            return
         try:
             used = _clock((~self.pid << 3) | 2)  # the CPU clock of another process, see clock_getcpuclockid(3)
         except OSError:

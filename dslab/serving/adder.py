@@ -29,7 +29,7 @@ def _meet(cells: memoryview, me: int) -> None:
 
 def main(how: str, me: int, seconds: float) -> None:
     """Adds for a fixed time. With a fixed number of additions, one process is often done before the other begins."""
-    cells = memoryview(mmap.mmap(0, BYTES)).cast("q")
+    cells = memoryview(mmap.mmap(os.dup(0), BYTES)).cast("q")  # on Windows, 0 itself asks for a new block
     _meet(cells, me)
     if how == "both read first":
         value = cells[X]

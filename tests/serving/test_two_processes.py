@@ -33,6 +33,16 @@ def test_the_order_is_forced_if_nothing_was_lost(monkeypatch):
     assert count == (2, 1, True) and "proves nothing" in str(count)
 
 
+def test_the_memory_is_shared_where_descriptor_0_means_a_new_block_as_on_windows(tmp_path_factory, monkeypatch):
+    program = tmp_path_factory.mktemp("windows") / "adder.py"
+    program.write_text("import mmap, runpy\n"
+                       "mmap.mmap = lambda descriptor, size, real=mmap.mmap: real(descriptor or -1, size)\n"
+                       f"runpy.run_path({two_processes.adder.__file__!r}, run_name='__main__')\n", "utf-8")
+    monkeypatch.setattr(two_processes.adder, "__file__", str(program))
+    monkeypatch.setattr(two_processes, "SECONDS", ())
+    assert two_processes.add_in_shared_memory() == (2, 1, True)
+
+
 def test_the_first_process_is_ended_if_the_second_cannot_start(monkeypatch):
     starts = [subprocess.Popen]
 

@@ -1,0 +1,86 @@
+"""The package's modules load when the standard library shows them only what it has on Windows.
+
+This file is also the program that loads them. It says nothing about what their functions do there.
+"""
+
+import ast
+import builtins
+import importlib
+import importlib.util
+import json
+import subprocess
+import sys
+import types
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+STUBS = Path(importlib.util.find_spec("mypy").origin).parent / "typeshed" / "stdlib"
+MISSING = {"fcntl", "grp", "posix", "pty", "pwd", "readline", "resource", "syslog", "termios", "tty", "curses"}
+SMALLER = ("os", "time", "signal", "socket", "select", "selectors", "mmap", "socketserver")
+OTHERWISE = {"sys": {"platform": "win32"}, "os": {"name": "nt"}}
+# They run only in processes of their own, which are started only on Unix.
+UNIX_ONLY = {"dslab.grading.browser_keeper", "dslab.grading.site_keeper", "dslab.live.folder", "dslab.live.journal",
+             "dslab.live.process", "dslab.live.supervisor"}
+
+
+def declared(body, platform):
+    """The names that mypy's description of a module has on a platform."""
+    here = {"sys": types.SimpleNamespace(platform=platform, version_info=sys.version_info)}
+    for node in body:
+        if isinstance(node, ast.If):
+            yield from declared(node.body if eval(ast.unparse(node.test), here) else node.orelse, platform)
+        elif isinstance(node, ast.ImportFrom):
+            yield from (name.asname or name.name for name in node.names)
+        elif isinstance(node, (ast.Assign, ast.AnnAssign)):
+            yield ast.unparse(node.targets[0] if isinstance(node, ast.Assign) else node.target)
+        elif isinstance(node, (ast.FunctionDef, ast.ClassDef)):
+            yield node.name
+
+
+def as_on_windows(name):
+    view = types.ModuleType(name)
+    vars(view).update(vars(importlib.import_module(name)), **OTHERWISE.get(name, {}))
+    if name in SMALLER:
+        stub = STUBS / name / "__init__.pyi" if (STUBS / name).is_dir() else STUBS / f"{name}.pyi"
+        body = ast.parse(stub.read_text("utf-8")).body
+        for lacking in set(declared(body, sys.platform)) - set(declared(body, "win32")):
+            vars(view).pop(lacking, None)
+    return view
+
+
+def load_all():
+    """Says why each module fails that does. Other packages keep the real library, since they are built for it."""
+    views, real = {name: as_on_windows(name) for name in {*SMALLER, *OTHERWISE}}, builtins.__import__
+
+    def importing(name, scope=None, inner=None, fromlist=(), level=0):
+        if not level and (scope or {}).get("__name__", "").partition(".")[0] == "dslab":
+            if name in MISSING:
+                raise ModuleNotFoundError(f"No module named {name!r}")
+            if name in views:
+                return views[name]
+        return real(name, scope, inner, fromlist, level)
+
+    builtins.__import__, failed = importing, {}
+    for file in sorted((ROOT / "dslab").rglob("*.py")):
+        name = ".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__")
+        try:
+            importlib.import_module(name)
+        except Exception as error:
+            failed[name] = repr(error)
+    return failed
+
+
+def test_the_names_are_really_missing():
+    for name, lacking in {"time": "clock_gettime", "os": "fork", "signal": "SIGKILL", "socket": "AF_UNIX"}.items():
+        assert not hasattr(as_on_windows(name), lacking)
+
+
+def test_every_module_that_students_use_loads():
+    done = subprocess.run([sys.executable, "-m", "tests.test_windows"], cwd=ROOT, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    failed = json.loads(done.stdout)
+    assert set(failed) == UNIX_ONLY, failed
+
+
+if __name__ == "__main__":
+    print(json.dumps(load_all()))
