@@ -21,7 +21,7 @@ PACKAGE = Path(__file__).resolve().parents[1]
 # library, what it does.
 HANDED_OVER = {
     "update": ("dslab.commands.course.update", (), "bring a newer course, and keep your answers"),
-    "fetch": ("dslab.commands.fetch", ("jgo", "tqdm"), "bring a lab's real system, for use without a network"),
+    "fetch": ("dslab.commands.fetch", ("requests", "tqdm"), "bring a lab's real system, for use without a network"),
     "experiment": ("dslab.experiments.cli", ("numpy",), "measure what a paper measured: a table, or --json"),
     "explore": ("dslab.commands.explore", (), "search every order of events for one that breaks a property"),
     "check": ("dslab.commands.check", (), "judge a recorded history: is it consistent?"),

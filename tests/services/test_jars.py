@@ -4,12 +4,17 @@ import contextlib
 import hashlib
 import http.server
 import os
+import shutil
+import subprocess
+import sys
 import threading
 
 import pytest
 
 from dslab.commands import fetch as command
 from dslab.services.java import installed, jars, runtime
+from dslab.serving import installed as lab
+from dslab.serving.zookeeper import current
 
 CONTENT = {"zookeeper-3.9.0.jar": b"main" * 5000, "helper-1.0.jar": b"help" * 10}
 PINNED = [jars.Jar(f"org.example:{name[:-4].replace('-', ':')}", len(data), hashlib.sha256(data).hexdigest())
@@ -131,3 +136,49 @@ def test_the_command_says_what_is_there_or_what_to_do(repository, monkeypatch, c
     monkeypatch.setenv("DSLAB_JAVA", "none")
     assert command.main(["zookeeper"]) == 1
     assert 'needs Java 8 or newer; run `pip install ".[clusters]"`' in capsys.readouterr().err
+
+
+def test_the_command_goes_on_after_a_system_that_fails(repository, monkeypatch, capsys):
+    monkeypatch.setenv("DSLAB_KAFKA", "none")
+    assert command.main(["kafka", "zookeeper"]) == 1
+    assert capsys.readouterr().out.startswith("ZooKeeper 3.9.0 is in")
+
+
+def test_after_a_failed_fetch_a_lab_says_why_and_gets_the_standin(repository, monkeypatch):
+    served, asked = repository
+    served.clear()
+    monkeypatch.setattr(lab, "_given_up", type(lab._given_up)())
+    monkeypatch.setattr(current, "show_note", (notes := []).append)
+    current.say_if_standin()
+    with current.new_ensemble() as ensemble:
+        assert not ensemble.version
+    assert "stand-in" in notes[0] and "HTTP 404" in notes[0] and len(asked) == 1
+
+
+def run_in_locale(program, variables):
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("LC_", "LANG"))}
+    done = subprocess.run([sys.executable, "-c", program], env=inherited | variables, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.strip()
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere Java's names of files do not depend on the locale")
+@pytest.mark.parametrize("variables", [
+    {"LC_ALL": "POSIX", "PYTHONUTF8": "0"}, {"LANG": "xx_XX.UTF-8"}, {"LANG": "C.UTF-8", "LC_PAPER": "xx_XX.UTF-8"},
+], ids=["ASCII", "not installed", "partly installed"])
+def test_java_is_asked_for_its_version_in_a_locale_that_has_accents(tmp_path, variables):
+    status = '$(test "$(locale charmap 2>&1)" = UTF-8; echo $?)'
+    java = java_at(tmp_path / "Zoë Müller" / "java", 'version "21"', status)
+    program = "from dslab.services.java.runtime import find_java; print(find_java().version)"
+    assert run_in_locale(program, {**variables, "DSLAB_JAVA": str(java)}) == "21"
+
+
+@pytest.mark.needs("zookeeper")
+def test_zookeeper_starts_below_a_folder_with_accents_in_the_locale_c(tmp_path):
+    home = tmp_path / "Zoë Müller"
+    (home / "lib").mkdir(parents=True)
+    for jar in installed.find("zookeeper").class_path:
+        shutil.copy(jar, home / "lib")
+    program = ("from dslab.services.zookeeper.ensemble import zookeeper\n"
+               "with zookeeper(1) as ensemble: print(ensemble.leader())")
+    assert run_in_locale(program, {"LC_ALL": "C", "ZOOKEEPER_HOME": str(home)}) == "z1"

@@ -90,8 +90,8 @@ def provide(name: str, progress: jars.Progress = jars.bar_in_terminal) -> Instal
     except NotInstalledError:
         _java_for(name)
     title = PRODUCTS[name].title
-    if importlib.util.find_spec("jgo") is None:
-        raise NotInstalledError(f"{title} is not on this computer, nor is the package that fetches it; {GET_EXTRA}")
+    if not all(map(importlib.util.find_spec, ("requests", "tqdm"))):
+        raise NotInstalledError(f"{title} is not on this computer, nor are the packages that fetch it; {GET_EXTRA}")
     try:
         jars.fetch(title, jars.pinned(name), progress)
     except jars.FetchError as error:

@@ -7,7 +7,7 @@ import os
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext  # noqa: F401 - callers make a silent bar
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,7 +15,6 @@ from dslab.sim import DslabError
 
 Advance = Callable[[int], object]  # is told of each piece that has arrived, in bytes
 Progress = Callable[[str, int], AbstractContextManager[Advance]]  # opens a bar with a title, for so many bytes
-_TIMEOUT = 20  # seconds without a byte
 
 
 class FetchError(DslabError):
@@ -38,7 +37,10 @@ class Jar(NamedTuple):
     @property
     def is_here(self) -> bool:
         """Only a file with the right hash gets its name, so the size is enough to tell."""
-        return self.path.is_file() and self.path.stat().st_size == self.size
+        try:
+            return self.path.is_file() and self.path.stat().st_size == self.size
+        except OSError:
+            return False
 
 
 def folder() -> Path:
@@ -65,11 +67,10 @@ def bar_in_terminal(title: str, total: int) -> Iterator[Advance]:
 def fetch(title: str, jars: Sequence[Jar], progress: Progress = bar_in_terminal) -> None:
     """Brings those jars that are missing, from Maven Central or from the mirror that DSLAB_MAVEN names.
 
-    jgo writes a download under its final name and only warns of a wrong checksum. So it gets a folder of its own, and
-    a jar moves to its place when its hash is the pinned one.
+    A jar gets its name when it is whole and its hash is the pinned one. The first failure ends the fetch.
 
     Raises:
-        FetchError: there is no network or no room, or a file is not the pinned one.
+        FetchError: a file does not arrive or is not the pinned one, or there is no room.
     """
     if not (missing := [jar for jar in jars if not jar.is_here]):
         return
@@ -78,26 +79,22 @@ def fetch(title: str, jars: Sequence[Jar], progress: Progress = bar_in_terminal)
         with (tempfile.TemporaryDirectory(prefix=".fetching-", dir=folder()) as scratch,
               progress(f"Fetching {title}", sum(jar.size for jar in missing)) as advance):
             for jar in missing:
-                arrived = _download(jar, Path(scratch), advance)
-                if hashlib.sha256(arrived.read_bytes()).hexdigest() != jar.sha256:
-                    raise FetchError(f"{jar.path.name} arrived with other bytes than the course expects, and was not "
-                                     "kept; try again in another network")
+                (arrived := Path(scratch, jar.path.name)).write_bytes(_download(jar, advance))
                 arrived.replace(jar.path)
     except OSError as error:
         raise FetchError(f"{title} can't be saved in {folder()} ({error.strerror}); "
                          "set DSLAB_JARS to a folder with room that you may write to") from None
 
 
-def _download(jar: Jar, scratch: Path, advance: Advance) -> Path:
-    import requests
-    from jgo.maven import MavenContext, PythonResolver
+def _download(jar: Jar, advance: Advance) -> bytes:
+    from .download import DownloadError, download, source  # it needs requests, and finding jars does not
 
-    mirror = os.environ.get("DSLAB_MAVEN", "").rstrip("/")
-    maven = MavenContext(resolver=PythonResolver(progress_callback=lambda *_: nullcontext(advance)), repo_cache=scratch,
-                         remote_repos={"mirror": mirror} if mirror else None, timeout=_TIMEOUT)  # fmt: skip
     group, name, version = jar.coordinates.split(":")
     try:
-        return Path(maven.project(group, name).at_version(version).artifact().resolve())
-    except (requests.RequestException, RuntimeError):
-        raise FetchError(f"{jar.path.name} can't be fetched from {mirror or 'Maven Central'}; "
-                         "connect to the internet and try again") from None
+        data = download("/".join([*group.split("."), name, version, jar.path.name]), jar.size, advance)
+    except DownloadError as error:
+        raise FetchError(f"{jar.path.name} can't be fetched from {source()}: {error}") from None
+    if hashlib.sha256(data).hexdigest() != jar.sha256:
+        raise FetchError(f"{jar.path.name} arrived from {source()} with other bytes than the course expects, and was "
+                         "not kept; log in to the network if it asks for that, or try again in another network")
+    return data

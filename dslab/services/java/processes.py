@@ -33,7 +33,7 @@ class JavaProcesses:
         (self._keeper.folder / f"{member}.properties").write_text(lines)
 
     def start(self, member: str) -> None:
-        self._keeper.start(member, [*self._java, self._main, f"./{member}.properties"])
+        self._keeper.start(member, [*self._java, self._main, f"./{member}.properties"], runtime.locale_for_java())
 
     def crash(self, member: str) -> None:
         self._keeper.signal(member, signal.SIGKILL)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import importlib.util
+import locale
 import os
 import re
 import shutil
 import subprocess
+import sys
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -35,6 +37,18 @@ def find_java(oldest: int = 8) -> Java | None:
     return next((java for java in map(_ask, _places()) if java and java.major >= oldest), None)
 
 
+def locale_for_java() -> dict[str, str]:
+    """Variables with which Java finds files below a folder with accents.
+
+    On Linux it reads their names in the locale's encoding. That is ASCII in the locale C, and also if any of the
+    locale's variables names one that is not installed.
+    """
+    if sys.platform != "linux":
+        return {}
+    ours = locale.setlocale(locale.LC_CTYPE)
+    return {"LC_ALL": "C.UTF-8" if ours in ("C", "POSIX") else ours}
+
+
 def _places() -> Iterator[str | Path | None]:
     if told := os.environ.get("DSLAB_JAVA"):
         yield shutil.which(told)
@@ -53,7 +67,7 @@ def _ask(path: str | Path | None) -> Java | None:
     if path is None:
         return None
     lifted = ["/bin/sh", "-c", 'ulimit -Sv "$(ulimit -Hv)"; exec "$@"', "sh"] if os.name == "posix" else []
-    environment = {name: value for name, value in os.environ.items() if name not in SETTINGS}
+    environment = {name: value for name, value in os.environ.items() if name not in SETTINGS} | locale_for_java()
     try:
         said = subprocess.run([*lifted, str(path), "-Xmx16m", *SMALL, "-version"], capture_output=True, text=True,
                               errors="replace", timeout=60, env=environment, stdin=subprocess.DEVNULL)  # fmt: skip
