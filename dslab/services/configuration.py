@@ -6,7 +6,6 @@ This is for clear messages and equal results. Safety does not rest on it: the sa
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -24,8 +23,12 @@ _WITHOUT_EFFECT = re.compile(r"log |errorfile \d+ /etc/haproxy/errors/\d+\.http$
 _NEEDS_MORE = re.compile(
     r"(lua-\S+|program|(option )?external-check|errorfile|server-state-file|resolvers|peers|mailers|ring|log-forward"
     r"|source|dispatch|server-template|(pre|re|un)?setenv)( |$)|.* (-f|file|lf-file|errorfile|crt|ca-file) "
-    r"|(default-)?server .*\b(source|addr|port|agent-port|socks4) "
+    r"|(default-)?server .*\b(?<!init-)(source|addr|port|agent-port|socks4) |(http|tcp)-check connect .*\b(addr|port) ",
+    re.DOTALL,
 )
+_PIECE = re.compile(r"""'[^']*'|"(?:\\.|[^"\\])*"|(?:\\.?|[^ \t\r'"#\\])+""")
+_WORD = re.compile(rf"""(?:{_PIECE.pattern})++|#.*|['"]""")
+_ESCAPE = re.compile(r"""\\([ #\\'"trn]|x[0-9a-fA-F]{2})""")
 
 
 class ConfigurationError(ServiceError):
@@ -54,15 +57,24 @@ def lines_of(text: str) -> Iterator[Line]:
     section = ""
     for number, line in enumerate(text.split("\n"), 1):
         unread = Line(number, line.strip().encode(errors="replace").decode(), [], section)
-        try:
-            words = shlex.split(line + " ", comments=True)
-        except ValueError:
-            raise ConfigurationError(unread.says("A quotation mark is not closed.")) from None
-        if not "".join(words).replace("\t", "").isprintable():
+        written = [word for word in _WORD.findall(line) if not word.startswith("#")]
+        if "'" in written or '"' in written:
+            raise ConfigurationError(unread.says("A quotation mark is not closed."))
+        if not "".join(written).replace("\t", "").isprintable():
             raise ConfigurationError(unread.says("It has an invisible character. Type the line again."))
-        if words:
+        if words := [_PIECE.sub(_meant, word) for word in written]:
             section = words[0] if words[0] in SECTIONS else section
             yield unread._replace(words=words, section=section)
+
+
+def _meant(piece: re.Match[str]) -> str:
+    """A piece of a word without its quotation marks. A backslash stays unless HAProxy knows what follows it."""
+    def character(escape: re.Match[str]) -> str:
+        name = escape[1]
+        return chr(int(name[1:], 16)) if name[1:] else {"t": "\t", "r": "\r", "n": "\n"}.get(name, name)
+
+    text = piece[0]
+    return text[1:-1] if text[0] == "'" else _ESCAPE.sub(character, text[1:-1] if text[0] == '"' else text)
 
 
 def variable(word: str) -> str:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import itertools
 import os
+import re
 import signal
 import subprocess
 import sys
 from collections import Counter
-from contextlib import ExitStack
+from contextlib import ExitStack, nullcontext
 from pathlib import Path
 
 import psutil
@@ -16,7 +17,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).parent))
 
-from configurations import ANSWERS, NAME, REFERENCE, changed
+from configurations import ANSWERS, NAME, PAGE, REDISPATCH, REFERENCE, changed
 
 from dslab import CheckFailed, judge_balancer
 from dslab.services.balancer.haproxy import Plain
@@ -29,6 +30,7 @@ from dslab.services.confined import MachineError
 from dslab.serving.balancing import TAKING_TURNS, compare_rules, judge, measure_rules, try_out
 from dslab.serving.balancing.verdicts import failure_in
 from dslab.sim import DslabError
+from tests.places import INPUTS
 
 ROOT = Path(__file__).resolve().parents[2]
 OWNER = """
@@ -65,6 +67,21 @@ def test_each_missing_line_is_found_by_its_fault():
         # The judge repeats a trial that a stall of the machine could have decided.
         failure = failure_in(record) if record.stall < 0.1 else judge._verdict(ANSWERS[name].text, cases[name])
         assert ANSWERS[name].phrase in f"{failure.found} {failure.question}"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", sorted((INPUTS / "answers").glob("k[67]-*.cfg")), ids=lambda path: path.stem)
+def test_configurations_as_people_write_them(path, monkeypatch):
+    """The first lines of each file give its faults, the right result, and what a refusal must say."""
+    head = dict(re.findall(r"(?m)^# (\w+): (.*)", text := path.read_text("utf-8")))
+    cases = [case for case in judge.CASES if case[0] in head["exercise"].split()]
+    monkeypatch.setattr(judge, "CASES", cases)
+    if "with" in head:
+        monkeypatch.setenv(*head["with"].split("="))
+    for case in cases:
+        with pytest.raises(CheckFailed) if head["right"] == "refused" else nullcontext() as failed:
+            judge_balancer(NAME, text, *case)
+        assert not failed or re.search(head["says"], " ".join(str(failed.value).split()))
 
 
 @pytest.mark.needs("haproxy")
@@ -197,6 +214,30 @@ def test_a_server_without_the_fault_needs_a_check_too(fault):
     sample = Sample(3, {"s1": Belief("no check"), "s2": Belief("DOWN"), "s3": Belief("UP")})
     record = Record(Plan(""), [Try(0, 1, 0, 0.1, 200, "s1")], [sample], {"s2": (fault, 0)})
     assert failure_in(record).found == "never checks s1"
+
+
+def moved(line, below='bind "$SHOP"'):
+    return changed(line, "", below, f"{below}\n    {line}")
+
+
+@pytest.mark.parametrize(("text", "fault", "belief", "said"), [
+    (moved(REDISPATCH), "crash", Belief("UP", retried=3), "Line 9, `option redispatch`, does nothing"),
+    (moved("balance leastconn"), "slow", Belief("UP", sent=999), "`balance leastconn`, does nothing"),
+    (changed(PAGE, "") + f"defaults\n{PAGE}", "pause", Belief("UP", "L4OK"), "in this `defaults` section"),
+    (changed(PAGE, "http-check send uri /health"), "drain", Belief("UP", "L4OK"), "without `option httpchk`"),
+    (REFERENCE, "drain", Belief("UP", "L7OK", 503), "`http-check expect`"),
+    (changed(PAGE, "retry-on 503"), "crash", Belief("UP", refused=1), "lack `conn-failure`"),
+    (changed("balance leastconn", ""), "slow", Belief("UP", sent=999), "`random` from version 3.3 on"),
+    (changed("fall 2", "fastinter 5s"), "drain", Belief("UP"), "the break is `fastinter`"),
+    (changed(PAGE, f"{PAGE}\ntimeout check 5s"), "pause", Belief("UP"), "`timeout check 5s`, sets how long"),
+    (changed("frontend shop", "frontend shop\ntimeout check 5s"), "pause", Belief("UP"), "after the time `inter`"),
+    (moved(PAGE, "mode http") + "http-check expect status 200", "slow", Belief("DOWN", "L7TOUT"), "in one section"),
+], ids=lambda value: value[:20] if isinstance(value, str) else "")
+def test_the_question_names_the_line_that_is_the_cause(text, fault, belief, said):
+    sample = Sample(3, {"s1": belief, "s2": Belief("UP", sent=1), "s3": Belief("UP", sent=1)})
+    tries = [Try(0, 1, 0, 0.1, 200, "s2"), Try(1, 1, 1, 3, 0, "")]
+    record = Record(Plan(text), tries, [sample], {"s1": (fault, 0)}, checked_while_draining=True)
+    assert said in failure_in(record).question
 
 
 def test_the_numbers_of_the_lesson():

@@ -16,7 +16,7 @@ class Server:
 
     def __init__(self, line: ServerLine) -> None:
         self.line = line
-        self.up = True
+        self.up = not line.disabled
         self.streak = line.fall - 1  # checks in a row that contradict `up`; at the start, one failure is enough
         self.counts: Counter[str] = Counter()
         self.last_check: dict[str, object] = {"check_status": "INI"} if line.check else {}
@@ -29,6 +29,8 @@ class Server:
 
     @property
     def status(self) -> str:
+        if self.line.disabled:
+            return "MAINT"
         if not self.line.check:
             return "no check"
         if not self.streak:
@@ -65,9 +67,9 @@ class Backend:
         self._random, self._order = random.Random(0), itertools.count(1)
 
     def usable(self) -> list[Server]:
-        """The servers that may get requests: the first backup only if there is no other."""
+        """The servers that may get requests: backups only if there is no other."""
         up = [one for one in self.servers if one.up and one.line.weight]
-        return [one for one in up if not one.line.backup] or up[:1]
+        return [one for one in up if not one.line.backup] or (up if self.section.allbackups else up[:1])
 
     def count(self, server: Server, name: str) -> None:
         """Counts an event for a server and for the backend."""

@@ -4,25 +4,31 @@ from __future__ import annotations
 
 import asyncio
 import re
+import select
 import socket
+import sys
 import threading
 import time
 from collections import Counter
 from collections.abc import Coroutine, Iterator, Mapping
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from http.client import responses
+from ipaddress import IPv4Address
 from typing import Any
 
 from dslab.services import confined
 
 from .backend import Backend, Server
 from .reading import Section, backend_of, read
+from .routing import Request
 
 _COUNTS = ("qcur", "scur", "stot", "econ", "wretr", "wredis", "chkdown")
 _COLUMNS = ("pxname", "svname", *_COUNTS, "status", "weight", "check_status", "check_code", "check_duration", "addr")
 _LENGTH = re.compile(rb"\r\ncontent-length: *(\d{1,9})", re.IGNORECASE)
 _STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
 _BROKEN = (OSError, EOFError, asyncio.LimitOverrunError)
+# Windows takes two seconds to refuse a connection. On the loopback, one that is accepted is there at once.
+_REFUSED_AFTER = 0.05 if sys.platform == "win32" else None
 Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
@@ -41,11 +47,10 @@ class StandIn:
     def __init__(self, configuration: str, addresses: Mapping[str, str], listener: socket.socket) -> None:
         if confined.required():
             raise confined.MachineError("points are given only with the real HAProxy")
-        sections = read(configuration, addresses)
+        self._sections = sections = read(configuration, addresses)
         self._frontend = next(one for one in sections if one.bound)
         self._backends = [Backend(one) for one in sections if one.is_backend]
-        used = backend_of(self._frontend, sections)
-        self._backend = next((one for one in self._backends if one.section is used), None)
+        self._room = asyncio.Semaphore(self._frontend.maxconn or sys.maxsize)
         self._counts: Counter[str] = Counter()
         self._tasks: set[asyncio.Task[None]] = set()
         self._loop, self._stopped = asyncio.SelectorEventLoop(), asyncio.Event()
@@ -85,7 +90,8 @@ class StandIn:
         task.add_done_callback(self._tasks.discard)
 
     async def _serve(self, listener: socket.socket) -> None:
-        watched = [(backend, one) for backend in self._backends for one in backend.servers if one.line.check]
+        watched = [(backend, one) for backend in self._backends for one in backend.servers
+                   if one.line.check and not one.line.disabled]
         shortest = min((one.line.inter for _, one in watched), default=0)
         for place, (backend, server) in enumerate(watched):
             self._spawn(_watch(backend, server, delay=shortest * place / len(watched)))
@@ -94,16 +100,26 @@ class StandIn:
             await self._stopped.wait()
 
     async def _client(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        with closing(writer), _session(self._counts), suppress(*_BROKEN):
-            async with asyncio.timeout(self._frontend.timeouts.get("client")):
-                request = await _message(reader)
-            if self._frontend.returns or self._backend is None:
-                reply = _own_reply(*self._frontend.returns or (503, ""))
-            else:
-                source = int.from_bytes(socket.inet_aton(writer.get_extra_info("peername")[0]))
-                with _session(self._backend.counts):
-                    reply = await _forward(self._backend, request, source)
-            writer.write(reply)
+        timeouts = self._frontend.timeouts
+        with closing(writer), suppress(*_BROKEN):
+            async with self._room:
+                with _session(self._counts):
+                    async with asyncio.timeout(timeouts.get("http-request") or timeouts.get("client")):
+                        message = await _message(reader)
+                    writer.write(await self._reply(message, IPv4Address(writer.get_extra_info("peername")[0])))
+
+    async def _reply(self, message: bytes, source: IPv4Address) -> bytes:
+        frontend, request = self._frontend, Request(message.decode("latin-1"), source)
+        if frontend.http and (own := frontend.routing.own_reply(request)):
+            return _own_reply(*own)
+        switch = next((line for test, line in frontend.routing.backends if test(request)), None)
+        if (section := backend_of(frontend, self._sections, switch)) is None:
+            return _error(frontend, 503)
+        backend = next(one for one in self._backends if one.section is section)
+        with _session(backend.counts):
+            if section.http and (own := section.routing.own_reply(request)):
+                return _own_reply(*own)
+            return await _forward(backend, message, int(source))
 
 
 @contextmanager
@@ -120,40 +136,59 @@ def _own_reply(status: int, text: str = "") -> bytes:
     return f"{head}\r\n\r\n{text}".encode()
 
 
+def _error(section: Section, status: int) -> bytes:
+    """In `mode tcp`, the connection just ends."""
+    return _own_reply(status) if section.http else b""
+
+
 async def _message(reader: asyncio.StreamReader) -> bytes:
-    """A whole request or reply. A reply without a length ends with its connection."""
+    """A whole request or reply."""
     head = await reader.readuntil(b"\r\n\r\n")
+    return head + await _body(reader, head)
+
+
+async def _body(reader: asyncio.StreamReader, head: bytes) -> bytes:
+    """A reply without a length ends with its connection."""
     if length := _LENGTH.search(head):
-        return head + await reader.readexactly(int(length[1]))
-    return head + await reader.read() if _STATUS.match(head) else head
+        return await reader.readexactly(int(length[1]))
+    return await reader.read() if _STATUS.match(head) else b""
 
 
 async def _connect(server: Server, seconds: float | None) -> Streams:
     host, _, port = server.line.address.rpartition(":")
-    async with asyncio.timeout(seconds):
-        return await asyncio.open_connection(host, int(port))
+    with ExitStack() as unless_connected:
+        connection = unless_connected.enter_context(socket.socket())
+        connection.setblocking(False)
+        async with asyncio.timeout(seconds):
+            try:
+                async with asyncio.timeout(_REFUSED_AFTER):
+                    await asyncio.get_running_loop().sock_connect(connection, (host, int(port)))
+            except TimeoutError:
+                if not select.select([], [connection], [], 0)[1]:  # or else only this thread was late
+                    raise ConnectionRefusedError from None
+        unless_connected.pop_all()
+    return await asyncio.open_connection(sock=connection)
 
 
 async def _forward(backend: Backend, request: bytes, source: int) -> bytes:
-    """The reply to a request. Only connecting is tried again: a request that was sent may have had an effect."""
+    """The reply to a request. Only `retry-on` lets a request be sent twice, since it may have had an effect."""
     section, retry = backend.section, 0
-    if section.returns:
-        return _own_reply(*section.returns)
     server, patience = await backend.take(source), section.timeouts.get("connect")
     while server is not None:
         server.counts["stot"] += 1
         try:
             streams = await _connect(server, patience)
         except OSError as error:
+            outcome, reply = "conn-failure", _error(section, 503)
             pause = 0 if isinstance(error, TimeoutError) else min(1, patience or 1)
         else:
-            reply = await _exchange(streams, request, section.timeouts.get("server"))
+            (outcome, reply), pause = await _exchange(section, streams, request), 0
+        may_retry = outcome in section.retry_on and (section.http or outcome == "conn-failure")
+        if not may_retry or (retry := retry + 1) > section.retries:
+            if outcome == "conn-failure":
+                backend.count(server, "econ")
             backend.release(server)
             return reply
-        if (retry := retry + 1) > section.retries:
-            server.counts["econ"] += 1
-            backend.release(server)
-            break
         if backend.redispatches(failed := server, retry):
             backend.release(failed)
             await asyncio.sleep(pause if len(backend.usable()) <= 1 else 0)
@@ -163,18 +198,23 @@ async def _forward(backend: Backend, request: bytes, source: int) -> bytes:
             backend.count(failed, "wretr")
             await asyncio.sleep(pause)
     backend.counts["econ"] += 1
-    return _own_reply(503)
+    return _error(section, 503)
 
 
-async def _exchange(streams: Streams, request: bytes, seconds: float | None) -> bytes:
+async def _exchange(section: Section, streams: Streams, request: bytes) -> tuple[str, bytes]:
+    """What happened, in the words of `retry-on`, and the reply for the client."""
     reader, writer = streams
+    seconds = (None if section.http else section.timeouts.get("tunnel")) or section.timeouts.get("server")
     with closing(writer):
         try:
             writer.write(request)
             async with asyncio.timeout(seconds):
-                return await _message(reader)
+                reply = await _message(reader)
+        except TimeoutError:
+            return "response-timeout", _error(section, 504)
         except _BROKEN as error:
-            return _own_reply(504 if isinstance(error, TimeoutError) else 502)
+            return "junk-response" if getattr(error, "partial", b"") else "empty-response", _error(section, 502)
+    return found[1].decode() if (found := _STATUS.match(reply)) else "junk-response", reply
 
 
 async def _watch(backend: Backend, server: Server, delay: float) -> None:
@@ -196,14 +236,15 @@ async def _check(section: Section, server: Server) -> tuple[str, str]:
     except OSError as error:
         return "L4TOUT" if isinstance(error, TimeoutError) else "L4CON", ""
     with closing(writer):
-        if section.httpchk is None:
+        if (check := section.check) is None:
             return "L4OK", ""
         try:
-            writer.write(f"{' '.join(section.httpchk)} HTTP/1.0\r\n\r\n".encode())
-            async with asyncio.timeout(section.timeouts.get("check") or server.line.inter):
-                found = _STATUS.match(await reader.readuntil(b"\r\n\r\n"))
+            writer.write(check.request)
+            async with asyncio.timeout((check.request and section.timeouts.get("check")) or server.line.inter):
+                head = await reader.readuntil(b"\r\n\r\n")
+                body = await _body(reader, head) if check.reads_body else b""
         except _BROKEN as error:
             return "L7TOUT" if isinstance(error, TimeoutError) else "L7RSP", ""
-    if not found:
+    if not (found := _STATUS.match(head)):
         return "L7RSP", ""
-    return "L7OK" if 200 <= int(found[1]) < 400 else "L7STS", found[1].decode()
+    return check.result(found[1].decode(), body.decode("latin-1")), found[1].decode()

@@ -12,7 +12,8 @@ from typing import NamedTuple
 from dslab.services.balancer.record import DEADLINE, NOTICE_WITHIN, Record, Try
 from dslab.services.balancer.servers import SERVERS
 from dslab.services.balancer.statistics import Belief
-from dslab.services.configuration import lines_of
+
+from .causes import has_word, in_force, misplaced
 
 BOUND = 1.0     # seconds within which 99 of 100 clients have their reply when a server is slow
 _HICCUP = 0.1   # a shorter stall of the machine does no harm to a right configuration
@@ -76,6 +77,13 @@ def _nothing_served(record: Record) -> Failure:
 
 def _checks_refused(record: Record) -> Failure | None:
     beliefs = [sample.servers.get(name, Belief()) for name in _working(record) for sample in record.samples]
+    text = record.plan.configuration
+    asking = [*in_force(text, "option httpchk"), *in_force(text, "http-check send")]
+    if ({line.section for line in in_force(text, "http-check expect")} - {"defaults"}
+            and {line.section for line in asking} == {"defaults"} and any(one.check == "L7TOUT" for one in beliefs)):
+        return Failure("A working server got a health check.", "the check asks for a page", "asks for nothing",
+                       "A line `http-check` in `backend` replaces the check in `defaults`. "
+                       "What happens if all lines of your check stand in one section?")
     if not (codes := {one.code for one in beliefs if one.check in ("L7STS", "L7RSP")}):
         return None
     story, expected = "A working server answered a health check.", "it passes the check and gets requests"
@@ -125,11 +133,16 @@ def _crash(record: Record, name: str, at: float) -> Failure | None:
         return Failure(story, expected, "leaves some of them without a reply",
                        "Which timeout or limit keeps the other servers from answering them in time?", _HICCUP)
     if not belief.retried:
+        limits = in_force(record.plan.configuration, "retry-on")[-1:]
+        limited = any({"conn-failure", "all-retryable-errors"}.isdisjoint(line.words) for line in limits)
         return Failure(story, expected, f"gives up as soon as {name} refuses a connection",
+                       "`retry-on` lists all failures that get a retry. Why does yours lack `conn-failure`?"
+                       if limited else
                        "How many `retries` does the balancer need to reach another server?")
     return Failure(story, expected, f"can't connect to {name}, and tries {name} again for the same request",
-                   f"{name} refused these connections, so it can't have run their requests. "
-                   "What could the balancer do with them?")
+                   misplaced(record.plan.configuration, "option redispatch")
+                   or f"{name} refused these connections, so it can't have run their requests. "
+                      "What could the balancer do with them?")
 
 
 def _unnoticed(record: Record, name: str, at: float) -> Failure | None:
@@ -145,16 +158,39 @@ def _unnoticed(record: Record, name: str, at: float) -> Failure | None:
                        f"How can the balancer find out how {name} is doing? (`default-server` holds only for the "
                        "`server` lines below it.)")
     if belief.check == "L4OK":
-        why = "The operating system accepts connections for a paused server." if paused else "It still accepts them."
         return Failure(story, expected, f"only checks that {name} accepts connections",
-                       f"{why} What can the health check ask for instead?")
+                       _why_no_page(record.plan.configuration, paused))
     if belief.check == "L7OK" and record.checked_while_draining:
+        if belief.code >= 400:
+            return Failure(story, expected, f"accepts the status {belief.code} in a health check",
+                           "Which replies does your line `http-check expect` let pass?")
         return Failure(story, expected, f"asks for a page that {name} still serves as usual",
-                       "On which page does a server say that it is draining?")
-    waits = " A check that gets no reply fails only after the time `inter`." if paused else ""
-    return Failure(story, expected, f"still uses {name} after that time",
-                   f"The balancer waits for `fall` failed checks, with a break of `inter` before each.{waits} "
-                   "How can it notice sooner?", (until - NOTICE_WITHIN) / 3)
+                       misplaced(record.plan.configuration, "option httpchk", "http-check send")
+                       or "On which page does a server say that it is draining?")
+    return Failure(story, expected, f"still uses {name} after that time", _why_late(record.plan.configuration, paused),
+                   (until - NOTICE_WITHIN) / 3)
+
+
+def _why_no_page(configuration: str, paused: bool) -> str:
+    if in_force(configuration, "http-check") and not in_force(configuration, "option httpchk"):
+        question = "A line `http-check` does nothing without `option httpchk`. Does your `backend` have both?"
+    else:
+        why = "The operating system accepts connections for a paused server." if paused else "It still accepts them."
+        question = f"{why} What can the health check ask for instead?"
+    return misplaced(configuration, "option httpchk") or question
+
+
+def _why_late(configuration: str, paused: bool) -> str:
+    said = "The balancer waits for `fall` failed checks, with a break of `inter` before each."
+    if has_word(configuration, "fastinter"):
+        said += " After the first failure, the break is `fastinter`."
+    limits = [line for line in in_force(configuration, "timeout check")[-1:] if "".join(line.words[2:]).strip("0umshd")]
+    if paused and limits:
+        said += (f" Line {limits[0].number}, `{' '.join(limits[0].words)}`, sets how long each check waits for a "
+                 "reply.")
+    elif paused:
+        said += " A check that gets no reply fails only after the time `inter`."
+    return f"{said} How can it notice sooner?"
 
 
 def _unchecked(record: Record) -> Failure | None:
@@ -178,10 +214,17 @@ def _slow(record: Record, name: str, at: float) -> Failure | None:
         return None
     expected = "99 of 100 clients get their reply within a second"
     if (too_much := _last(record, name).sent * record.plan.slow - record.plan.seconds) > 0:
-        rules = [line for line in lines_of(record.plan.configuration) if line.words[0] == "balance"]
         return Failure(story, expected, f"sends {name} more requests than it can finish",
-                       "Only the last `balance` line counts. Which of yours should stay?" if len(rules) > 1 else
-                       "Which rule would send fewer requests to a server that still has work to do?",
+                       _which_rule(record.plan.configuration),
                        max(too_much / 3, _HICCUP))
     return Failure(story, expected, "lets more clients wait longer, or gives them an error",
                    "Which rule, timeout or limit keeps them from a server that has time for them?", _HICCUP)
+
+
+def _which_rule(configuration: str) -> str:
+    question = "Which rule would send fewer requests to a server that still has work to do?"
+    if not (rules := in_force(configuration, "balance")):
+        question = f"Without a `balance` line, HAProxy uses `roundrobin`, or `random` from version 3.3 on. {question}"
+    elif len(rules) > 1:
+        question = "Only the last `balance` line counts. Which of yours should stay?"
+    return misplaced(configuration, "balance") or question
