@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable
 
 from .clock import TICK, Stopwatch, let_run
+from .fast_clock import SLICE
 from .launch import Server
 from .process import HOST
 
@@ -29,10 +30,11 @@ class Client:
 
     Attributes:
         unread: bytes that have arrived and that `reply` has not returned yet.
+        sent: the last piece that it has sent.
     """
 
     def __init__(self, clients: Clients, name: str) -> None:
-        self.name, self.unread, self.closed = name, b"", False
+        self.name, self.unread, self.sent, self.closed = name, b"", b"", False
         self._clients = clients
         self._socket = clients.server.new_socket()
         self._socket.settimeout(_SYSTEM_SECONDS)
@@ -48,6 +50,7 @@ class Client:
         for number, piece in enumerate(pieces):
             if number:
                 self._clients.let_server_run()
+            self.sent = piece
             with contextlib.suppress(OSError):
                 self._socket.sendall(piece)
 
@@ -61,11 +64,11 @@ class Client:
         """Whether `reply` has nothing to wait for."""
         return self.closed or b"\n" in self.unread or len(self.unread) > MAX_REPLY
 
-    def finish(self) -> bool:
+    def finish(self, patience: float = PATIENCE) -> bool:
         """Tells the server that nothing more will come; whether the server then closes the connection."""
         with contextlib.suppress(OSError):
             self._socket.shutdown(socket.SHUT_WR)
-        return self._clients.wait(lambda: self.closed)
+        return self._clients.wait(lambda: self.closed, patience)
 
     def send_and_close(self, data: bytes) -> None:
         """Leaves before the server can reply: Linux holds the bytes back until the socket is closed."""
@@ -98,13 +101,16 @@ class Client:
 
 
 class Clients:
-    """All connections to one server."""
+    """All connections to one server. With a `password`, that server runs through `fast_clock.serve`."""
 
-    def __init__(self, server: Server) -> None:
+    def __init__(self, server: Server, password: str = "") -> None:
         self.server = server
         self.selector = selectors.DefaultSelector()
         self.all: list[Client] = []
         self._waited = 0.0
+        self._clock = Client(self, "clock") if password else None
+        if self._clock:
+            self._clock.send(password.encode())
 
     def connect(self, name: str) -> Client:
         """A new connection."""
@@ -115,14 +121,22 @@ class Clients:
         """Gives the server time to handle something to which it sends no reply."""
         let_run(self.server.pid, seconds)
 
-    def wait(self, done: Callable[[], bool]) -> bool:
-        """Receives until `done()`; False if that takes the server more than `PATIENCE`.
+    def let_a_day_pass(self) -> None:
+        """Returns when the server has had the time to act on every timeout that is shorter."""
+        assert self._clock
+        self.let_server_run(TICK)
+        self._clock.send(b"\n")
+        self._clock.reply()
+        self.let_server_run(2 * SLICE)
+
+    def wait(self, done: Callable[[], bool], patience: float = PATIENCE) -> bool:
+        """Receives until `done()`; False if that takes the server more than `patience`.
 
         Raises:
             TooSlowError: all waits together have taken too long.
         """
         watch = Stopwatch(self.server.pid)
-        while not done() and watch.seconds < PATIENCE:
+        while not done() and watch.seconds < patience:
             for key, _ in self.selector.select(TICK):
                 key.data.receive()
             if not done():
@@ -140,6 +154,6 @@ class Clients:
 
     def close(self) -> None:
         """Closes every connection."""
-        for client in self.all:
+        for client in filter(None, [*self.all, self._clock]):
             client.close()
         self.selector.close()

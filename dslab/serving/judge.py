@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import secrets
 from collections.abc import Callable
 from contextlib import closing
 from typing import Any
@@ -13,6 +14,7 @@ from dslab.check.grading_mode import is_grading
 from dslab.sim import DslabError
 from dslab.widgets.progress.show import show_outcome
 
+from . import fast_clock
 from .clients import ALL_PATIENCE, Clients, TooSlowError
 from .launch import LaunchError, launch
 from .process import Log
@@ -26,6 +28,7 @@ SLIPS = {  # exceptions that have nothing to do with what the clients did
     "AttributeError": "What kind of value stands before the dot?",
     "OSError": "Is this the right socket, and is it still open?",
 }
+_BINDS = re.compile(r"\bbind\(|create_server\(|TCPServer\(|already in use|(Errno 22|WinError 100(22|48))\]")
 
 
 def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int = 0, minutes: int = 20) -> None:
@@ -44,13 +47,15 @@ def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int =
     """
     if unknown := [trial for trial in trials if trial not in TRIALS]:
         raise DslabError(f"{name}: there is no trial {unknown[0]!r}; choose from {', '.join(TRIALS)}")
+    trials = trials or tuple(TRIALS)
+    password = secrets.token_hex() if "slow" in trials else ""
     try:
-        server = launch(serve)
+        server = launch(serve, through=fast_clock.serve, texts=[password]) if password else launch(serve)
     except LaunchError as error:
         raise CheckFailed(folded(f"{name}: {error}")) from None
-    with closing(Clients(server)) as clients:
+    with closing(Clients(server, password)) as clients:
         try:
-            outcome = _outcome(Visit(clients, seed), trials or tuple(TRIALS))
+            outcome = _outcome(Visit(clients, seed), trials)
         finally:
             log = server.stop()
     if log.printed and not is_grading():
@@ -99,6 +104,9 @@ def _failure(name: str, wrong: WrongReplyError, log: Log) -> CheckFailed:
         question = "A thread takes its arguments as a list, as in `args=[x]`. What does yours get?"
     elif log.error == "TypeError" and re.search(r"\bstr\b", log.text) and "bytes" in log.text:
         question = 'A socket takes only bytes, as in b"error". Which value in this line is text instead?'
+    elif log.error in ("OSError", "PermissionError") and _BINDS.search(f"{log.code} {log.text}"):
+        question = ("The `server_socket` that your function gets is bound and already listens. "
+                    "Can your server begin with `server_socket.accept()`?")
     elif log.error in ("ConnectionResetError", "ConnectionAbortedError", "BrokenPipeError"):
         question = ("One broken connection has ended your whole server. Does each client have its own thread, "
                     "started with `target=f` and not `target=f(x)`?")

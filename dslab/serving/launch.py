@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import io
 import linecache
+import logging
 import os
 import pickle
 import queue
@@ -16,7 +17,7 @@ import sys
 import tempfile
 import threading
 import types
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -25,7 +26,7 @@ import cloudpickle
 from dslab.services.limits import allow_open_files
 from dslab.sim import DslabError
 
-from .process import MAX_LOG, Log, read_log
+from .process import MAX_LOG, Log, LoggerSettings, read_log
 
 _ROOT = Path(__file__).resolve().parents[2]
 _OPEN_FILES = 1024
@@ -96,9 +97,19 @@ def _pickled(answers: list[types.FunctionType]) -> bytes:
     return data.getvalue()
 
 
+def _logger_settings() -> Iterator[LoggerSettings]:
+    """What the notebook has set up for `logging`. A copied function brings only the names of its loggers along."""
+    for name, logger in [("", logging.root), *logging.root.manager.loggerDict.items()]:
+        if isinstance(logger, logging.Logger):
+            shown = [(one.level, one.formatter if type(one.formatter) is logging.Formatter else None)
+                     for one in logger.handlers if type(one) in (logging.StreamHandler, logging.FileHandler)]
+            if logger.level or shown:
+                yield name, logger.level, logger.propagate, min(shown, key=lambda one: one[0], default=None)
+
+
 def _plain(answers: list[types.FunctionType], port: int, host: str, texts: Sequence[str]) -> Server:
     sources = {one.__code__.co_filename: linecache.getlines(one.__code__.co_filename) for one in answers}
-    order = pickle.dumps((sys.path, port, host, texts, sources, _pickled(answers)))
+    order = pickle.dumps((sys.path, port, host, texts, sources, list(_logger_settings()), _pickled(answers)))
     allow_open_files(_OPEN_FILES)
     with contextlib.ExitStack() as stack:
         log = stack.enter_context(tempfile.TemporaryFile())

@@ -19,6 +19,7 @@ import sys
 import threading
 import traceback
 from collections.abc import Callable, Collection, Coroutine
+from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn
 
 HOST = "127.0.0.1"
@@ -26,6 +27,9 @@ BACKLOG = 512
 MAX_LOG = 65_536  # bytes that are read of a log
 _MAX_PRINTED, _MAX_WRITES = 2_000, 100
 _STACK_BYTES = 512 * 1024  # hundreds of threads with the usual 8 MiB don't fit into the sandbox
+
+# A logger's name, its level, whether it propagates, and the level and formatter of its handler if it has one.
+LoggerSettings = tuple[str, int, bool, tuple[int, logging.Formatter | None] | None]
 
 
 class Log(NamedTuple):
@@ -84,7 +88,8 @@ class _Writer(io.TextIOBase):
     def __init__(self, descriptor: int, file: str) -> None:
         self._descriptor, self._file = descriptor, file
         self._printed = self._writes = 0
-        self._has_error = False
+        self._first: BaseException | None = None
+        self._fetched: set[type] = set()  # the classes of exceptions that the answer takes out of its futures
 
     def note(self, **entry: Any) -> None:
         with contextlib.suppress(OSError):
@@ -101,9 +106,31 @@ class _Writer(io.TextIOBase):
 
     def client_error(self, error: BaseException | None) -> None:
         """Notes the first exception in a thread or task. One that only says that its client is gone is no fault."""
-        if isinstance(error, Exception) and not isinstance(error, ConnectionError) and not self._has_error:
-            self._has_error = True
+        if isinstance(error, Exception) and not isinstance(error, ConnectionError) and self._first is None:
+            self._first = error
             self.error(error)
+
+    def watch_futures(self) -> None:
+        """A pool of threads keeps an exception in a future. It is noted, unless the answer fetches it from there."""
+        keep = Future.set_exception
+
+        def set_exception(future: Future[Any], exception: BaseException | None) -> None:
+            if type(exception) not in self._fetched:
+                self.client_error(exception)
+            keep(future, exception)
+
+        def fetching(fetch: Callable[..., Any], look: Callable[..., Any] = Future.exception) -> Callable[..., Any]:
+            def fetched(future: Future[Any], timeout: float | None = None) -> Any:
+                if (error := look(future, timeout)) is not None and error is self._first:
+                    self._fetched.add(type(error))
+                    self.note(**Log()._asdict())
+                    self._first = None
+                return fetch(future, timeout)
+            return fetched
+
+        for name, method in [("set_exception", set_exception), ("result", fetching(Future.result)),
+                             ("exception", fetching(Future.exception))]:
+            setattr(Future, name, method)
 
     def task_error(self, record: logging.LogRecord) -> bool:
         self.client_error(record.exc_info[1] if record.exc_info else None)
@@ -119,6 +146,7 @@ def run_server(serve: Callable[..., Any], listener: socket.socket, log: int, hos
     sys.stdin, sys.stdout, sys.stderr = io.StringIO(), writer, writer
     threading.excepthook = lambda raised: writer.client_error(raised.exc_value)
     logging.getLogger("asyncio").addFilter(writer.task_error)
+    writer.watch_futures()
     threading.stack_size(_STACK_BYTES)
     ours = set(threading.enumerate())
     try:
@@ -148,19 +176,45 @@ def _run_coroutine(main: Coroutine[Any, Any, Any], writer: _Writer) -> None:
         runner.run(main)
 
 
+class _Printing(logging.Handler):
+    def emit(self, record: logging.LogRecord) -> None:
+        try:
+            sys.stdout.write(f"{self.format(record)}\n")
+        except Exception:
+            self.handleError(record)
+
+
+def _set_up_logging(loggers: list[LoggerSettings]) -> None:
+    for name, level, propagates, shown in loggers:
+        logger = logging.getLogger(name)
+        logger.setLevel(level)
+        logger.propagate = propagates
+        if shown and not any(isinstance(one, logging.StreamHandler) for one in logger.handlers):
+            logger.addHandler(handler := _Printing(shown[0]))
+            handler.setFormatter(shown[1])
+
+
 def _end_with_parent() -> None:
-    os.read(0, 1)  # returns when the other end of the pipe is closed, however its owner ended
-    os._exit(0)
+    """Watches the input's pipe under another descriptor. On Windows, numpy can't load while the input is being read."""
+    def watch() -> None:
+        os.read(pipe, 1)  # returns when the other end of the pipe is closed, however its owner ended
+        os._exit(0)
+
+    pipe, nothing = os.dup(0), os.open(os.devnull, os.O_RDONLY)
+    os.dup2(nothing, 0)
+    os.close(nothing)
+    threading.Thread(target=watch, daemon=True).start()
 
 
 def main() -> None:
     """A plain process: reads the functions from its input, prints its port, and logs to the error stream."""
-    sys.path[:], port, host, texts, sources, functions = pickle.load(sys.stdin.buffer)
+    sys.path[:], port, host, texts, sources, loggers, functions = pickle.load(sys.stdin.buffer)
+    _end_with_parent()
     with contextlib.redirect_stdout(io.StringIO()):  # a module may print while it is loaded
         serve, *others = pickle.loads(functions)
     for file, lines in sources.items():
         linecache.cache[file] = (0, None, lines, file)
-    threading.Thread(target=_end_with_parent, daemon=True).start()
+    _set_up_logging(loggers)
     try:
         listener = socket.create_server((HOST, port), backlog=BACKLOG)
     except OSError:

@@ -16,6 +16,9 @@ from .counter import START
 
 CROWD = 200
 GET = b"get\n"
+_MOMENT = 0.1  # seconds of the server's own time, for what only explains a failure
+_STEPS = ("Which of these steps does your server not reach: `server_socket.accept()`, the thread's `start()`, `recv`, "
+          "`sendall`? You can use `print` to see it.")
 _ONE_COUNTER = "Do all connections use the same counter?"
 _KEPT = "Where does your server keep the bytes of a line that is not complete yet?"
 _GONE = "`recv` and `sendall` raise a ConnectionError if the client is gone. What happens to your server and its lock?"
@@ -66,6 +69,10 @@ class Visit:
         if not reply and other is not None:
             found = f"sends that reply to {other.name}"
             question = "Which variable holds the connection, and what happens to it when the next client connects?"
+        elif not reply and _replies_at_the_end(client, right):
+            found = f"sends that reply only when {client.name} leaves"
+            question = ("A file from `makefile` keeps what you write until you call `flush`. "
+                        "Does your server send each reply at once, before it reads on?")
         elif reply == right[:-1]:
             question = "How can the client know that the reply is complete?"
         elif reply.startswith(b"b'"):
@@ -74,6 +81,10 @@ class Visit:
             question = "Which bytes does your server send, apart from the expected ones?"
         elif reply.strip().isdigit():
             question = if_number or question
+        elif reply and wanted != "error" and reply.strip().lower() != b"error":
+            question = "Which bytes does your server send apart from the expected ones, such as a greeting or an echo?"
+        elif reply and question == _STEPS:
+            question = "This line is a request. What does your server give to `counter.run`, and what does that raise?"
         raise WrongReplyError(story, shown(right), found, question)
 
     def arrive(self, name: str, before: str, question: str) -> Client:
@@ -89,8 +100,7 @@ class Visit:
         if self.clients.all:
             anna = self.arrive("anna", "Other clients had come before. Then", "Is your server still busy with them?")
         else:
-            anna = self.arrive("anna", "", "Which of these steps does your server not reach: `server_socket.accept()`, "
-                                           "the thread's `start()`, `recv`, `sendall`? You can use `print` to see it.")
+            anna = self.arrive("anna", "", _STEPS)
         anna.send(request := self.add(anna))
         self.expect(anna, self.value, f"anna got a reply to {shown(GET)} and then sent {shown(request)}.",
                     "Does your server go on reading after its first reply?", "Does each line get exactly one reply?")
@@ -99,6 +109,14 @@ class Visit:
 
 def _without_return(reply: bytes) -> bytes:
     return reply.replace(b"\r\n", b"\n")
+
+
+def _replies_at_the_end(client: Client, right: bytes) -> bool:
+    """Whether the missing reply to one whole line comes when the client closes its end."""
+    if client.closed or client.sent.count(b"\n") != 1 or not client.sent.endswith(b"\n"):
+        return False
+    client.finish(_MOMENT)
+    return _without_return(client.unread).strip() == right.strip()
 
 
 def lines(visit: Visit) -> str:
@@ -162,7 +180,7 @@ def rude(visit: Visit) -> str:
 
 
 def slow(visit: Visit) -> str:
-    """Clients stall between two requests, before the first one, and in the middle of one."""
+    """Clients stall between two requests, before the first one, and in the middle of one; at last for a day."""
     waits = "While your server waits for one client, which thread accepts and serves the next one?"
     stays = "A client may take as long as it likes. Is your server still reading from this one?"
     anna = visit.first()
@@ -183,11 +201,35 @@ def slow(visit: Visit) -> str:
     visit.expect(anna, visit.value, f"anna sent {shown(late[:8])}, and after ben's request {shown(late[8:])}.", _KEPT)
     dan.send(GET)
     visit.expect(dan, visit.value, f"dan connected, waited for a while, and sent {shown(GET)}.", stays, _ONE_COUNTER)
+    _silent_for_a_day(visit, anna, ben)
     return "Slow clients kept nobody waiting, and each client got its own replies."
+
+
+def _silent_for_a_day(visit: Visit, anna: Client, ben: Client) -> None:
+    timeout = "A client may be silent for as long as it likes. What does your server do when a timeout runs out?"
+    day = "The check moved your server's clock on by a day"
+    eve = visit.clients.connect("eve")
+    visit.arrive("finn", "eve connected and sent nothing. Then", "Does your server go on accepting clients?")
+    before, late = visit.value, visit.add(anna)
+    anna.send(late[:8])
+    visit.clients.let_a_day_pass()
+    last = visit.clients.connect("gus")  # wakes a server that waits in a way that the clock does not reach
+    visit.clients.wait(lambda: any(one.closed or one.unread for one in (anna, ben, eve)), _MOMENT)
+    for one in (ben, eve, anna):
+        if one.closed or one.unread:  # which of them comes first differs from run to run, so the text names none
+            raise WrongReplyError(f"{day}, and its clients were silent.", "keeps their connections open, and waits",
+                                  "gives up on a silent client", timeout)
+    for one in (ben, eve, last):
+        one.send(GET)
+        visit.expect(one, before, f"{day}. Then {one.name} sent {shown(GET)}.", timeout)
+    anna.send(late[8:])
+    visit.expect(anna, visit.value, f"anna sent {shown(late[:8])}. {day}. Then she sent {shown(late[8:])}.", timeout)
 
 
 def crowd(visit: Visit) -> str:
     """Many clients add at once. They connect one by one, so that the length of the server's queue does not matter."""
+    for earlier in visit.clients.all:  # of other trials, which would make more than CROWD
+        earlier.close()
     everybody = [visit.first()]
     while (count := len(everybody)) < CROWD:
         before = "anna was still connected. Then" if count == 1 else f"{count} clients were connected. Then"

@@ -88,6 +88,13 @@ def test_a_wrong_server_is_explained(session, answer, words):
         judge_server(NAME, answered(session, answer), "rude")
 
 
+@behind("full")
+def test_a_timeout_runs_out_here_too(session):
+    answer = RIGHT["reference"].replace("with client:", "client.settimeout(60)\n        with client:")
+    with pytest.raises(CheckFailed, match="gives up on a silent client"):
+        judge_server(NAME, answered(session, answer), "slow")
+
+
 @behind("full", "reduced", "filter")
 def test_a_server_can_only_accept(session):
     """It is aimed at a listener of this test, which must see nothing."""
