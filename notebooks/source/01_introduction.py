@@ -550,6 +550,8 @@ show_note(f"Shared memory: {shared}\nMessages: {sent}")
 # - `counter.run(line)` runs an `add` or a `get` and returns the reply as bytes, without `\n`. It recognises retries.
 #   For any other line, it raises `ValueError`.
 # - `threading.Lock()` makes a lock for a `with` block. The counter has no lock of its own.
+#
+# You may also use Python's `socketserver`, `selectors` or `asyncio`. In every case, `server_socket` already listens.
 
 # %% name="serve-clients-exercise" tags=["exercise"] points=10 service="sockets" learned="Your server counts correctly for many clients at once."
 def serve(server_socket):

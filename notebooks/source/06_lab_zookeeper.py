@@ -157,7 +157,8 @@ for with_tickets in False, True:
 # %% [markdown] name="zk-lock-statement" tags=["exercise"]
 # ### Exercise: take the lock (15 minutes)
 #
-# Write `with_lock`, which takes the lock `/lock`, runs the job once, and frees the lock.
+# Write `with_lock`, which takes the lock `/lock`, runs the job once, and frees the lock. Don't use kazoo's `Lock`,
+# `Election` or `Semaphore`.
 #
 # - While another client has the lock, try again every 0.1 seconds, with `time.sleep`.
 # - Two clients may ask at the same moment.
@@ -373,12 +374,14 @@ herd.count_wake_ups(clients=100)
 # %% [markdown] name="zk-queue-statement" tags=["exercise"]
 # ### Exercise: wait in line (20 minutes)
 #
-# Write `in_line`, which waits for its turn, calls `job.run()` once, and frees the lock. Don't use kazoo's `Lock`.
+# Write `in_line`, which waits for its turn, calls `job.run()` once, and frees the lock. Don't use kazoo's `Lock`,
+# `Election` or `Semaphore`.
 #
 # - The node `/line` exists already. First, a client creates `/line/n-` as a sequential node.
 # - The client with the lowest number has the lock.
-# - A waiting client watches only the node right before its own. It does not ask again and again.
-# - That node may vanish just before the watch is set.
+# - A waiting client watches only the node right before its own. It does not ask again and again. If it looks again to
+#   be safe, it first waits at least five seconds.
+# - That node may vanish just before the watch is set. Then the client goes on at once.
 # - The owner may crash, and so may a waiting client. A crashed client must not block the line.
 # - Delete your node at the end, also if the job raises an exception.
 #
@@ -698,6 +701,9 @@ with ZooKeeperLab(chart=False) as lab:
 # 5. Delete your node, which may be gone already.
 #
 # Any request or reply may be lost, and your function must raise no exception. The job itself never fails here.
+#
+# You may use kazoo's `Lock` in this exercise. It deals with a lost reply to `create` for you, so try step 1 without it
+# first.
 #
 # | name | meaning |
 # |---|---|

@@ -59,7 +59,8 @@ def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: 
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
     """As `judge_lock`, for a lock with tickets: "turns", "create", "delete", "leader", "pause", "session", "both"."""
-    _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True)
+    _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True,
+           recipes=True)
 
 
 def _chosen(name: str, known: dict[str, scripts.Script], trials: Sequence[str], clients: int) -> list[scripts.Script]:
@@ -71,14 +72,14 @@ def _chosen(name: str, known: dict[str, scripts.Script], trials: Sequence[str], 
 
 
 def _judge(name: str, function: Callable[..., Any], chosen: list[scripts.Script], size: int, minutes: int,
-           in_line: bool) -> None:
+           in_line: bool, recipes: bool = False) -> None:
     if is_stub(function):
         print(not_answered(name, minutes))
         return
     say_if_standin()
     done = []
     for script in chosen:
-        outcome, trial = _outcome(name, function, script, size, in_line)
+        outcome, trial = _outcome(name, function, script, size, in_line, recipes)
         if not is_grading():
             _show_printed(trial)
         if isinstance(outcome, WrongError):
@@ -89,12 +90,12 @@ def _judge(name: str, function: Callable[..., Any], chosen: list[scripts.Script]
 
 
 def _outcome(name: str, function: Callable[..., Any], script: scripts.Script, size: int,
-             in_line: bool) -> tuple[str | WrongError, Trial]:
+             in_line: bool, recipes: bool) -> tuple[str | WrongError, Trial]:
     """On a stalled machine, members can give each other up. A trial that fails after that is run again."""
     for attempt in range(1, ATTEMPTS + 1):
         try:
             with shared_ensemble() as ensemble, closing(Stage(ensemble)) as stage:
-                trial = Trial(stage, function, in_line)
+                trial = Trial(stage, function, in_line, recipes)
                 try:
                     return script(trial, size), trial
                 except WrongError as wrong:

@@ -16,6 +16,8 @@ from .trial import Trial
 Script = Callable[[Trial, int], str]
 _LINES = 2
 _TOO_MANY, _QUIET = 4, 0.5  # requests, in so many seconds
+_RARE = 5  # seconds after which a waiting client may look again, as the task says
+_AT_ONCE = 0.4  # seconds of a client's own time, for a step that has nothing to wait for
 
 
 def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
@@ -88,6 +90,16 @@ def _sleeps(trial: Trial, client: Program) -> None:
                          "Does your function really sleep, on an event that is not set yet?")
 
 
+def _sleeps_on(trial: Trial, client: Program) -> None:
+    """The time is taken between two requests on the wire, so a busy machine can only make it longer."""
+    last_us, soon = client.tap.asked_us, _RARE - _QUIET
+    asks = trial.wait(lambda: client.tap.asked_us > last_us, client, patience=soon - _QUIET)
+    if asks and client.tap.asked_us - last_us < soon * 1e6:
+        raise WrongError(f"{client.name} sleeps until its watch fires, or for at least {_RARE} seconds",
+                         f"{client.name} asks again and again, although nothing has changed",
+                         "The watch wakes the client in time. Which timeout or sleep wakes it earlier?")
+
+
 def one_wakes(trial: Trial, size: int) -> str:
     """Each waiting client watches only the node before its own, and sleeps."""
     trial.questions["too early"] = unsorted = ("`get_children` returns the names in no particular order. "
@@ -95,9 +107,6 @@ def one_wakes(trial: Trial, size: int) -> str:
     clients = _line_up(trial, size)
     trial.story = f"c1 holds the lock, and {size - 1} clients wait in line."
     nodes = [node.path for node in trial.lock_nodes()]
-    if any("__lock__" in path for path in nodes):
-        raise WrongError("a lock that is built from nodes and watches", "it uses the lock of kazoo",
-                         "You will use kazoo's lock after this exercise. Can you take the steps of the task yourself?")
     for before, path, one in zip(clients, nodes, clients[1:]):
         expected = f"{one.name} watches only the node of {before.name}"
         if not trial.wait(lambda one=one: one.tap.watches, one):  # type: ignore[misc]
@@ -109,6 +118,7 @@ def one_wakes(trial: Trial, size: int) -> str:
             raise WrongError(expected, f"{one.name} watches {other}", herd if other in (LINE, nodes[0]) else
                              unsorted if other in nodes else "Does a node with this path exist?")
     _sleeps(trial, clients[-1])
+    _sleeps_on(trial, clients[-1])
     trial.all_finish()
     return f"{size} clients got the lock in the order in which they came, and each watched only the one before it."
 
@@ -139,9 +149,12 @@ def gone_before_watch(trial: Trial, size: int) -> str:
     trial.takes_lock(first, _LINES)
     second.tap.trap = Trap("hold", lambda request: request.watch)
     trial.queues(second, _LINES)
-    trial.wait(lambda: second.tap.holding, second)
+    held = trial.wait(lambda: second.tap.holding, second)
     trial.finishes(first)
-    second.tap.trap = None
+    replies, second.tap.trap = second.tap.replies, None
+    knows = held and trial.wait(lambda: second.tap.replies > replies, second) and len(trial.lock_nodes()) == 1
+    if knows and not trial.wait(lambda: second.ready or second.tap.replies > replies + 1, second, patience=_AT_ONCE):
+        raise WrongError("c2 goes on at once", "c2 waits for a node that is gone", question)
     trial.all_finish(question)
     return "The owner left just before a watch was set, and the next client noticed it."
 

@@ -40,10 +40,11 @@ class Tap:
         session: the latest one. sessions: the ids of all.
         member: where it is connected; empty if nowhere.
         dials: how often the client has tried to connect.
-        created: the zxid of each node that it has created.
+        created: the path of each node that it has created, by its zxid.
         deleted: whether it has deleted a node.
         watches: the paths of which it will be told.
         told, replies: how many notifications and replies it has got.
+        asked_us: when it last sent a request that is no heartbeat.
         dropped: a member has closed its connection.
         holding: a request is held, until `trap` is None again.
     """
@@ -52,9 +53,9 @@ class Tap:
         self.name, self._ports, self._seen, self._limited = name, ports, seen, limited
         self.session, self.member = Hello(0, 0, b""), ""
         self.sessions: set[int] = set()
-        self.created: set[int] = set()
+        self.created: dict[int, str] = {}
         self.watches: frozenset[str] = frozenset()
-        self.dials = self.told = self.replies = self.heard_us = self._requests = 0
+        self.dials = self.told = self.replies = self.heard_us = self.asked_us = self._requests = 0
         self.cut = self.deleted = self.dropped = self.holding = self._greeting = False
         self.trap: Trap | None = None
         self._open: dict[int, tuple[Request, int]] = {}  # each with the time at which it was sent
@@ -136,6 +137,7 @@ class Tap:
             self.heard_us = now_us()
             if request.xid > 0:
                 self._open[request.xid] = request, self.heard_us
+                self.asked_us = self.heard_us
             if request.operation in _WRITES:
                 self._seen.last_write_us = self.heard_us
             to_server.write(buffer(packet))
@@ -196,8 +198,8 @@ class Tap:
             if operation in CREATES and error == packets.NODE_EXISTS:
                 add("taken", self.name, path=path)
         elif operation in CREATES:
-            self.created.add(zxid)
-            add("create", self.name, path=fields.text(), data=request.data, created=zxid,
+            self.created = self.created | {zxid: fields.text()}
+            add("create", self.name, path=self.created[zxid], data=request.data, created=zxid,
                 session=self.session.session if request.flags & packets.EPHEMERAL else 0)
         elif operation == "get":
             add("read", self.name, path=path, data=fields.buffer(), server=self.member)

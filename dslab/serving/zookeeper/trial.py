@@ -5,11 +5,13 @@ Sessions are long, and the trial ends one when its script says so. Thus no verdi
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any, NoReturn
 
 from dslab.services.zookeeper.inspector import Znode
 
+from ..process import Log
 from ..wrong import WrongError
 from .program import Program
 from .stage import LINE, LOCK, Stage
@@ -18,6 +20,7 @@ PATIENCE = 2.0  # seconds of a client's own time, for each step that is its turn
 FIRST_PATIENCE = 8.0  # for loading the libraries
 MOMENT = 0.25  # in which a client that must not act gets its chance to
 SESSION = 100  # seconds
+_RECIPE = re.compile(r"[0-9a-f]{32}__r?lock__")  # in a node of kazoo's locks, which its Election and Semaphore use too
 
 
 class Trial:
@@ -25,14 +28,15 @@ class Trial:
 
     Args:
         in_line: they wait in line below /line; otherwise the owner is the one that has created /lock.
+        recipes: they may use kazoo's ready-made locks.
 
     Attributes:
         story: what has been done to them, for the student.
         questions: for an exception of this name in this trial.
     """
 
-    def __init__(self, stage: Stage, function: Callable[..., Any], in_line: bool) -> None:
-        self.stage, self._function, self._in_line = stage, function, in_line
+    def __init__(self, stage: Stage, function: Callable[..., Any], in_line: bool, recipes: bool = True) -> None:
+        self.stage, self._function, self._in_line, self._recipes = stage, function, in_line, recipes
         self.story = ""
         self.questions: dict[str, str] = {}
         self._excused: set[Program] = set()  # from finishing their jobs
@@ -155,7 +159,12 @@ class Trial:
         name, ended = client.name, client.ended
         if client.vanished:
             raise WrongError(f"{name} keeps running", "its process has ended", "Does your function call exit?")
+        if not self._recipes and any(map(_RECIPE.search, client.tap.created.values())):
+            raise WrongError("a lock that is built from the calls in the task", "it uses a ready-made lock of kazoo",
+                             "You may use kazoo's lock in the last exercise. Can you take the steps here yourself?")
         if ended and client.log.error and not (client.log.error == "JobError" and client in self._may_raise):
+            if client.log.error == "NodeExistsError":
+                self._in_its_own_way(client, client.log)
             raise WrongError("no exception", f"{name} stops with an exception",
                              self.questions.get(client.log.error, ""), client.log)
         if ended and len(client.writes) < len(client.lines) and client not in self._excused:
@@ -179,15 +188,32 @@ class Trial:
         owners = [self.stage.owner(node) for node in self.lock_nodes()]
         if owners[:1] == [name]:
             return
-        if client.tap.created and name not in owners and not client.tap.deleted:
+        paths = client.tap.created.values()
+        if paths and not any(path.rpartition("/")[0] == LINE if self._in_line else path == LOCK for path in paths):
+            raise WrongError(f"{name} has {self._node} while it works", f"{name} has created a node with another path",
+                             "Which path does the task give, and which one does your `create` get?")
+        if paths and name not in owners and not client.tap.deleted:
             raise WrongError(f"{name}'s node stays while {name} works", "another client has deleted it",
                              "Does a client that has not got the lock, or has lost it, still delete a node?")
         if name in owners or (owners and not self._in_line):
             raise WrongError(f"{name} waits, because another client holds the lock", f"{name} begins its job",
                              self.questions.get("too early") or "How does your function know that the lock is its own?")
-        raise WrongError(f"{name} has {'a node below ' + LINE if self._in_line else 'created ' + LOCK} while it works",
-                         f"{name} works without such a node",
+        raise WrongError(f"{name} has {self._node} while it works", f"{name} works without such a node",
                          "Which node makes a client the owner? Does it exist until after the last line?")
+
+    @property
+    def _node(self) -> str:
+        return f"a node below {LINE}" if self._in_line else f"created {LOCK}"
+
+    def _in_its_own_way(self, client: Program, log: Log | None = None) -> None:
+        """Raises if a client that does not get the lock has created /lock itself."""
+        for node in [] if self._in_line else self.lock_nodes():
+            if self.stage.owner(node) == client.name:
+                kind = "" if node.session else ", as a node that is not ephemeral"
+                raise WrongError(f"{client.name} begins its job when it has created {LOCK}",
+                                 f"{LOCK} exists already, because {client.name} itself has created it{kind}",
+                                 f"Whoever creates {LOCK} has the lock. Does your function create it and then ask for "
+                                 "it again, as after `ensure_path`?", log)
 
     def _wrong_lines(self, client: Program, found: str) -> NoReturn:
         raise WrongError(f"{client.name} writes each of its lines once, in order", f"{client.name} {found}",
@@ -214,5 +240,7 @@ class Trial:
             raise WrongError(f"{who} goes on with its job", f"{who} does not begin its next line",
                              "What is your function waiting for between two lines?")
         self._left_behind(f"{who} gets the lock")
+        for client in clients:
+            self._in_its_own_way(client)
         raise WrongError(f"{who} begins its job within {PATIENCE:g} seconds of its turn", "it does not begin",
                          question or "What is your function waiting for, and will that ever happen?")
