@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from dslab.sim import ScheduleError, Trace, Violation
+from dslab.sim import ScheduleError, Trace, Violation, World
+from dslab.sim.errors import NotRecorded
+from dslab.sim.properties import not_recorded
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 
@@ -58,7 +60,7 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     decided: dict[int, tuple[str, int, Violation | None]] = {}
     early: dict[int, tuple[str, int, Violation | None]] = {}
     begun: dict[str, None] = {}                 # servers that have shown something
-    for world in trace.states():
+    for world in _readable(trace) if trace.unrecorded or trace.unsaved else trace.states():
         if world.changed is None:
             continue
         if len(begun) < len(trace.servers) and world.changed.id in trace.servers:
@@ -89,6 +91,19 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
         words = prop.__name__, title_of(prop), sentence_of(prop)
         verdicts.append(Verdict(*words, kind, status, event, time_us, violation))
     return verdicts
+
+
+def _readable(trace: Trace) -> Iterator[World]:
+    """The states of a trace, in which no property can read what the trace does not have."""
+    missing: dict[int, list[tuple[str, str, str, bool]]] = {}
+    for saved, table in ((True, trace.unsaved), (False, trace.unrecorded)):
+        for (node, field), (event, kind) in table.items():
+            missing.setdefault(event, []).append((node, field, kind, saved))
+    for world in trace.states():
+        for node, *about in missing.get(world.event, ()):
+            world.changed = world.nodes[node]
+            not_recorded(world.changed, *about)  # type: ignore[arg-type]
+        yield world
 
 
 def first_violation(trace: Trace, always: Sequence[Callable[..., Any]]) -> Verdict | None:
@@ -125,6 +140,8 @@ def _as_violation(found: Any, prop: Callable[..., Any]) -> Violation:
 
 
 def _why(prop: Callable[..., Any], error: BaseException) -> str:
+    if isinstance(error, NotRecorded):
+        return f"{prop.__name__} cannot be judged, because {error}"
     if isinstance(error, AttributeError) and isinstance(error.obj, str):
         return (f"{prop.__name__} reads {error.name!r} from {error.obj!r}, which is only a name; loop over "
                 "world.servers to get the nodes themselves")

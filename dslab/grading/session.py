@@ -36,6 +36,7 @@ from dslab.grading.names import defined_names, function_code, imports_no_library
 from dslab.grading.network import Network
 from dslab.grading.replaced import Replaced
 from dslab.grading.student import put_together, taken_apart
+from dslab.grading.twins import Twins
 from dslab.services.confined import MachineError, after_hand_in
 from dslab.serving.launch import Server
 from dslab.serving.process import MAX_LOG, Log, read_log
@@ -83,6 +84,7 @@ class Session:
         self._new_names: tuple[str, ...] = ()  # of the last set-up cell, which runs on this side after it has there
         self.messages: dict[str, type] = {}
         self.named: dict[tuple[str, ...], Any] = {}
+        self.twins = Twins()
         self.generators: list[Any] = []  # of random numbers, handed over
         self.seconds = 10.0
         self.process_for_each_start = False  # so that a node keeps nothing through a crash but what is durable
@@ -509,6 +511,8 @@ class Session:
             return {"yours": value.number(connection)}
         if self.shared.get(kind.__name__) is kind:
             return {"object": [kind.__name__, *taken_apart(value, walk)]}
+        if found := self.twins.packed(value):
+            return {"packed": [*found[:2], walk(found[2])]}
         if isinstance(value, remote.Lent):
             return {"node": walk(value.described())}
         if (generator := state_of(value)) is not None:
@@ -533,6 +537,8 @@ class Session:
         """What a value of the student's process that is not plain becomes here."""
         if tag == "message":
             return self._message_class(data[0])(*data[1:])
+        if tag in ("packed", "helper"):
+            return self.twins.value(*data) if tag == "packed" else self.twins.helper(data)
         if tag in remote.KINDS:
             number, name = data[0], data[1]
             if type(number) is not int or not isinstance(name, str):

@@ -21,7 +21,7 @@ import socket
 import sys
 import types
 from collections.abc import Callable, Collection, Iterable, Iterator
-from itertools import repeat
+from functools import cache
 from operator import is_
 from random import Random
 from typing import Any, NoReturn
@@ -32,17 +32,21 @@ from dslab.grading.channel import Channel
 from dslab.grading.generators import with_state
 from dslab.grading.operators import SPECIAL
 from dslab.serving.process import run_server
+from dslab.sim.constants import Constants
 from dslab.sim.errors import DslabError, MessageError, NodeError
-from dslab.sim.guard import check_class, forbidden_calls
+from dslab.sim.guard import constants_of, forbidden_calls
 from dslab.sim.message import Message
-from dslab.sim.node import RUNTIME_ATTRIBUTES, Node, check_shows
+from dslab.sim.node import RUNTIME_ATTRIBUTES, Node, check_shows, initialise
+from dslab.sim.packing import class_named, packed, unpacked
 from dslab.sim.runtime import Runtime, no_such_node
-from dslab.sim.snapshot import keep
+from dslab.sim.snapshot import keep, saved
 from dslab.sim.threads.marks import Marked
+from dslab.sim.values import HelperError, is_fixed, own
 
 MAX_TEXT = 2_000  # characters of an exception's text
 MAX_STATE = 10_000  # characters of a value that calls may change
 NOT_ITS_OWN = RUNTIME_ATTRIBUTES | {"_host"}  # attributes of a node
+NO_CONSTANTS = Constants(())
 NO_CLIENTS = "only the check's own clients begin and end operations; send the client a message instead"
 
 
@@ -117,6 +121,7 @@ class Borrowed:
         self.host = StandInHost(node_id, names, peers)
         self.node: Any = object.__new__(cls)
         self.host.node = self.node
+        self.constants = NO_CONSTANTS
         self.random = LateRandom(lambda: student.ask("random", self.key))
         runtime: Runtime = self.host
         self.node.__dict__.update(_host=runtime, id=node_id, peers=runtime.peers, random=self.random)
@@ -161,6 +166,7 @@ class Borrowed:
     def effects(self, fields: Any) -> list[Any]:
         """[changed attributes, timers, messages] since the last time."""
         node, marks, host = self.node, self.marks, self.host
+        self.constants.check()
         changed = []
         for name in fields:
             value = getattr(node, name)
@@ -177,17 +183,26 @@ class Borrowed:
         return [changed, timers, sent]
 
     def _text(self, name: str, value: Any) -> str | None:
-        """An attribute as it is handed over; None for one that is not recorded in the notebook either."""
+        """An attribute as it is handed over. Of a helper, only the name of its class is: nobody may read it."""
+        cls, described = type(self.node), self.student.described
         try:
-            return self.student.text(value)
-        except wire.WireError as error:
-            if type(self.node).shows is None and name not in type(self.node).durable:
-                return None
-            try:
-                keep(value)
-            except MessageError as reason:
+            text = self.student.text(value)
+            if self.student.described == described or self.student.nodes.get(self.node.id) is not self:
+                return text
+            kind, error = type(value).__name__, "it holds an object of the answer"
+        except wire.WireError as refused:
+            kind, error = f"{type(value).__name__} that is too large to hand over", str(refused)
+        try:
+            saved(name, value) if name in cls.durable else keep(value)
+        except HelperError as reason:
+            if cls.shows is not None:
                 raise MessageError(f"`shows` names {name!r}, but {reason}") from None
-            raise NodeError(f"{self.node.id}.{name}: {error}") from None
+            kind = reason.kind
+        except RecursionError:
+            kind = f"{type(value).__name__} that holds itself"
+        if cls.shows is not None or name in cls.durable:
+            raise NodeError(f"{self.node.id}.{name}: {error}")
+        return self.student.text(Raw({"helper": kind})) if self.student.nodes.get(self.node.id) is self else None
 
 
 class Student:
@@ -216,6 +231,8 @@ class Student:
         self.run = types.SimpleNamespace(handling=None)  # set while a node's code runs: no clocks then, no chance
         self.printed = Printed()
         self.told: set[str] = set()
+        self.described = 0  # how often something has crossed as a number, not as a value
+        self.class_named = cache(class_named)
         self.own: list[str] = []  # texts of cells that are run if an answer needs what they define
         self.generators: dict[int, Any] = {}  # the grader's generators of random numbers
         self.replaced: dict[str, Any] = {}  # name -> what it stood for before a check put something in its place
@@ -241,9 +258,12 @@ class Student:
         kind = type(value)
         if kind is Raw:
             return value.description
+        is_shared = self.shared.get(kind.__name__) is kind
+        if self.run.handling is not None and not is_shared and (found := packed(value)):  # as a node's, it is a value
+            return {"packed": [*found[:2], walk(found[2])]}
         if id(value) in self.known:
             return self._described(value)
-        if self.shared.get(kind.__name__) is kind:
+        if is_shared:
             return {"object": [kind.__name__, *taken_apart(value, walk)]}
         if kind is Callback or kind is Stream:
             return {"theirs": value._number}
@@ -257,6 +277,7 @@ class Student:
         return self._described(value)
 
     def _described(self, value: Any) -> dict[str, Any]:
+        self.described += 1
         if isinstance(value, types.ModuleType):
             return {"module": value.__name__}
         if isinstance(value, type):
@@ -281,10 +302,17 @@ class Student:
             for name, value in members.items():
                 if not callable(value) and not isinstance(value, property) and name not in ("durable", "shows"):
                     with contextlib.suppress(wire.WireError):
-                        plain.append([name, self.text(value)])
+                        plain.append([name, self._as_a_nodes(value)])
             shows = list(cls.shows) if isinstance(cls.shows, tuple | list) else cls.shows
-            return {"node class": [*about, self.text(cls.durable), shows, handlers, plain]}
+            return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain]}
         return {"class": about}
+
+    def _as_a_nodes(self, value: Any) -> str:
+        before, self.run.handling = self.run.handling, self
+        try:
+            return self.text(value)
+        finally:
+            self.run.handling = before
 
     def _class_reference(self, cls: type) -> str:
         if cls.__module__.startswith("dslab."):
@@ -295,6 +323,8 @@ class Student:
     def _decode(self, tag: str, data: Any) -> Any:
         if tag == "message":
             return self.message_class(data[0])(*data[1:])
+        if tag == "packed":
+            return unpacked(data[0], data[1], data[2], self.class_named)
         if tag == "yours":
             return self.handles[data]
         if tag == "theirs":
@@ -401,6 +431,7 @@ class Student:
     def do_run(self, cell: str, text: str, names: list[str], setup: bool) -> Any:
         """Runs a cell; what became of `names`, and the message classes that are new."""
         failed = None
+        self.class_named.cache_clear()
         if self.own and not setup:
             self._bring(names_in(text)[1])
         try:
@@ -505,15 +536,14 @@ class Student:
         """Starts or restarts a node of the student's class, or lets it join: `begin` is the handler and its arguments.
         """
         cls = self.handles[number]
-        check_class(cls, about[0], trusted=("dslab.",))
+        constants = constants_of({cls: about[0]}, trusted=("dslab.",))
         one = self.nodes[about[0]] = Borrowed(self, cls, about)
+        one.constants = constants
         one.host.now = now
         self.run.handling = one
-        for name, value in options.items():
-            setattr(one.node, name, value)
-        one.node.__init__()
+        initialise(one.node, options)
         for name, value in disk.items():
-            setattr(one.node, name, value)
+            setattr(one.node, name, own(value))
         getattr(one.node, begin[0])(*begin[1:])
         check_shows(one.node)
         return one.effects(one.fields())
@@ -613,7 +643,7 @@ def _mark(value: Any) -> Any:
 
 
 def _are_fixed(parts: Collection[Any]) -> bool:
-    return ATOMS.issuperset(map(type, parts)) or all(map(isinstance, parts, repeat(Message)))
+    return ATOMS.issuperset(map(type, parts)) or all(map(is_fixed, parts))
 
 
 def _is_as_marked(value: Any, mark: Any) -> bool:

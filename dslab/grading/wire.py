@@ -231,7 +231,7 @@ class Encoder:
                 self._left -= len(known[0]) // 50  # for its parts
                 return known[0]
             text = f'{{"message":[{self._joined((self._reference(kind), *tuple.__iter__(value)), depth)}]}}'
-            if len(text) <= _SHORT:
+            if len(text) <= _SHORT and not value._changeable:
                 _keep(self._messages, key, (text, value))
             return text
         if kind is dict:
@@ -397,7 +397,7 @@ def _cannot_change(value: Any) -> bool:
     kind = type(value)
     if kind is tuple:
         return all(map(_cannot_change, value))
-    return kind in IMMUTABLE_AS_IS or issubclass(kind, Message)
+    return kind in IMMUTABLE_AS_IS or issubclass(kind, Message) and not value._changeable
 
 
 class Decoder:

@@ -8,11 +8,14 @@ from __future__ import annotations
 import json
 import socket
 import struct
-from collections.abc import Iterator
+from functools import cache
 from typing import Any
 
-from dslab.sim import FrozenDict, FrozenList, Message, MessageError
-from dslab.sim.message import ALLOWED, IMMUTABLE_AS_IS
+from dslab.sim import Message, MessageError
+from dslab.sim.message import freeze
+from dslab.sim.packing import class_named, packed, subclasses, unpacked
+from dslab.sim.sets import SETS
+from dslab.sim.values import ALLOWED, IMMUTABLE_AS_IS
 
 LONGEST_MESSAGE = 16 * 2**20  # bytes of one message on a link
 LENGTH = struct.Struct("!I")
@@ -29,7 +32,7 @@ def encode(value: Any) -> Any:
     """A value as JSON data that `Codec.decode` turns into an equal one.
 
     Args:
-        value: plain data: numbers, text, True, False, None, lists, dicts, tuples, sets and messages.
+        value: see dslab.sim.values.
 
     Raises:
         MessageError: it holds something else.
@@ -39,14 +42,16 @@ def encode(value: Any) -> Any:
         return value
     if isinstance(value, Message):
         return {"m": [full_name(kind), *(encode(item) for item in value)]}
+    if kind is not list and kind is not dict and (found := packed(value)):
+        return {"v": [*found[:2], encode(found[2])]}
     if isinstance(value, list):
         return [encode(item) for item in value]
     if isinstance(value, dict):
         return {"d": [[encode(key), encode(item)] for key, item in value.items()]}
     if kind is tuple:
         return {"t": [encode(item) for item in value]}
-    if kind is set or kind is frozenset:
-        return {"s" if kind is set else "f": [encode(item) for item in value]}
+    if kind in SETS:
+        return {"s" if isinstance(value, set) else "f": [encode(item) for item in value]}
     raise MessageError(f"a {kind.__name__} cannot leave its process; use {ALLOWED}")
 
 
@@ -60,45 +65,41 @@ class Codec:
 
     def __init__(self) -> None:
         self._classes: dict[str, type[Message]] = {}
+        self._find = cache(class_named)
 
     def decode(self, data: Any, frozen: bool = False) -> Any:
         """The value that `encode` was given.
 
         Args:
             data: what `encode` returned.
-            frozen: True inside a message, whose lists and dicts cannot be changed.
+            frozen: True for a part of a message, which cannot be changed.
 
         Raises:
-            MessageError: this process has no message class of a name in it.
+            MessageError: this process has no class of a name in it.
         """
+        if frozen:
+            return freeze(self.decode(data), "message", "field")
         if data.__class__ is list:
-            items = [self.decode(item, frozen) for item in data]
-            return FrozenList(items) if frozen else items
+            return [self.decode(item) for item in data]
         if data.__class__ is not dict:
             return data
         ((tag, body),) = data.items()
         if tag == "m":
-            return tuple.__new__(self._class(body[0]), [self.decode(item, True) for item in body[1:]])
+            return self._class(body[0])(*map(self.decode, body[1:]))
+        if tag == "v":
+            return unpacked(body[0], body[1], self.decode(body[2]), self._find)
         if tag == "d":
-            pairs = {self.decode(key, True): self.decode(item, frozen) for key, item in body}
-            return FrozenDict(pairs) if frozen else pairs
-        return {"t": tuple, "s": set, "f": frozenset}[tag](self.decode(item, frozen) for item in body)
+            return {self.decode(key): self.decode(item) for key, item in body}
+        return {"t": tuple, "s": set, "f": frozenset}[tag](map(self.decode, body))
 
     def _class(self, name: str) -> type[Message]:
         if name not in self._classes:
-            self._classes = {full_name(cls): cls for cls in _subclasses(Message)}
+            self._classes = {full_name(cls): cls for cls in subclasses(Message)}
         try:
             return self._classes[name]
         except KeyError:
             raise MessageError(f"a {name.partition(':')[2]} arrived, but this process has no message class of that "
                                f"name; define the class beside its node, not inside a handler") from None
-
-
-def _subclasses(cls: type[Any]) -> Iterator[Any]:
-    sub: Any
-    for sub in cls.__subclasses__():      # in the order of definition: a cell that ran again counts
-        yield sub
-        yield from _subclasses(sub)
 
 
 def dumps(data: Any) -> bytes:

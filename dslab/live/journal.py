@@ -15,7 +15,8 @@ import zlib
 from pathlib import Path
 from typing import Any
 
-from dslab.sim.snapshot import keep, list_change
+from dslab.sim.snapshot import list_change, saved
+from dslab.sim.values import Copies, own, same
 
 from .codec import Codec, dumps, encode
 
@@ -41,7 +42,7 @@ class Journal:
         self._path = path
         self._long = LONG
         codec = Codec()
-        self.values = {name: keep(value) for name, value in empty.items()}
+        self.values = {name: own(value) for name, value in empty.items()}
         whole = 0
         data = path.read_bytes() if path.exists() else b""
         while (body := _change(data, whole)) is not None:
@@ -63,7 +64,7 @@ class Journal:
             fresh: {attribute: value now}.
         """
         return [name for name, old in self.values.items() if (new := fresh[name]) is not old
-                and (new.__class__ is not old.__class__ or new != old)]
+                and (new.__class__ is not old.__class__ or (not same(new, old) if Copies.made else new != old))]
 
     def save(self, fresh: dict[str, Any], names: list[str]) -> None:
         """Makes copies of some values safe; returns when they are on the disk.
@@ -78,9 +79,9 @@ class Journal:
         changes = {}
         for name in names:
             old = self.values[name]
-            kept = self.values[name] = keep(fresh[name], old)
+            kept = self.values[name] = saved(name, fresh[name], None if Copies.made else old)
             if old.__class__ is list and kept.__class__ is list:
-                changes[name] = encode(list_change(kept, old))
+                changes[name] = encode(list_change(kept, old, not Copies.made))
             else:
                 changes[name] = encode((kept,))
         body = dumps(changes)

@@ -86,6 +86,7 @@ class Merge:
         self.recorder = Recorder(records.system, records.seed, self.schedule)
         self.sent: dict[Key, int] = {}                               # -> number of the message in the trace
         self.events: dict[tuple[str, int, int], int] = {}            # node, life, number there -> number in the trace
+        self.unrecorded: dict[tuple[str, int, int], list[tuple[str, str]]] = defaultdict(list)   # by the same key
         self.faults: dict[int, int] = {}                             # number of a fault -> number in the trace
         self.running: dict[str, dict[str, None]] = defaultdict(dict)     # node -> its timers
         self.now = 0
@@ -135,6 +136,8 @@ class Merge:
     def _record_items(self, node: str, entry: dict[str, Any]) -> list[Item]:
         patches = dict(entry["patches"])
         first, life = entry["first"], entry["life"]
+        for field, number, kind in entry.get("unrecorded", ()):
+            self.unrecorded[node, life, number].append((field, kind))
         items = []
         for number, event in enumerate(entry["events"], start=first):
             needs = (event[3][0], event[3][1]) if event[3] else None
@@ -219,6 +222,8 @@ class Merge:
                 caused = record[3]
                 record[5], record[6], record[7], record[8] = self.now, len(recorder.events), self.now, "delivered"
             self.events[node, life, number] = len(recorder.events)
+            for field, helper in self.unrecorded.get((node, life, number), ()):
+                recorder.hidden.setdefault((node, field), (len(recorder.events), helper))
             if patch:
                 recorder.patches[len(recorder.events)] = [self._change(node, change) for change in patch]
             recorder.events.append((self.now, kind, node, caused, place, self.codec.decode(detail)))

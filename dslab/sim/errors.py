@@ -25,6 +25,10 @@ class MessageError(DslabError):
     """A message holds something that cannot travel over a network."""
 
 
+class NotRecorded(DslabError):
+    """A property reads an attribute whose value was not recorded, so it cannot be judged."""
+
+
 class NodeError(DslabError):
     """A node's code failed or did what a node may not do; names the node, the handler and the remedy."""
 

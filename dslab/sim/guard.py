@@ -1,29 +1,37 @@
 """Keeps a run a pure function: finds clocks, global randomness and shared objects in a node's code.
 
-Three nets, each catching what the one before it lets through: the bytecode of a class is read when a system starts;
-forbidden functions of the standard library raise while a handler runs; the objects that nodes hold are compared.
+Four nets, each catching what the one before it lets through: the bytecode of a class is read when a system starts;
+forbidden functions of the standard library raise while a handler runs; the constants that it names are compared after
+each event; and so are, now and then, the objects that nodes hold.
 """
 
 from __future__ import annotations
 
 import builtins
 import contextlib
-import dis
+import inspect
 import logging
 import os
 import random
+import re
 import sys
 import threading
 import time
 import types
 import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from enum import Enum
 from functools import lru_cache, partial
+from numbers import Number
 from typing import Any
 
+from .bytecode import function_of, reached_from, used_from_outside
+from .constants import Constants, Named, named_in
 from .errors import DeterminismError, NodeError
-from .message import IMMUTABLE_AS_IS, FrozenDict, FrozenList, Message
 from .node import RUNTIME_ATTRIBUTES, Node
+from .set_order import sort_sets
+from .snapshot import saved
+from .values import IMMUTABLE_AS_IS, Sealed, is_record, parts
 
 REMEDIES = {
     "random": "use self.random, which the run seeds",
@@ -45,13 +53,12 @@ FORBIDDEN_BUILTINS = {
     "id": "memory addresses differ from run to run; use self.id for a node's name",
     "hash": "hashes of text differ from run to run; use zlib.crc32(text.encode())",
 }
-MUTABLE = (list, dict, set, bytearray)
-NAMING = ("LOAD_GLOBAL", "LOAD_NAME", "LOAD_DEREF", "LOAD_FROM_DICT_OR_DEREF", "STORE_GLOBAL", "IMPORT_NAME")
+LOGGING = (logging.Logger, logging.LoggerAdapter, logging.Handler, logging.Formatter)   # no run depends on them
 
 
 @lru_cache(maxsize=512)
-def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> None:
-    """Reads a node's class before it runs.
+def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> list[Named]:
+    """Reads a node's class before it runs, and sorts its sets. Returns the constants that it names.
 
     Args:
         cls: the class.
@@ -59,24 +66,43 @@ def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> No
         trusted: beginnings of the names of modules whose base classes need not be read.
 
     Raises:
-        DeterminismError: a method uses something outside the run, or an attribute would be shared by all nodes.
-        NodeError: `durable` or `shows` is not what it must be.
+        DeterminismError: a method uses something outside the run.
+        NodeError: `durable`, `shows` or a handler is not what it must be.
     """
     if not isinstance(cls.durable, dict) or not all(isinstance(name, str) for name in cls.durable):
         raise NodeError(f"{cls.__name__}.durable must be a dict {{attribute: value on an empty disk}}, "
                         f"such as {{'term': 0}}, not {cls.durable!r}")
     if isinstance(cls.shows, str):
         raise NodeError(f"{cls.__name__}.shows must be a tuple of names: write ({cls.shows!r},) with a comma")
+    for name, value in cls.durable.items():
+        saved(name, value)
     for owner in cls.__mro__[:cls.__mro__.index(Node)]:
         if owner is not cls and owner.__module__.startswith(trusted):
             continue
         for name, value in vars(owner).items():
-            if isinstance(value, MUTABLE) and name != "durable" and not name.startswith("__"):
-                raise DeterminismError(f"{owner.__name__}.{name} is a {type(value).__name__} that all nodes would "
-                                       f"share; create it in on_start: self.{name} = {value!r}")
-            function = value.fget if isinstance(value, property) else getattr(value, "__func__", value)
-            if type(function) is types.FunctionType:
+            if function := function_of(value):
+                _check_kind(function, owner.__name__, name)
                 _check_function(function, f"{node}'s class {owner.__name__}", name, {function.__code__})
+    reached = reached_from(cls)
+    sort_sets(reached)
+    return [*named_in(reached)]
+
+
+def constants_of(classes: Mapping[Any, str], options: Mapping[str, Any] = {}, trusted: tuple[str, ...] = ()
+                 ) -> Constants:
+    """Checks classes, each given with its first node. Returns what must stay as it is now, the options included."""
+    return Constants([*((what, name, value()) for cls, node in classes.items()
+                        for what, name, value in check_class(cls, node, trusted)),
+                      *((f"the option {name!r}", name, value) for name, value in options.items())])
+
+
+def _check_kind(function: types.FunctionType, owner: str, name: str) -> None:
+    if inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
+        raise NodeError(f"{owner}.{name} is an `async def`, so it would never run: write `def`, and use "
+                        "self.set_timer(...) for later work")
+    if name.startswith("on_") and inspect.isgeneratorfunction(function):
+        raise NodeError(f"{owner}.{name} has a `yield`, so it would never run: use self.send(...) for messages, and "
+                        "self.set_timer(...) for later work")
 
 
 def _check_function(function: types.FunctionType, owner: str, handler: str, seen: set[types.CodeType]) -> None:
@@ -84,56 +110,19 @@ def _check_function(function: types.FunctionType, owner: str, handler: str, seen
         if operation == "STORE_GLOBAL":
             raise DeterminismError(f"{owner} changes the global {name!r} in {handler}, which all nodes would "
                                    f"share; keep it in self.{name}")
-        _check_value(name, value, owner, handler)
+        if operation == "IMPORT_NAME" or not isinstance(value, str):
+            _check_value(name, value, owner, handler)
         if type(value) is types.FunctionType and value.__module__ == function.__module__ and value.__code__ not in seen:
             seen.add(value.__code__)
             _check_function(value, owner, f"{handler} (through {name})", seen)
-
-
-def used_from_outside(function: types.FunctionType) -> Iterator[tuple[str, str, Any]]:
-    """(instruction, name, value) wherever a function uses a global, a variable of its closure, or `import`."""
-    names = function.__globals__
-    closure = dict(zip(function.__code__.co_freevars, function.__closure__ or ()))
-    for operation, name in _names_used(function.__code__):
-        if operation in ("LOAD_GLOBAL", "LOAD_NAME"):
-            value = names.get(name, getattr(builtins, name, None))
-        elif operation in ("STORE_GLOBAL", "IMPORT_NAME"):
-            value = name
-        elif name in closure:
-            try:
-                value = closure[name].cell_contents
-            except ValueError:
-                continue
-        else:
-            continue
-        yield operation, name, value
-
-
-@lru_cache(maxsize=4096)
-def _names_used(code: types.CodeType) -> tuple[tuple[str, str], ...]:
-    """(instruction, name) for each of NAMING. Reading bytecode is slow, and many classes inherit the same methods."""
-    instructions = (one for part in _nested(code) for one in dis.get_instructions(part))
-    return tuple((one.opname, one.argval) for one in instructions if one.opname in NAMING)
-
-
-def _nested(code: types.CodeType) -> Iterator[types.CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield from _nested(constant)
 
 
 def _check_value(name: str, value: Any, owner: str, handler: str) -> None:
     for builtin, remedy in FORBIDDEN_BUILTINS.items():
         if value is getattr(builtins, builtin):
             raise DeterminismError(f"{owner} calls {builtin}() in {handler}: {remedy}")
-    if isinstance(value, (FrozenList, FrozenDict)) or name.startswith("__"):
-        return
-    if isinstance(value, MUTABLE):
-        raise DeterminismError(f"{owner} uses the global {name!r}, a {type(value).__name__}, in {handler}. All nodes "
-                               f"would share it: keep it in self.{name}, or make it a tuple if it never changes")
     root = module_of(value).partition(".")[0]
-    if root in REMEDIES:
+    if root in REMEDIES and not name.startswith("__"):
         raise DeterminismError(f"{owner} uses {name} in {handler}, so two runs with one seed would differ: "
                                f"{REMEDIES[root]}")
 
@@ -201,15 +190,17 @@ def forbidden_calls(simulation: Any) -> Iterator[None]:
 _originals: list[Any] = []
 
 
-def find_shared(nodes: dict[str, Node]) -> tuple[str, str, Any] | None:
-    """Two nodes that hold the same changeable object.
+def find_shared(nodes: dict[str, Node], constants: Iterable[Any] = ()) -> tuple[str, str, Any] | None:
+    """Two nodes that hold the same changeable object, unless it belongs to a constant that is watched.
 
     Returns:
         ("n1.log", "n2.log", the object), or None.
     """
     owner: dict[int, tuple[str, str]] = {}
+    watched = {id(part) for value in constants for part in _mutable_parts(value, set())
+               if parts(part) is not None}
     for node_id, node in nodes.items():
-        mine: set[int] = set()
+        mine = set(watched)
         for field, value in vars(node).items():
             if value.__class__ in IMMUTABLE_AS_IS or field in RUNTIME_ATTRIBUTES or field == "_host":
                 continue
@@ -227,24 +218,21 @@ def _mutable_parts(value: Any, seen: set[int]) -> list[Any]:
     while stack:
         value = stack.pop()
         kind = value.__class__
-        if _cannot_change(kind):
+        if _cannot_change(kind) and not getattr(kind, "_changeable", False):
             continue
         if kind is partial:                                           # a function, but its arguments may be shared
             value = (value.func, *value.args, *value.keywords.values())
-        elif kind is not tuple:
+        elif not (isinstance(value, (tuple, frozenset)) or is_record(kind) and value.__dataclass_params__.frozen):
             if id(value) in seen:
                 continue
             seen.add(id(value))
             found.append(value)
-        parts: Any = ()
-        if isinstance(value, dict):
-            parts = value.values()
-        elif isinstance(value, (list, set, tuple)):
-            parts = value
-        elif hasattr(value, "__dict__"):
-            parts = vars(value).values()
-        if parts and not all(map(_cannot_change, set(map(type, parts)))):      # a long log has one type
-            stack.extend(reversed(list(parts)))
+        held: Any = value.values() if isinstance(value, dict) else value if kind is list else parts(value)
+        if held is None and hasattr(value, "__dict__"):
+            held = [one for one in vars(value).values() if not isinstance(one, Node)]     # a helper may know its node
+        if held and not all(_cannot_change(one) and not getattr(one, "_changeable", False)
+                            for one in set(map(type, held))):                             # a long log has one type
+            stack.extend(reversed(list(held)))
     return found
 
 
@@ -252,4 +240,6 @@ def _mutable_parts(value: Any, seen: set[int]) -> list[Any]:
 def _cannot_change(kind: type) -> bool:
     if kind.__module__ == "numpy":
         return not hasattr(kind, "__setitem__")                       # a scalar
-    return issubclass(kind, (str, int, float, type(None), Message, FrozenList, FrozenDict, type, types.FunctionType))
+    return hasattr(kind, "_elsewhere") or issubclass(kind, (          # what the grader has in another process
+        str, bytes, Number, type(None), Enum, Sealed, range, re.Pattern, *LOGGING, type, types.FunctionType,
+        types.ModuleType, types.MappingProxyType))

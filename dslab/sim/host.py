@@ -8,11 +8,12 @@ from typing import Any, Protocol
 
 from .message import Message
 from .network import Link, random_word, stream
+from .node import initialise
 from .recorder import Recorder
 from .runtime import timer_range_us, timer_us
-from .snapshot import keep
 from .system import A_DAY, System
 from .treason import Treason
+from .values import own
 
 UP, PAUSED, CRASHED, ABSENT = "up", "paused", "crashed", "absent"
 
@@ -76,7 +77,7 @@ class Host:
     def wipe_disk(self) -> None:
         """The disk as it was before the first start."""
         empty = self.sim.system.classes[self.id].durable
-        self.disk = {name: keep(value) for name, value in empty.items()}      # safe after a crash now
+        self.disk = {name: own(value) for name, value in empty.items()}       # safe after a crash now
         self.latest = self.disk                                               # safe once all writes are done
         self.disk_free = 0
         self.write: list[Any] | None = None                                   # the newest unfinished write
@@ -89,12 +90,10 @@ class Host:
         node._host = self
         node.id = self.id
         node.random = stream(self.sim.seed, "node", self.id, self.incarnation)
-        for name, value in system.options.items():
-            if self.id not in system.clients or hasattr(node, name):
-                setattr(node, name, value)
-        node.__init__()  # type: ignore[misc]
+        initialise(node, {name: value for name, value in system.options.items()
+                          if self.id not in system.clients or hasattr(node, name)})
         for name, value in self.disk.items():
-            setattr(node, name, keep(value))
+            setattr(node, name, own(value))
         self.latest = self.disk
         self.disk_free, self.write = 0, None
         self.handlers, self.timer_names = {}, {}

@@ -1,16 +1,25 @@
 """Messages: immutable values with named fields.
 
-A message is a tuple with names. Everything inside it is frozen when it is created, so no node can change what
-another node holds, a broadcast needs no copies, and a trace can keep the message itself.
+A message is a tuple with names. Its lists and dicts are frozen when it is created, so no node can change what another
+node holds, a broadcast needs no copies, and a trace can keep the message itself. A dataclass, a set or a deque can't be
+frozen. A message that holds one is copied, when it is sent and for each receiver.
 """
 
 from __future__ import annotations
 
+import dataclasses
+import inspect
 import math
+import re
+from collections import deque
 from collections.abc import Iterable, Mapping
+from enum import Enum
 from typing import Any, TypeVar, dataclass_transform
 
 from .errors import MessageError
+from .sets import SETS, SortedFrozenSet
+from .values import ALLOWED, ATOMS, IMMUTABLE_AS_IS, HelperError, Sealed, attributes, is_named, is_record, own
+from .values import without_numpy as without_numpy
 
 try:
     from _collections import _tuplegetter as item_property  # what namedtuple uses: reads a field without a call
@@ -21,8 +30,9 @@ except ImportError:
         """A read-only attribute that is an item of a tuple."""
         return property(itemgetter(index), doc=doc)
 
-IMMUTABLE_AS_IS = frozenset({int, str, bool, type(None)})
-ALLOWED = "numbers, text, True, False, None, lists, dicts and other messages"
+_OF_A_DATACLASS = ("__init__", "__eq__", "__hash__", "__repr__", "__setattr__", "__delattr__", "__getstate__",
+                   "__setstate__", "__replace__", "__dataclass_fields__", "__dataclass_params__")
+_OF_A_CLASS = ("__dict__", "__weakref__", "__annotations__", "__annotate_func__", "__slots__")
 
 T = TypeVar("T")
 
@@ -33,7 +43,7 @@ def _refuse(self: Any, *args: Any, **kwargs: Any) -> Any:
                        f"too; copy it first: {kind}(...)")
 
 
-class FrozenList(list):
+class FrozenList(list, Sealed):
     """A list inside a message: reads like any list, refuses to be changed; `list(x)` or a slice gives a free copy."""
 
     __slots__ = ()
@@ -53,7 +63,7 @@ class FrozenList(list):
 NO_ITEMS = FrozenList()
 
 
-class FrozenDict(dict):
+class FrozenDict(dict, Sealed):
     """A dict inside a message: reads like any dict, refuses to be changed; `dict(x)` gives a free copy."""
 
     __slots__ = ()
@@ -78,7 +88,7 @@ def _frozen_dict(items: Mapping[Any, Any]) -> FrozenDict:
     return FrozenDict(items)
 
 
-class Message(tuple):
+class Message(tuple, Sealed):
     """Base of all message classes; made by the `message` decorator, never written by hand."""
 
     __slots__ = ()
@@ -99,16 +109,15 @@ class Message(tuple):
         return tuple(self)
 
     def __deepcopy__(self, memo: Any) -> Message:
-        return self
+        return own(self)
 
 
-def without_numpy(value: Any) -> Any:
-    """Python's own number, truth value or text for a scalar of numpy; any other value as it is."""
-    return value.item() if type(value).__module__ == "numpy" and getattr(value, "shape", None) == () else value
+class _CannotBeFrozen(Exception):
+    """A value needs to be copied instead."""
 
 
 def freeze(value: Any, owner: str, field: str) -> Any:
-    """The immutable twin of a value that is about to become part of a message.
+    """What a value becomes as a part of a message.
 
     Args:
         value: what was given for the field.
@@ -116,32 +125,54 @@ def freeze(value: Any, owner: str, field: str) -> Any:
         field: name of the field, for the error.
 
     Returns:
-        The value itself, or a FrozenList / FrozenDict of frozen values.
+        The value itself, its twin with a FrozenList or FrozenDict for each list and dict, or else a copy.
 
     Raises:
-        MessageError: the value is not plain data.
+        MessageError: it is no value.
     """
+    try:
+        return _frozen(value)
+    except _CannotBeFrozen:
+        pass
+    try:
+        return own(value)
+    except HelperError as error:
+        raise MessageError(f"{owner}.{field} holds a {error.kind}, which cannot be sent; a message may hold {ALLOWED}"
+                           ) from None
+
+
+def _frozen(value: Any) -> Any:
     kind = value.__class__
-    if kind is list or kind is tuple:
-        return NO_ITEMS if not value else FrozenList([freeze(item, owner, field) for item in value])
-    if kind in IMMUTABLE_AS_IS or isinstance(value, (Message, FrozenList)):
+    if kind is list:
+        return FrozenList([item if item.__class__ in ATOMS else _frozen(item) for item in value]) if value else NO_ITEMS
+    if kind in ATOMS or isinstance(value, Sealed) and not value._changeable or isinstance(value, Enum):
         return value
-    if kind is float:
-        if math.isfinite(value):
-            return value
-        raise MessageError(f"{owner}.{field} is {value}, but a message can hold only finite numbers; "
-                           f"send None instead")
-    if kind is dict or kind is FrozenDict:
-        for key in value:
-            if key.__class__ not in (str, int):
-                raise MessageError(f"{owner}.{field} is a dict with the key {key!r}; keys in a message are text or "
-                                   f"whole numbers")
-        return FrozenDict({key: freeze(item, owner, field) for key, item in value.items()})
-    if kind is set or kind is frozenset:
-        raise MessageError(f"{owner}.{field} is a set, whose order differs from run to run; send sorted(...) instead")
-    if (plain := without_numpy(value)).__class__ is not kind:
-        return freeze(plain, owner, field)
-    raise MessageError(f"{owner}.{field} holds a {kind.__name__}, which cannot be sent; a message may hold {ALLOWED}")
+    if kind is dict:
+        return FrozenDict({_frozen(key): _frozen(item) for key, item in value.items()})
+    if kind is tuple or is_named(kind):
+        return tuple.__new__(kind, map(_frozen, value))
+    if isinstance(value, frozenset) and kind in SETS:
+        return SortedFrozenSet(map(_frozen, value))
+    if (scalar := without_numpy(value)).__class__ in ATOMS:
+        return scalar
+    raise _CannotBeFrozen
+
+
+def _field(value: Any, cls: type[Message], field: str) -> Any:
+    try:
+        return _frozen(value)
+    except _CannotBeFrozen:
+        copy = freeze(value, cls.__name__, field)
+        cls._changeable = True
+        return copy
+
+
+def _list_field(value: Any, cls: type[Message], field: str) -> Any:
+    """The course's protocols write pairs such as ballots as lists, and compare them. They take a tuple for one."""
+    def listed(part: Any) -> Any:
+        return [*map(listed, part)] if type(part) is tuple else part
+
+    return _field(value if value.__class__ is list else listed(value), cls, field)
 
 
 @dataclass_transform(frozen_default=True)
@@ -160,54 +191,103 @@ def message(cls: type[T]) -> type[T]:
     Raises:
         MessageError: a field's name is not usable or a field without default follows one with a default.
     """
-    body = dict(cls.__dict__)
-    fields = tuple(body.get("__annotations__") or getattr(cls, "__annotations__", {}))
+    body, declared, given = _read(cls)
+    fields = tuple(declared)
     defaults: dict[str, Any] = {}
     for field in fields:
         if field.startswith("_") or field in ("fields", "count", "index"):
             raise MessageError(f"{cls.__name__} cannot have a field named {field!r}; choose another name")
-        if field in body:
-            defaults[field] = freeze(body.pop(field), cls.__name__, field)
+        if field in given:
+            defaults[field] = freeze(given[field], cls.__name__, field)
         elif defaults:
             raise MessageError(f"{cls.__name__}.{field} has no default but follows a field that has one; "
                                f"put it first or give it a default")
-    for name in ("__dict__", "__weakref__", "__annotations__", "__annotate_func__"):
-        body.pop(name, None)
-    body.update({"__slots__": (), "fields": fields, "__match_args__": fields})
-    body["__new__"] = _constructor(cls, fields, defaults)
+    for name in ("__init__", "__eq__", "__hash__", "__repr__"):     # so that a @dataclass above this leaves them alone
+        body.setdefault(name, getattr(next((base for base in cls.__mro__ if issubclass(base, Message)), Message), name))
+    body.update({"__slots__": (), "fields": fields, "__match_args__": fields, "_defaults": defaults})
+    of_a_protocol = cls.__module__.startswith("dslab.protocols.")
+    lists = {field for field in fields if of_a_protocol and re.match(r"(<class ')?list", str(declared[field]))}
+    body["__new__"] = _constructor(cls, fields, defaults, lists)
     body.update({field: item_property(i, None) for i, field in enumerate(fields)})
-    made: Any = type(cls.__name__, (Message,), body)
+    bases = tuple(base for base in cls.__bases__ if issubclass(base, Message))
+    made: Any = type(cls.__name__, bases or (Message,), body)
     made.__annotations__ = {field: Any for field in fields}
     return made
 
 
-def _constructor(cls: type, fields: tuple[str, ...], defaults: dict[str, Any]) -> Any:
+def _read(cls: type) -> tuple[dict[str, Any], dict[str, Any], dict[str, Any]]:
+    """The members of a class, its fields and their defaults, with those that it inherits."""
+    body: dict[str, Any] = {}
+    declared: dict[str, Any] = {}
+    defaults: dict[str, Any] = {}
+    for base in reversed([one for one in cls.__mro__ if one not in Message.__mro__]):
+        members = dict(vars(base))
+        own_fields = {name: kind for name, kind in inspect.get_annotations(base).items() if "ClassVar" not in str(kind)}
+        declared |= own_fields
+        if "_defaults" in members:
+            defaults |= members["_defaults"]
+            continue
+        for name in own_fields.keys() & members.keys():
+            if not inspect.ismemberdescriptor(default := members.pop(name)):
+                defaults[name] = default
+        for name, field in members.get("__dataclass_fields__", {}).items():
+            if field.default_factory is not dataclasses.MISSING:
+                defaults[name] = field.default_factory()
+            elif field.default is not dataclasses.MISSING and name in declared:
+                defaults[name] = field.default
+        dropped = _OF_A_CLASS + (_OF_A_DATACLASS if "__dataclass_fields__" in members else ())
+        body |= {name: member for name, member in members.items() if name not in dropped}
+    return body, declared, defaults
+
+
+def _constructor(cls: type, fields: tuple[str, ...], defaults: dict[str, Any], lists: set[str]) -> Any:
     """`__new__` written out for these fields: one test a field, so that plain numbers and text cost next to nothing."""
     arguments = "".join(f", {f}=_default_{f}" if f in defaults else f", {f}" for f in fields)
     lines = [f"def {cls.__name__}(_cls{arguments}):"]
-    lines += [f"    if {f}.__class__ not in _as_is: {f} = _freeze({f}, {cls.__name__!r}, {f!r})" for f in fields]
+    lines += [f"    if {f}.__class__ not in _as_is: {f} = {'_list' * (f in lists)}_field({f}, _cls, {f!r})"
+              for f in fields]
     lines += [f"    return _new(_cls, ({''.join(f + ', ' for f in fields)}))"]
-    scope = {"_as_is": IMMUTABLE_AS_IS, "_freeze": freeze, "_new": tuple.__new__}
+    scope = {"_as_is": ATOMS, "_field": _field, "_list_field": _list_field, "_new": tuple.__new__}
     scope.update({f"_default_{f}": value for f, value in defaults.items()})
     exec("\n".join(lines), scope)
     return scope[cls.__name__]
 
 
 def plain(value: Any) -> Any:
-    """A value as JSON data: messages become {"@": type, field: ...}, sets sorted lists, keys text.
+    """A value as JSON data, to be shown and compared; `dslab.sim.values.not_as_json` tells what that loses.
+
+    Messages and dataclasses become {"@": type, field: ...}, sets sorted lists, keys text, and an enum's member its
+    name, or its value if that is text.
 
     Raises:
-        MessageError: the value is not plain data.
+        MessageError: it is no value.
     """
     kind = value.__class__
-    if kind in IMMUTABLE_AS_IS or kind is float:
+    if kind in IMMUTABLE_AS_IS:
         return value
+    if kind is float:
+        return value if math.isfinite(value) else repr(value)
     if isinstance(value, Message):
         return {"@": kind.__name__, **{f: plain(v) for f, v in zip(value.fields, value)}}
-    if isinstance(value, (list, tuple)):
+    if isinstance(value, (list, tuple, deque)) and not isinstance(value, Enum):
         return [plain(item) for item in value]
     if isinstance(value, dict):
-        return {str(key): plain(item) for key, item in value.items()}
+        return {key if key.__class__ is str else _key(key): plain(item) for key, item in value.items()}
     if isinstance(value, (set, frozenset)):
         return sorted((plain(item) for item in value), key=lambda item: (str(type(item)), repr(item)))
+    if isinstance(value, Enum):
+        return value.value if type(value.value) is str else value.name or value.value
+    if is_record(kind):
+        return {"@": kind.__name__, **{name: plain(item) for name, item in attributes(value).items()}}
+    if kind is bytes or kind is bytearray:
+        return repr(bytes(value))
     raise MessageError(f"a {kind.__name__} is not plain data; use {ALLOWED}")
+
+
+def _key(key: Any) -> str:
+    """As Python writes it, unless that differs between processes."""
+    return str(key if _is_simple(key) else plain(key))
+
+
+def _is_simple(key: Any) -> bool:
+    return key.__class__ in ATOMS or isinstance(key, tuple) and all(map(_is_simple, key))

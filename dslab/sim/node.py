@@ -16,6 +16,7 @@ from typing import Any, ClassVar
 from .errors import BudgetError, NodeError
 from .message import Message
 from .runtime import Runtime
+from .values import own
 
 SENDS_PER_HANDLER = 10_000
 RUNTIME_ATTRIBUTES = frozenset({"id", "peers", "random"})
@@ -98,7 +99,7 @@ class Node:
             raise NodeError(f"send needs an instance of a @message class, not {short(m)}")
         host = self._host
         outbox = host.outbox
-        outbox.append((host.links.get(to) or host.link(to), m))
+        outbox.append((host.links.get(to) or host.link(to), own(m) if m._changeable else m))
         if len(outbox) > SENDS_PER_HANDLER:
             raise BudgetError(f"it sent more than {SENDS_PER_HANDLER:,} messages in one call; "
                               f"look for a loop that never ends")
@@ -152,6 +153,15 @@ class Node:
             return method
         raise NodeError(f"{receiver} received a {message_class.__name__} from {sender} but class {cls.__name__} has no "
                         f"handler for it: write `def {method}(self, sender, m):`")
+
+
+def initialise(node: Node, options: dict[str, Any]) -> None:
+    """Runs `__init__`, which finds the options set. That of a dataclass would put its defaults in their place."""
+    for name, value in options.items():
+        setattr(node, name, value)
+    fields = getattr(node, "__dataclass_fields__", {})
+    given = {name: value for name, value in options.items() if name in fields and fields[name].init}
+    node.__init__(**given)  # type: ignore[misc]
 
 
 def check_shows(node: Node) -> None:

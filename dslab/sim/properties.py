@@ -6,6 +6,8 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any, NamedTuple, TypeVar
 
+from .errors import NotRecorded
+
 
 class Violation(NamedTuple):
     """What a safety property found: one sentence, and the places to point at."""
@@ -35,6 +37,24 @@ class NodeState(SimpleNamespace):
     """One node as a property sees it."""
 
     traitor = False
+
+
+class PartlyRecorded(NodeState):
+    """A node with attributes that a property must not read: no default and no old value may stand in for them."""
+
+    def __getattribute__(self, name: str) -> Any:
+        state = super().__getattribute__("__dict__")
+        if why := state["_unrecorded"].get(name):
+            raise NotRecorded(f"{state['id']}.{name} holds a {why}")
+        return super().__getattribute__(name)
+
+
+def not_recorded(node: NodeState, field: str, kind: str, saved: bool = False) -> None:
+    """From now on, reading this attribute raises NotRecorded; `saved`: the run had it, but its file has not."""
+    why = ("a saved trace does not keep; run the system again" if saved else
+           "cannot be recorded; keep what the property needs in a dataclass, a list or a dict")
+    vars(node).setdefault("_unrecorded", {})[field] = f"{kind}, which {why}"
+    node.__class__ = PartlyRecorded
 
 
 class World:

@@ -8,21 +8,21 @@ from __future__ import annotations
 from typing import Any
 
 from .errors import MessageError
-from .message import ALLOWED, IMMUTABLE_AS_IS, FrozenDict, FrozenList, Message, without_numpy
+from .values import ALLOWED, ATOMS, IMMUTABLE_AS_IS, HelperError, Sealed, copy_of, same
 
 
 def keep(value: Any, previous: Any = None) -> Any:
     """A copy that nobody else can change.
 
     Args:
-        value: plain data, possibly holding messages; sets are allowed.
+        value: see dslab.sim.values.
         previous: an older copy of the same attribute, whose equal beginning is reused.
 
     Raises:
-        MessageError: the value holds something that is not plain data.
+        HelperError: it holds something that is no value.
     """
     kind = value.__class__
-    if kind in IMMUTABLE_AS_IS or kind is float or isinstance(value, (Message, FrozenList, FrozenDict)):
+    if kind in ATOMS or isinstance(value, Sealed) and not value._changeable:
         return value
     if kind is list:
         if previous.__class__ is list and previous:
@@ -35,25 +35,29 @@ def keep(value: Any, previous: Any = None) -> Any:
         return [item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for item in value]
     if kind is dict:
         return {key: item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for key, item in value.items()}
-    if kind is tuple:
-        return tuple([keep(item) for item in value])
-    if kind is set or kind is frozenset:
-        return kind(keep(item) for item in value)
-    if isinstance(value, dict):                      # Counter, defaultdict and the like keep their contents only
-        return {key: keep(item) for key, item in value.items()}
-    if (plain := without_numpy(value)).__class__ is not kind:
-        return keep(plain)
-    raise MessageError(f"a {kind.__name__} cannot be recorded; use {ALLOWED}")
+    return copy_of(value)
 
 
-def list_change(new: list[Any], old: list[Any]) -> tuple[int, int, list[Any]]:
-    """(start, removed, inserted) that turns the old list into the new one."""
+def saved(name: str, value: Any, previous: Any = None) -> Any:
+    """As `keep`, for a durable attribute.
+
+    Raises:
+        MessageError: it holds something that is no value.
+    """
+    try:
+        return keep(value, previous)
+    except HelperError as error:
+        raise MessageError(f"`durable` names {name!r}, but a {error.kind} cannot be saved; use {ALLOWED}") from None
+
+
+def list_change(new: list[Any], old: list[Any], exact: bool = True) -> tuple[int, int, list[Any]]:
+    """(start, removed, inserted) that turns the old list into the new one; `exact`: `==` can be trusted."""
     size = len(old)
-    if size <= len(new) and new[:size] == old:
+    if exact and size <= len(new) and new[:size] == old:
         return size, 0, new[size:]
     start = 0
     for mine, other in zip(new, old):
-        if mine is not other and mine != other:
+        if mine is not other and (mine != other if exact else not same(mine, other)):
             break
         start += 1
     return start, size - start, new[start:]

@@ -33,7 +33,7 @@ def encrypt(owner: str, *parts: Any) -> Encrypted:
     """Encrypts the parts together with the public key of `owner`, which everybody knows."""
     if not isinstance(owner, str) or not parts:
         raise NodeError("encrypt needs a name and then the parts, as in `encrypt(self.partner, self.nonce)`")
-    return Encrypted(owner, parts)
+    return Encrypted(owner, list(parts))
 
 
 class Handshake(Node):
@@ -75,7 +75,7 @@ class Handshake(Node):
 
 def parts_of(term: Any) -> tuple[Any, ...]:
     """What a term is put together from; nothing for a name, a nonce or another single value."""
-    if isinstance(term, Nonce) or not isinstance(term, (Message, list, dict)):
+    if isinstance(term, Nonce) or not isinstance(term, (tuple, list, dict)):
         return ()
     return tuple(term.parts if isinstance(term, Encrypted) else term.values() if isinstance(term, dict) else term)
 
@@ -84,7 +84,7 @@ def with_parts(term: Any, parts: Iterable[Any]) -> Any:
     """The same term with other parts."""
     if isinstance(term, Encrypted):
         return Encrypted(term.owner, FrozenList(parts))
-    if isinstance(term, Message) and not isinstance(term, Nonce):
+    if isinstance(term, tuple) and not isinstance(term, Nonce):
         return tuple.__new__(type(term), parts)
     if isinstance(term, dict):
         return FrozenDict(zip(term, parts))

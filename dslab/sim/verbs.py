@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-import json
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
@@ -11,6 +10,7 @@ from .errors import MessageError, ScheduleError
 from .message import plain
 from .network import latency_range_us
 from .treason import BEHAVIOURS, known_fields
+from .values import not_as_json
 
 REQUIRED = object()
 
@@ -81,10 +81,12 @@ def _optional(check: Callable[[Any, Any], str | None]) -> Callable[[Any, Any], s
 
 def _plain(value: Any, system: Any) -> str | None:
     try:
-        json.dumps(plain(value), allow_nan=False)
-        return None
-    except (MessageError, ValueError, RecursionError):
-        return "plain data: numbers, text, lists and dicts"
+        plain(value)
+        if not not_as_json(value):
+            return None
+    except (MessageError, RecursionError):
+        pass
+    return "plain data: numbers, text, lists and dicts"
 
 
 def _name_or_none(value: Any, system: Any) -> str | None:

@@ -736,16 +736,16 @@ class Stack(list):
         self.name = "stack"
 
 
-@pytest.mark.parametrize("what", ["method", "closure", "partial", "node", "subclass"])
+@pytest.mark.parametrize("what", ["closure", "partial", "subclass"])
 def test_what_belongs_to_one_object_is_refused(what):
-    """A copy of a node that holds its own method would still change the node that it was copied from."""
+    """A copy of a node that holds a function of itself would still change the node that it was copied from."""
 
     class Holder(Node):
         def on_start(self):
             self.count = 0
             self.held = {
-                "method": self.bump, "closure": lambda: self.bump(), "partial": partial(Holder.bump, self),
-                "node": SimpleNamespace(owner=self), "subclass": Stack(1),
+                "closure": lambda: self.bump(), "partial": partial(Holder.bump, self),
+                "subclass": Stack(1),
             }[what]
             self.set_timer("go", after=1)
 
@@ -757,6 +757,24 @@ def test_what_belongs_to_one_object_is_refused(what):
 
     with pytest.raises(NodeError, match=r"n1\.held holds what the explorer cannot compare"):
         explore(System(Holder, nodes=1), timeouts=2, goals=())
+
+
+def test_a_nodes_own_method_and_a_helper_that_knows_it_act_on_the_copy():
+    class Holder(Node):
+        def on_start(self):
+            self.count, self.method, self.helper = 0, self.bump, SimpleNamespace(owner=self)
+            self.set_timer("go", after=1)
+
+        def bump(self):
+            self.count += 1
+
+        def on_go_timeout(self):
+            self.method()
+            self.helper.owner.bump()
+            self.set_timer("go", after=1)
+
+    found = explore(System(Holder, nodes=1), timeouts=2, always=[lambda world: world.changed.count in (0, 2)], goals=())
+    assert found.result == "violated" and len(found.case.schedule) == 2
 
 
 # ---- worst inputs

@@ -148,7 +148,7 @@ MISTAKES = [
     ("self.x = __import__('random').random()", "two runs with one seed would differ"),
     ("self.x = 1 / 0", "ZeroDivisionError"),
     ("self.answered = {1: object()}", "`shows` names 'answered'"),
-    ("self.send('n2', Ping({1, 2}))", "is a set"),
+    ("self.send('n2', Ping([object()]))", "cannot be sent"),
 ]
 
 
@@ -167,7 +167,7 @@ def test_a_mistake_is_told_as_in_the_notebook(remote, line, words):
 def test_a_class_that_breaks_the_rules_is_refused_as_in_the_notebook(remote):
     """A shared list, a clock, a shown attribute that is never set."""
     clock = "def on_start(self):\n        import time\n        self.t = time.time()"
-    for body in ("seen = []\n    def on_start(self): pass", clock, "shows = ('role',)"):
+    for body in ("seen = []\n    def on_start(self): self.seen.append(1)", clock, "shows = ('role',)"):
         text = f"from dslab.sim import Node\nclass Bad(Node):\n    {body}\n"
         with pytest.raises(DslabError) as there:
             simulate(System(remote(text, "Bad"), 2, name="bad"), seed=1, until=10)

@@ -75,7 +75,7 @@ def test_a_message_class_is_known_by_module_and_name():
 
 
 @pytest.mark.parametrize(
-    "value", [object(), {1: lambda: 0}, [b"bytes"], ClientReply], ids=["object", "function", "bytes", "class"]
+    "value", [object(), {1: lambda: 0}, [1j], ClientReply], ids=["object", "function", "complex", "class"]
 )
 def test_what_is_not_plain_data_does_not_leave_its_process(value):
     """One sentence."""

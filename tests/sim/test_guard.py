@@ -6,6 +6,7 @@ import random
 import signal
 import threading
 import time
+import types
 from random import randint
 
 import numpy
@@ -99,6 +100,9 @@ class OpensFile(Node):
 class SharesAtClass(Node):
     log = []
 
+    def go(self):
+        self.log.append(self.id)
+
 
 @pytest.mark.parametrize(("cls", "words"), [
     (ReadsClock, ("n1", "go", "time", "self.now")),
@@ -106,12 +110,12 @@ class SharesAtClass(Node):
     (DrawsGlobally, ("n1", "go", "self.random")),
     (DrawsByName, ("n1", "randint", "self.random")),
     (ImportsInside, ("n1", "datetime", "self.now")),
-    (UsesGlobalList, ("n1", "LOG", "self.LOG")),
+    (UsesGlobalList, ("n1", "LOG", "self.log")),
     (UsesAddress, ("n1", "id()", "self.id")),
     (OpensFile, ("n1", "open()", "durable")),
-    (SharesAtClass, ("SharesAtClass.log", "self.log = []")),
+    (SharesAtClass, ("SharesAtClass.log", "as self.log")),
 ])
-def test_outside_influence_is_found_before_the_run(cls, words):
+def test_outside_influence_is_found(cls, words):
     fails(cls, DeterminismError, *words)
 
 
@@ -124,12 +128,12 @@ def test_a_clock_behind_another_name_is_found_while_the_handler_runs():
     assert time.monotonic() > 0 and random.random() < 1, "outside a run they work as ever"
 
 
-def test_two_nodes_holding_one_object_are_found():
+def test_a_node_that_changes_an_option_is_found():
     class Sharer(Node):
         def go(self):
-            self.settings = self.election
+            self.election["a"].append(self.id)
     shared = {"a": []}
-    with pytest.raises(DeterminismError, match=r"n1\..* and n2\..* are the same dict"):
+    with pytest.raises(DeterminismError, match=r"n1 in on_start.*changes the option 'election', a dict that all"):
         simulate(System(type("S", (Sharer,), {"election": None}), 2, options={"election": shared}), seed=1, until=1)
 
 
@@ -350,16 +354,15 @@ def test_a_python_without_threads_gets_the_real_reason(monkeypatch):
     monkeypatch.setattr(threading.Thread, "start", start)
     monkeypatch.setattr(watchdog, "_thread", None)
     monkeypatch.setattr(watchdog, "_no_threads", False)
-    log = []
 
     class Shares(Node):
         def go(self):
             self.log = shared()
 
     def shared():
-        return next(iter(holder))
+        return holder.log
 
-    holder = (log,)
+    holder = types.SimpleNamespace(log=[])
     fails(Shares, DeterminismError, "n1.log and n2.log are the same list")
 
 

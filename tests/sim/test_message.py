@@ -45,8 +45,8 @@ def test_contents_are_frozen_when_the_message_is_made():
 
 
 @pytest.mark.parametrize(("value", "says"), [
-    (object(), "holds a object"), ({1, 2}, "sorted"), (float("nan"), "None instead"), (lambda: 0, "holds a function"),
-    ({(1, 2): 3}, "keys in a message"), ([[object()]], "Outer.number holds a object"), (b"x", "holds a bytes"),
+    (object(), "holds a object"), (lambda: 0, "holds a function"),
+    ({object(): 3}, "holds a object"), ([[object()]], "Outer.number holds a object"), ({object()}, "holds a object"),
 ])
 def test_unserialisable_contents_are_refused_with_the_field_named(value, says):
     with pytest.raises(MessageError, match=says):

@@ -14,6 +14,7 @@ from dslab.sim import BudgetError, DslabError, Node, NodeError, System
 from dslab.sim.diagnosis import failure
 from dslab.sim.guard import check_class
 from dslab.sim.symbolic import Encrypted, Nonce, parts_of, with_parts, written
+from dslab.sim.values import is_fixed
 from dslab.sim.watchdog import HandlerTimeout
 
 from ..explorer.standin import Standin
@@ -118,8 +119,10 @@ class Runner:
             if term not in real:
                 raise NodeError("nobody can guess a nonce; use `self.nonce` or one that has arrived")
             return real[term]
-        if isinstance(term, Encrypted) and not (term.owner in self.names and isinstance(term.parts, list)):
+        if isinstance(term, Encrypted) and not (term.owner in self.names and isinstance(term.parts, (list, tuple))):
             raise NodeError("encrypt needs the name of a party first, such as `self.partner`")
+        if not (parts_of(term) or is_fixed(term) or term == ()):    # the attacker would not look into it
+            raise NodeError(f"a handshake can't send a {type(term).__name__}; use a list, a tuple, a dict or a message")
         return with_parts(term, [self._restored(part, real) for part in parts_of(term)])
 
 

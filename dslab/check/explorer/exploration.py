@@ -124,6 +124,8 @@ class Exploration:
             lines = [f"The search stopped early ({self.why}). It found nothing in {seen}, but that is no proof."]
         elif not self.transitions:
             lines = [f"Nothing could happen, so the search proves nothing. Allow {self._to_allow()}."]
+        elif self.not_evaluable:
+            lines = [f"The search looked at {seen}, but it has not passed, because a property cannot be judged."]
         else:
             lines = [f"The search tried every run within its bounds. No property was broken in its {seen}."]
         lines += [f"It began only where {self.start.goal} was met."] if self.start is not None else []
@@ -147,6 +149,8 @@ class Exploration:
             told = f"budget spent ({self.why}): the search found nothing in {seen}; this proves nothing about the rest"
         elif not self.transitions:
             told = f"exhausted: nothing could happen, which proves nothing; allow {self._to_allow()}"
+        elif self.not_evaluable:
+            told = f"exhausted, but not every property can be judged, so the search has not passed ({seen})"
         else:
             told = f"exhausted: every property holds in all {seen}"
         if unmet:

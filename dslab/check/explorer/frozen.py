@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import copy
-from collections import deque
+from collections import defaultdict, deque
 from collections.abc import Hashable, Mapping
+from enum import Enum
 from functools import partial
-from types import BuiltinFunctionType, FunctionType, MethodType
+from types import BuiltinFunctionType, CellType, FunctionType, MethodType
 from typing import Any
 
-from dslab.sim import FrozenDict, FrozenList, Message, MessageError, Node
-from dslab.sim.message import IMMUTABLE_AS_IS
+from dslab.sim import FrozenList, Message, MessageError, Node
+from dslab.sim.guard import LOGGING
+from dslab.sim.sets import SETS
+from dslab.sim.values import ATOMS, attributes, is_fixed, is_named, is_record, parts, rebuilt
 
 PLAIN = frozenset({int, str, type(None)})
 CONTAINERS = list, tuple, dict, set, frozenset, deque
@@ -42,13 +45,19 @@ def freeze(value: Any, ordered: bool = False) -> Hashable:
         return kind, frozenset([(freeze(key), freeze(item)) for key, item in value.items()])
     if isinstance(value, dict) and not getattr(value, "__dict__", None):
         return kind, tuple([(freeze(key, True), freeze(item, True)) for key, item in value.items()])
-    if isinstance(value, Message) or kind is FrozenList or kind is deque:
+    if isinstance(value, Message) or kind is FrozenList or kind is deque or kind is bytearray or is_named(kind):
         return kind, tuple([freeze(item, True) for item in value])
-    if kind is set or kind is frozenset:
-        return kind, frozenset([freeze(item, True) for item in value])
+    if isinstance(value, (Enum, bytes, *LOGGING)):
+        return kind, value
+    if is_record(kind):
+        return kind, freeze(attributes(value), True)
+    if isinstance(value, Node) or kind is MethodType and isinstance(value.__self__, Node):     # its holder
+        return kind, getattr(value, "__func__", None)
+    if kind in SETS:
+        return isinstance(value, set), frozenset([freeze(item, True) for item in value])
     if isinstance(value, type) or kind is FunctionType and value.__closure__ is None:
         return kind, value
-    if hasattr(value, "__dict__") and not isinstance(value, (*CONTAINERS, *BOUND, Node)):
+    if hasattr(value, "__dict__") and not isinstance(value, (*CONTAINERS, *BOUND)):
         return kind, freeze(vars(value), True)
     raise MessageError(f"a {kind.__name__} cannot be compared by what it holds")
 
@@ -63,7 +72,7 @@ def copied(value: Any, order: int = AS_IT_IS, memo: dict[int, Any] | None = None
         memo: {id: copy} of what has been copied already, as copy.deepcopy takes it.
     """
     kind = value.__class__
-    if kind in IMMUTABLE_AS_IS or kind is float or isinstance(value, (Message, FrozenList, FrozenDict)):
+    if kind in ATOMS or is_fixed(value) or isinstance(value, LOGGING):
         return value
     if memo is None:
         memo = {}
@@ -84,7 +93,11 @@ def copied(value: Any, order: int = AS_IT_IS, memo: dict[int, Any] | None = None
         held = memo[id(value)] = {}
         held.update((key, copied(value[key], order, memo)) for key in keys)
         return held
-    return copy.deepcopy(value, memo)
+    made = copy.deepcopy(value, memo)
+    if kind is defaultdict and getattr(make := value.default_factory, "__closure__", None):    # it may read its node
+        cells = tuple(CellType(copied(cell.cell_contents, AS_IT_IS, memo)) for cell in make.__closure__)
+        made.default_factory = FunctionType(make.__code__, make.__globals__, None, make.__defaults__, cells)
+    return made
 
 
 def orders(value: Any) -> tuple[int, ...]:
@@ -100,20 +113,19 @@ def _longest(value: Any) -> int:
     return max(map(_longest, value), default=0) if kind is list or kind is tuple else 0
 
 
-def aliases(attributes: Mapping[str, Any]) -> frozenset[frozenset[tuple[Any, ...]]]:
+def aliases(held: Mapping[str, Any]) -> frozenset[frozenset[tuple[Any, ...]]]:
     """Which places of a node hold one and the same changeable object: the paths to each such object, together."""
     places: dict[int, list[tuple[Any, ...]]] = {}
-    for name, value in attributes.items():
+    for name, value in held.items():
         _find(value, (name,), places)
     return frozenset([frozenset(paths) for paths in places.values() if len(paths) > 1])
 
 
 def _find(value: Any, path: tuple[Any, ...], places: dict[int, list[tuple[Any, ...]]]) -> None:
     kind = value.__class__
-    if kind in IMMUTABLE_AS_IS or kind is float or isinstance(value, (Message, FrozenList, FrozenDict)) \
-            or callable(value):
+    if kind in ATOMS or is_fixed(value) or callable(value) or isinstance(value, (Node, *LOGGING)):
         return
-    if kind is not tuple and kind is not frozenset:
+    if not isinstance(value, (tuple, frozenset)):
         places.setdefault(id(value), []).append(path)
     if isinstance(value, dict):
         for key, item in value.items():
@@ -124,8 +136,8 @@ def _find(value: Any, path: tuple[Any, ...], places: dict[int, list[tuple[Any, .
     elif isinstance(value, (set, frozenset)):
         for item in value:
             _find(item, (*path, freeze(item)), places)
-    elif hasattr(value, "__dict__"):
-        for name, item in vars(value).items():
+    elif is_record(kind) or hasattr(value, "__dict__"):
+        for name, item in (attributes if is_record(kind) else vars)(value).items():
             _find(item, (*path, name), places)
 
 
@@ -139,11 +151,5 @@ def renamed(value: Any, names: dict[str, str]) -> Any:
     kind = value.__class__
     if kind is str:
         return names.get(value, value)
-    if isinstance(value, Message):
-        return tuple.__new__(kind, [renamed(item, names) for item in value])
-    if isinstance(value, dict):
-        items = {renamed(key, names): renamed(item, names) for key, item in value.items()}
-        return items if kind is dict else kind(items)
-    if isinstance(value, (list, tuple, set, frozenset, deque)):
-        return kind([renamed(item, names) for item in value])
-    return value
+    held = parts(value)
+    return value if held is None else rebuilt(value, [renamed(item, names) for item in held])

@@ -13,6 +13,7 @@ from typing import Any
 
 from dslab.sim import DslabError, NodeError, System
 from dslab.sim.treason import forged
+from dslab.sim.values import own
 
 from .bounds import CRASH, RESTART, Bounds, Ledger
 from .flights import Flights
@@ -82,7 +83,7 @@ class Handlers:
 
         def run(script: tuple[int, ...], order: int) -> Any:
             node = self._woken(i, local, script, order, state)
-            getattr(node, handler)(source, m)
+            getattr(node, handler)(source, own(m))
             return node
         return self._outcomes(i, number, run, f"{target} in {handler} ({m!r} from {source})")
 
@@ -146,7 +147,7 @@ class Handlers:
     def _woken(self, i: int, local: Local, script: tuple[int, ...], order: int, state: int) -> Any:
         if self.naive and order is AS_IT_IS:
             return self.hosts[i].adopt(self._copy(i, state), local.timers, script)
-        return self.hosts[i].wake(local.attributes, local.timers, script, order)
+        return self.hosts[i].wake(local.attributes, local.timers, script, order, local.node)
 
     def _copy(self, i: int, state: int) -> Any:
         """All nodes of a state, copied and frozen, as a search would that does neither once for all; node i of them."""

@@ -16,9 +16,10 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from dslab.sim import MessageError, System, Violation, World
-from dslab.sim.errors import BudgetError
-from dslab.sim.properties import NodeState, enter
+from dslab.sim.errors import BudgetError, NotRecorded
+from dslab.sim.properties import NodeState, PartlyRecorded, enter
 from dslab.sim.snapshot import keep
+from dslab.sim.values import Copies, same
 from dslab.sim.watchdog import HandlerTimeout
 
 from ..invariants import title_of
@@ -106,6 +107,8 @@ class View:
 
     def __init__(self, state: NodeState) -> None:
         self.state = state
+        if "_unrecorded" in vars(state):
+            state.__class__ = PartlyRecorded
         self._keys: dict[str, Any] = {}
 
     def key(self, attribute: str) -> Any:
@@ -113,7 +116,8 @@ class View:
         try:
             return self._keys[attribute]
         except KeyError:
-            found = getattr(self.state, attribute, ABSENT)
+            unrecorded = attribute in vars(self.state).get("_unrecorded", ())
+            found = NotRecorded if unrecorded else getattr(self.state, attribute, ABSENT)
             key = self._keys[attribute] = ABSENT if found is ABSENT else freeze(found)
             return key
 
@@ -269,14 +273,18 @@ class Judge:
         world.servers = [world.nodes[name] for name in self.system.servers]
         world.clients = [world.nodes[name] for name in self.system.clients]
         world.changed = world.nodes[changed]
-        before = prop.notes[number]
+        before, made = prop.notes[number], Copies.made
         notes = world.memory = keep(before) if before else {}
         self.asking = prop.name, changed, number
         try:
             found = prop.function(world)
-            after = number if notes == before else prop.number(keep(notes))
+            is_same = notes == before if Copies.made == made else same(notes, before)
+            after = number if is_same else prop.number(keep(notes))
         except MessageError as error:
             self.not_evaluable[prop.name] = f"it notes what cannot be compared: {error}"
+            return _Answer(number, None)
+        except NotRecorded as error:
+            self.not_evaluable[prop.name] = str(error)
             return _Answer(number, None)
         except HandlerTimeout:
             raise BudgetError(f"{prop.name}: this property did not return; look for a loop that never ends") from None

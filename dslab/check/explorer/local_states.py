@@ -7,10 +7,10 @@ from collections import deque
 from collections.abc import Container, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from dslab.sim import DslabError, MessageError, NodeError, ScheduleError
-from dslab.sim.message import plain
-from dslab.sim.properties import NodeState
-from dslab.sim.snapshot import keep
+from dslab.sim import MessageError, NodeError, ScheduleError
+from dslab.sim.properties import NodeState, not_recorded
+from dslab.sim.snapshot import keep, saved
+from dslab.sim.values import Copies, HelperError, viewed
 
 from .frozen import aliases, copied, freeze, orders, renamed
 from .judge import View
@@ -93,7 +93,7 @@ class Locals:
 
     def down(self, i: int, local: Local) -> int:
         """The number of a node after a crash: it keeps what is durable, and views keep what they saw last."""
-        durable = {name: keep(local.attributes[name]) for name in self.hosts[i].cls.durable}     # as a disk does
+        durable = {name: saved(name, local.attributes[name]) for name in self.hosts[i].cls.durable}     # as a disk does
         view = View(NodeState(**{**vars(local.view.state), "status": "crashed"}))
         return self._crashed(i, durable, view, ("crashed", local.view_key[1]))
 
@@ -138,7 +138,8 @@ class Locals:
                                 f"places, which a renamed copy would not: search without symmetry")
         attributes = renamed(local.attributes, names)
         if local.up:
-            node = host.wake(attributes, local.timers, ())
+            node = host.wake(attributes, local.timers, (), was=local.node)
+            attributes = {name: vars(node)[name] for name in attributes}
             return self.up(j, Effect(attributes, local.timers, (), (), node))
         own = ("id", "status", "traitor")
         shown = renamed({k: v for k, v in vars(local.view.state).items() if k not in own}, names)
@@ -147,10 +148,17 @@ class Locals:
 
 
 def _shown(node: Any, attributes: dict[str, Any]) -> dict[str, Any]:
-    fields = type(node).shows
-    if fields is None:
-        return {name: value for name, value in attributes.items() if name[0] != "_" and _is_plain(value)}
-    return {name: attributes[name] if name in attributes else getattr(node, name) for name in fields}
+    """What a trace would record; "_unrecorded" has what it would not, as PartlyRecorded takes it."""
+    fields, state = type(node).shows, NodeState()
+    for name in fields if fields is not None else [name for name in attributes if name[0] != "_"]:
+        try:
+            made, kept = Copies.made, keep(attributes[name] if name in attributes else getattr(node, name))
+            vars(state)[name] = kept if Copies.made == made else viewed(kept)
+        except HelperError as error:
+            if fields is not None:
+                raise MessageError(f"`shows` names {name!r}, but {error}") from None
+            not_recorded(state, name, error.kind)
+    return vars(state)
 
 
 def _size(value: Any) -> int:
@@ -169,13 +177,5 @@ def _freezable(value: Any) -> bool:
     try:
         freeze(value)
     except MessageError:
-        return False
-    return True
-
-
-def _is_plain(value: Any) -> bool:
-    try:
-        plain(value)
-    except DslabError:
         return False
     return True

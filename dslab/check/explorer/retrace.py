@@ -42,8 +42,8 @@ def prove(found: Exploration, last: int | None, error: Broken | HandlerFailed) -
     if verdict is None:
         title = next((title_of(prop) for prop in space.judge.always if prop.__name__ == name), name)
         raise DslabError(f"the search found {title!r} violated ({error}), but running its {len(case.schedule)} steps "
-                         f"does not show it; look for an attribute that is a set whose order counts, or a property "
-                         f"that asks for the order of a dict")
+                         f"does not show it; look for a property that asks for the order of a dict, or for "
+                         f"state outside the nodes")
     found.result, found.verdict, found.case, found.system = VIOLATED, verdict, case, stepped
 
 

@@ -12,9 +12,11 @@ from typing import Any, NamedTuple, NoReturn
 from dslab.sim import DslabError, Message, Node, NodeError, System
 from dslab.sim.diagnosis import failure
 from dslab.sim.errors import BudgetError
-from dslab.sim.node import RUNTIME_ATTRIBUTES, check_shows
+from dslab.sim.guard import constants_of
+from dslab.sim.node import RUNTIME_ATTRIBUTES, check_shows, initialise
 from dslab.sim.runtime import no_such_node, timer_range_us, timer_us
 from dslab.sim.topology import no_link
+from dslab.sim.values import own
 from dslab.sim.watchdog import HandlerTimeout
 
 from .frozen import AS_IT_IS, copied
@@ -94,6 +96,7 @@ class Standin:
         self.timers: dict[str, bool] = {}
         self.options = {name: value for name, value in system.options.items()
                         if node_id not in system.clients or hasattr(self.cls, name)}
+        self._constants = constants_of({} if node_id in system.clients else {self.cls: node_id})
         self._classes = [(owner, dict(vars(owner))) for owner in self.cls.__mro__[:self.cls.__mro__.index(Node)]]
 
     def link(self, target: str) -> NoReturn:
@@ -123,11 +126,14 @@ class Standin:
         self.records.append(("complete", self.id, number, copied(result)))
 
     def wake(self, attributes: dict[str, Any], timers: Sequence[str], script: Sequence[int],
-             order: int = AS_IT_IS) -> Node:
-        """A node with copies of these attributes; `order` is that of their dicts, see frozen.copied."""
+             order: int = AS_IT_IS, was: Any = None) -> Node:
+        """A node with copies of these attributes; `order` is that of their dicts, see frozen.copied.
+
+        Where they refer to the node `was`, their copies refer to the new one.
+        """
         node = object.__new__(self.cls)
         values = node.__dict__
-        memo: dict[int, Any] = {}
+        memo: dict[int, Any] = {} if was is None else {id(was): node}
         for name, value in attributes.items():
             values[name] = copied(value, order, memo)
         return self.adopt(node, timers, script)
@@ -147,9 +153,9 @@ class Standin:
         """A new instance with nothing but its durable attributes, as dslab.sim.host.Host.boot makes it."""
         node = self.wake(self.options, (), ())
         node.random = NoDice(())  # type: ignore[assignment]
-        node.__init__()  # type: ignore[misc]
+        initialise(node, {name: vars(node)[name] for name in self.options})
         for name, value in durable.items():
-            setattr(node, name, copied(value, order))
+            setattr(node, name, copied(own(value), order))
         begin(node)
         check_shows(node)
         return node
@@ -166,6 +172,7 @@ class Standin:
                                 f"it: use another name, such as self.my_{name}")
         if not isinstance(vars(node).get("random"), Dice):
             raise NodeError("it assigns self.random, which belongs to the runtime: use another name")
+        self._constants.check()
         for owner, before in self._classes:
             now = vars(owner)
             changed = [name for name in {**before, **now} if now.get(name) is not before.get(name)

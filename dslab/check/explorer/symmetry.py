@@ -12,6 +12,7 @@ from typing import Any
 
 from dslab.sim.errors import ScheduleError
 from dslab.sim.topology import can_swap
+from dslab.sim.values import parts
 
 from .frozen import freeze, renamed
 from .judge import Broken
@@ -203,13 +204,6 @@ def _collect(value: Any, members: set[str], found: dict[str, None]) -> None:
     if value.__class__ is str:
         if value in members:
             found[value] = None
-    elif isinstance(value, dict):
-        for key, item in value.items():
-            _collect(key, members, found)
-            _collect(item, members, found)
-    elif isinstance(value, (set, frozenset)):
-        for item in sorted(value, key=repr):
-            _collect(item, members, found)
-    elif isinstance(value, (list, tuple)):
-        for item in value:
+    else:
+        for item in parts(value) or ():
             _collect(item, members, found)

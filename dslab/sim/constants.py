@@ -1,0 +1,72 @@
+"""Lists, dicts and sets that all nodes of a class can reach. They are constants, as long as no handler changes one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
+from types import FunctionType, ModuleType
+from typing import Any
+
+from .bytecode import is_own, used_from_outside
+from .errors import DeterminismError
+from .values import Copies, attributes, copy_of, is_fixed, is_record, parts, same
+
+Named = tuple[str, str, Callable[[], Any]]      # as Constants takes it, but with a function that gives the value
+
+
+def is_changeable(value: Any) -> bool:
+    """Whether it is a value that can be changed, itself or in a part."""
+    if is_fixed(value) or (held := parts(value)) is None:
+        return False
+    frozen = isinstance(value, (tuple, frozenset)) or is_record(type(value)) and value.__dataclass_params__.frozen
+    return not frozen or any(map(is_changeable, held))
+
+
+def named_in(reached: Iterable[Any]) -> Iterator[Named]:
+    """The constants of the user's own functions, classes and modules among these."""
+    for thing in reached:
+        if type(thing) is FunctionType:
+            for _, name, value in used_from_outside(thing):
+                if not name.startswith("__") and is_changeable(value):
+                    names = {name: value} if name in thing.__code__.co_freevars else thing.__globals__
+                    yield f"the global {name!r}", name.lower(), partial(names.get, name)
+        elif issubclass(type(thing), (type, ModuleType)) and is_own(getattr(thing, "__module__", thing.__name__)):
+            for name, value in vars(thing).items():
+                if name != "durable" and not (name[0] == name[-1] == "_") and is_changeable(value):
+                    yield f"{thing.__name__}.{name}", name.lower(), partial(getattr, thing, name)
+
+
+class Constants:
+    """Watches some of them.
+
+    Args:
+        named: each with what it is, such as "the global 'LIMITS'", and the name that a node's own copy could have.
+    """
+
+    def __init__(self, named: Iterable[tuple[str, str, Any]]) -> None:
+        made = Copies.made
+        once = {id(value): (what, name, value) for what, name, value in named if is_changeable(value)}
+        self._watched = [(*one, copy_of(one[2], helper=lambda helper: helper)) for one in once.values()]
+        self._exact = Copies.made == made
+        self.values = [value for _, _, value in once.values()]
+
+    def check(self) -> None:
+        """Raises DeterminismError if one has changed. It is then put back, so that the next run begins as this did."""
+        for what, name, value, before in self._watched:
+            if value != before if self._exact else not same(value, before):
+                _put_back(value, copy_of(before, helper=lambda helper: helper))
+                raise DeterminismError(f"it changes {what}, a {type(value).__name__} that all nodes share; give each "
+                                       f"node its own in on_start, as self.{name}")
+
+
+def _put_back(value: Any, before: Any) -> None:
+    if isinstance(value, (tuple, frozenset)):
+        for part, old in zip(value, before):
+            if is_changeable(part):
+                _put_back(part, old)
+    elif is_record(type(value)):
+        for name, old in attributes(before).items():
+            object.__setattr__(value, name, old)
+    else:
+        value.clear()
+        (value.update if hasattr(value, "update") else value.extend)(before)

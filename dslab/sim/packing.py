@@ -1,0 +1,92 @@
+"""Values that JSON lacks, as words and parts, so that they reach another process as what they are."""
+
+from __future__ import annotations
+
+from collections import Counter, OrderedDict, defaultdict, deque
+from collections.abc import Callable, Iterator
+from enum import Enum
+from functools import partial
+from types import FunctionType
+from typing import Any
+
+from .errors import MessageError
+from .values import attributes, is_named, is_record, own, parts, with_attributes
+
+OF_A_CLASS: dict[str, Callable[[type], bool]] = {
+    "enum": lambda kind: issubclass(kind, Enum), "named": is_named, "record": is_record}
+
+Packed = tuple[str, list[Any], list[Any]]   # kind, words, parts
+
+
+def packed(value: Any) -> Packed | None:
+    """None for the kinds that every format has by itself, and for helpers. A class's words begin with its name."""
+    kind = type(value)
+    name = f"{kind.__module__}:{kind.__qualname__}"
+    if isinstance(value, Enum):
+        mixed = next((base.__name__ for base in (int, str) if isinstance(value, base)), "")
+        return "enum", [name, str(value.name), mixed], [value.value]
+    if is_record(kind):
+        return "record", [name, *attributes(value)], parts(value) or []
+    if is_named(kind):
+        return "named", [name, *value._fields], list(value)
+    if isinstance(value, defaultdict):
+        return "defaultdict", [], [_default_of(value), dict(value)]
+    if kind in (Counter, OrderedDict):
+        return kind.__name__, [], [dict(value)]
+    if kind is deque:
+        return "deque", [value.maxlen], list(value)
+    return (kind.__name__, [value.hex()], []) if kind in (bytes, bytearray) else None
+
+
+def _default_of(value: defaultdict[Any, Any], depth: int = 0) -> list[Any]:
+    """A function can't travel, so what it makes does. There is none if it may depend on a node, or never ends."""
+    make = value.default_factory
+    plain_function = type(make) is FunctionType and not make.__closure__ and not make.__defaults__
+    if depth > 5 or not (isinstance(make, type) or plain_function or getattr(make, "func", None) is own):
+        return []
+    default = make()  # type: ignore[misc]
+    return [] if isinstance(default, defaultdict) and not _default_of(default, depth + 1) else [default]
+
+
+def unpacked(kind: str, words: list[Any], held: list[Any], find: Callable[[str, str], Any]) -> Any:
+    """The value that `packed` was given.
+
+    Args:
+        find: called as find(kind, name); gives the class of that name.
+    """
+    if kind == "enum":
+        members = find(kind, words[0])
+        return members[words[1]] if words[1] in members.__members__ else members(*held)
+    if kind == "record":
+        return with_attributes(find(kind, words[0]), zip(words[1:], held, strict=True))
+    if kind == "named":
+        return find(kind, words[0])._make(held)
+    if kind == "defaultdict":
+        return defaultdict(partial(own, *held[0]) if held[0] else None, held[1])
+    if kind == "deque":
+        return deque(held, *words)
+    if kind in ("bytes", "bytearray"):
+        return (bytes if kind == "bytes" else bytearray).fromhex(*words)
+    return {"Counter": Counter, "OrderedDict": OrderedDict}[kind](dict(*held))
+
+
+def class_named(kind: str, name: str) -> Any:
+    """The newest class of this process with that name; one from a notebook's cell can't be imported. It is slow.
+
+    Raises:
+        MessageError: there is none.
+    """
+    module, _, inside = name.partition(":")
+    found = [one for one in subclasses(object) if one.__qualname__ == inside and one.__module__ == module]
+    if not (found := list(filter(OF_A_CLASS[kind], found))):
+        raise MessageError(f"a {inside.rpartition('.')[2]} arrived, but this process has no such class; define the "
+                           "class beside its node, not inside a handler")
+    return found[-1]
+
+
+def subclasses(cls: type[Any]) -> Iterator[Any]:
+    """All of them, in the order of definition: a cell that ran again comes later."""
+    sub: Any
+    for sub in type.__subclasses__(cls):
+        yield sub
+        yield from subclasses(sub)

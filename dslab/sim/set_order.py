@@ -1,0 +1,130 @@
+"""Gives the sets in a student's node one order in every process, so that `list(self.untold)` repeats with the seed.
+
+If a class uses sets, its functions are compiled again. `set` then names `SortedSet`, and what may be one of Python's
+own sets is sorted where it is made or gone through. Nothing else changes, not even the numbers of the lines. Without
+its source, as under `python -c`, a function gets only the first of these.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import dis
+import linecache
+from collections import defaultdict
+from functools import lru_cache
+from types import CodeType, FunctionType
+from typing import Any
+
+from .bytecode import nested
+from .sets import SETS, SortedFrozenSet, SortedSet, in_order
+from .values import parts
+
+SORTED = {"set": "_dslab_set", "frozenset": "_dslab_frozenset"}
+IN_ORDER = "_dslab_in_order"
+GOING_THROUGH = frozenset({"list", "tuple", "iter", "enumerate", "zip", "map", "filter", "min", "max", "sorted", "sum",
+                           "deque", "Counter", "join", "extend", "fromkeys"})
+_COMPILED_EITHER_WAY = {"LOAD_METHOD": "LOAD_ATTR"}     # depending on what else is compiled at the same time
+
+vars(builtins).update({SORTED["set"]: SortedSet, SORTED["frozenset"]: SortedFrozenSet, IN_ORDER: in_order})
+
+
+def sort_sets(reached: list[Any]) -> None:
+    """Changes the functions among what a class reaches, if any of them can meet a set."""
+    functions = [one for one in reached if type(one) is FunctionType]
+    named = any(one is set or one is frozenset or one is SortedSet or _holds_a_set(one) for one in reached)
+    if named or any(_makes_a_set(one.__code__) for one in functions):
+        for function in functions:
+            function.__code__ = _compiled_again(function) or _renamed(function.__code__, function.__globals__)
+
+
+def _holds_a_set(value: Any, depth: int = 3) -> bool:
+    if type(value) in SETS or type(value) is defaultdict and value.default_factory is set:
+        return True
+    return depth > 0 and type(value) in (dict, list, tuple) and any(
+        _holds_a_set(one, depth - 1) for one in parts(value) or ())
+
+
+def _makes_a_set(code: CodeType) -> bool:
+    """By writing one down, or from the keys of a dict."""
+    return any("keys" in part.co_names or any(type(one) is frozenset for one in part.co_consts)
+               or dis.opmap["BUILD_SET"] in part.co_code[::2] for part in nested(code))
+
+
+def _compiled_again(function: FunctionType) -> CodeType | None:
+    """None if its source is not there, or is no longer that of this function."""
+    code = function.__code__
+    text = "".join(linecache.getlines(code.co_filename))
+    for before, after in _versions(text, code.co_filename).get((code.co_qualname, code.co_firstlineno), ()):
+        if before.co_freevars == code.co_freevars and _steps(before) == _steps(code):
+            return after
+    return None
+
+
+@lru_cache(maxsize=32)
+def _versions(text: str, file: str) -> dict[tuple[str, int], list[tuple[CodeType, CodeType]]]:
+    """The code of each function of a source, as it is and with sorted sets, by its name and first line."""
+    flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
+    try:
+        before = compile(text, file, "exec", flags, dont_inherit=True)
+        after = compile(ast.fix_missing_locations(_Sorting().visit(ast.parse(text))), file, "exec", flags, True)
+    except (SyntaxError, ValueError):
+        return {}
+    found: dict[tuple[str, int], list[tuple[CodeType, CodeType]]] = {}
+    for old, new in zip(nested(before), nested(after)):
+        if old.co_qualname == new.co_qualname:
+            found.setdefault((old.co_qualname, old.co_firstlineno), []).append((old, new))
+    return found
+
+
+def _steps(code: CodeType) -> list[tuple[str, Any]]:
+    return [(_COMPILED_EITHER_WAY.get(one.opname, one.opname),
+             None if one.opcode in dis.hasjrel or isinstance(one.argval, CodeType) else one.argval)
+            for part in nested(code) for one in dis.get_instructions(part)
+            if one.opname not in ("PUSH_NULL", "EXTENDED_ARG")]
+
+
+def _renamed(code: CodeType, names: dict[str, Any]) -> CodeType:
+    """A name is left alone if it also means something else, as in `store.set(...)`."""
+    other = {one.argval for one in dis.get_instructions(code) if one.opcode in dis.hasname
+             and one.opname != "LOAD_GLOBAL"} | (SORTED.keys() & names.keys())
+    return code.replace(
+        co_names=tuple(name if name in other else SORTED.get(name, name) for name in code.co_names),
+        co_consts=tuple(_renamed(one, names) if isinstance(one, CodeType) else one for one in code.co_consts))
+
+
+class _Sorting(ast.NodeTransformer):
+    def __init__(self) -> None:
+        self._taken: set[str] = set()
+
+    def visit_Module(self, node: ast.Module) -> ast.AST:
+        for one in ast.walk(node):      # a source that has its own `set` keeps it
+            is_store = isinstance(getattr(one, "ctx", None), ast.Store)
+            self._taken |= {getattr(one, "id", "") if is_store else "", getattr(one, "arg", "")}
+        self._taken |= {getattr(one, "name", "") for one in node.body}
+        return self.generic_visit(node)
+
+    def visit_Name(self, node: ast.Name) -> ast.AST:
+        if node.id in SORTED and node.id not in self._taken:
+            node.id = SORTED[node.id]
+        return node
+
+    def generic_visit(self, node: ast.AST) -> ast.AST:
+        super().generic_visit(node)
+        if isinstance(node, (ast.For, ast.comprehension)):
+            node.iter = _in_order(node.iter)
+        elif isinstance(node, ast.Starred) and isinstance(node.ctx, ast.Load):
+            node.value = _in_order(node.value)
+        elif isinstance(node, ast.Call) and getattr(node.func, "id", getattr(node.func, "attr", "")) in GOING_THROUGH:
+            node.args = [one if isinstance(one, ast.Starred) else _in_order(one) for one in node.args]
+        elif isinstance(node, (ast.Set, ast.SetComp)) or isinstance(node, ast.BinOp) and isinstance(
+                node.op, (ast.Sub, ast.BitAnd, ast.BitOr, ast.BitXor)):
+            return _in_order(node)
+        return node
+
+    def visit_MatchValue(self, node: ast.MatchValue) -> ast.AST:
+        return node     # a pattern may hold no call
+
+
+def _in_order(node: ast.expr) -> ast.expr:
+    return ast.copy_location(ast.Call(ast.Name(IN_ORDER, ast.Load()), [node], []), node)
