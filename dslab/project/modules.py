@@ -6,6 +6,7 @@ import builtins
 import linecache
 import sys
 from collections.abc import Mapping
+from importlib.util import find_spec, resolve_name
 from types import ModuleType
 from typing import Any
 
@@ -13,26 +14,51 @@ from dslab.sim import DslabError, Node
 from dslab.sim.message import Message
 
 
+def _is_installed(name: str) -> bool:
+    """As in Python, a folder without __init__.py does not hide a module of its name."""
+    found = find_spec(name)
+    return found is not None and found.origin is not None
+
+
 def load(texts: Mapping[str, str]) -> dict[str, Any]:
     """Imports the module "service"; returns its `Server`, and every message class of the team's by its name.
 
-    The modules find each other, and nothing else finds them.
+    A package's text is that of its __init__.py, if it has one. The modules find each other, and nothing
+    else finds them.
 
     Raises:
         DslabError: there is no such server, or two messages have one name.
     """
     modules: dict[str, ModuleType] = {}
+    packages = {name.rsplit(".", up)[0] for name in texts for up in range(1, name.count(".") + 1)}
 
-    def own_import(name: str, *about: Any, **named: Any) -> Any:
-        if name not in texts:
-            return builtins.__import__(name, *about, **named)
+    def module_of(name: str) -> ModuleType:
+        if name not in texts and name not in packages:
+            raise ModuleNotFoundError(f"No module named {name!r}")
+        above, _, last = name.rpartition(".")
+        parent = module_of(above) if above else None
         if name not in modules:
             module = modules[name] = sys.modules[f"team_{name}"] = ModuleType(f"team_{name}")  # dataclasses look there
             vars(module)["__builtins__"] = vars(builtins) | {"__import__": own_import}
-            file = f"<{name}.py>"
-            linecache.cache[file] = (len(texts[name]), None, texts[name].splitlines(keepends=True), file)
-            exec(compile(texts[name], file, "exec", dont_inherit=True), vars(module))
+            text, file = texts.get(name, ""), f"<{name.replace('.', '/')}{'/__init__' * (name in packages)}.py>"
+            linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
+            exec(compile(text, file, "exec", dont_inherit=True), vars(module))
+            if parent:
+                setattr(parent, last, module)
         return modules[name]
+
+    def own_import(name: str, names: Any = None, _: Any = None, fromlist: Any = (), level: int = 0) -> Any:
+        if level:
+            here = names["__name__"].removeprefix("team_")
+            name = resolve_name("." * level + name, here if here in packages else here.rpartition(".")[0])
+        top = name.partition(".")[0]
+        if top not in texts and (top not in packages or _is_installed(top)):
+            return builtins.__import__(name, names, None, fromlist)
+        module = module_of(name)
+        for one in fromlist or ():
+            if not hasattr(module, one) and (f"{name}.{one}" in texts or f"{name}.{one}" in packages):
+                setattr(module, one, module_of(f"{name}.{one}"))
+        return module if fromlist else modules[top]
 
     server = getattr(own_import("service"), "Server", None)
     if not (isinstance(server, type) and issubclass(server, Node)):

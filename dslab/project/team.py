@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,7 +16,7 @@ from dslab.sim import DslabError
 
 FORM = "claims.toml"
 PLATFORMS = ("simulator", "zookeeper", "kafka")
-LARGEST, MOST_FILES = 200_000, 30  # bytes of one file; Python files
+LARGEST, MOST_FILES, DEEPEST = 200_000, 30, 5  # bytes of one file; Python files; packages inside each other
 
 
 class ProjectError(DslabError):
@@ -67,6 +68,15 @@ def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:
     return value
 
 
+def _python_files(folder: Path, package: tuple[str, ...] = ()) -> Iterator[tuple[str, Path]]:
+    """Each by the name that imports it. Virtual environments and links to folders are left out."""
+    for path in sorted(folder.iterdir()):
+        if path.suffix == ".py" and path.stem.isidentifier() and (package or path.stem != "__init__"):
+            yield ".".join((*package, path.stem)).removesuffix(".__init__"), path
+        elif path.name.isidentifier() and path.is_dir() and not path.is_symlink() and len(package) < DEEPEST:
+            yield from () if (path / "pyvenv.cfg").exists() else _python_files(path, (*package, path.name))
+
+
 def read_team(folder: Path) -> Team:
     """The project in a folder.
 
@@ -80,7 +90,7 @@ def read_team(folder: Path) -> Team:
     show_name = _chosen(form, "show_name", [False, True])
     if form:
         raise ProjectError(f"{FORM} has the unknown field {next(iter(form))[:40]!r}; remove it")
-    files = sorted({*(file for file in folder.glob("*.py") if file.stem.isidentifier()), folder / "service.py"})
+    files = dict(islice(_python_files(folder), MOST_FILES + 1)) | {"service": folder / "service.py"}
     if len(files) > MOST_FILES:
         raise ProjectError(f"there are more than {MOST_FILES} Python files; remove those that the service does not use")
     try:
@@ -89,4 +99,4 @@ def read_team(folder: Path) -> Team:
         raise error if isinstance(error, ProjectError) else ProjectError(f"in tests.toml, {error}") from None
     design = _text(folder / "design.md") if (folder / "design.md").exists() else ""
     return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name,
-                {file.stem: _text(file) for file in files}, tests, design)
+                {name: _text(file) for name, file in files.items()}, tests, design)
