@@ -731,8 +731,8 @@ try_out(TAKING_TURNS, pause="s2")
 # | `default-server check inter 2s fall 3` | It checks that each server accepts connections. |
 # | `option httpchk GET /page` | In each check, it also asks for this page. |
 #
-# The time after `inter` is the break between two health checks. It is also the timeout of each check. The number after
-# `fall` says how many checks must fail in a row.
+# The time after `inter` is the break between two health checks. It is also the timeout of each check, unless a line
+# `timeout check` sets another. The number after `fall` says how many checks must fail in a row.
 
 # %% name="balance-requests-exercise" tags=["exercise"] points=10 service="haproxy" learned="A load balancer needs a different remedy for a crashed, a paused, a draining and a slow server."
 configuration = """
