@@ -2,7 +2,7 @@
 
     python -m tests.planted_bugs [KIND ...]
 
-For each, `--changed` must choose the slow test that is named here, and that test must fail. It prints how many slow
+For each, `--changed` must choose the test that is named here, and that test must fail. It prints how many
 tests were chosen, and of which notebooks.
 """
 
@@ -14,11 +14,11 @@ from pathlib import Path
 
 from tests.places import ROOT
 
-PARTS = "tests/notebooks/test_parts.py::test_each_part_passes_strict_nbval_in_a_kernel_of_its_own"
 PROOF = "tests/notebooks/test_proofs.py::test_the_committed_notebook_is_its_source_built_and_proved"
 BUGS = {  # kind: file, its text, the bug, the test
     "protocol": ("dslab/protocols/raft/protocol.py", "return index if self.term_at(index) == self.term else",
-                 "return index if self.term_at(index) <= self.term else", f"{PARTS}[02-consensus]"),
+                 "return index if self.term_at(index) <= self.term else",
+                 "tests/protocols/test_raft_mutants.py::test_raft_serves_its_clients_in_every_case[figure-8]"),
     "check": ("dslab/check/exercises/framing.py", "if framed(found) != expected:",
               "if framed(found) != expected and not kept:", f"{PROOF}[01-introduction]"),
     "grader": ("dslab/grading/grade.py", 'if outcome.what == "passed" and note.get("checked") and "error" not in note:',
@@ -44,13 +44,13 @@ def is_found(clone, kind):
     text = (clone / file).read_text("utf-8")
     assert text.count(right) == 1, f"{file} has changed: plant another bug"
     (clone / file).write_text(text.replace(right, wrong), "utf-8")
-    chosen = re.findall(r"(?m)^tests/\S+::.*", run_tests(clone, "--collect-only", "-m", "slow and not thorough"))
+    chosen = re.findall(r"(?m)^tests/\S+::.*", run_tests(clone, "--collect-only", "-m", "not thorough"))
     notebooks = {test.rpartition("[")[2][:-1] for test in chosen if test.startswith(PROOF)}
     found = finder in chosen and "0 passed, 1 failed" in run_tests(clone, finder)
     (clone / file).write_text(text, "utf-8")
-    print(f"{kind}: {'found' if found else 'NOT FOUND'}; {len(chosen)} slow tests chosen, and the proofs of "
+    print(f"{kind}: {'found' if found else 'NOT FOUND'}; {len(chosen)} tests chosen, and the proofs of "
           f"{len(notebooks) if len(notebooks) > 3 else sorted(notebooks)} notebooks", flush=True)
-    return found and (kind != "notebook" or notebooks == {"clocks"})
+    return found and (kind != "notebook" or notebooks == {"00-start-here", "clocks"})  # the first is in every run
 
 
 if __name__ == "__main__":
