@@ -7,6 +7,7 @@ back, in a message or from a disk, is of the student's own class again.
 from __future__ import annotations
 
 import enum
+import sys
 from collections import defaultdict, deque, namedtuple
 from dataclasses import make_dataclass
 from typing import Any
@@ -14,6 +15,7 @@ from typing import Any
 from dslab.grading import wire
 from dslab.grading.remote import MAX_FIELDS, _identifier
 from dslab.sim.packing import OF_A_CLASS, Packed, packed, unpacked
+from dslab.sim.values import attributes, is_record
 
 MOST = 500  # making a class costs the grader time; each member of an enum has one
 
@@ -33,6 +35,10 @@ class Twins:
         """
         if kind not in OF_A_CLASS:
             return unpacked(kind, words, held, self._no_class)
+        module, _, name = words[0].partition(":")
+        loaded = vars(sys.modules[module]).get(name) if module != "__main__" and sys.modules.get(module) else None
+        if kind == "enum" and isinstance(loaded, enum.EnumType) and words[1] in loaded.__members__:
+            return loaded[words[1]]  # a library's, which checks may name too
         key = kind, *words
         if key not in self._classes:
             if len(self._classes) >= MOST or len(words) > MAX_FIELDS or not all(type(one) is str for one in words):
@@ -45,7 +51,7 @@ class Twins:
     def packed(self, value: Any) -> Packed | None:
         """A value for the way back, unless it is one of the grader's own that crosses in another way."""
         words = self._words.get(type(value))
-        if words is None and type(value) not in (defaultdict, deque):
+        if words is None and type(value) not in (defaultdict, deque) and not _is_a_librarys(value):
             return None
         found = packed(value)
         return found and (found[0], words or found[1], found[2])
@@ -61,14 +67,32 @@ class Twins:
         raise wire.WireError("there is no such kind of value")
 
 
+def _is_a_librarys(value: Any) -> bool:
+    return isinstance(value, enum.Enum) and type(value).__module__ != "__main__"
+
+
 def _class(kind: str, words: list[str], held: list[Any]) -> Any:
     name = _identifier(words[0].rpartition(":")[2].rpartition(".")[2])
     if kind == "enum":
         make: Any = {"int": enum.IntEnum, "str": enum.StrEnum, "": enum.Enum}[words[2]]
         made = make(name, {"member": held[0] if words[2] else 0})
+        if not words[2]:
+            made.__eq__ = _same_member
         made["member"]._name_, made["member"]._value_ = words[1], held[0]
         return made
     fields = [*map(_identifier, words[1:])]
     if any(field.startswith("__") for field in fields):
         raise wire.WireError("it has a name that is none")
-    return namedtuple(name, fields) if kind == "named" else make_dataclass(name, fields, order=True, unsafe_hash=True)
+    if kind == "named":
+        return namedtuple(name, fields)
+    return make_dataclass(name, fields, order=True, unsafe_hash=True, namespace={"__eq__": _same_record})
+
+
+def _same_member(twin: Any, other: Any) -> bool:
+    return isinstance(other, enum.Enum) and (type(twin).__name__, twin.name) == (type(other).__name__, other.name)
+
+
+def _same_record(twin: Any, other: Any) -> bool:
+    """Also with an object of the original, if a check has that class too."""
+    alike = is_record(type(other)) and type(other).__name__ == type(twin).__name__
+    return alike and attributes(twin) == attributes(other)

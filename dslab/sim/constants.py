@@ -12,6 +12,7 @@ from .errors import DeterminismError
 from .values import Copies, attributes, copy_of, is_fixed, is_record, parts, same
 
 Named = tuple[str, str, Callable[[], Any]]      # as Constants takes it, but with a function that gives the value
+_OURS = ("durable", "_defaults")                # of a node and of a message class: dslab reads them, no handler does
 
 
 def is_changeable(value: Any) -> bool:
@@ -32,7 +33,7 @@ def named_in(reached: Iterable[Any]) -> Iterator[Named]:
                     yield f"the global {name!r}", name.lower(), partial(names.get, name)
         elif issubclass(type(thing), (type, ModuleType)) and is_own(getattr(thing, "__module__", thing.__name__)):
             for name, value in vars(thing).items():
-                if name != "durable" and not (name[0] == name[-1] == "_") and is_changeable(value):
+                if name not in _OURS and not (name[0] == name[-1] == "_") and is_changeable(value):
                     yield f"{thing.__name__}.{name}", name.lower(), partial(getattr, thing, name)
 
 

@@ -7,6 +7,7 @@ frozen. A message that holds one is copied, when it is sent and for each receive
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import inspect
 import math
@@ -18,7 +19,19 @@ from typing import Any, TypeVar, dataclass_transform
 
 from .errors import MessageError
 from .sets import SETS, SortedFrozenSet
-from .values import ALLOWED, ATOMS, IMMUTABLE_AS_IS, HelperError, Sealed, attributes, is_named, is_record, own
+from .values import (
+    ALLOWED,
+    ATOMS,
+    DICTS,
+    IMMUTABLE_AS_IS,
+    HelperError,
+    Sealed,
+    attributes,
+    is_named,
+    is_record,
+    own,
+    refuse,
+)
 from .values import without_numpy as without_numpy
 
 try:
@@ -33,6 +46,8 @@ except ImportError:
 _OF_A_DATACLASS = ("__init__", "__eq__", "__hash__", "__repr__", "__setattr__", "__delattr__", "__getstate__",
                    "__setstate__", "__replace__", "__dataclass_fields__", "__dataclass_params__")
 _OF_A_CLASS = ("__dict__", "__weakref__", "__annotations__", "__annotate_func__", "__slots__")
+STAY_FROZEN = 0     # in the memo of `copy.deepcopy`, where no object has this id: the copy is not one to work with
+NEVER_COPIED: set[type] = set()     # classes of messages that have been sent, and are not `_changeable`
 
 T = TypeVar("T")
 
@@ -56,8 +71,11 @@ class FrozenList(list, Sealed):
     def __reduce__(self) -> Any:
         return _frozen_list, (list(self),)
 
-    def __deepcopy__(self, memo: Any) -> FrozenList:
-        return self
+    def __copy__(self) -> list[Any]:
+        return list(self)
+
+    def __deepcopy__(self, memo: Any) -> list[Any]:
+        return self if STAY_FROZEN in memo else copy.deepcopy(list(self), memo)
 
 
 NO_ITEMS = FrozenList()
@@ -76,8 +94,11 @@ class FrozenDict(dict, Sealed):
     def __reduce__(self) -> Any:
         return _frozen_dict, (dict(self),)
 
-    def __deepcopy__(self, memo: Any) -> FrozenDict:
-        return self
+    def __copy__(self) -> dict[Any, Any]:
+        return dict(self)
+
+    def __deepcopy__(self, memo: Any) -> dict[Any, Any]:
+        return self if STAY_FROZEN in memo else copy.deepcopy(dict(self), memo)
 
 
 def _frozen_list(items: Iterable[Any]) -> FrozenList:
@@ -135,7 +156,7 @@ def freeze(value: Any, owner: str, field: str) -> Any:
     except _CannotBeFrozen:
         pass
     try:
-        return own(value)
+        return own(refuse(value) if isinstance(value, dict) and type(value) not in DICTS else value)
     except HelperError as error:
         raise MessageError(f"{owner}.{field} holds a {error.kind}, which cannot be sent; a message may hold {ALLOWED}"
                            ) from None
@@ -162,9 +183,10 @@ def _field(value: Any, cls: type[Message], field: str) -> Any:
     try:
         return _frozen(value)
     except _CannotBeFrozen:
-        copy = freeze(value, cls.__name__, field)
+        made = freeze(value, cls.__name__, field)
         cls._changeable = True
-        return copy
+        NEVER_COPIED.discard(cls)
+        return made
 
 
 def _list_field(value: Any, cls: type[Message], field: str) -> Any:
@@ -192,6 +214,8 @@ def message(cls: type[T]) -> type[T]:
         MessageError: a field's name is not usable or a field without default follows one with a default.
     """
     body, declared, given = _read(cls)
+    if "__post_init__" in body:
+        raise MessageError(f"{cls.__name__} is a message, so its __post_init__ would never run; remove it")
     fields = tuple(declared)
     defaults: dict[str, Any] = {}
     for field in fields:

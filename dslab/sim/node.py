@@ -14,7 +14,7 @@ from random import Random
 from typing import Any, ClassVar
 
 from .errors import BudgetError, NodeError
-from .message import Message
+from .message import NEVER_COPIED, Message
 from .runtime import Runtime
 from .values import own
 
@@ -95,11 +95,11 @@ class Node:
         Raises:
             NodeError: the target does not exist, there is no link to it, or `m` is not a message.
         """
-        if not isinstance(m, Message):
-            raise NodeError(f"send needs an instance of a @message class, not {short(m)}")
+        if m.__class__ not in NEVER_COPIED:
+            m = _to_send(m)
         host = self._host
         outbox = host.outbox
-        outbox.append((host.links.get(to) or host.link(to), own(m) if m._changeable else m))
+        outbox.append((host.links.get(to) or host.link(to), m))  # type: ignore[arg-type]
         if len(outbox) > SENDS_PER_HANDLER:
             raise BudgetError(f"it sent more than {SENDS_PER_HANDLER:,} messages in one call; "
                               f"look for a loop that never ends")
@@ -153,6 +153,14 @@ class Node:
             return method
         raise NodeError(f"{receiver} received a {message_class.__name__} from {sender} but class {cls.__name__} has no "
                         f"handler for it: write `def {method}(self, sender, m):`")
+
+
+def _to_send(m: object) -> Message:
+    if not isinstance(m, Message):
+        raise NodeError(f"send needs an instance of a @message class, not {short(m)}")
+    if not m._changeable:
+        NEVER_COPIED.add(m.__class__)
+    return own(m)
 
 
 def initialise(node: Node, options: dict[str, Any]) -> None:

@@ -16,7 +16,7 @@ from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
 
-from .bytecode import nested
+from .bytecode import is_own, nested, used_from_outside
 from .sets import SETS, SortedFrozenSet, SortedSet, in_order
 from .values import parts
 
@@ -34,8 +34,25 @@ def sort_sets(reached: list[Any]) -> None:
     functions = [one for one in reached if type(one) is FunctionType]
     named = any(one is set or one is frozenset or one is SortedSet or _holds_a_set(one) for one in reached)
     if named or any(_makes_a_set(one.__code__) for one in functions):
+        for thing in reached:
+            _sort_held(thing)
         for function in functions:
             function.__code__ = _compiled_again(function) or _renamed(function.__code__, function.__globals__)
+
+
+def _sort_held(thing: Any) -> None:
+    """The sets that a function names or a class holds, and those that a dataclass will make."""
+    if type(thing) is FunctionType:
+        for _, name, value in used_from_outside(thing):
+            if type(value) in (set, frozenset) and thing.__globals__.get(name) is value:
+                thing.__globals__[name] = in_order(value)
+    elif issubclass(type(thing), type) and is_own(thing.__module__):
+        for name, value in list(vars(thing).items()):
+            if type(value) in (set, frozenset) and not name.startswith("__"):
+                setattr(thing, name, in_order(value))
+        made = vars(thing).get("__init__") if "__dataclass_fields__" in vars(thing) else None
+        for cell in getattr(made, "__closure__", None) or ():
+            cell.cell_contents = SortedSet if cell.cell_contents is set else cell.cell_contents
 
 
 def _holds_a_set(value: Any, depth: int = 3) -> bool:
@@ -97,12 +114,14 @@ class _Sorting(ast.NodeTransformer):
     def __init__(self) -> None:
         self._taken: set[str] = set()
 
-    def visit_Module(self, node: ast.Module) -> ast.AST:
-        for one in ast.walk(node):      # a source that has its own `set` keeps it
-            is_store = isinstance(getattr(one, "ctx", None), ast.Store)
-            self._taken |= {getattr(one, "id", "") if is_store else "", getattr(one, "arg", "")}
-        self._taken |= {getattr(one, "name", "") for one in node.body}
-        return self.generic_visit(node)
+    def _scope(self, node: ast.AST) -> ast.AST:
+        """A module or function that has its own `set` keeps it."""
+        outer, self._taken = self._taken, self._taken | _bound_in(node)
+        self.generic_visit(node)
+        self._taken = outer
+        return node
+
+    visit_Module = visit_FunctionDef = visit_Lambda = _scope
 
     def visit_Name(self, node: ast.Name) -> ast.AST:
         if node.id in SORTED and node.id not in self._taken:
@@ -124,6 +143,18 @@ class _Sorting(ast.NodeTransformer):
 
     def visit_MatchValue(self, node: ast.MatchValue) -> ast.AST:
         return node     # a pattern may hold no call
+
+
+def _bound_in(scope: ast.AST) -> set[str]:
+    found = set()
+    for one in ast.iter_child_nodes(scope):
+        if isinstance(one, (ast.FunctionDef, ast.ClassDef)):
+            found.add(one.name)
+        elif isinstance(one, ast.arg) or isinstance(one, ast.Name) and isinstance(one.ctx, ast.Store):
+            found.add(one.arg if isinstance(one, ast.arg) else one.id)
+        elif not isinstance(one, ast.Lambda):
+            found |= _bound_in(one)
+    return found
 
 
 def _in_order(node: ast.expr) -> ast.expr:

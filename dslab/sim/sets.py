@@ -38,7 +38,7 @@ class _InPlaceOfBuiltin(type):
     """Where a node's code says `set`, it gets our class. So `isinstance` must know Python's own sets too."""
 
     def __instancecheck__(cls, instance: Any) -> bool:
-        return isinstance(instance, cls.__base__)  # type: ignore[arg-type]
+        return issubclass(type(instance), cls.__mro__[1] if cls in SETS else cls)
 
 
 class SortedSet(set[Any], metaclass=_InPlaceOfBuiltin):

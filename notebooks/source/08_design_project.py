@@ -127,13 +127,13 @@ dslab.watch_project()
 # | subject | how it works |
 # |---|---|
 # | start | `on_start(self)` runs at the start and after each crash. `self.id` is the server's name, and `self.peers` names the other two. |
-# | messages | Write a class with `@message` from `dslab`, and fields such as `seat: str`. Fields can hold numbers, text, lists, tuples, dicts, sets, enums and dataclasses. Copy a received list or dict before you change it. |
+# | messages | Write a class with `@message` from `dslab`, and fields such as `seat: str`. Fields can hold numbers, text, lists, tuples, dicts, sets, enums and dataclasses. To change a received list or dict, first copy it with `copy.deepcopy`. |
 # | sending | Call `self.send(to, m)`, or `self.broadcast(m)` for both peers. |
 # | receiving | A message `SeatSold` calls `on_seat_sold(self, sender, m)`. |
 # | timers | `self.set_timer("retry", after=100)` calls `on_retry_timeout(self)` once. `self.cancel_timer("retry")` stops it. A crash ends all timers. |
 # | disk | With `durable = {"log": []}`, `self.log` survives a crash. Don't reset it in `on_start`. It is written after a handler changes it. Messages leave only when that write is done. |
 # | pictures | `shows = ("log",)` chooses the attributes that a lab draws. |
-# | forbidden | Handlers can't use files, sockets, threads, `time`, `random`, `hash` or `id`. Use `self.now` and `self.random`. A handler may read a global or class-level list, dict or set, but it must not change one. |
+# | forbidden | Handlers can't use files, sockets, threads, `time`, `random`, `hash` or `id`. Use `self.now` and `self.random`. A handler may read global and class-level values, but it must not change them. |
 # | helper files | `import helper` finds `helper.py` beside `service.py`, and folders work as packages. You may have 30 Python files of 200 kB each. |
 #
 # A run may take 30 seconds of computing and 50,000 events.

@@ -131,6 +131,50 @@ def test_sender_and_receivers_each_have_their_own_copy(verdict):
         """, untouched)[0] == "held"
 
 
+def test_a_deep_copy_of_what_has_arrived_can_be_changed(verdict):
+    assert verdict("""
+        import copy
+        class Server(Node):
+            def on_start(self):
+                self.got = [{"n": 2}]
+                self.broadcast(Note([{"n": 1}]))
+            def on_note(self, sender, m):
+                self.got = copy.deepcopy(m.inside)
+                self.got[0]["n"] += 1
+        """, lambda world: world.changed.got == [{"n": 2}])[0] == "held"
+
+
+def test_a_property_may_name_the_classes_of_a_nodes_values(verdict, here):
+    text = "from http import HTTPMethod\nRole = enum.Enum('Role', 'A B')\n@dataclass\nclass Entry:\n    term: int\n"
+    names = here(HEAD + text)
+    text += "class Server(Node):\n    def on_start(self):\n        self.x = Role.A, Entry(1), HTTPMethod.GET"
+
+    def knows_them(world):
+        role, entry, method = world.changed.x
+        return (role.name, entry.term) == ("A", 1) and method is names["HTTPMethod"].GET
+
+    assert verdict(text, knows_them)[0] == "held"
+
+
+@pytest.mark.slow
+def test_in_the_grader_values_equal_those_of_the_original_classes(here, graded):
+    text = HEAD + "Role = enum.Enum('Role', 'A B')\n@dataclass(frozen=True)\nclass Entry:\n    term: int\n"
+    names = here(text)
+    server = graded(text + "class Server(Node):\n    def on_start(self):\n        self.x = Role.A, Entry(1)")
+    held = next(simulate(System(server, nodes=1), seed=1).states()).servers[0].x
+    assert held in {(names["Role"].A, names["Entry"](1))}
+    assert held not in [(names["Role"].B, names["Entry"](1)), (names["Role"].A, names["Entry"](2))]
+
+
+@pytest.mark.parametrize("line", ["del self.log", "self.log[0] = Touchy()"])
+def test_no_old_value_stands_in_for_one_that_is_gone(here, line):
+    text = (f"{HEAD}class Touchy:\n    def __eq__(self, other):\n        return other.term\n"
+            "class Server(Node):\n    def on_start(self):\n        self.log = [None]\n"
+            f"        self.set_timer('go', after=1)\n    def on_go_timeout(self):\n        {line}")
+    trace = simulate(System(here(text)["Server"], nodes=1), seed=1, until=10)
+    assert check_trace(trace, [lambda world: world.changed.log == [None]])[0].status == "not evaluable"
+
+
 def test_a_property_reads_a_default_and_changes_no_trace(here):
     server = here(HEAD + "class Server(Node):\n    def on_start(self):\n        self.seen = defaultdict(int)")["Server"]
     trace = simulate(System(server, nodes=2), seed=1, until=10)
@@ -211,6 +255,8 @@ Colour = enum.Enum("Colour", "A B C D E F")
 @dataclass
 class Tally:
     voters: set = field(default_factory=set)
+def shadow(set):
+    return set
 def others(name):
     return [*EVERYBODY - {name}]
 class Server(Node):
@@ -224,7 +270,7 @@ class Server(Node):
             [one for one in {"a", "b", "c", "d"}], list(dict.fromkeys(self.peers).keys() - ["n1"]), list(self.known),
             ",".join(tally.voters), f"{self.by_term[1]}", next(iter(EVERYBODY)), list({*Colour, None, (1, "x"), 2}),
             self.random.choice(tuple(frozenset(self.peers) | {"x"})), max(set(self.peers), key=len),
-            isinstance(EVERYBODY, set)]
+            Tally().voters.union(self.peers).pop(), EVERYBODY.copy().pop(), shadow(1), isinstance(EVERYBODY, set)]
         self.broadcast(Note(set(self.peers)))
     def on_note(self, sender, m):
         self.first = m.inside.pop()

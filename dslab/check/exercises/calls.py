@@ -12,6 +12,7 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from dslab.sim import DslabError
+from dslab.sim.message import STAY_FROZEN
 from dslab.sim.watchdog import HandlerTimeout, watched
 
 from .answers import not_answered, stub_used
@@ -134,7 +135,7 @@ def call_answer(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
 def _copied(argument: Any) -> Any:
     """A copy, so that a function that changes its argument does not spoil the student's next attempt."""
     try:
-        return argument if callable(argument) else copy.deepcopy(argument)
+        return argument if callable(argument) else copy.deepcopy(argument, {STAY_FROZEN: True})
     except TypeError:  # a socket or a lock
         return argument
 

@@ -7,11 +7,14 @@ from collections import defaultdict, deque
 from collections.abc import Hashable, Mapping
 from enum import Enum
 from functools import partial
+from numbers import Number
+from re import Pattern
 from types import BuiltinFunctionType, CellType, FunctionType, MethodType
 from typing import Any
 
 from dslab.sim import FrozenList, Message, MessageError, Node
 from dslab.sim.guard import LOGGING
+from dslab.sim.message import STAY_FROZEN
 from dslab.sim.sets import SETS
 from dslab.sim.values import ATOMS, attributes, is_fixed, is_named, is_record, parts, rebuilt
 
@@ -47,8 +50,10 @@ def freeze(value: Any, ordered: bool = False) -> Hashable:
         return kind, tuple([(freeze(key, True), freeze(item, True)) for key, item in value.items()])
     if isinstance(value, Message) or kind is FrozenList or kind is deque or kind is bytearray or is_named(kind):
         return kind, tuple([freeze(item, True) for item in value])
-    if isinstance(value, (Enum, bytes, *LOGGING)):
+    if isinstance(value, (Enum, bytes, range, Pattern, Number)):
         return kind, value
+    if isinstance(value, LOGGING):
+        return kind
     if is_record(kind):
         return kind, freeze(attributes(value), True)
     if isinstance(value, Node) or kind is MethodType and isinstance(value.__self__, Node):     # its holder
@@ -93,6 +98,7 @@ def copied(value: Any, order: int = AS_IT_IS, memo: dict[int, Any] | None = None
         held = memo[id(value)] = {}
         held.update((key, copied(value[key], order, memo)) for key in keys)
         return held
+    memo[STAY_FROZEN] = True
     made = copy.deepcopy(value, memo)
     if kind is defaultdict and getattr(make := value.default_factory, "__closure__", None):    # it may read its node
         cells = tuple(CellType(copied(cell.cell_contents, AS_IT_IS, memo)) for cell in make.__closure__)

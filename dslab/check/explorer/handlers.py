@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any
 
 from dslab.sim import DslabError, NodeError, System
+from dslab.sim.message import STAY_FROZEN
 from dslab.sim.treason import forged
 from dslab.sim.values import own
 
@@ -152,7 +153,7 @@ class Handlers:
     def _copy(self, i: int, state: int) -> Any:
         """All nodes of a state, copied and frozen, as a search would that does neither once for all; node i of them."""
         now = [self.locals[j][(state >> j * WIDTH) & FIELD] for j in range(len(self.names))]
-        nodes = copy.deepcopy([local.node for local in now])
+        nodes = copy.deepcopy([local.node for local in now], {STAY_FROZEN: True})
         for local in now:
             freeze(local.attributes, self.locals.ordered)
         return nodes[i]

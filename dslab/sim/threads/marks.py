@@ -13,6 +13,7 @@ from typing import Any
 
 from ..errors import NodeError
 from ..guard import FORBIDDEN_BUILTINS, REMEDIES, module_of, used_from_outside
+from ..message import STAY_FROZEN
 from .replay import NO_CHANCE, USE_WITH, Replay
 from .values import SIMPLE
 
@@ -74,7 +75,7 @@ class Marked:
             lines: bool) -> tuple[str, dict[str, Any]]:
         """The state in which the function stops after these answers, and what a trace shows of it."""
         self.replay = Replay(answers, cells, lines)
-        return self.replay.run(self._main, copy.deepcopy(arguments), self._source)
+        return self.replay.run(self._main, copy.deepcopy(arguments, {STAY_FROZEN: True}), self._source)
 
     def _marked(self, function: Any) -> Callable[..., Any]:
         tree, lines = definition(function)
