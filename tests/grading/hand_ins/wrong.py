@@ -194,7 +194,7 @@ class Keeper(Node):
     durable = {"kept": []}
     shows = ("kept",)
     def on_client_request(self, sender, m):
-        self.broadcast(Keep({m.command}))
+        self.broadcast(Keep(lambda: m.command))
     def on_keep(self, sender, m):
         pass
 """
@@ -367,7 +367,7 @@ HAND_INS = [
     keeper("keeper-no-handler", NO_HANDLER, "on_keep"),
     keeper("keeper-no-timer-handler", NO_TIMER_HANDLER, "on_wake_timeout"),
     keeper("keeper-odd-state", ODD_STATE, ""),
-    keeper("keeper-odd-message", ODD_MESSAGE, "set"),
+    keeper("keeper-odd-message", ODD_MESSAGE, "function"),
     keeper("keeper-changes-a-message", CHANGES_A_MESSAGE, ""),
     keeper("keeper-shared-state", SHARED_STATE, ""),
     HandIn("quorum-text", {"quorum": WRONG_QUORUM}, QUORUM, assignment="protocol", says="whole number"),
