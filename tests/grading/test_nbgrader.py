@@ -33,6 +33,8 @@ NAMES = {
     "functions": ("as-the-reference", "own-error", "syntax", "half", "lambda", "slots", "value", "off-by-one"),
 }
 USUAL = 4  # of these, without --thorough
+# Jupyter picks a kernel's ports before the kernel binds them, so a test that runs beside this one can take one first.
+NO_PORTS = ("--KernelManager.transport=ipc", f"--KernelManager.ip=@dslab-nbgrader-{os.getpid()}")
 
 pytestmark = [pytest.mark.needs("nbgrader"), pytest.mark.timeout(900)]
 
@@ -59,7 +61,7 @@ class Peer:
 
     def call(self, *arguments: str) -> None:
         done = subprocess.run(
-            [str(self.program), *arguments],
+            [str(self.program), *arguments, *(NO_PORTS if sys.platform == "linux" else ())],
             cwd=self.folder,
             env=self.environment,
             capture_output=True,
