@@ -191,10 +191,13 @@ def _field(value: Any, cls: type[Message], field: str) -> Any:
 
 def _list_field(value: Any, cls: type[Message], field: str) -> Any:
     """The course's protocols write pairs such as ballots as lists, and compare them. They take a tuple for one."""
-    def listed(part: Any) -> Any:
-        return [*map(listed, part)] if type(part) is tuple else part
+    if value.__class__ is not list:
+        return _field(_listed(value), cls, field)
+    return _field(value, cls, field) if value else NO_ITEMS
 
-    return _field(value if value.__class__ is list else listed(value), cls, field)
+
+def _listed(part: Any) -> Any:
+    return [*map(_listed, part)] if type(part) is tuple else part
 
 
 @dataclass_transform(frozen_default=True)
@@ -271,7 +274,7 @@ def _constructor(cls: type, fields: tuple[str, ...], defaults: dict[str, Any], l
     lines += [f"    if {f}.__class__ not in _as_is: {f} = {'_list' * (f in lists)}_field({f}, _cls, {f!r})"
               for f in fields]
     lines += [f"    return _new(_cls, ({''.join(f + ', ' for f in fields)}))"]
-    scope = {"_as_is": ATOMS, "_field": _field, "_list_field": _list_field, "_new": tuple.__new__}
+    scope = {"__name__": __name__, "_as_is": ATOMS, "_field": _field, "_list_field": _list_field, "_new": tuple.__new__}
     scope.update({f"_default_{f}": value for f, value in defaults.items()})
     exec("\n".join(lines), scope)
     return scope[cls.__name__]

@@ -1,6 +1,6 @@
 """Gives the sets in a student's node one order in every process, so that `list(self.untold)` repeats with the seed.
 
-If a class uses sets, its functions are compiled again. `set` then names `SortedSet`, and what may be one of Python's
+The user's own functions in a class are compiled again. `set` then names `SortedSet`, and what may be one of Python's
 own sets is sorted where it is made or gone through. Nothing else changes, not even the numbers of the lines. Without
 its source, as under `python -c`, a function gets only the first of these.
 """
@@ -11,14 +11,12 @@ import ast
 import builtins
 import dis
 import linecache
-from collections import defaultdict
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
 
 from .bytecode import is_own, nested, used_from_outside
-from .sets import SETS, SortedFrozenSet, SortedSet, in_order
-from .values import parts
+from .sets import SortedFrozenSet, SortedSet, in_order
 
 SORTED = {"set": "_dslab_set", "frozenset": "_dslab_frozenset"}
 IN_ORDER = "_dslab_in_order"
@@ -30,14 +28,11 @@ vars(builtins).update({SORTED["set"]: SortedSet, SORTED["frozenset"]: SortedFroz
 
 
 def sort_sets(reached: list[Any]) -> None:
-    """Changes the functions among what a class reaches, if any of them can meet a set."""
-    functions = [one for one in reached if type(one) is FunctionType]
-    named = any(one is set or one is frozenset or one is SortedSet or _holds_a_set(one) for one in reached)
-    if named or any(_makes_a_set(one.__code__) for one in functions):
-        for thing in reached:
-            _sort_held(thing)
-        for function in functions:
-            function.__code__ = _compiled_again(function) or _renamed(function.__code__, function.__globals__)
+    """Changes the functions among what a class reaches. Any of them can meet a set, if only in an option."""
+    for thing in reached:
+        _sort_held(thing)
+    for function in (one for one in reached if type(one) is FunctionType):
+        function.__code__ = _compiled_again(function) or _renamed(function.__code__, function.__globals__)
 
 
 def _sort_held(thing: Any) -> None:
@@ -53,19 +48,6 @@ def _sort_held(thing: Any) -> None:
         made = vars(thing).get("__init__") if "__dataclass_fields__" in vars(thing) else None
         for cell in getattr(made, "__closure__", None) or ():
             cell.cell_contents = SortedSet if cell.cell_contents is set else cell.cell_contents
-
-
-def _holds_a_set(value: Any, depth: int = 3) -> bool:
-    if type(value) in SETS or type(value) is defaultdict and value.default_factory is set:
-        return True
-    return depth > 0 and type(value) in (dict, list, tuple) and any(
-        _holds_a_set(one, depth - 1) for one in parts(value) or ())
-
-
-def _makes_a_set(code: CodeType) -> bool:
-    """By writing one down, or from the keys of a dict."""
-    return any("keys" in part.co_names or any(type(one) is frozenset for one in part.co_consts)
-               or dis.opmap["BUILD_SET"] in part.co_code[::2] for part in nested(code))
 
 
 def _compiled_again(function: FunctionType) -> CodeType | None:

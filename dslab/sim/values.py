@@ -180,6 +180,8 @@ def same(new: Any, old: Any) -> bool:
 def not_as_json(value: Any) -> str | None:
     """The type of a part that JSON would turn into something that compares otherwise, or None."""
     kind = type(value)
+    if kind in IMMUTABLE_AS_IS:
+        return None
     if kind is float:
         return None if isfinite(value) else "float that is not finite"
     if kind in (bytes, bytearray) or is_record(kind) or isinstance(value, Enum):
