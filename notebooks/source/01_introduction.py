@@ -552,7 +552,8 @@ show_note(f"Shared memory: {shared}\nMessages: {sent}")
 # - `threading.Lock()` makes a lock for a `with` block. The counter has no lock of its own.
 #
 # You may also use Python's `socketserver`, `selectors` or `asyncio`. `server_socket` already listens, so don't bind
-# another. With `socketserver`, pass `bind_and_activate=False` and set `server.socket = server_socket`.
+# another socket. With `socketserver`, make a `ThreadingTCPServer` with `bind_and_activate=False`, and set
+# `server.socket = server_socket`. With `asyncio`, pass `sock=server_socket` to `asyncio.start_server`.
 
 # %% name="serve-clients-exercise" tags=["exercise"] points=10 service="sockets" learned="Your server counts correctly for many clients at once."
 def serve(server_socket):

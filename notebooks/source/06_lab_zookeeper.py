@@ -379,8 +379,8 @@ herd.count_wake_ups(clients=100)
 #
 # - The node `/line` exists already. First, a client creates `/line/n-` as a sequential node.
 # - The client with the lowest number has the lock.
-# - A waiting client watches only the node right before its own. It does not ask again and again. It may also check
-#   without a notification, but only after waiting five seconds.
+# - A waiting client watches only the node right before its own. It does not ask again and again. If its watch has
+#   not fired for five seconds, it may look at the line again.
 # - That node may vanish just before the watch is set. Then the client goes on at once.
 # - The owner may crash, and so may a waiting client. A crashed client must not block the line.
 # - Delete your node at the end, also if the job raises an exception.
@@ -702,8 +702,8 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # Any request or reply may be lost, and your function must raise no exception. The job itself never fails here.
 #
-# You may use kazoo's `Lock` in this exercise, which handles a lost reply to `create`. To learn how, first write step 1
-# yourself.
+# You may use kazoo's `Lock` for steps 1, 2 and 5. It copes with a lost reply to `create`, but you learn more if you
+# first write step 1 yourself. With `lock = zk.Lock("/line")`, the owner's node is `"/line/" + lock.node`.
 #
 # | name | meaning |
 # |---|---|
