@@ -15,7 +15,7 @@ from dslab.sim.simulation import Simulation
 from dslab.sim.wording import count, listed
 
 from ..grading_mode import is_grading, is_hidden_check
-from ..invariants import Verdict, first_violation
+from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, check_trace, first_violation
 from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule
 from ..rest import Rest
@@ -76,7 +76,8 @@ def verify(
         One line that says what was tried; or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer breaks a property, or raises; or is not there, while grading.
+        CheckFailed: the answer breaks a property, keeps one from being judged, or raises; or is not there, while
+            grading.
 
     What the answer prints is shown of one run only, and of that the beginning: of the run that fails, or of the last.
     """
@@ -156,9 +157,19 @@ def _try(name: str, case: Case, systems: Pair, printed: Printed) -> None:
         failed = _exception(name, case, system, error, printed)
         failed.answer_line = getattr(error.__cause__, "answer_line", None)
         raise failed from None
+    if broken is not None and broken.verdict.status == NOT_EVALUABLE:
+        raise CheckFailed(_unjudged_text(name, broken.verdict), system=system, case=case, start=start_of(broken))
     if broken is None or (broken.verdict.kind != "always" and find(systems.right, case) is not None):
         return  # what the right system does not manage either is nobody's fault
     raise _failure(name, case, systems, broken, printed)
+
+
+def _unjudged_text(name: str, verdict: Verdict) -> str:
+    assert verdict.violation is not None
+    why = verdict.violation.text.removeprefix(f"{verdict.name} cannot be judged, because ")
+    return folded(f'{name}: the property "{verdict.title}" cannot be judged, so your answer has not passed.',
+                  f"  It says: {verdict.sentence}", f"  Reason: {why}.", "",
+                  "Question: Where does your answer keep what this property reads?")
 
 
 def _exception(name: str, case: Case, system: System, error: DslabError, printed: Printed) -> CheckFailed:
@@ -271,18 +282,19 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
     """As `find` for the answer's system; but a run in which nothing is wrong ends when the system is at rest.
 
     A node class of the right system allows that with `at_rest_after`, in ms; the answer has no say in it. A run that
-    prints or fails has its full length, because somebody reads about it.
+    prints or fails has its full length, because somebody reads about it. A property that cannot be judged counts, too.
     """
     system, right = systems
     calm_ms = max(getattr(cls, "at_rest_after", 0) for cls in right.classes.values())
-    if not calm_ms:
-        return find(system, case)
-    rest = Rest(calm_ms)
+    rest = Rest(calm_ms) if calm_ms else None
     try:
+        if rest is None:
+            trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=LONG)
+            return _wrong_with(trace, system, case)
         run = Simulation(system, case.seed, case.schedule, budget=LONG).run(case.until, rest)
         if rest.reached:
             run.run(run.now_us / 1000)  # as at every end, it looks for objects that nodes share
-            if not printed.characters and first_violation(run.trace(), system.always) is None:
+            if not printed.characters and _not_held(run.trace(), system) is None:
                 run.discard()
                 return None
             run.run(case.until)
@@ -290,8 +302,18 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
         return _broken_before(error, system)
     trace = run.trace()
     run.discard()
-    verdict = _verdict(trace, system, case)
+    return _wrong_with(trace, system, case)
+
+
+def _wrong_with(trace: Trace, system: System, case: Case) -> Broken | None:
+    verdict = _not_held(trace, system) or (unanswered(trace) if case.progress else None)
     return Broken(trace, verdict) if verdict else None
+
+
+def _not_held(trace: Trace, system: System) -> Verdict | None:
+    """The property that is violated first; without one, the first that cannot be judged."""
+    found = [one for one in check_trace(trace, system.always, to_first=True) if one.status in (VIOLATED, NOT_EVALUABLE)]
+    return min(found, key=lambda one: (one.status != VIOLATED, one.event or 0), default=None)
 
 
 def _verdict(trace: Trace, system: System, case: Case) -> Verdict | None:
