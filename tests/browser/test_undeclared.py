@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 import runpy
 from pathlib import Path
@@ -9,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from dslab import Lab, System
+from dslab import Lab, Node, System
 
 OWN = runpy.run_path(str(Path(__file__).parents[1] / "view" / "undeclared.py"))
 KINDS = list(OWN["KINDS"])
@@ -64,3 +65,22 @@ def test_text_stays_text_and_long_values_stay_on_the_stage(page: Page, tmp_path:
     expect(values.first).to_have_text(re.compile("line: W+…"))
     stage, labels = page.locator(".ds-stage-svg").bounding_box(), page.locator(".ds-labels").bounding_box()
     assert stage["x"] <= labels["x"] and labels["x"] + labels["width"] <= stage["x"] + stage["width"]
+
+
+class Helped(Node):
+    def on_start(self):
+        self.count, self.logger = 0, logging.getLogger(self.id)
+
+
+def quiet(world):
+    """No server logs."""
+    return all(server.logger.disabled for server in world.servers)
+
+
+def test_a_property_that_reads_a_helper_says_once_that_it_cannot_be_judged(page: Page, tmp_path: Path):
+    show(page, Lab(System(Helped, 2, always=[quiet]), until=10), tmp_path / "lab.html")
+    chip = page.locator("[data-property=quiet]")
+    expect(chip).to_have_text("Quiet cannot be judged")
+    chip.click()
+    expect(page.locator(".ds-bar-violation")).to_contain_text(
+        "No server logs. This cannot be judged: n1.logger holds a Logger, which cannot be recorded")

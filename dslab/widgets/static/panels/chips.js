@@ -5,10 +5,10 @@ import { createMinimiser } from "./minimise.js";
 
 const CHIP_LOOKS = {
   held: ["check", "holds so far"], reached: ["check", "has happened"], violated: ["cross", "violated"],
-  unknown: ["unknown", "not checked"], waiting: ["hourglass", "to come"],
+  unknown: ["unknown", "cannot be judged"], waiting: ["hourglass", "to come"],
 };
 
-const CHIP_SENTENCES = { held: "This holds so far", reached: "This has happened", unknown: "This could not be checked", waiting: "This has not happened yet" };
+const CHIP_SENTENCES = { held: "This holds so far", reached: "This has happened", unknown: "This cannot be judged", waiting: "This has not happened yet" };
 const MOST_CHIP_LETTERS = 36;        // longer titles would crowd the sentence, so they are counted instead
 
 /** What had to happen and has happened holds, too. */
@@ -25,6 +25,11 @@ export function chipStatus(property, verdict, knownUs) {
 /** Words after a chip's title. */
 export function chipWords(status, verdict) {
   return status === "violated" ? `violated at ${clockText(verdict.time_us)} s` : CHIP_LOOKS[status][1];
+}
+
+/** The reason that follows "This cannot be judged", which a verdict's own text may begin with, too. */
+function whyUnjudged({ name }, verdict) {
+  return verdict?.text ? `: ${verdict.text.replace(`${name} cannot be judged, because `, "")}` : "";
 }
 
 /** @param {Context} ctx */
@@ -108,7 +113,7 @@ export function createChips(ctx) {
     if (!item) return;
     const { property, verdict, status } = item;
     if (status !== "violated") {
-      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, property.sentence), ` ${CHIP_SENTENCES[status]}${status === "unknown" && verdict?.text ? `: ${verdict.text}` : ""}.`));
+      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, property.sentence), ` ${CHIP_SENTENCES[status]}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`));
       return;
     }
     bar.replaceChildren(
