@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from dslab.services import confined
-from dslab.services.java.installed import NotInstalledError, find, provide
+from dslab.services.java.installed import NotFetchedError, NotInstalledError, find, provide
 from dslab.services.java.jars import bar_in_terminal
 from dslab.widgets.note import progress_bar
 from dslab.widgets.shell import notebook_shell
 
-_given_up: set[str] = set()  # a download that has failed is not tried again in every cell
+_given_up: dict[str, str] = {}  # why a download has failed; it is not tried again in every cell
 
 
 def why_missing(system: str) -> str:
@@ -17,7 +17,8 @@ def why_missing(system: str) -> str:
         if system not in _given_up and not confined.required():
             provide(system, progress_bar if notebook_shell() else bar_in_terminal)
         find(system)
+    except NotFetchedError as error:
+        return _given_up.setdefault(system, str(error))
     except NotInstalledError as error:
-        _given_up.add(system)
         return str(error)
     return ""

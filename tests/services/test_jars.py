@@ -155,6 +155,19 @@ def test_after_a_failed_fetch_a_lab_says_why_and_gets_the_standin(repository, mo
     assert "stand-in" in notes[0] and "HTTP 404" in notes[0] and len(asked) == 1
 
 
+def test_later_cells_name_the_reason_of_a_failed_fetch_until_the_jars_are_there(repository, monkeypatch):
+    served, asked = repository
+    served.clear()
+    monkeypatch.setattr(lab, "_given_up", {})
+    first = lab.why_missing("zookeeper")
+    assert "HTTP 404" in first and lab.why_missing("zookeeper") == first and len(asked) == 1
+    with monkeypatch.context() as switched:
+        switched.setenv("DSLAB_ZOOKEEPER", "none")
+        assert "switched off" in lab.why_missing("zookeeper")
+    served.update(CONTENT)
+    assert command.main(["zookeeper"]) == 0 and lab.why_missing("zookeeper") == ""
+
+
 def run_in_locale(program, variables):
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("LC_", "LANG"))}
     done = subprocess.run([sys.executable, "-c", program], env=inherited | variables, capture_output=True, text=True)

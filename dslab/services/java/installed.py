@@ -48,6 +48,10 @@ class NotInstalledError(DslabError):
     """A system can't run here; the text says what is missing and how to get it."""
 
 
+class NotFetchedError(NotInstalledError):
+    """Only the jars of a system are missing."""
+
+
 class Installed(NamedTuple):
     """What is needed to start a system."""
 
@@ -67,7 +71,7 @@ def find(name: str) -> Installed:
         for found in filter(None, (re.fullmatch(product.main_jar, jar.name) for jar in class_path)):
             if tuple(map(int, found[1].split("."))) >= product.oldest:
                 return Installed(java, class_path, found[1])
-    raise NotInstalledError(f"{product.title} is not on this computer yet; {how_to_fetch(name)}")
+    raise NotFetchedError(f"{product.title} is not on this computer yet; {how_to_fetch(name)}")
 
 
 def why_not(name: str) -> str:
@@ -95,7 +99,7 @@ def provide(name: str, progress: jars.Progress = jars.bar_in_terminal) -> Instal
     try:
         jars.fetch(title, jars.pinned(name), progress)
     except jars.FetchError as error:
-        raise NotInstalledError(f"{error}, with {_command(name)}") from None
+        raise NotFetchedError(f"{error}, with {_command(name)}") from None
     return find(name)
 
 
