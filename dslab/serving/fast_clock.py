@@ -7,19 +7,26 @@ from __future__ import annotations
 
 import _thread
 import contextlib
+import datetime
+import errno
+import os
+import queue
 import select
 import selectors
 import socket
+import struct
 import threading
 import time
 from collections.abc import Callable
+from types import SimpleNamespace
 from typing import Any
 
 from .process import accept
 
 SLICE = 0.05  # seconds after which a thread that waits looks at the clock again
+_TIMEVAL = struct.Struct("li0l" if os.name == "posix" else "L")  # seconds and microseconds; on Windows, ms
 _DAY, _STEPS, _STEP = 86_400, 96, 0.002
-_now, _sleep, _select = time.monotonic, time.sleep, select.select
+_now, _sleep, _select, _datetime = time.monotonic, time.sleep, select.select, datetime.datetime
 
 
 class _Clock:
@@ -65,8 +72,65 @@ class _Clock:
 
             if owner.gettimeout() and not self.wait(is_ready, owner.gettimeout()):
                 raise TimeoutError("timed out")
+            if (limit := _limit_of_system(owner)) and not self.wait(is_ready, limit):
+                code = errno.EAGAIN if os.name == "posix" else errno.ETIMEDOUT
+                raise OSError(code, os.strerror(code))
             return real(owner, *arguments, **named)
         return receive
+
+    def taking(self, real: Callable[..., Any]) -> Callable[..., Any]:
+        """The method `get` of a queue."""
+        def get(owner: Any, block: bool = True, timeout: Any = None) -> Any:
+            def attempt(seconds: float) -> list[Any]:
+                try:
+                    return [real(owner, True, seconds)]
+                except queue.Empty:
+                    return []
+
+            if not block or not timeout:
+                return real(owner, block, timeout)
+            if taken := self.wait(attempt, timeout):
+                return taken[0]
+            raise queue.Empty
+        return get
+
+    def polling(self, real: Callable[[], Any]) -> Callable[[], Any]:
+        """`select.poll`, whose objects count in milliseconds and can't be changed."""
+        def make() -> Any:
+            inner = real()
+
+            def poll(timeout: Any = None) -> Any:
+                if timeout is None or timeout <= 0:
+                    return inner.poll(timeout)
+                return self.wait(lambda seconds: inner.poll(seconds * 1000), timeout / 1000)
+
+            return SimpleNamespace(register=inner.register, modify=inner.modify, unregister=inner.unregister, poll=poll)
+        return make
+
+
+def _limit_of_system(owner: socket.socket) -> float:
+    """The seconds of SO_RCVTIMEO, or 0. They count only for a socket that has no timeout of Python's."""
+    if owner.gettimeout() is not None:
+        return 0
+    parts = _TIMEVAL.unpack(owner.getsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, _TIMEVAL.size))
+    return float(parts[0] + parts[1] / 1e6 if os.name == "posix" else parts[0] / 1000)
+
+
+class _AnyMoment(type):
+    def __instancecheck__(cls, value: object) -> bool:
+        return isinstance(value, _datetime)
+
+
+class _Moment(datetime.datetime, metaclass=_AnyMoment):
+    """A `datetime` that asks `time.time`. The real one asks the system, and can't be changed."""
+
+    @classmethod
+    def now(cls, tz: datetime.tzinfo | None = None) -> Any:
+        return _datetime.fromtimestamp(time.time(), tz)
+
+    @classmethod
+    def utcnow(cls) -> Any:
+        return cls.now(datetime.UTC).replace(tzinfo=None)
 
 
 def _replacements(clock: _Clock) -> list[tuple[Any, str, Callable[..., Any]]]:
@@ -77,7 +141,10 @@ def _replacements(clock: _Clock) -> list[tuple[Any, str, Callable[..., Any]]]:
     return [
         (time, "sleep", lambda seconds: clock.wait(_sleep, seconds)),
         (select, "select", select_among),
+        *([(select, "poll", clock.polling(select.poll))] if hasattr(select, "poll") else []),
+        (datetime, "datetime", _Moment),
         (threading.Event, "wait", clock.method(threading.Event.wait)),
+        (queue.Queue, "get", clock.taking(queue.Queue.get)),
         *((kind, "select", clock.method(kind.select)) for kind in (
             selectors.DefaultSelector, getattr(selectors, "PollSelector", selectors.DefaultSelector),
             selectors.SelectSelector)),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import runpy
+import select
 from pathlib import Path
 
 import pytest
@@ -62,6 +63,59 @@ def read(client):
             pass
 """),
 }
+BY_DATE = """
+def read(client):
+    client.settimeout(1)
+    since = NOW
+    while NOW - since < timedelta(minutes=30):
+        try:
+            return client.recv(99)
+        except TimeoutError:
+            pass
+"""
+GIVES_UP |= {
+    "datetime": reading_with("from datetime import datetime, timedelta" + BY_DATE.replace("NOW", "datetime.now()")),
+    "utcnow": reading_with("import datetime\nfrom datetime import timedelta"
+                           + BY_DATE.replace("NOW", "datetime.datetime.utcnow()")),
+}
+# Each waits for SECONDS, and then does what stands in the place of AFTERWARDS.
+TIMEOUTS = {"queue": """
+import queue
+def read(client):
+    arrived = queue.Queue()
+    threading.Thread(target=lambda: arrived.put(client.recv(99))).start()
+    while True:
+        try:
+            return arrived.get(timeout=SECONDS)
+        except queue.Empty:
+            AFTERWARDS
+"""}
+if hasattr(select, "poll"):
+    TIMEOUTS |= {"poll": """
+import select
+def read(client):
+    poller = select.poll()
+    poller.register(client, select.POLLIN)
+    while not poller.poll(SECONDS * 1000):
+        AFTERWARDS
+    return client.recv(99)
+""", "SO_RCVTIMEO": """
+import socket, struct
+def read(client):
+    client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", SECONDS, 0))
+    while True:
+        try:
+            return client.recv(99)
+        except BlockingIOError:
+            AFTERWARDS
+"""}
+
+
+def timing_out(name, afterwards):
+    return reading_with(TIMEOUTS[name].replace("SECONDS", "300").replace("AFTERWARDS", afterwards))
+
+
+GIVES_UP |= {name: timing_out(name, "return client.shutdown(2)") for name in TIMEOUTS}
 WAITS_ON = reading_with("""
 def read(client):
     client.settimeout(0.5)
@@ -80,6 +134,20 @@ def test_a_server_that_drops_a_silent_client_fails(name):
 
 def test_a_timeout_after_which_the_server_waits_on_is_right():
     judge_server(NAME, defined(WAITS_ON), "slow")
+
+
+@pytest.mark.parametrize("name", TIMEOUTS)
+def test_other_timeouts_after_which_the_server_waits_on_are_right(name):
+    judge_server(NAME, defined(timing_out(name, "pass")), "slow")
+
+
+def test_a_server_may_note_the_date():
+    judge_server(NAME, defined(reading_with("""
+from datetime import UTC, datetime
+def read(client):
+    assert isinstance(datetime.now(), datetime) and datetime.now(UTC) > datetime(2020, 1, 1, tzinfo=UTC)
+    return client.recv(99)
+""")), "slow")
 
 
 def test_a_pool_with_a_thread_for_each_of_200_clients_is_enough():
