@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import ScheduleError, Trace, Violation, World
 from dslab.sim.errors import NotRecorded
-from dslab.sim.properties import not_recorded
+from dslab.sim.properties import Judged, not_recorded
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 
@@ -60,7 +60,7 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     decided: dict[int, tuple[str, int, Violation | None]] = {}
     early: dict[int, tuple[str, int, Violation | None]] = {}
     begun: dict[str, None] = {}                 # servers that have shown something
-    for world in _readable(trace) if trace.unrecorded or trace.unsaved else trace.states():
+    for world in _readable(trace):
         if world.changed is None:
             continue
         if len(begun) < len(trace.servers) and world.changed.id in trace.servers:
@@ -99,7 +99,14 @@ def _readable(trace: Trace) -> Iterator[World]:
     for saved, table in ((True, trace.unsaved), (False, trace.unrecorded)):
         for (node, field), (event, kind) in table.items():
             missing.setdefault(event, []).append((node, field, kind, saved))
-    for world in trace.states():
+    world = World(trace.servers, trace.clients)
+    for node, unshown in trace.unshown.items():
+        world.nodes[node].__class__, world.nodes[node]._unshown = Judged, unshown
+    return _marked(trace.replay(world), missing) if missing else trace.replay(world)
+
+
+def _marked(worlds: Iterator[World], missing: dict[int, list[tuple[str, str, str, bool]]]) -> Iterator[World]:
+    for world in worlds:
         for node, *about in missing.get(world.event, ()):
             world.changed = world.nodes[node]
             not_recorded(world.changed, *about)  # type: ignore[arg-type]

@@ -529,7 +529,7 @@ def _handler(name: str) -> Any:
 
 def node_class(session: Answers, connection: Connection, data: Any) -> type:
     """A node class here for one of the student's there."""
-    number, name, text, durable, shows, handlers, plain = data
+    number, name, text, durable, shows, handlers, plain, unshown = data
     body: dict[str, Any] = {"__module__": "__main__", "__doc__": text}
     body["shows"] = tuple(map(str, shows)) if isinstance(shows, list) else shows
 
@@ -544,7 +544,7 @@ def node_class(session: Answers, connection: Connection, data: Any) -> type:
             raise wire.WireError("it has a handler that is none")
         if handler not in ("on_start", "on_join"):
             body[handler] = _handler(handler)
-    body["durable"] = read(durable)
+    body["durable"], body["_unshown"] = read(durable), tuple(map(_identifier, unshown))
     attributes = [*(body["durable"] if isinstance(body["durable"], dict) else ()), *(body["shows"] or ())]
     for attribute in attributes:
         if _identifier(attribute).startswith("__") or attribute == "_host" or attribute in RUNTIME_ATTRIBUTES:

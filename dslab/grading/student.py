@@ -41,6 +41,7 @@ from dslab.sim.packing import class_named, packed, unpacked
 from dslab.sim.runtime import Runtime, no_such_node
 from dslab.sim.snapshot import keep, saved
 from dslab.sim.threads.marks import Marked
+from dslab.sim.unshown import unshown_in
 from dslab.sim.values import HelperError, is_fixed, own
 
 MAX_TEXT = 2_000  # characters of an exception's text
@@ -304,7 +305,8 @@ class Student:
                     with contextlib.suppress(wire.WireError):
                         plain.append([name, self._as_a_nodes(value)])
             shows = list(cls.shows) if isinstance(cls.shows, tuple | list) else cls.shows
-            return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain]}
+            unshown = [name for name, known in unshown_in({"": cls}, ())[""].items() if not known]
+            return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain, unshown]}
         return {"class": about}
 
     def _as_a_nodes(self, value: Any) -> str:

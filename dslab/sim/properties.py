@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple, TypeVar
 
 from .errors import NotRecorded
+from .unshown import Unshown, read_unshown
 
 
 class Violation(NamedTuple):
@@ -36,11 +37,26 @@ def violation(text: str, *, nodes: Any = (), index: int | None = None, expected:
 class NodeState(SimpleNamespace):
     """One node as a property sees it."""
 
+    __slots__ = ("_unshown",)
+    _unshown: Unshown
     traitor = False
 
 
-class PartlyRecorded(NodeState):
+class Judged(NodeState):
+    """A node that tells what it lacks from what it does not show."""
+
+    __slots__ = ()
+
+    def __getattr__(self, name: str) -> Any:
+        if name != "_unshown" and (found := read_unshown(self.id, name, getattr(self, "_unshown", {}))):
+            return found[0]
+        raise AttributeError(f"a node does not show {name!r}", name=name, obj=self)
+
+
+class PartlyRecorded(Judged):
     """A node with attributes that a property must not read: no default and no old value may stand in for them."""
+
+    __slots__ = ()
 
     def __getattribute__(self, name: str) -> Any:
         state = super().__getattribute__("__dict__")

@@ -77,6 +77,50 @@ def test_a_property_that_reads_a_helper_cannot_be_judged(verdict, read, attribut
     assert status == "not evaluable" and "cannot be judged" in words and f".{attribute} holds a Entry" in words
 
 
+UNSHOWN = """
+def note(node):
+    node.noted = True
+class Server(Node):
+    shows, limit, leader = ("count",), 3, None
+    def on_start(self):
+        self.count, self._secret = 0, 1
+        self.set_timer("write", after=10)
+    def on_write_timeout(self):
+        self.count, self.late, self.leader = 1, True, self.id
+        note(self)
+    @property
+    def is_leader(self):
+        return self.leader == self.id
+"""
+
+
+@pytest.mark.parametrize("attribute", ["_secret", "late", "noted", "leader", "is_leader", "peers"])
+def test_a_default_does_not_stand_in_for_what_a_node_has_and_does_not_show(verdict, attribute):
+    status, words = verdict(UNSHOWN, lambda world: not any(getattr(one, attribute, None) for one in world.servers))
+    assert status == "not evaluable" and "cannot be judged" in words and f"n1.{attribute} is " in words
+
+
+def test_a_default_stands_for_what_a_node_lacks_and_a_constant_is_read(verdict):
+    def right(world):
+        return all(getattr(one, "nothing", 7) == 7 and getattr(one, "limit", 0) == 3 for one in world.servers)
+
+    assert verdict(UNSHOWN, right)[0] == "held"
+
+
+def test_a_saved_trace_knows_what_was_not_shown(here):
+    saved = Trace.from_json(simulate(System(here(HEAD + UNSHOWN)["Server"], nodes=2), seed=1).to_json())
+    assert check_trace(saved, [lambda world: not hasattr(world.servers[0], "late")])[0].status == "not evaluable"
+
+
+def test_after_a_restart_a_property_sees_the_default_of_the_class_and_nothing_of_the_old_life(here):
+    server = here(HEAD + UNSHOWN.replace('("count",)', "None"))["Server"]
+    schedule = [{"at": 20, "do": "crash", "node": "n1"}, {"at": 30, "do": "restart", "node": "n1"}]
+    seen = []
+    check_trace(simulate(System(server, nodes=1), seed=1, schedule=schedule, until=35),
+                [lambda world: seen.append((world.servers[0].leader, hasattr(world.servers[0], "late")))])
+    assert seen == [(None, False), ("n1", True), ("n1", True), (None, False)]
+
+
 def test_the_other_attributes_of_its_node_are_judged(verdict):
     assert verdict(HELPER, lambda world: sum(one.count for one in world.servers) < 2)[0] == "violated"
 

@@ -19,6 +19,7 @@ from dslab.sim import MessageError, System, Violation, World
 from dslab.sim.errors import BudgetError, NotRecorded
 from dslab.sim.properties import NodeState, PartlyRecorded, enter
 from dslab.sim.snapshot import keep
+from dslab.sim.unshown import Unshown, read_unshown, unshown_in
 from dslab.sim.values import Copies, same
 from dslab.sim.watchdog import HandlerTimeout
 
@@ -125,9 +126,10 @@ class View:
 class _Watched:
     """A node as a property sees it, noting what is read."""
 
-    __slots__ = ("_name", "_reads", "_state")
+    __slots__ = ("_name", "_reads", "_state", "_unshown")
 
-    def __init__(self, name: str, state: NodeState, reads: dict[tuple[str, str], None]) -> None:
+    def __init__(self, name: str, state: NodeState, reads: dict[tuple[str, str], None], unshown: Unshown) -> None:
+        object.__setattr__(self, "_unshown", unshown)
         object.__setattr__(self, "_name", name)
         object.__setattr__(self, "_state", state)
         object.__setattr__(self, "_reads", reads)
@@ -140,7 +142,12 @@ class _Watched:
                 self._reads[self._name, name] = None
             return vars(self._state)
         self._reads[self._name, attribute] = None
-        return getattr(self._state, attribute)
+        try:
+            return getattr(self._state, attribute)
+        except AttributeError:
+            if found := read_unshown(self._name, attribute, self._unshown):
+                return found[0]
+            raise
 
 
 class _Answer(NamedTuple):
@@ -194,6 +201,7 @@ class Judge:
         self.always, self.goals = [*([_remember] if kept == HISTORY else []), *always], list(goals)
         self.properties = [_Property(f, False) for f in self.always] + [_Property(f, True) for f in goals]
         self.not_evaluable: dict[str, str] = {}
+        self._unshown = unshown_in(system.classes, system.options)
         self.starting = False
         self.asking: Any = None
         self.memories: list[tuple[int, ...]] = []
@@ -269,7 +277,8 @@ class Judge:
         if prop.name in self.not_evaluable:
             return _Answer(number, None)
         world = _World(reads, views.get(PAST), self.kept)
-        world.nodes = {name: _Watched(name, view.state, reads) for name, view in views.items() if name != PAST}
+        world.nodes = {name: _Watched(name, view.state, reads, self._unshown.get(name, {}))
+                       for name, view in views.items() if name != PAST}
         world.servers = [world.nodes[name] for name in self.system.servers]
         world.clients = [world.nodes[name] for name in self.system.clients]
         world.changed = world.nodes[changed]
