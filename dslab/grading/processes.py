@@ -66,7 +66,7 @@ class _Process:
             self._stream.write(message)
             self._stream.flush()
             done, answer = pickle.load(self._stream)
-        except (EOFError, OSError, pickle.UnpicklingError):
+        except (EOFError, OSError, ValueError, pickle.UnpicklingError):  # ValueError: `stop` has closed the stream
             raise DiedError from None
         if not done:
             raise CallError(answer)
