@@ -81,7 +81,7 @@ GLOSSARY = {
     "property-held": Entry("holds", "means that nothing has broken it yet"),
     "property-waiting": Entry("to come", "should happen, and has not happened yet"),
     "property-violated": Entry("violated", "was broken; click it to see where"),
-    "property-unknown": Entry("cannot be judged", "may or may not hold; click it to see why"),
+    "property-unknown": Entry("cannot be judged", "it is unknown; click to see why"),
 }
 DEFINED = {word: entry.means for word, entry in GLOSSARY.items() if entry.means}
 LINK = re.compile(r"\]\(#lab-([^)]*)\)")
