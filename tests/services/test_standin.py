@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import csv
+import select
+import selectors
 import socket
 import threading
 import time
@@ -12,7 +14,7 @@ from contextlib import ExitStack, closing, suppress
 import pytest
 
 from dslab.grading import sandbox
-from dslab.services import confined
+from dslab.services import confined, limits
 from dslab.services.configuration import ConfigurationError, prepared
 from dslab.services.standin import StandIn, UnknownLineError, proxy
 from dslab.services.standin.reading import read
@@ -220,6 +222,22 @@ def test_on_windows_a_connection_that_hangs_counts_as_refused(monkeypatch):
         shop.servers[0].listen(0)
         stack.enter_context(socket.create_connection(shop.servers[0].getsockname()))  # Linux now ignores the next one
         assert shop.ask(1) == [202]
+
+
+def test_on_windows_more_clients_can_wait_than_select_takes(monkeypatch):
+    def of_few(_, reading, writing, *others):
+        assert max(len(reading), len(writing)) <= 8
+        return select.select(reading, writing, *others)
+
+    monkeypatch.setattr(selectors.SelectSelector, "_select", of_few)
+    monkeypatch.setattr(limits, "_BATCH", 8)
+    monkeypatch.setattr(proxy, "WideSelector", limits.BatchSelector)
+    with ExitStack() as stack:
+        shop = Shop(None, stack, configuration("balance first"), "held held held")
+        waiting = [(shop.send(), shop.accept(1)) for _ in range(20)]
+        for client, connection in reversed(waiting):
+            shop.answer(connection, 200)
+            assert shop.status(client) == 200
 
 
 def test_a_thread_that_is_late_takes_no_server_for_crashed(monkeypatch):

@@ -101,8 +101,15 @@ class _WebServer:
 
 
 def _end_with_parent() -> None:
-    os.read(0, 1)
-    os._exit(0)
+    """Watches the input's pipe under another descriptor. On Windows, a library may hang if the input is being read."""
+    def watch() -> None:
+        os.read(pipe, 1)
+        os._exit(0)
+
+    pipe, nothing = os.dup(0), os.open(os.devnull, os.O_RDONLY)
+    os.dup2(nothing, 0)
+    os.close(nothing)
+    _thread.start_new_thread(watch, ())
 
 
 def main(key: str, takes: str, descriptor: str = "") -> None:
@@ -110,7 +117,7 @@ def main(key: str, takes: str, descriptor: str = "") -> None:
     listener = socket.socket(fileno=int(descriptor)) if descriptor else socket.create_server((HOST, 0), backlog=BACKLOG)
     server = _WebServer(listener, key, float(takes))
     print(listener.getsockname()[1], flush=True)
-    _thread.start_new_thread(_end_with_parent, ())
+    _end_with_parent()
     while True:
         server.step()
 

@@ -17,6 +17,7 @@ from ipaddress import IPv4Address
 from typing import Any
 
 from dslab.services import confined
+from dslab.services.limits import WideSelector
 
 from .backend import Backend, Server
 from .reading import Section, backend_of, read
@@ -53,7 +54,7 @@ class StandIn:
         self._room = asyncio.Semaphore(self._frontend.maxconn or sys.maxsize)
         self._counts: Counter[str] = Counter()
         self._tasks: set[asyncio.Task[None]] = set()
-        self._loop, self._stopped = asyncio.SelectorEventLoop(), asyncio.Event()
+        self._loop, self._stopped = asyncio.SelectorEventLoop(WideSelector()), asyncio.Event()
         self._thread = threading.Thread(target=self._run, args=[listener.dup()], daemon=True)
         self._thread.start()
 
