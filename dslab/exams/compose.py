@@ -66,8 +66,9 @@ def digest(*data: Any) -> str:
     return hashlib.sha256(json.dumps(data, sort_keys=True).encode()).hexdigest()[:12]
 
 
-def _question(topic: str, random: Random, taken: set[str]) -> Data:
-    name = random.choice(list(templates_of(topic)))
+def _question(topic: str, random: Random, taken: set[str], seen: Sequence[str] = ()) -> Data:
+    names = list(templates_of(topic))
+    name = random.choice([one for one in names if one not in seen] or [max(names, key=seen[::-1].index)])
     for _ in range(_TRIES):
         question = variant(name, random)
         if (mark := digest(fingerprint(question))) not in taken:
@@ -77,12 +78,14 @@ def _question(topic: str, random: Random, taken: set[str]) -> Data:
 
 
 def _exam(kind: str, title: str, minutes: int, student: str, questions: list[Data]) -> Data:
-    shown = [[question["story"], question["parts"]] for question in questions]  # so the code tells nothing new
+    shown = [[question["story"], [{name: part[name] for name in ("form", "prompt", "options")}
+                                  for part in question["parts"]]] for question in questions]  # so the code tells nothing
     return {"schema": SCHEMA, "kind": kind, "title": title, "minutes": minutes, "student": student,
             "code": digest(student, shown), "questions": questions}
 
 
-def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None = None) -> Data:
+def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None = None,
+             seen: Sequence[str] = ()) -> Data:
     """One student's exam, with its solutions.
 
     Args:
@@ -90,9 +93,10 @@ def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None
         login: chooses the questions, with the seed.
         name: is written on the exam.
         taken: digests of the variants that other students have; this student's are added.
+        seen: the templates that this student has had, from the earliest. If a topic has no other, the earliest returns.
     """
     plan, taken = PLANS[kind], set() if taken is None else taken
-    questions = [_question(topic, Random(_secret(seed) + json.dumps([kind, login, topic]).encode()), taken)
+    questions = [_question(topic, Random(_secret(seed) + json.dumps([kind, login, topic]).encode()), taken, seen)
                  for topic in topics_in(kind)]
     return _exam(kind, plan.title, plan.minutes, name, questions)
 

@@ -35,6 +35,11 @@ def label(number: int, place: int) -> str:
     return f"{number}{ascii_lowercase[place]}"
 
 
+def how(part: Data) -> str:
+    """The instruction that follows a part's prompt."""
+    return str(part.get("how") or HOW[part["form"]])
+
+
 def _plain(text: str) -> str:
     """Markdown that shows this text; what stands between backticks stays code."""
     pieces = re.split(r"(`[^`]*`)", text)
@@ -60,7 +65,7 @@ def markdown(number: int, question: Data) -> str:
     paragraphs = [f"## Question {number}: {question['title']} ({question['minutes']} minutes)",
                   *map(_block, question["story"])]
     for place, part in enumerate(question["parts"]):
-        paragraphs.append(f"**{label(number, place)}.** {_plain(part['prompt'])} *{HOW[part['form']]}*")
+        paragraphs.append(f"**{label(number, place)}.** {_plain(part['prompt'])} *{how(part)}*")
         paragraphs.append("\n".join(f"- **{letter}**: {_plain(one)}"
                                     for letter, one in zip(ascii_uppercase, part["options"])))
     return "\n\n".join(filter(None, paragraphs))

@@ -18,11 +18,11 @@ from markupsafe import Markup, escape
 from dslab.exams import notebook
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import share
+from dslab.limits import SAVED_EXAM_BYTES
 from dslab.view.colours import css_for_pictures, css_variables
 
 Data = Mapping[str, Any]
 STATIC = Path(__file__).parent / "static"
-_START = '\nattach(document.querySelector(".dslab-exam"));\n'
 
 
 @cache
@@ -61,13 +61,19 @@ def _environment() -> Environment:
     environment = Environment(loader=FileSystemLoader(STATIC), autoescape=True, undefined=StrictUndefined,
                               trim_blocks=True, lstrip_blocks=True)
     environment.filters |= {"inline": _inline, "json": _json}
-    environment.globals |= {"HOW": notebook.HOW, "RULES": notebook.RULES, "LETTERS": ascii_uppercase, "POINTS": POINTS,
+    environment.globals |= {"how": notebook.how, "RULES": notebook.RULES, "LETTERS": ascii_uppercase, "POINTS": POINTS,
                             "label": notebook.label, "mistakes": mistakes}
     return environment
 
 
-def _page(title: str, body: str) -> str:
-    program = script() + _START
+@cache
+def _program(is_sat: bool) -> str:
+    more, start = ((STATIC / "sitting.js").read_text("utf-8"), "sit") if is_sat else ("", "attach")
+    return f'{script()}\n{more}\n{start}(document.querySelector(".dslab-exam"));\n'
+
+
+def _page(title: str, body: str, *, is_sat: bool = False) -> str:
+    program = _program(is_sat)
     digest = base64.b64encode(hashlib.sha256(program.encode()).digest()).decode("ascii")
     return _environment().get_template("page.html").render(
         title=title, body=Markup(body), style=Markup(style()), program=Markup(program), digest=digest)
@@ -81,8 +87,9 @@ def _body(mode: str, exam: Data, **more: Any) -> str:
 
 
 def exam_page(exam: Data, file: str) -> str:
-    """The page on which a student sits the exam; at the end it saves a notebook with the name `file`."""
-    return _page(exam["title"], _body("exam", exam, file=file, notebook=notebook.notebook_of(exam)))
+    """The page on which a student sits the exam; it saves notebooks whose names are `file` with the time in it."""
+    body = _body("exam", exam, file=file, notebook=notebook.notebook_of(exam), largest=SAVED_EXAM_BYTES)
+    return _page(exam["title"], body, is_sat=True)
 
 
 def print_page(exams: Iterable[Data]) -> str:

@@ -95,12 +95,16 @@ class Subset:
     """A part in which the student names a smallest set of options that does something.
 
     Its answer is a list of all the sets that do it. One that is larger than the smallest gets most of the points.
+
+    Attributes:
+        how: stands in place of "Choose as few options as you can", where the story prescribes what an answer holds.
     """
 
     prompt: str
     options: Sequence[str]
     why: str
     in_order: bool = False
+    how: str = ""
 
 
 Part = Number | One | Several | Order | Subset

@@ -15,7 +15,7 @@ from random import Random
 from string import ascii_uppercase
 from typing import Any
 
-from dslab.exams.question import COST, POINTS, Number, One, Order, Part, Question, Several, Topic
+from dslab.exams.question import COST, POINTS, Number, One, Order, Part, Question, Several, Subset, Topic
 from dslab.exams.scoring import share
 from dslab.exams.templates import Template, template_of, topic_of
 
@@ -122,6 +122,7 @@ def _asked(topic: Topic, question: Question, options: Sequence[Sequence[str]]) -
     """What the student sees, and how much that is."""
     story = [{"text": one} if isinstance(one, str) else one.block() for one in question.story]
     parts = [{"form": _form(part), "prompt": part.prompt, "options": list(shown)}
+             | ({"how": part.how} if isinstance(part, Subset) and part.how else {})
              for part, shown in zip(question.parts, options)]
     events = sum(one.events for one in question.story if not isinstance(one, str))
     read = [*(block.get("text", "") for block in story), *(part.prompt for part in question.parts),
@@ -149,7 +150,8 @@ def texts_of(question: Mapping[str, Any]) -> Iterator[str]:
     yield question["title"]
     yield from (block["text"] for block in question["story"] if "text" in block)
     for part, explained in zip(question["parts"], solution["parts"]):
-        yield from filter(None, [part["prompt"], *part["options"], explained["why"], *explained["options"]])
+        yield from filter(None, [part["prompt"], part.get("how"), *part["options"], explained["why"],
+                                 *explained["options"]])
     for one in solution["misconceptions"].values():
         yield from (f"You get this answer if you believe that {one['belief']}.", one["truth"])
     yield from (words for _, words in solution["replay"]["steps"])

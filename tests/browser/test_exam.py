@@ -52,8 +52,8 @@ def test_an_exam_is_sat_without_a_network_and_survives_a_reload(page, tmp_path, 
     page.clock.fast_forward("02:00")
     expect(page.locator(".news")).to_contain_text("Your time is up")
     with page.expect_download() as download:
-        page.locator(".bar button").click()
-    assert download.value.suggested_filename == "final-anna.ipynb"
+        page.get_by_role("button", name="Save the notebook").first.click()
+    assert download.value.suggested_filename.startswith("final-anna-at-")
     given, flags = marked(exam, read_notebook(download.value.path()))
     assert [question["points"] for question in given] == [6] * 11 and not flags
     page.locator('[type="text"]').first.fill('x"#')

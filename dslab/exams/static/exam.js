@@ -1,10 +1,9 @@
-// What the page of an exam does: it keeps answers, shows the time left, saves the notebook, checks practice, and replays.
+// What the page of an exam does: it keeps answers, checks practice, and replays. sitting.js has the rest of a real exam.
 // `readAnswer` and `share` follow ../scoring.py.
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const NUMBER = /^([-+]?\d{1,3}(?:[ ,']\d{3})+|[-+]?\d+)(?:[.,]0{1,2})?[a-z%\s]*\.?$/;
 const NOT_THE_SHORTEST = 0.7;
-const WARN_MS = 5 * 60_000;
 
 /** What a student wrote, in the form of the key; null if it can't be understood. */
 export function readAnswer(form, options, written) {
@@ -33,6 +32,7 @@ export function share(form, key, answer) {
 
 const all = (within, selector) => [...within.querySelectorAll(selector)];
 const rounded = (points) => Math.round(points * 100) / 100;
+const timeIn = (value) => (Number.isFinite(value) && value > 0 && value < 1e14 ? value : 0);
 const answerOf = (part) => readAnswer(part.dataset.form, Number(part.dataset.options), writtenIn(part));
 
 function writtenIn(part) {
@@ -49,90 +49,68 @@ function write(part, text) {
 function complain(part) {
   const last = LETTERS[Number(part.dataset.options) - 1];
   const advice = last ? `Write only letters from A to ${last}.` : "Write a whole number in digits.";
-  const line = part.querySelector(".unreadable");
-  if (line) line.textContent = answerOf(part) === null ? advice : "";
+  const line = part.querySelector(".unreadable"), text = answerOf(part) === null ? advice : "";
+  if (line && line.textContent !== text) line.textContent = text;
 }
 
-/** What this browser keeps of an exam. Where it keeps nothing, `works` is false and the page itself remembers. */
-function storeOf(code) {
-  const name = `dslab-exam-${code}`;
+/** Whether this went without an error. */
+function attempt(action) {
+  try {
+    action();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * What this browser keeps of an exam. Tabs merge what they know: the later change of a part, the later save and the
+ * earlier start win. Where the browser keeps nothing, `works` is false and the page itself remembers.
+ */
+function storeOf(root, room = 0) {
+  const parts = all(root, "fieldset"), name = `dslab-exam-${root.dataset.code}`;
   const store = {
-    name, works: true, kept: { started: 0, answers: {} },
-    load() {
-      try {
-        store.kept = { ...store.kept, ...JSON.parse(localStorage.getItem(name)) };
-      } catch {
-        store.works = false;
+    name, works: true, kept: { started: 0, answers: {}, changed: {}, saved: null },
+    merge(other) {
+      const own = store.kept, starts = [own.started, timeIn(other?.started)].filter(Boolean);
+      const kept = { started: starts.length ? Math.min(...starts) : 0, answers: {}, changed: {}, saved: own.saved };
+      for (const { dataset: { part } } of parts) {
+        const text = other?.answers?.[part], ahead = timeIn(other?.changed?.[part]) - timeIn(own.changed[part]);
+        const from = typeof text === "string" && (ahead > 0 || (ahead === 0 && text >= (own.answers[part] ?? ""))) ? other : own;
+        if (part in from.answers) [kept.answers[part], kept.changed[part]] = [from.answers[part], timeIn(from.changed?.[part])];
+      }
+      if (timeIn(other?.saved?.at) > timeIn(own.saved?.at)) kept.saved = other.saved;
+      store.kept = kept;
+    },
+    /** Later than the change before it, even if the computer's clock was set back. */
+    set(part, text, at = Date.now()) {
+      store.read();
+      store.merge({ answers: { [part]: text }, changed: { [part]: Math.max(at, timeIn(store.kept.changed[part]) + 1) } });
+    },
+    read: () => attempt(() => store.merge(JSON.parse(localStorage.getItem(name)))),
+    show() {
+      for (const part of parts) {
+        const text = store.kept.answers[part.dataset.part] ?? "";
+        if (text !== writtenIn(part)) write(part, text);
+        complain(part);
       }
     },
-    save() {
-      try {
-        localStorage.setItem(name, JSON.stringify(store.kept));
-      } catch {
-        store.works = false;
-      }
+    sync() {
+      store.read();
+      store.works = attempt(() => localStorage.setItem(name, JSON.stringify(store.kept).padEnd(room)));
+      store.show();
     },
   };
   return store;
 }
 
-function saveNotebook(root) {
-  const notebook = JSON.parse(root.dataset.notebook);
-  const parts = new Map(all(root, "fieldset").map((part) => [part.dataset.part, part]));
-  for (const cell of notebook.cells) {
-    cell.source = cell.source.replace(/^answer_(\w+) = ""/gm, (_, name) => {
-      const part = parts.get(name);
-      return `answer_${name} = "${answerOf(part) ?? writtenIn(part).replace(/["#\\]/g, "?")}"`;
-    });
-  }
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([JSON.stringify(notebook, null, 1)], { type: "application/octet-stream" }));
-  link.download = root.dataset.file;
-  link.click();
-}
-
-/** The clock and the buttons of a real exam. Time that is up locks nothing: the platform's time counts. */
-function sitting(root, store) {
-  const bar = root.querySelector(".bar");
-  let saved = "", ticking = 0;
-  const answers = () => JSON.stringify(all(root, "fieldset").map(writtenIn));
-  function news(left) {
-    if (saved === answers()) return `Now hand in the file ${root.dataset.file}, which is among your downloads.`;
-    if (saved) return "You have changed an answer. Save the notebook again, and hand in the new file.";
-    if (left <= 0) return "Your time is up. Save the notebook, and hand it in now.";
-    if (left <= WARN_MS) return "The exam ends soon. Leave enough time to save the notebook and hand it in.";
-    return store.works ? "" : "This browser does not keep your answers. Don't close or reload this page.";
-  }
-  function show() {
-    if (!store.kept.started) return;
-    root.querySelector(".before").hidden = true;
-    root.querySelector(".questions").classList.remove("waiting");
-    const left = store.kept.started + Number(root.dataset.minutes) * 60_000 - Date.now();
-    const seconds = Math.max(0, Math.ceil(left / 1000));
-    const parts = all(root, "fieldset");
-    bar.hidden = false;
-    bar.classList.toggle("late", left <= WARN_MS);
-    bar.querySelector(".clock").textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")} left`;
-    bar.querySelector(".count").textContent = `${parts.filter(answerOf).length} of ${parts.length} parts answered`;
-    const line = bar.querySelector(".news");
-    if (line.textContent !== news(left)) line.textContent = news(left); // or a screen reader says it each second
-    ticking ||= setInterval(show, 1000);
-  }
-  return {
-    show,
-    start() {
-      store.load();
-      store.kept.started ||= Date.now();
-      store.save();
-      show();
-      root.querySelector("h2").focus();
-    },
-    save() {
-      saveNotebook(root);
-      saved = answers();
-      show();
-    },
-  };
+function onAnswer(root, store, then) {
+  root.addEventListener("input", (event) => {
+    const part = event.target.closest("fieldset");
+    if (!part) return;
+    store.set(part.dataset.part, writtenIn(part));
+    then();
+  });
 }
 
 function check(button) {
@@ -167,29 +145,14 @@ function replay(button) {
   box.querySelector(".now").textContent = `Step ${step + 1} of ${steps.length}: ${steps[step].textContent}`;
 }
 
-/** Brings the element of an exam to life. */
+/** Brings the element of a practice exam or of a marked one to life. */
 export function attach(root) {
-  const store = storeOf(root.dataset.code);
-  const exam = root.dataset.mode === "exam" ? sitting(root, store) : null;
-  const actions = { start: exam?.start, save: exam?.save, check, first: replay, next: replay };
+  const actions = { check, first: replay, next: replay };
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("click", (event) => actions[event.target.dataset?.do]?.(event.target));
-  if (!exam && root.dataset.mode !== "practice") return;
-  function restore() {
-    store.load();
-    for (const part of all(root, "fieldset")) {
-      write(part, String(store.kept.answers[part.dataset.part] ?? ""));
-      complain(part);
-    }
-    exam?.show();
-  }
-  root.addEventListener("input", (event) => {
-    const part = event.target.closest("fieldset");
-    store.kept.answers[part.dataset.part] = writtenIn(part);
-    store.save();
-    complain(part);
-    exam?.show();
-  });
-  if (exam) addEventListener("storage", (event) => event.key === store.name && restore()); // from another tab
-  restore();
+  if (root.dataset.mode !== "practice") return;
+  const store = storeOf(root);
+  onAnswer(root, store, store.sync);
+  store.read();
+  store.show();
 }

@@ -14,6 +14,7 @@ from dslab.exams.question import Question, Replay, Subset
 from .handshake import ATTACKER, EVIL, OWN, SAFE, SITES, STOLEN, Certificate, Client, connects, failed
 
 EVENTS, WORDS = 5, 185
+HOW = "Choose one certificate and as few changes as you can, or only the last option."
 AUTHORITY, NO_WAY = "the authority", "no attack works"
 NAME, DAY, KEY = CHANGES = ("change the name to the one that the client wants",
                             "change the last day to a day next year", "change the public key to the attacker's own")
@@ -111,7 +112,7 @@ def ask(setting: Setting) -> Question:
     for number, (client, (best, *_)) in enumerate(zip(clients, solve(setting)), 1):
         why = _why(setting, client, best)
         parts.append(Subset(f"c{number} wants {client.wants}, and {SKIPS[''.join(client.skips)]}. "
-                            "How can the attacker fool it?", options, why, in_order=True))
+                            "How can the attacker fool it?", options, why, in_order=True, how=HOW))
         rows.append([f"c{number}", client.wants, "; ".join(best)])
         steps.append((number, f"c{number} wants {client.wants}. {why}"))
     return Question(story, parts, Replay(Table(["client", "wants", "a shortest attack"], rows), steps))

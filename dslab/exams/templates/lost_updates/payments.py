@@ -16,6 +16,7 @@ from .search import search
 
 EVENTS, WORDS = 9, 175
 NO_RUN = "No run ends with this value."
+HOW = "Choose exactly those threads, or only the last option. Only the whole answer gets points."
 
 
 class Report(NamedTuple):
@@ -96,6 +97,6 @@ def ask(setting: list[Report]) -> Question:
         "value, choose only the last option. Otherwise, choose all threads whose payments are lost in such a run.",
     ]
     parts = [Subset(f"The report says that {report.program.variable} is {report.end}. Whose payments were lost?",
-                    [*(one.name for one in report.program.workers), NO_RUN], _why(report), in_order=True)
+                    [*(one.name for one in report.program.workers), NO_RUN], _why(report), in_order=True, how=HOW)
              for report in setting]
     return Question(story, parts, replay(programs, [report.end for report in setting]))

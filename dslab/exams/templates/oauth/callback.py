@@ -14,6 +14,7 @@ from .bench import USERS, Bench
 
 EVENTS, WORDS = 14, 205
 BROWSERS, NONE = ("laptop", "phone"), "No callback works."
+HOW = "Choose one browser and one state, even if a defence is off. If no callback works, choose only the last option."
 DEFENCES = (("state",), ("PKCE",), ("state", "single use"), ("PKCE", "single use"), ("state", "PKCE"),
             ("state", "PKCE", "single use"))
 
@@ -131,7 +132,7 @@ def ask(setting: Setting) -> Question:
         steps.append((len(shown), _why(logins, theft)))
         options = [*(f"her {one}" for one in BROWSERS), *(f"state {one}" for one in _states(logins, theft)), NONE]
         parts.append(Subset(f"Defences that are on: {', '.join(theft.defences)}. Which browser and state log "
-                            f"Mallory in as {theft.user}?", options, _why(logins, theft), in_order=True))
+                            f"Mallory in as {theft.user}?", options, _why(logins, theft), in_order=True, how=HOW))
     story: list[str | Figure] = [
         "A shop logs its users in through the authorization server login.test. For login 1, the shop makes state 1, "
         "challenge 1 and verifier 1, and so on. For a callback, it uses the verifier of the sending browser.",
