@@ -425,11 +425,28 @@ Lab(quorum.steps.reading(Reading, 3, clients=2),
 #
 # </details>
 #
-# Your store is not linearizable yet. While a write is still running, one read may find it and a later read may miss it.
+# ### Read during a write
+#
+# Again, N = 3 and R = W = 2. All replicas held `x=0`. The write `x=1` is still running, and only n1 has stored it.
+#
+# 1. c2 reads from n1 and n2, and gets 1.
+# 2. Afterwards, c3 reads from n2 and n3. What does it get?
+#
+# <details><summary>Answer</summary>
+#
+# It gets 0, because neither n2 nor n3 has the new value.
+#
+# </details>
+#
+# A single copy could not return the new value and then the old one. So your store is not linearizable.
+#
+# R + W > N covers only finished writes. A running write may be on just one replica. If R < N, one read can include that
+# replica, and a later read can leave it out. A larger W does not prevent this.
 #
 # ### Reading
 #
-# - The workshop [quorum-store](workshops/quorum-store.ipynb) repairs this, and you build the rest of the store.
+# - In the workshop [quorum-store](workshops/quorum-store.ipynb), a read stores its result on W replicas before it
+#   replies. Then no later read returns an older value.
 # - In [how-stale](workshops/how-stale.ipynb) you see how old an answer can be. In
 #   [real-processes](workshops/real-processes.ipynb) the replicas have real disks.
 # - Terry and others, "Session Guarantees for Weakly Consistent Replicated Data" (1994), §3.

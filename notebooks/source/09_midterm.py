@@ -20,8 +20,9 @@
 #
 # You get the exam in one of two forms, and you hand in a notebook in both cases:
 #
-# - A **page** opens in your browser and needs no network. It keeps your answers in that browser. Press *Start the exam*
-#   to begin. At the end, press *Save the notebook*, and hand in the file that you get.
+# - A **page** opens in your browser and needs no network. Press *Start the exam* to begin. Press *Save the notebook*
+#   from time to time, and at the end. Each save gives a new file. Hand in only the last one. If the page has lost your
+#   answers, press *Load a notebook* and choose the file that you saved last.
 # - A **notebook** has a cell for your answers below each question. Write each answer between the quotes, as in `"B"`,
 #   `"A C"` or `"12"`. You need not run any cell. Save the notebook, and hand it in.
 #
@@ -165,7 +166,16 @@ practice("midterm", seed=1)
 #
 # </details>
 #
-# **9.** A server joins a ring that uses consistent hashing. Which keys move? Why does each server usually have several
+# **9.** A store has R + W > N, and its reads change no replica. Why can its history still fail to be linearizable?
+#
+# <details><summary>Answer</summary>
+#
+# The rule only makes a read find every finished write. A running write may be on just one replica. If R < N, one read
+# can find it, and a later read can miss it and return an older value.
+#
+# </details>
+#
+# **10.** A server joins a ring that uses consistent hashing. Which keys move? Why does each server usually have several
 # points?
 #
 # <details><summary>Answer</summary>
@@ -178,7 +188,7 @@ practice("midterm", seed=1)
 #
 # </details>
 #
-# **10.** When are two writes siblings? What does a store lose if it keeps only the write with the later time?
+# **11.** When are two writes siblings? What does a store lose if it keeps only the write with the later time?
 #
 # <details><summary>Answer</summary>
 #
@@ -194,7 +204,7 @@ practice("midterm", seed=1)
 #
 # The exam does not need these answers.
 #
-# **11.** A server can crash and restart at any time. What must a Paxos acceptor save on its disk before it replies?
+# **12.** A server can crash and restart at any time. What must a Paxos acceptor save on its disk before it replies?
 # And what must a Raft server save before it votes?
 #
 # The workshops [Paxos in depth](workshops/paxos-in-depth.ipynb) and [Build your own Raft](workshops/build-raft.ipynb)
@@ -210,7 +220,7 @@ practice("midterm", seed=1)
 #
 # </details>
 #
-# **12.** What does the FLP result rule out, and what does it still allow?
+# **13.** What does the FLP result rule out, and what does it still allow?
 #
 # The workshop [Paxos in depth](workshops/paxos-in-depth.ipynb) explains this.
 #
@@ -218,18 +228,6 @@ practice("midterm", seed=1)
 #
 # Suppose that messages may take any time, and that one server may crash. Then no deterministic protocol can guarantee
 # both agreement and termination. A protocol can still always keep agreement and nearly always decide, as Paxos does.
-#
-# </details>
-#
-# **13.** A store has R + W > N. Why is it still not linearizable? How must its reads change to make it so?
-#
-# The workshop [Build a quorum store](workshops/quorum-store.ipynb) explains this.
-#
-# <details><summary>Answer</summary>
-#
-# The rule only makes a read meet every confirmed write. An unfinished write may be on just one replica, so one read can
-# find it and a later read can miss it. A read must therefore make sure that W replicas hold its version, and write it
-# back if necessary.
 #
 # </details>
 #

@@ -21,8 +21,9 @@
 #
 # You get the exam in one of two forms, and you hand in a notebook in both cases:
 #
-# - A **page** opens in your browser and needs no network. It keeps your answers in that browser. Press *Start the exam*
-#   to begin. At the end, press *Save the notebook*, and hand in the file that you get.
+# - A **page** opens in your browser and needs no network. Press *Start the exam* to begin. Press *Save the notebook*
+#   from time to time, and at the end. Each save gives a new file. Hand in only the last one. If the page has lost your
+#   answers, press *Load a notebook* and choose the file that you saved last.
 # - A **notebook** has a cell for your answers below each question. Write each answer between the quotes, as in `"B"`,
 #   `"A C"` or `"12"`. You need not run any cell. Save the notebook, and hand it in.
 #
