@@ -15,7 +15,8 @@ from tqdm import tqdm
 from dslab.exams import pages
 from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, practice_exam
-from dslab.exams.folder import ExamError, Folder
+from dslab.exams.folder import Data, ExamError, Folder
+from dslab.exams.midterms import Midterms
 from dslab.exams.students import read_students
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
@@ -36,7 +37,10 @@ def _parser() -> Parser:
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the exams go")
         exam.add_argument("--minutes", type=_whole, metavar="N", help=f"of the sitting (default: {plan.minutes})")
-        exam.set_defaults(run=_write)
+        if kind == "final":
+            exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
+                              help="the --out of the midterm, so that no template repeats; once for each sitting")
+        exam.set_defaults(run=_write, midterm=[])
     practice = kinds.add_parser("practice", help="a page that explains each answer at once")
     practice.add_argument("on", nargs="?", default="midterm", metavar="ON", help="midterm, final, workshops or a topic")
     practice.add_argument("--seed", metavar="S", help="gives the same questions again (default: new ones)")
@@ -50,8 +54,15 @@ def _parser() -> Parser:
     return parser
 
 
+def _midterm(path: Path) -> list[Data]:
+    if (folder := Folder(path)).kind != "midterm" or not folder.entries:
+        raise ExamError(f"{path}: it holds no midterm; give the folder that `python -m dslab exam midterm` wrote")
+    return folder.templates()
+
+
 def _write(options: argparse.Namespace) -> int:
     students, folder = read_students(options.students), Folder(options.out)
+    folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
     seed = options.seed or folder.seed or secrets.token_urlsafe(16)
     with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
         added = folder.write(options.kind, seed, students, options.minutes, bar.update)
@@ -61,8 +72,13 @@ def _write(options: argparse.Namespace) -> int:
         print("A student could guess so short a seed, and compute all keys; for marks, write the exams without --seed.",
               file=sys.stderr)
     print(f"exams in {options.out}: {len(folder.entries)}")
+    if options.kind == "final":
+        print(*Midterms(folder.midterms).notes(folder.templates()), sep="\n")
     print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}.")
     print(f"Keep {options.out / 'keys'} to yourself, and keep it safe: grading needs it.")
+    if (options.out / "moodle-exams.zip").exists():
+        print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: "
+              "Moodle shows students these files at once.")
     return 0
 
 

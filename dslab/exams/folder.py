@@ -13,6 +13,7 @@ from typing import Any
 from dslab.exams import pages
 from dslab.exams.audit import fingerprint
 from dslab.exams.compose import SCHEMA, digest, exam_for
+from dslab.exams.midterms import Midterms
 from dslab.exams.notebook import label, notebook_of
 from dslab.exams.students import Student, roster_of
 from dslab.grading.handins import file_names
@@ -32,6 +33,7 @@ class Folder:
 
     Attributes:
         entries: for each student: "student", the name of the "file", the exam's "code", and its "minutes".
+        midterms: of a final, `templates()` of each sitting of the midterm.
 
     Raises:
         ExamError: what is there can't be read.
@@ -44,6 +46,7 @@ class Folder:
         self.kind: str = about["kind"]
         self.seed: str = about["seed"]
         self.entries: list[Data] = [one | {"student": Student(*one["student"])} for one in about["entries"]]
+        self.midterms: list[list[Data]] = about.get("midterms", [])
 
     def _read(self, file: Path) -> Data:
         try:
@@ -57,6 +60,11 @@ class Folder:
     def exam(self, entry: Data) -> Data:
         """A student's exam, with its solutions."""
         return self._read(self.path / "keys" / "exams" / f"{entry['file']}.json") | {"minutes": entry["minutes"]}
+
+    def templates(self) -> list[Data]:
+        """Each "student" with the "templates" of their questions."""
+        return [{"student": entry["student"], "templates": [one["template"] for one in self.exam(entry)["questions"]]}
+                for entry in self.entries]
 
     def write(self, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
               on_written: Callable[[], object] = lambda: None) -> list[str]:
@@ -77,7 +85,7 @@ class Folder:
         self.kind, self.seed = kind, seed
         taken = {digest(fingerprint(one)) for entry in self.entries for one in self.exam(entry)["questions"]}
         self._save()  # so that a folder which was left half written can be told from one that has lost its list
-        added, earlier = [], list(self.entries)
+        added, earlier, midterms = [], list(self.entries), Midterms(self.midterms)
         roster = roster_of([entry["student"] for entry in earlier])
         for student in students:
             rows = _rows_of(student, roster)
@@ -87,7 +95,7 @@ class Folder:
                 entry = earlier[rows[0] - 1]
                 entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
             else:
-                entry = self._add(student, taken)
+                entry = self._add(student, taken, midterms.seen_by(student))
                 added.append(student.called)
             entry["minutes"] = minutes or entry["minutes"]
             exam, file = self.exam(entry), entry["file"]
@@ -101,11 +109,12 @@ class Folder:
         return added
 
     def _save(self) -> None:
-        about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries}
+        about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
+                 "midterms": self.midterms}
         write_whole(self._list, json.dumps(about))
 
-    def _add(self, student: Student, taken: set[str]) -> Data:
-        exam = exam_for(self.kind, self.seed, key(student.called), student.name or student.called, taken)
+    def _add(self, student: Student, taken: set[str], seen: Sequence[str]) -> Data:
+        exam = exam_for(self.kind, self.seed, key(student.called), student.name or student.called, taken, seen)
         files = file_names([*(entry["file"] for entry in self.entries), f"{student.called.partition('@')[0]} "])
         entry = {"student": student, "file": list(files.values())[-1], "code": exam["code"], "minutes": exam["minutes"]}
         write_whole(self.path / "keys" / "exams" / f"{entry['file']}.json", json.dumps(exam))

@@ -1,0 +1,74 @@
+"""The templates that each student had in the midterm, so that the final can give the others."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from dslab.exams.students import Student
+from dslab.grading.platforms.roster import key
+
+Data = dict[str, Any]
+_SURE, _NAME, _ID, _MAILBOX = 8, 4, 2, 1  # each outweighs all that follow it
+_SHOWN = re.compile(r"⟨U\+[0-9A-F]+⟩")  # how early folders hold an unseen mark in a name
+
+
+def _marks(student: Student) -> Iterator[tuple[int, str]]:
+    """All by which another list may know a student. A list of one column may have a login or an id as the name."""
+    yield from ((_SURE, key(one)) for one in (student.login, student.mail))
+    letters = unicodedata.normalize("NFKD", key(_SHOWN.sub("", student.name)))
+    name = "".join(one for one in letters if unicodedata.category(one) not in ("Mn", "Cf"))
+    yield _NAME, " ".join(sorted(re.findall(r"\w+", name)))
+    if not student.participant:  # Moodle's number is another one in each assignment
+        yield _ID, key(student.id)
+    yield from ((_MAILBOX, key(one).partition("@")[0]) for one in (student.login, student.mail))
+    if student.known_as == [student.name]:
+        yield from ((weight, key(student.name)) for weight in (_SURE, _ID, _MAILBOX))
+
+
+class Midterms:
+    """Finds the students of a final in the sittings of the midterm, whose class lists may have had another form.
+
+    Args:
+        sittings: from the earliest; each has, for each student, "student" and "templates".
+    """
+
+    def __init__(self, sittings: Sequence[Sequence[Data]]) -> None:
+        self._sittings = sittings
+        self._index: dict[tuple[int, int, str], set[int]] = defaultdict(set)
+        for number, sitting in enumerate(sittings):
+            for row, one in enumerate(sitting):
+                for weight, text in _marks(Student(*one["student"])):
+                    self._index[number, weight, text].add(row)
+
+    def seen_by(self, student: Student) -> list[str]:
+        """The student's templates, from the earliest. A sitting in which two fit equally well gives none."""
+        seen: list[str] = []
+        for number, sitting in enumerate(self._sittings):
+            fits: Counter[int] = Counter()
+            for weight, row in {(weight, row) for weight, text in _marks(student) if text
+                                for row in self._index.get((number, weight, text), ())}:
+                fits[row] += weight
+            best = fits.most_common(2)
+            if len(best) == 1 or (best and best[0][1] > best[1][1]):
+                seen += sitting[best[0][0]]["templates"]
+        return seen
+
+    def notes(self, final: Sequence[Data]) -> Iterator[str]:
+        """Whose final repeats a template or may do so. `final` has the form of a sitting."""
+        if not self._sittings:
+            yield ("The midterm is not known, so this final may repeat a student's templates; "
+                   "write it into a new folder with --midterm and the midterm's folder.")
+            return
+        seen = [(Student(*one["student"]), self.seen_by(Student(*one["student"])), one["templates"]) for one in final]
+        unknown = [student.called for student, had, _ in seen if not had]
+        repeated = [student.called for student, had, has in seen if set(had) & set(has)]
+        yield f"finals that repeat no template of the student's midterm: {len(seen) - len(unknown) - len(repeated)}"
+        if unknown:
+            yield f"Not found in the midterm, so a template may repeat if they sat it: {', '.join(unknown)}."
+        if repeated:
+            yield ("A template repeats for these students, whose final was written without their midterm, or who are "
+                   f"in two sittings of it: {', '.join(repeated)}.")
