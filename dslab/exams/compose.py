@@ -79,7 +79,7 @@ def _question(topic: str, random: Random, taken: set[str], seen: Sequence[str] =
 
 def _exam(kind: str, title: str, minutes: int, student: str, questions: list[Data]) -> Data:
     shown = [[question["story"], [{name: part[name] for name in ("form", "prompt", "options")}
-                                  for part in question["parts"]]] for question in questions]  # so the code tells nothing
+                                  for part in question["parts"]]] for question in questions]  # the code tells no more
     return {"schema": SCHEMA, "kind": kind, "title": title, "minutes": minutes, "student": student,
             "code": digest(student, shown), "questions": questions}
 

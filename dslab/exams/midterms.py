@@ -49,8 +49,9 @@ class Midterms:
         seen: list[str] = []
         for number, sitting in enumerate(self._sittings):
             fits: Counter[int] = Counter()
-            for weight, row in {(weight, row) for weight, text in _marks(student) if text
-                                for row in self._index.get((number, weight, text), ())}:
+            hits = {(weight, row) for weight, text in _marks(student) if text
+                    for row in self._index.get((number, weight, text), ())}
+            for weight, row in hits:
                 fits[row] += weight
             best = fits.most_common(2)
             if len(best) == 1 or (best and best[0][1] > best[1][1]):

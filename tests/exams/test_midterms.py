@@ -8,20 +8,20 @@ from dslab.exams.midterms import Midterms
 from dslab.exams.students import Student
 
 
-def student(name="", mail="", login="", id="", participant=""):
-    return Student(id, login, mail, name, participant)
+def student(name="", mail="", login="", number="", participant=""):
+    return Student(number, login, mail, name, participant)
 
 
-SAT = [student("Anna Ek", "anna@uni.example", id="Participant 7", participant="7"),
+SAT = [student("Anna Ek", "anna@uni.example", number="Participant 7", participant="7"),
        student("Anna Ek", "ek2@uni.example"), student("Zoë Müller"), student("bli"),
-       student("علی⟨U+200C⟩رضا نمونه"), student("Cleo Ng", id="41")]
+       student("علی⟨U+200C⟩رضا نمونه"), student("Cleo Ng", number="41")]
 
 
 @pytest.mark.parametrize(("now", "row"), [
     (student("Anna Berg", "ANNA@uni.example"), 0), (student("Anna Ek", login="ek2"), 1), (student("Anna Ek"), None),
     (student("Muller, Zoe", "z@uni.example"), 2), (student("Ben Li", login="bli"), 3), (student("ek2@uni.example"), 1),
-    (student("علی\u200cرضا نمونه"), 4), (student("Cleo Berg", id="41"), 5),
-    (student("New One", "new@uni.example", id="Participant 7", participant="7"), None)])
+    (student("علی\u200cرضا نمونه"), 4), (student("Cleo Berg", number="41"), 5),
+    (student("New One", "new@uni.example", number="Participant 7", participant="7"), None)])
 def test_a_student_is_found_in_a_list_of_another_form(now, row):
     midterms = Midterms([[{"student": one, "templates": [at]} for at, one in enumerate(SAT)]])
     assert midterms.seen_by(now) == ([] if row is None else [row])
@@ -50,6 +50,7 @@ def test_the_final_gives_the_other_twin_and_says_where_it_cannot(tmp_path, capsy
 
 
 def test_the_last_line_warns_that_moodle_shows_the_exams_at_once(tmp_path, capsys):
-    (sheet := tmp_path / "sheet.csv").write_text("Identifier,Full name,Email address\nParticipant 7,Anna Ek,a@uni.example\n")
+    sheet = tmp_path / "sheet.csv"
+    sheet.write_text("Identifier,Full name,Email address\nParticipant 7,Anna Ek,a@uni.example\n")
     assert main(["exam", "midterm", "--students", str(sheet), "--out", str(tmp_path / "M")]) == 0
     assert "hide the activity" in capsys.readouterr().out.splitlines()[-1]
