@@ -15,14 +15,14 @@ from tqdm import tqdm
 from dslab.exams import pages
 from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, practice_exam
-from dslab.exams.folder import Data, ExamError, Folder
+from dslab.exams.folder import Data, ExamError, Folder, exams_folder
 from dslab.exams.midterms import Midterms
 from dslab.exams.students import read_students
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
 from dslab.grading.arguments import Parser, whole
 from dslab.grading.platforms.tables import GradebookError
-from dslab.grading.reports import write_whole
+from dslab.outputs import OutputError, marked, write_file
 
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
 _whole = partial(whole, most=100_000)
@@ -61,13 +61,18 @@ def _midterm(path: Path) -> list[Data]:
 
 
 def _write(options: argparse.Namespace) -> int:
-    students, folder = read_students(options.students), Folder(options.out)
-    folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
-    seed = options.seed or folder.seed or secrets.token_urlsafe(16)
-    with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
-        added = folder.write(options.kind, seed, students, options.minutes, bar.update)
+    students = read_students(options.students)
+    with exams_folder(options.out, [options.students, *options.midterm]) as out:
+        folder = Folder(options.out)
+        folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
+        seed = options.seed or folder.seed or secrets.token_urlsafe(16)
+        with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
+            added = folder.write(out, options.kind, seed, students, options.minutes, bar.update)
     if len(added) < len(folder.entries):
         print(f"{len(students) - len(added)} had an exam and keep its questions. New: {', '.join(added) or 'nobody'}.")
+        if added and options.minutes:
+            print(f"The {options.minutes} minutes went to a new exam for {', '.join(added)}. If you meant a student "
+                  "who had one, correct the list and run this again.", file=sys.stderr)
     if len(seed) < SHORTEST_SEED:
         print("A student could guess so short a seed, and compute all keys; for marks, write the exams without --seed.",
               file=sys.stderr)
@@ -89,7 +94,8 @@ def _practise(options: argparse.Namespace) -> int:
     except ValueError as error:
         raise ExamError(str(error)) from None
     options.out = options.out or Path(f"practice-{options.on}-{exam['code'][:6]}.html")
-    write_whole(options.out, pages.practice_page(exam))
+    options.out.parent.mkdir(parents=True, exist_ok=True)
+    write_file(options.out, pages.practice_page(exam), ours=marked(b"<title>Practice", b".dslab-exam"))
     print(f"Open {options.out} in a browser. Its seed is {seed}.")
     return 0
 
@@ -115,7 +121,7 @@ def main(argv: Sequence[str]) -> int:
     options = _parser().parse_args(argv)
     try:
         return int(options.run(options))
-    except (ExamError, GradebookError, TemplateError) as error:
+    except (ExamError, GradebookError, OutputError, TemplateError) as error:
         print(error, file=sys.stderr)
     except OSError as error:
         print(f"{options.out}: nothing can be written there ({error.strerror}); give another place", file=sys.stderr)

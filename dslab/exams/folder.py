@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import difflib
 import io
 import json
 import zipfile
@@ -19,13 +20,20 @@ from dslab.exams.students import Student, roster_of
 from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import moodle_name
 from dslab.grading.platforms.roster import Roster, key
-from dslab.grading.reports import no_formula, write_whole
+from dslab.grading.reports import no_formula
+from dslab.grading.reports_folder import earlier_exams
+from dslab.outputs import Output
 
 Data = dict[str, Any]
 
 
 class ExamError(Exception):
     """Exams can't be written or graded as asked; the text is one sentence."""
+
+
+def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
+    """Locks a folder of exams for writing, or waits for its turn. Make the `Folder` after this."""
+    return Output(path, "exams", inputs=inputs, earlier=earlier_exams, wait=True)
 
 
 class Folder:
@@ -66,58 +74,84 @@ class Folder:
         return [{"student": entry["student"], "templates": [one["template"] for one in self.exam(entry)["questions"]]}
                 for entry in self.entries]
 
-    def write(self, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
+    def write(self, out: Output, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
               on_written: Callable[[], object] = lambda: None) -> list[str]:
         """Writes exams for these students. Whoever has one here already keeps its questions.
 
+        Keys and the list come first, so that every page that a killed run leaves can be graded.
+
         Args:
+            out: this folder, from `exams_folder`.
             minutes: for these students; None leaves what they have, or gives the usual time.
 
         Returns:
             The students who had none.
 
         Raises:
-            ExamError: the folder holds another exam.
+            ExamError: the folder holds another exam, or a student who is to get other minutes seems misspelt.
+            OutputError: a file can't be written.
         """
-        if self.entries and (kind, seed) != (self.kind, self.seed):
+        if self.kind and (kind, seed) != (self.kind, self.seed):
             raise ExamError(f"{self.path}: it holds a {self.kind} with {'this' if seed == self.seed else 'another'} "
                             "seed, whose keys would be lost; give another folder")
         self.kind, self.seed = kind, seed
+        theirs = self._entries_of(students, minutes)
+        new = [student for student, entry in zip(students, theirs, strict=True) if entry is None]
+        stems = [entry["file"] for entry in self.entries]
+        stems += [student.called.partition("@")[0] + " " * count for count, student in enumerate(new, 1)]
+        files = list(file_names(stems).values())[len(self.entries):]
+        out.check(["print.html", "keys/keys.csv", "moodle-exams.zip",
+                   *(name for file in files for name in (*_given(file), f"keys/exams/{file}.json"))])
         taken = {digest(fingerprint(one)) for entry in self.entries for one in self.exam(entry)["questions"]}
-        self._save()  # so that a folder which was left half written can be told from one that has lost its list
-        added, earlier, midterms = [], list(self.entries), Midterms(self.midterms)
-        roster = roster_of([entry["student"] for entry in earlier])
-        for student in students:
-            rows = _rows_of(student, roster)
-            if len(rows) > 1:
-                raise ExamError(f'{self.path}: several students here are called "{student.called}"; give their logins')
-            if rows:
-                entry = earlier[rows[0] - 1]
-                entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
-            else:
-                entry = self._add(student, taken, midterms.seen_by(student))
-                added.append(student.called)
+        self._save(out)  # so that a folder which was left half written can be told from one that has lost its list
+        midterms, free, asked = Midterms(self.midterms), iter(files), set()
+        for student, known in zip(students, theirs, strict=True):
+            entry = known or self._add(out, student, next(free), taken, midterms.seen_by(student))
+            entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
             entry["minutes"] = minutes or entry["minutes"]
-            exam, file = self.exam(entry), entry["file"]
-            write_whole(self.path / "notebooks" / f"{file}.ipynb", json.dumps(notebook_of(exam), indent=1) + "\n")
-            write_whole(self.path / "pages" / f"{file}.html", pages.exam_page(exam, f"{kind}-{file}.ipynb"))
+            asked.add(entry["file"])
             on_written()
-        self._save()
-        write_whole(self.path / "print.html", pages.print_page(map(self.exam, self.entries)))
-        write_whole(self.path / "keys" / "keys.csv", self._keys())
-        self._pack_for_moodle()
-        return added
+        self._save(out)
+        for entry in self.entries:
+            notebook, page = _given(file := entry["file"])
+            if file in asked or not (self.path / page).exists() or not (self.path / notebook).exists():
+                out.write(notebook, json.dumps(notebook_of(exam := self.exam(entry)), indent=1) + "\n")
+                out.write(page, pages.exam_page(exam, f"{kind}-{file}.ipynb"))
+        out.write("print.html", pages.print_page(map(self.exam, self.entries)))
+        out.write("keys/keys.csv", self._keys())
+        self._pack_for_moodle(out)
+        return [student.called for student in new]
 
-    def _save(self) -> None:
+    def _entries_of(self, students: Sequence[Student], minutes: int | None) -> list[Data | None]:
+        """The entry of each student who has one.
+
+        Raises:
+            ExamError: several fit, or `minutes` seem to be meant for somebody with nearly that name.
+        """
+        roster, theirs = roster_of([entry["student"] for entry in self.entries]), []
+        for student in students:
+            if len(rows := _rows_of(student, roster)) > 1:
+                raise ExamError(f'{self.path}: several students here are called "{student.called}"; give their logins')
+            theirs.append(self.entries[rows[0] - 1] if rows else None)
+        named = {entry["file"] for entry in theirs if entry}
+        others = {key(name): entry["student"].called for entry in self.entries
+                  if minutes and entry["minutes"] != minutes and entry["file"] not in named
+                  for name in (*entry["student"].known_as, entry["student"].mail.partition("@")[0]) if name}
+        for student, entry in zip(students, theirs, strict=True):
+            if not entry and (near := difflib.get_close_matches(key(student.called), others, 1, 0.8)):
+                raise ExamError(f'{self.path}: "{student.called}" has no exam here, but "{others[near[0]]}" has; '
+                                "correct the list, or add a new student without --minutes first")
+        return theirs
+
+    def _save(self, out: Output) -> None:
         about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
                  "midterms": self.midterms}
-        write_whole(self._list, json.dumps(about))
+        out.write("keys/class.json", json.dumps(about))
 
-    def _add(self, student: Student, taken: set[str], seen: Sequence[str]) -> Data:
+    def _add(self, out: Output, student: Student, file: str, taken: set[str], seen: Sequence[str]) -> Data:
         exam = exam_for(self.kind, self.seed, key(student.called), student.name or student.called, taken, seen)
-        files = file_names([*(entry["file"] for entry in self.entries), f"{student.called.partition('@')[0]} "])
-        entry = {"student": student, "file": list(files.values())[-1], "code": exam["code"], "minutes": exam["minutes"]}
-        write_whole(self.path / "keys" / "exams" / f"{entry['file']}.json", json.dumps(exam))
+        entry = {"student": student, "file": file, "code": exam["code"], "minutes": exam["minutes"]}
+        out.write(f"keys/exams/{file}.json", json.dumps(exam))
         self.entries.append(entry)
         return entry
 
@@ -131,16 +165,21 @@ class Folder:
               for place, part in enumerate(question["solution"]["parts"]))])
         return "\ufeff" + out.getvalue()
 
-    def _pack_for_moodle(self) -> None:
+    def _pack_for_moodle(self, out: Output) -> None:
         """Moodle gives each student their own files, if they come as feedback."""
         if not (entries := [entry for entry in self.entries if entry["student"].participant]):
             return
-        with zipfile.ZipFile(self.path / "moodle-exams.zip", "w") as archive:
+        with out.writing("moodle-exams.zip") as file, zipfile.ZipFile(file, "w") as archive:
             for entry in entries:
                 stem = moodle_name(entry["student"].name, entry["student"].participant, self.kind)
                 for folder, ending in (("pages", ".html"), ("notebooks", ".ipynb")):
                     data = (self.path / folder / f"{entry['file']}{ending}").read_bytes()
                     archive.writestr(zipfile.ZipInfo(stem + ending), data, zipfile.ZIP_DEFLATED)
+
+
+def _given(file: str) -> tuple[str, str]:
+    """What a student gets: the notebook and the page."""
+    return f"notebooks/{file}.ipynb", f"pages/{file}.html"
 
 
 def _rows_of(student: Student, roster: Roster) -> list[int]:

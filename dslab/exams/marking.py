@@ -6,14 +6,16 @@ The reports are those of any assignment, so `gradebook` takes them to the platfo
 from __future__ import annotations
 
 import argparse
+import json
 import sys
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
 
 from dslab.exams import pages
+from dslab.exams.compose import digest
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.items import items_csv
 from dslab.exams.notebook import code_in, label, stray_line, written_in
@@ -27,10 +29,13 @@ from dslab.grading.grade import unreadable
 from dslab.grading.handins import Found, file_names, find_hand_ins
 from dslab.grading.intake import HandIn, HandInError, flag, notebook_of
 from dslab.grading.pages import POINTS_HERE, points_text, visible
+from dslab.grading.platforms.feedback import MOODLE_ORDER
 from dslab.grading.platforms.origins import origins
 from dslab.grading.platforms.side_files import described
-from dslab.grading.reports import write_reports, write_whole
+from dslab.grading.reports import check_reports, write_reports
+from dslab.grading.reports_folder import reports_folder
 from dslab.grading.settle import ANOTHERS_EXAM
+from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
 
@@ -97,22 +102,23 @@ class Marking:
         Raises:
             HandInError: the platform has it from another student.
         """
-        match = self.roster.match({"name": name} | self.about[name], self.origins[name])
-        called: str = entry["student"].called
-        if match.rows and entry not in [self.folder.entries[row - 1] for row in match.rows]:
+        origin = self.origins[name]
+        rows = self.roster.match({"name": name} | self.about[name], origin).rows
+        if not rows and origin.platform == "moodle":  # its numbers are others in each assignment
+            rows = self.roster.find(origin.names, ["name", "words"])
+        if rows and entry not in [self.folder.entries[row - 1] for row in rows]:
             raise HandInError(ANOTHERS_EXAM)
-        return name if match.rows or self.origins[name].platform else f"{called}/{name}"
+        return name if rows or origin.platform else f"{entry['student'].called}/{name}"
 
-    def result(self, found: Found) -> tuple[Data, str]:
-        """The result in the form that the reports take, and the page for an appeal."""
+    def mark(self, found: Found) -> tuple[Data, str]:
+        """The hand-in as results.json has it; and what `result` needs of its answers, as JSON, which is small."""
         try:
             hand_in = notebook_of(found.read())
             if (entry := self.entries.get(code_in(hand_in))) is None:
                 raise HandInError(f"this is no notebook of this {self.folder.kind}: hand in the one that you got")
             name = self._owner(found.name, entry)
         except HandInError as error:
-            result = unreadable(self.assignment, found.name, str(error))
-            return result | {"json": result["json"] | self.about[found.name]}, ""
+            return unreadable(self.assignment, found.name, str(error))["json"] | self.about[found.name], ""
         exam = self.folder.exam(entry)
         given, flags = marked(exam, hand_in)
         checks = [_check(cell, count, *one) for count, (cell, *one)
@@ -120,10 +126,17 @@ class Marking:
         data = {"name": name, "points": total(check["points"] for check in checks), "max_points": self.assignment.total,
                 "checks": checks, "flags": [*hand_in.flags, *flags], "exam": entry["code"],
                 "written_for": entry["student"].known_as} | self.about[found.name]
-        page = pages.review_page(exam, given, POINTS_HERE)
+        return data, json.dumps(given)
+
+    def result(self, data: Data, answers: str) -> tuple[Data, str]:
+        """From what `mark` gave: the result in the form that the reports take, and the page for an appeal."""
+        result = {"json": data, "answers": {}, "runs": {}, "junit": ""}
+        if not answers:
+            return result, ""
+        exam, given = self.folder.exam(self.entries[data["exam"]]), json.loads(answers)
         appeal = pages.review_page(exam, given, f"<p>Before marks and lateness: {data['points']} points.</p>",
                                    appeal=True)
-        return {"json": data, "answers": {}, "runs": {}, "junit": "", "page": page}, appeal
+        return result | {"page": pages.review_page(exam, given, POINTS_HERE)}, appeal
 
 
 def _flag_shared(hand_ins: Sequence[Data]) -> None:
@@ -138,20 +151,34 @@ def _flag_shared(hand_ins: Sequence[Data]) -> None:
             one["flags"].append(flag("shared-exam", f"exam {one['exam']} was handed in by more than one student"))
 
 
-def grade_exams(folder: Folder, found: Sequence[Found], out: Path) -> list[Data]:
-    """Writes the reports; returns the hand-ins of results.json."""
+def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Sequence[Path] = ()) -> list[Data]:
+    """Writes the reports, with one student's pages in memory at a time; returns the hand-ins of results.json.
+
+    Raises:
+        OutputError: `out` is one of the `inputs`, belongs to something else, or can't be written.
+    """
     marking = Marking(folder, found)
-    graded = sorted(map(marking.result, found), key=lambda one: one[0]["json"]["name"])
-    hand_ins = [result["json"] for result, _ in graded]
-    _flag_shared(hand_ins)
-    files = file_names([one["name"] for one in hand_ins])
-    for result, appeal in graded:
-        file = files[result["json"]["name"]]
-        journal.keep_result(out / journal.FOLDER, file, result)
-        if appeal:
-            write_whole(out / "appeals" / f"{file}.html", appeal)
-    write_whole(out / "questions.csv", items_csv(hand_ins))
-    write_reports(marking.assignment, [result for result, _ in graded], out, isolation="not needed: no code runs")
+
+    def results(reports: Output) -> Iterator[Data]:
+        for data, answers in graded:
+            (result, appeal), file = marking.result(data, answers), files[data["name"]]
+            journal.keep_result(reports, file, result)
+            if appeal:
+                reports.write(f"appeals/{file}.html", appeal)
+            else:
+                reports.remove(f"appeals/{file}.html")
+            yield result
+
+    read = [folder.path, *inputs, *(one.path for one in found if not one.problem)]
+    with reports_folder(out, folder.kind, key=digest("reports", folder.seed), inputs=read) as reports:
+        graded = sorted(map(marking.mark, found), key=lambda one: one[0]["name"])
+        hand_ins = [data for data, _ in graded]
+        _flag_shared(hand_ins)
+        files = file_names([one["name"] for one in hand_ins])
+        check_reports(reports, files, "questions.csv", "appeals/{}.html", "finished/{}.json")
+        write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
+                      hand_ins=hand_ins)
+        reports.write("questions.csv", items_csv(hand_ins))
     return hand_ins
 
 
@@ -173,19 +200,21 @@ def main(argv: Sequence[str]) -> int:
         if not (found := find_hand_ins(options.hand_ins)):
             raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder")
         folder = Folder(options.assignment)
-        hand_ins = grade_exams(folder, found, options.out)
-    except ExamError as error:
+        hand_ins = grade_exams(folder, found, options.out, options.hand_ins)
+    except (ExamError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
     except OSError as error:
         print(f"{options.out}: no reports can be written there ({error.strerror}); give another one", file=sys.stderr)
         return 2
     for one in hand_ins:
-        odd = f"  not graded: {one['problem']}" if "problem" in one else "  see integrity.csv" * bool(one["flags"])
-        print(f"{one['name']}: {points_text(one['points'])} of {one['max_points']}{odd}")
+        points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
+        print(f"{one['name']}: " + (f"not graded: {one['problem']}" if "problem" in one else points))
     graded = {one.get("exam") for one in hand_ins}
     for entry in folder.entries:
         if entry["code"] not in graded:
             print(f"{entry['student'].called}: exam {entry['code']} has not come back")
+    if (moodle := options.out / "moodle-feedback.zip").exists():
+        print(f"feedback: {moodle}. {MOODLE_ORDER}")
     print(f"reports: {options.out / 'summary.html'}")
     return 0

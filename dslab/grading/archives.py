@@ -2,30 +2,47 @@
 
 from __future__ import annotations
 
+import io
 import stat
 import struct
 import zipfile
 from pathlib import Path, PurePosixPath
+from typing import Any
 
 from dslab.grading import intake
 from dslab.grading.intake import HandInError
+from dslab.limits import ZIP_FILES, ZIP_LIST_BYTES
 
-MAX_ENTRIES = 100_000
+MAX_ENTRIES = ZIP_FILES
 _PLAIN = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)  # the others may ask for any amount of memory
 _ENCRYPTED = 0x1
 
 
-def entries(path: Path) -> list[zipfile.ZipInfo]:
-    """What the zip file at `path` says it holds, folders left out.
+class _Bounded(io.BufferedReader):
+    """zipfile reads a zip's list of files in one piece, and makes an object of each before anybody can count them."""
+
+    def read(self, size: int | None = -1) -> bytes:
+        if size is not None and size > ZIP_LIST_BYTES:
+            raise _too_many()
+        return super().read(size)
+
+
+def _too_many() -> HandInError:
+    return HandInError(f"the zip has more than {MAX_ENTRIES} files: give the hand-ins only")
+
+
+def entries(path: Path | bytes) -> list[zipfile.ZipInfo]:
+    """What the zip file at `path`, or with these bytes, says it holds, folders left out.
 
     Raises:
         HandInError: it is no zip file that can be read; the text is one sentence.
     """
     try:
-        if not stat.S_ISREG(path.stat().st_mode):
+        if isinstance(path, Path) and not stat.S_ISREG(path.stat().st_mode):
             raise HandInError("this is not an ordinary file: give the zip file itself, or the folder unpacked")
-        with zipfile.ZipFile(path) as archive:
-            found = [entry for entry in archive.infolist() if not entry.is_dir()]
+        raw: Any = io.FileIO(path) if isinstance(path, Path) else io.BytesIO(path)
+        with _Bounded(raw) as file, zipfile.ZipFile(file) as archive:
+            found = [entry for entry in archive.infolist() if not entry.filename.endswith(("/", "\\"))]
     except FileNotFoundError:
         raise HandInError("there is no such file: check the path") from None
     except OSError as error:
@@ -33,8 +50,14 @@ def entries(path: Path) -> list[zipfile.ZipInfo]:
     except (zipfile.BadZipFile, ValueError, NotImplementedError, struct.error):
         raise HandInError("this is no zip file, or a broken one: download it again") from None
     if len(found) > MAX_ENTRIES:
-        raise HandInError(f"the zip has more than {MAX_ENTRIES} files: give the hand-ins only")
+        raise _too_many()
     return found
+
+
+def is_plain(entry: zipfile.ZipInfo) -> bool:
+    """Whether it is a file that can be unpacked piece by piece, without a password."""
+    is_link = stat.S_ISLNK(entry.external_attr >> 16)
+    return entry.compress_type in _PLAIN and not entry.flag_bits & _ENCRYPTED and not is_link
 
 
 def read_entry(path: Path, entry: zipfile.ZipInfo) -> bytes:

@@ -25,6 +25,7 @@ from dslab.grading.handins import Found, file_names
 from dslab.grading.intake import HandInError
 from dslab.grading.journal import FOLDER, Finished, Journal, grader_version, kept_result, python_version
 from dslab.grading.processes import CallError, DiedError, Processes
+from dslab.outputs import Output
 from dslab.services import confined
 
 _DIED = "grading ended its process each time it was tried: grade this one by itself"
@@ -375,7 +376,7 @@ class _Class:
 def grade_class(
     assignment: Assignment,
     hand_ins: Sequence[Found],
-    out: Path,
+    out: Path | Output,
     machine: Machine,
     *,
     timeout: float,
@@ -399,9 +400,9 @@ def grade_class(
 
     Raises:
         OwnAnswersError: they do not.
-        OSError: nothing can be written to `out`; BlockingIOError: another run does.
+        OutputError: nothing can be written to `out`, or another run does.
     """
-    journal = Journal(out / FOLDER, assignment, (timeout, layers), beside.key)
+    journal = Journal(out if isinstance(out, Output) else out / FOLDER, assignment, (timeout, layers), beside.key)
     course = _Class(assignment, journal, hand_ins, on_finished, again)
     graded, waiting = course.graded, list(reversed(hand_ins))
     try:

@@ -24,10 +24,13 @@ from dslab.grading.handins import Found, find_hand_ins
 from dslab.grading.installed import lacking
 from dslab.grading.intake import HandInError, read_bytes
 from dslab.grading.pages import points_text
+from dslab.grading.platforms.feedback import MOODLE_ORDER
 from dslab.grading.platforms.side_files import described
 from dslab.grading.processes import CallError, DiedError, Processes
-from dslab.grading.reports import write_reports
+from dslab.grading.reports import check_reports, write_reports
+from dslab.grading.reports_folder import reports_folder
 from dslab.grading.standing import standing
+from dslab.outputs import OutputError
 from dslab.services.confined import how_to_install
 
 _MOST_WORKERS = 8  # each has a kernel and a student's process: beyond that it is for who asks for it
@@ -134,23 +137,25 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
     if unknown := [one for one in options.again if one not in exercises]:
         raise UsageError(f'{options.assignment} has no exercise "{unknown[0]}": give one of {", ".join(exercises)}')
-    options.out.mkdir(parents=True, exist_ok=True)
-    with Cluster(options.scheduler) if options.scheduler else Here(options.workers or _workers()) as machine:
-        for exercise, program in lacking(assignment, machine.missing()).items():
-            where = "on every worker" if options.scheduler else "on this machine"
-            raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: '
-                             + how_to_install(program))  # fmt: skip
-        layers = _layers(machine, options.allow_reduced)
-        with _progress(len(found)) as bar:
-            graded = grade_class(
-                assignment, found, options.out, machine,
-                timeout=options.timeout, layers=layers, beside=beside, own=own, on_finished=bar.update,
-                again=options.again,
-            )  # fmt: skip
-    about = described(found)
-    results = [result | {"json": result["json"] | about[result["json"]["name"]]} for result in graded.results]
-    write_reports(assignment, results, options.out, isolation=sandbox.isolation(layers), seconds=graded.seconds)
-    return _said(graded, options.out, len(found), bool(options.again))
+    inputs = [options.assignment, *options.hand_ins, *(one.path for one in found if not one.problem)]
+    with reports_folder(options.out, assignment.name, inputs=inputs) as out:
+        check_reports(out, [one.name for one in found], "junit/{}.xml", "finished/{}.json")
+        with Cluster(options.scheduler) if options.scheduler else Here(options.workers or _workers()) as machine:
+            for exercise, program in lacking(assignment, machine.missing()).items():
+                where = "on every worker" if options.scheduler else "on this machine"
+                raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: '
+                                 + how_to_install(program))  # fmt: skip
+            layers = _layers(machine, options.allow_reduced)
+            with _progress(len(found)) as bar:
+                graded = grade_class(
+                    assignment, found, out, machine,
+                    timeout=options.timeout, layers=layers, beside=beside, own=own, on_finished=bar.update,
+                    again=options.again,
+                )  # fmt: skip
+        about = described(found)
+        results = [result | {"json": result["json"] | about[result["json"]["name"]]} for result in graded.results]
+        archives = write_reports(assignment, results, out, isolation=sandbox.isolation(layers), seconds=graded.seconds)
+    return _said(graded, options.out, len(found), bool(options.again), archives)
 
 
 def _progress(total: int) -> tqdm[Any]:
@@ -159,12 +164,12 @@ def _progress(total: int) -> tqdm[Any]:
     return tqdm(total=total, unit="hand-in", file=sys.stderr, **lines)
 
 
-def _said(graded: Graded, out: Path, count: int, again: bool) -> int:
+def _said(graded: Graded, out: Path, count: int, again: bool, archives: Sequence[Path]) -> int:
     results = sorted((result["json"] for result in graded.results), key=lambda one: one["name"])
     for result in results:
-        problem = f"  not graded: {' '.join(result['problem'].split())}" if "problem" in result else ""
-        points, most = points_text(result["points"]), points_text(result["max_points"])
-        print(f"{result['name']}: {points} of {most}{problem}")
+        points = f"{points_text(result['points'])} of {points_text(result['max_points'])}"
+        said = f"not graded: {' '.join(result['problem'].split())}" if "problem" in result else points
+        print(f"{result['name']}: {said}")
     for name, why in sorted(graded.unmarked.items()):
         print(f"{name}: no mark, because the machine failed ({why})")
     if again:
@@ -172,6 +177,8 @@ def _said(graded: Graded, out: Path, count: int, again: bool) -> int:
         print(f"points have changed for {len(changed)} of the {len(graded.before)} hand-ins that were graded again")
         for one in changed:
             print(f"  {one['name']}: from {points_text(graded.before[one['name']])} to {points_text(one['points'])}")
+    if (moodle := out / "moodle-feedback.zip") in archives:
+        print(f"feedback: {moodle}. {MOODLE_ORDER}")
     print(f"reports: {out / 'summary.html'}")
     if graded.stopped:
         print(f"{graded.stopped}: {len(graded.results)} of {count} hand-ins are in the reports", file=sys.stderr)
@@ -198,12 +205,10 @@ def _class(options: argparse.Namespace) -> int:
         return _graded(options, found)
     except HandInError as error:
         print(f"{options.assignment}: {error}", file=sys.stderr)
-    except (UsageError, ClassroomError) as error:
+    except (UsageError, ClassroomError, OutputError) as error:
         print(error, file=sys.stderr)
     except OwnAnswersError as error:
         print(f"{error} (mend that in {options.assignment}, or give --grade-anyway)", file=sys.stderr)
-    except BlockingIOError:
-        print(f"{options.out}: another run writes there; wait for it, or give another folder", file=sys.stderr)
     except OSError as error:
         print(f"{options.out}: no reports can be written there ({error.strerror or error})", file=sys.stderr)
     return 2

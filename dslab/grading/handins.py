@@ -6,18 +6,20 @@ import os
 import re
 import unicodedata
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path, PurePath, PurePosixPath
 from zipfile import ZipInfo
 
 from dslab.grading import archives
 from dslab.grading.intake import HandInError, read_bytes
+from dslab.grading.reports_folder import written_in
 
 # Control characters, signs that turn the direction of text, halves of a character.
 _UNSEEN = re.compile("[\x00-\x1f\x7f-\x9f\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _NOTEBOOK = re.compile(r"\.ipynb(\.txt|\.json)?$", re.IGNORECASE)
 _PLUGIN = re.compile(r"(?<=\d_assignsubmission_).*")  # Moodle has a folder for files, another one for online text
+_DEVICE = re.compile(r"(con|prn|aux|nul|(com|lpt)[0-9¹²³])(?=\.|$)", re.IGNORECASE)  # no file on Windows
 _EMPTY = "there is no .ipynb file in this folder: hand in the notebook"
 _ONLY_ZIP = "there is only a zip file in this folder: hand in the .ipynb file itself"
 _ZIP = "this is a zip file among the hand-ins: hand in the .ipynb file itself"
@@ -65,8 +67,8 @@ def is_zip(place: PurePath) -> bool:
 
 
 def _is_left_behind(name: str) -> bool:
-    """Folders that editors and systems make: checkpoints, a Mac's second halves of files."""
-    return name == "__MACOSX" or name.startswith(".")
+    """Folders that editors and systems make: checkpoints, a Mac's second halves of files, the backups of `update`."""
+    return name in ("__MACOSX", "before-update") or name.startswith(".")
 
 
 def _named(places: Sequence[PurePath]) -> list[str]:
@@ -111,10 +113,21 @@ def _collected(files: Iterable[PurePath], folders: Collection[PurePath]) -> list
     return found
 
 
+def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],
+                     outputs: Mapping[PurePath, set[str]]) -> tuple[list[PurePath], list[PurePath]]:
+    """Files and folders without those that dslab wrote. Somebody else's notebook among them is still a hand-in."""
+    written = {folder / name for folder, names in outputs.items() for name in names}
+    used = {folder for place in files if place not in written and _is_notebook(place) for folder in place.parents}
+    gone = written | {*outputs, *(folder for place in written for folder in place.parents[:-1])} - used
+    kept = {place for place in (*files, *folders) if gone.isdisjoint((place, *place.parents))}
+    return [place for place in files if place in kept], [place for place in folders if place in kept]
+
+
 def _in_folder(root: Path) -> list[Found]:
     files: list[PurePath] = []
     folders: list[PurePath] = []
     closed: list[Found] = []
+    outputs: dict[PurePath, set[str]] = {}
 
     def refused(error: OSError) -> None:
         place = PurePosixPath(Path(error.filename).relative_to(root).as_posix())
@@ -125,11 +138,15 @@ def _in_folder(root: Path) -> list[Found]:
 
     for here, inside, names in os.walk(root, onerror=refused):
         below = PurePosixPath(Path(here).relative_to(root).as_posix())
+        if (written := written_in(Path(here))) is not None and (below.parts or "results.json" in written):
+            outputs[below] = written
         inside[:] = sorted(name for name in inside if not _is_left_behind(name))
         files += [below / name for name in names]
         files += [below / name for name in inside if _is_notebook(PurePosixPath(name))]
         inside[:] = [name for name in inside if not _is_notebook(PurePosixPath(name))]
         folders += [below / name for name in inside]
+    if outputs:
+        files, folders = _without_outputs(files, folders, outputs)
     return closed + [Found(name, root / place, problem) for name, place, problem in _collected(files, folders)]
 
 
@@ -206,6 +223,8 @@ def file_names(names: Sequence[str]) -> dict[str, str]:
     for name in names:
         base = re.sub(r"[^\w.-]+", "-", unicodedata.normalize("NFC", name)).strip("-.")[:80]
         base = base.encode()[:200].decode(errors="ignore") or "hand-in"
+        if device := _DEVICE.match(base):
+            base = f"{device[0]}_{base[device.end():]}"
         candidate, number = base, 2
         while candidate.lower() in taken:
             candidate, number = f"{base}-{number}", number + 1

@@ -10,10 +10,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-LARGEST_FILE = 100_000_000  # bytes
-MAX_BYTES = 20_000_000  # without saved outputs
+from dslab.limits import HAND_IN_BYTES, HAND_IN_TEXT_BYTES, NESTING
+
+LARGEST_FILE = HAND_IN_BYTES
+MAX_BYTES = HAND_IN_TEXT_BYTES
 MAX_TOKENS = 2_000_000  # strings and brackets of a larger file that is made lean
-MAX_DEPTH = 100
+MAX_DEPTH = NESTING
 
 # A string as a whole, or one bracket: brackets inside strings must not count.
 # One without its end is taken to the end of all: looking for it from each of its quotes would take for ever.

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import sys
 from collections.abc import Collection
+from contextlib import ExitStack
 from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.grading.assignment import Assignment, Cell
+from dslab.grading.reports_folder import reports_folder
+from dslab.outputs import Output
 
 PACKAGE = Path(__file__).resolve().parents[1]
 FOLDER = "finished"  # in the folder of the reports
@@ -60,21 +62,15 @@ def _record(folder: Path, file: str) -> dict[str, Any]:
         return {}
 
 
-def _write(folder: Path, file: str, record: str) -> None:
-    part = folder / f"{file}.json.part"
-    part.write_text(record, encoding="utf-8")
-    part.replace(folder / f"{file}.json")
-
-
-def keep_result(folder: Path, file: str, result: dict[str, Any]) -> None:
+def keep_result(out: Output, file: str, result: dict[str, Any]) -> None:
     """Writes a result that is quicker to make again than to look up, only for `kept_result`."""
-    folder.mkdir(parents=True, exist_ok=True)
-    _write(folder, file, json.dumps({"result": result, "seconds": 0}))
+    out.write(f"{FOLDER}/{file}.json", json.dumps({"result": result, "seconds": 0}))
 
 
 def kept_result(folder: Path, file: str, name: str) -> dict[str, Any] | None:
     """The graded hand-in of this name in a journal's file, whatever it was made from."""
-    result: dict[str, Any] = _record(folder, file).get("result", {})
+    # Earlier versions wrote CON.json where `file_names` gives CON_.
+    result: dict[str, Any] = (_record(folder, file) or _record(folder, file.replace("_", "", 1))).get("result", {})
     return result if result.get("json", {}).get("name") == name else None
 
 
@@ -82,35 +78,27 @@ class Journal:
     """The finished hand-ins of one class, a file each.
 
     Args:
-        folder: made if it is not there.
+        folder: the open folder of the reports; or the path of FOLDER in one, which is then locked until `close`.
         assignment: what is graded; with `options`, the grader's version and the hand-in's bytes it tells
             whether a finished one still holds.
         options: whatever else the points depend on.
         beside: key of the files beside the assignment.
 
     Raises:
-        OSError: nothing can be written there; BlockingIOError: another run does.
+        OutputError: nothing can be written there, or another run does.
     """
 
-    def __init__(self, folder: Path, assignment: Assignment, options: object, beside: str = "") -> None:
-        self.folder, self.beside = folder, beside
+    def __init__(self, folder: Path | Output, assignment: Assignment, options: object, beside: str = "") -> None:
         self._about = repr((grader_version(), assignment, options, beside)).encode("utf-8", "backslashreplace")
         self._parts = _parts(assignment, (options, beside))
-        import fcntl  # which Windows does not have
-
-        folder.mkdir(parents=True, exist_ok=True)
-        self._lock = os.open(folder, os.O_RDONLY)  # the system lets go of it however this process ends
-        try:
-            fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except OSError:
-            os.close(self._lock)
-            raise
-        for part in folder.glob("*.part"):  # of a run that was killed
-            part.unlink(missing_ok=True)
+        self._open = ExitStack()
+        reports = folder if isinstance(folder, Output) else folder.parent
+        self._out = self._open.enter_context(reports_folder(reports, assignment.name))
+        self.folder, self.beside = self._out.path / FOLDER, beside
 
     def close(self) -> None:
         """Lets another run write there."""
-        os.close(self._lock)
+        self._open.close()
 
     def key(self, name: str, data: bytes) -> str:
         """What a finished hand-in must have been made from."""
@@ -126,7 +114,7 @@ class Journal:
 
     def keep_passed(self, key: str) -> None:
         """Remembers that the instructor's own answers got all points."""
-        (self.folder / _OWN).write_text(key, encoding="utf-8")
+        self._out.write(f"{FOLDER}/{_OWN}", key)
 
     def find(self, file: str, key: str) -> Finished | None:
         """The finished hand-in, or None: there is none, it was made from something else, its file is broken."""
@@ -149,6 +137,6 @@ class Journal:
         """
         record = json.dumps({"key": key, "digest": digest, "parts": self._parts, "result": result,
                              "seconds": round(seconds, 3)})
-        _write(self.folder, file, record)
+        self._out.write(f"{FOLDER}/{file}.json", record)
         again = json.loads(record)
         return Finished(again["result"], again["seconds"])

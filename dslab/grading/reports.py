@@ -10,7 +10,7 @@ import csv
 import io
 import json
 import xml.etree.ElementTree as ET
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -21,6 +21,8 @@ from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import write_feedback
 from dslab.grading.platforms.origins import origins
 from dslab.grading.platforms.tables import GradebookError, read_rows
+from dslab.grading.reports_folder import reports_folder
+from dslab.outputs import Output, replace_file
 
 Data = dict[str, Any]
 
@@ -31,17 +33,34 @@ _GRADES = (
 )  # fmt: skip
 _INTEGRITY = ("student_id", "kind", "cell", "text")
 LONGEST_OUTPUT = 10_000  # characters of one check's output for Gradescope
+_CANONICAL = json.JSONEncoder(sort_keys=True, indent=1, ensure_ascii=False)
 
 
 def canonical(data: Any) -> str:
     """JSON text that is the same for the same data, whatever the order it was made in."""
-    return json.dumps(data, sort_keys=True, indent=1, ensure_ascii=False) + "\n"
+    return _CANONICAL.encode(data) + "\n"
 
 
 def results_json(assignment: Assignment, results: Sequence[Data]) -> str:
     """results.json: no wall times, so that two runs give the same bytes."""
-    hand_ins = sorted((result["json"] for result in results), key=lambda one: one["name"])
-    return canonical({"schema": 1, "assignment": assignment.name, "hand_ins": hand_ins})
+    return "".join(_results_json(assignment.name, _sorted(results)))
+
+
+def _results_json(assignment: str, hand_ins: Sequence[Data]) -> Iterator[str]:
+    yield from _CANONICAL.iterencode({"schema": 1, "assignment": assignment, "hand_ins": hand_ins})
+    yield "\n"
+
+
+def _sorted(results: Iterable[Data]) -> list[Data]:
+    return sorted((result["json"] for result in results), key=lambda one: one["name"])
+
+
+def _in_order(results: Iterable[Data], hand_ins: Sequence[Data] | None) -> tuple[Iterable[Data], list[Data]]:
+    """Results that come with their hand-ins are left as they are, and are not looked at."""
+    if hand_ins is not None:
+        return results, sorted(hand_ins, key=lambda one: one["name"])
+    results = sorted(results, key=lambda one: one["json"]["name"])
+    return results, _sorted(results)
 
 
 def no_formula(text: str) -> str:
@@ -60,7 +79,7 @@ def _table(columns: Sequence[str], rows: Sequence[Mapping[str, Any]]) -> str:
 
 def grades_csv(assignment: Assignment, results: Sequence[Data]) -> str:
     """grades.csv with the columns of nbgrader's export; what we do not know is empty."""
-    return _grades(assignment.name, sorted((result["json"] for result in results), key=lambda one: one["name"]))
+    return _grades(assignment.name, _sorted(results))
 
 
 def _grades(assignment: str, hand_ins: Sequence[Data]) -> str:
@@ -79,7 +98,7 @@ def _grades(assignment: str, hand_ins: Sequence[Data]) -> str:
 
 def integrity_csv(results: Sequence[Data]) -> str:
     """integrity.csv: what was odd in which hand-in; things to look at, not accusations."""
-    ordered = sorted((result["json"] for result in results), key=lambda one: one["name"])
+    ordered = _sorted(results)
     return _table(_INTEGRITY, [{"student_id": one["name"], **flag} for one in ordered for flag in one["flags"]])
 
 
@@ -142,9 +161,7 @@ def junit_xml(text: str, hidden: Collection[str]) -> str:
 def write_whole(path: Path, text: str) -> None:
     """Writes a file in one step, so that it is there as a whole or as it was before."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    part = path.with_name(path.name + ".part")
-    part.write_text(text, encoding="utf-8", errors="replace", newline="\n")
-    part.replace(path)
+    replace_file(path, text)
 
 
 def _as_text(assignment: str, data: Mapping[str, Any]) -> str:
@@ -161,34 +178,58 @@ def _as_text(assignment: str, data: Mapping[str, Any]) -> str:
     return "\n\n".join(pages.visible(part, LONGEST_OUTPUT) for part in parts if part)
 
 
-def write_for_students(assignment: str, results: Sequence[Data], out: Path) -> list[Path]:
+def check_reports(out: Output, names: Iterable[str], *more: str) -> None:
+    """Refuses, before anything is graded or written, if a report would replace a file that is not dslab's.
+
+    Args:
+        names: of the hand-ins.
+        more: other files that will be written; {} stands for each hand-in's file.
+
+    Raises:
+        OutputError: it would.
+    """
+    files = file_names(sorted(names)).values()
+    for name in ("results.json", "grades.csv", "integrity.csv", "summary.html", "students/{}.html",
+                 "gradescope/{}.json", *more):
+        out.check(map(name.format, files) if "{}" in name else [name])
+
+
+def write_for_students(assignment: str, results: Iterable[Data], out: Path | Output,
+                       hand_ins: Sequence[Data] | None = None) -> list[Path]:
     """Writes the files that marks and lateness change: pages, Gradescope's files, grades.csv and the platform's zip.
+
+    Args:
+        hand_ins: the "json" of all results. With them, `results` may be a generator, and none is kept in memory.
 
     Returns:
         The zip file, if the hand-ins come from a platform that takes one.
+
+    Raises:
+        OutputError: a file cannot be written.
     """
-    hand_ins = sorted((result["json"] for result in results), key=lambda one: one["name"])
+    results, hand_ins = _in_order(results, hand_ins)
     files = file_names([one["name"] for one in hand_ins])
-    write_whole(out / "grades.csv", _grades(assignment, hand_ins))
-    for result in results:
-        name = files[result["json"]["name"]]
-        write_whole(out / "students" / f"{name}.html", pages.student_page(assignment, result))
-        write_whole(out / "gradescope" / f"{name}.json", gradescope_json(result))
+    with reports_folder(out, assignment) as folder:
+        for result in results:
+            name = files[result["json"]["name"]]
+            folder.write(f"students/{name}.html", pages.student_page(assignment, result))
+            folder.write(f"gradescope/{name}.json", gradescope_json(result))
+        folder.write("grades.csv", _grades(assignment, hand_ins))
 
-    def page(hand_in: Mapping[str, Any]) -> bytes:
-        return (out / "students" / f"{files[hand_in['name']]}.html").read_bytes()
+        def page(hand_in: Mapping[str, Any]) -> bytes:
+            return (folder.path / "students" / f"{files[hand_in['name']]}.html").read_bytes()
 
-    return write_feedback(out, assignment, hand_ins, page, partial(_as_text, assignment))
+        return write_feedback(folder, assignment, hand_ins, page, partial(_as_text, assignment))
 
 
-def _write_sheet(out: Path, results: Sequence[Data]) -> None:
+def _write_sheet(out: Output, results: Sequence[Data]) -> None:
     """by-hand.csv, with a mark at its beginning for Excel; one that has marks in it is never written over."""
     if rows := by_hand.sheet(results):
-        path, copy = out / "by-hand.csv", 1
-        while path.exists() and _is_begun(path):
+        name, copy = "by-hand.csv", 1
+        while (out.path / name).exists() and (name not in out.record.files or _is_begun(out.path / name)):
             copy += 1
-            path = out / f"by-hand-{copy}.csv"
-        write_whole(path, "\ufeff" + _table(by_hand.COLUMNS, rows))
+            name = f"by-hand-{copy}.csv"
+        out.write(name, "\ufeff" + _table(by_hand.COLUMNS, rows))
 
 
 def _is_begun(path: Path) -> bool:
@@ -200,12 +241,13 @@ def _is_begun(path: Path) -> bool:
 
 def write_reports(
     assignment: Assignment,
-    results: Sequence[Data],
-    out: Path,
+    results: Iterable[Data],
+    out: Path | Output,
     *,
     isolation: str,
     seconds: Mapping[str, float] | None = None,
-) -> None:
+    hand_ins: Sequence[Data] | None = None,
+) -> list[Path]:
     """Writes every report into the folder `out`; a student's own files have only that student.
 
     Args:
@@ -214,24 +256,38 @@ def write_reports(
         out: a folder; made if it is not there.
         isolation: "full", or "reduced: " and what is missing.
         seconds: how long each hand-in took; shown in summary.html and nowhere else.
+        hand_ins: as for `write_for_students`.
+
+    Returns:
+        The zip file, if the hand-ins come from a platform that takes one.
 
     Raises:
-        OSError: a file cannot be written.
+        OutputError: a file cannot be written.
     """
-    results = sorted(results, key=lambda one: one["json"]["name"])
-    hand_ins = [result["json"] for result in results]
+    results, hand_ins = _in_order(results, hand_ins)
     files = file_names([one["name"] for one in hand_ins])
     hidden = [check.id for check in assignment.checks if check.hidden]
-    write_whole(out / "results.json", results_json(assignment, results))
-    write_whole(out / "integrity.csv", integrity_csv(results))
-    write_for_students(assignment.name, results, out)
-    _write_sheet(out, results)
-    for result in results:
-        if xml := junit_xml(result["junit"], hidden):
-            write_whole(out / "junit" / f"{files[result['json']['name']]}.xml", xml)
     checks = [
         {"id": c.id, "title": c.title, "exercise": c.exercise, "hidden": c.hidden, "max_points": c.points}
         for c in assignment.checks
     ]
-    page = pages.summary_page(assignment.name, assignment.total, checks, hand_ins, files, isolation, seconds or {})
-    write_whole(out / "summary.html", page)
+    answers: dict[str, Data] = {}
+
+    def each(folder: Output) -> Iterator[Data]:
+        for result in results:
+            answers[result["json"]["name"]] = result["answers"]
+            if xml := junit_xml(result["junit"], hidden):
+                folder.write(f"junit/{files[result['json']['name']]}.xml", xml)
+            yield result
+
+    with reports_folder(out, assignment.name) as folder:
+        check_reports(folder, files)
+        archives = write_for_students(assignment.name, each(folder), folder, hand_ins)
+        without_pages = [{"json": one, "answers": answers[one["name"]]} for one in hand_ins]
+        folder.write("integrity.csv", integrity_csv(without_pages))
+        _write_sheet(folder, without_pages)
+        with folder.writing("results.json") as file:
+            file.writelines(piece.encode("utf-8", "replace") for piece in _results_json(assignment.name, hand_ins))
+        folder.write("summary.html", pages.summary_page(assignment.name, assignment.total, checks, hand_ins, files,
+                                                        isolation, seconds or {}))
+    return archives

@@ -94,8 +94,8 @@ def test_a_hand_in_that_kills_its_process_is_given_up(make):
     (school.standin / "die-ben").touch()
     (school.folder / "dan.ipynb").write_text("raise")
     said, _ = school.grade("--workers", "2")
-    assert "ben: 0 of 9  not graded: grading ended its process each time it was tried" in said
-    assert "dan: 0 of 9  not graded: grading stopped with RuntimeError: disk on fire" in said
+    assert "ben: not graded: grading ended its process each time it was tried" in said
+    assert "dan: not graded: grading stopped with RuntimeError: disk on fire" in said
     assert school.count("begin") == {"anna": 1, "ben": 2, "cleo": 1, "dan": 1}
     assert school.results()["cleo"]["points"] == 9
     (school.standin / "die-ben").unlink()
@@ -150,8 +150,8 @@ def test_what_cannot_be_read_is_one_line_each(make):
     said, _ = school.grade("--workers", "1")
     lines = said.splitlines()
     assert len(lines) == 7 and "Anna: 9 of 9" in lines and "anna: 9 of 9" in lines
-    for words in ("ben: 0 of 9  not graded: this is not an ordinary", "cleo: 0 of 9  not graded: this is not an ord",
-                  "dan�forged: 9 of 9: 0 of 9  not graded: this is a link that leads"):  # fmt: skip
+    for words in ("ben: not graded: this is not an ordinary", "cleo: not graded: this is not an ord",
+                  "dan�forged: 9 of 9: not graded: this is a link that leads"):  # fmt: skip
         assert sum(line.startswith(words) for line in lines) == 1
     assert len(list((school.out / "students").iterdir())) == 6 and school.count("begin").total() == 3
 

@@ -57,7 +57,7 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
         "empty": "the file is empty", "text": "not JSON", "deep": "nested", "three": "format 3",
         "huge": "200 MB", "link": "leads nowhere", "folder": "folder", "diary": "no answer cell",
     }.items():  # fmt: skip
-        lines = [line for line in said.out.splitlines() if line.startswith(f"{name}: 0 of 9  not graded: ")]
+        lines = [line for line in said.out.splitlines() if line.startswith(f"{name}: not graded: ")]
         assert len(lines) == 1 and words in lines[0]
     assert grade(*arguments, "--out", course.folder / "two", "--workers", "3") == 0
     first, second = ((course.folder / run / "results.json").read_bytes() for run in ("one", "two"))
@@ -159,7 +159,7 @@ def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
     assert grade(course.folder / "all.zip", *arguments) == 0
     first, second, _ = capsys.readouterr().out.splitlines()
     assert first == "Anna_12_assignsubmission_file_: 9 of 9"
-    assert second.startswith("Ben_13_assignsubmission_file_: 0 of 9  not graded: the file is not JSON")
+    assert second.startswith("Ben_13_assignsubmission_file_: not graded: the file is not JSON")
     assert grade(course.folder / "all.zip") == 1 and "unpack it" in capsys.readouterr().err
 
 
@@ -172,7 +172,7 @@ def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
         (["x.ipynb", "--scheduler", "s", "--workers", "2"], "not allowed with"),
         (["x.ipynb", "--assignment", "none.ipynb", "--out", "o"], "no such file"),
         (["EMPTY", "--assignment", "ASSIGNMENT", "--out", "o"], "no .ipynb file"),
-        (["x.ipynb", "--assignment", "ASSIGNMENT", "--out", "ASSIGNMENT"], "no reports can be written"),
+        (["x.ipynb", "--assignment", "ASSIGNMENT", "--out", "ASSIGNMENT"], "a folder of their own"),
         (["x.ipynb", "--workers", "0"], "whole number"),
         (["x.ipynb", "--timeout", "soon"], "number of seconds"),
         ([], "required"),

@@ -114,7 +114,7 @@ def test_a_cluster_gives_the_same_bytes(make_dask):
         run = school.run("-m", "dslab", "grade", *school.arguments(*more, out=course.folder / name))
         said, wrong = run.communicate(timeout=200)
         assert (run.returncode, wrong) == (0, "")
-        assert said.startswith("anna: 9 of 9\nben: 6 of 9\ncleo: 6 of 9\ndan: 0 of 9  not graded: the file is not JSON")
+        assert said.startswith("anna: 9 of 9\nben: 6 of 9\ncleo: 6 of 9\ndan: not graded: the file is not JSON")
     here, there = (reports(course.folder / name) for name in ways)
     assert list(here) == list(there) and len(here) > 10
     assert [file for file in here if here[file] != there[file]] == []

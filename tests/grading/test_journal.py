@@ -6,6 +6,7 @@ import pytest
 
 from dslab.grading import journal
 from dslab.grading.journal import Journal
+from dslab.outputs import OutputError
 
 
 def test_a_finished_hand_in_is_found_as_it_was_kept(course, tmp_path, monkeypatch):
@@ -13,11 +14,10 @@ def test_a_finished_hand_in_is_found_as_it_was_kept(course, tmp_path, monkeypatc
     result = {"json": {"name": "anna"}, "answers": {"add": "\ud800\x00é"}, "runs": {}, "junit": ""}
     kept = Journal(tmp_path / "finished", course.assignment, (10.0, ("user",)))
     key = kept.key("anna", b"bytes")
-    (tmp_path / "finished" / "anna.json.part").write_text("half")
     assert kept.find("anna", key) is None
     assert kept.keep("anna", key, result, 1.23456) == (result, 1.235) == kept.find("anna", key)
     assert [file.name for file in (tmp_path / "finished").iterdir()] == ["anna.json"]
-    with pytest.raises(BlockingIOError):
+    with pytest.raises(OutputError, match="another run"):
         Journal(tmp_path / "finished", course.assignment, ())
     kept.close()
     monkeypatch.setattr(journal, "grader_version", lambda: "newer")

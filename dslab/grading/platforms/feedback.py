@@ -14,12 +14,17 @@ from pathlib import Path
 from typing import Any
 
 from dslab.grading.platforms.origins import Origin, origins
+from dslab.grading.reports_folder import reports_folder
+from dslab.outputs import Output
 
 Data = Mapping[str, Any]
 PLATFORMS = ("moodle", "canvas", "brightspace", "nbgrader")
+# Importing a file changes a student's record, and Moodle skips the rows of a worksheet that are older than that.
+MOODLE_ORDER = ("Upload the filled worksheet before this zip, and tick the box that allows updating records that were "
+                "changed more recently in Moodle.")
 
 
-def write_feedback(out: Path, assignment: str, hand_ins: Sequence[Data], page: Callable[[Data], bytes],
+def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Data], page: Callable[[Data], bytes],
                    text: Callable[[Data], str]) -> list[Path]:
     """Writes PLATFORM-feedback.zip for the platform that the hand-ins come from, and removes those of others.
 
@@ -30,21 +35,21 @@ def write_feedback(out: Path, assignment: str, hand_ins: Sequence[Data], page: C
     found, written = origins(hand_ins), []
     graded = {found[one["name"]].student for one in hand_ins if not one.get("problem")}
     sent = [one for one in hand_ins if not one.get("problem") or found[one["name"]].student not in graded]
-    for platform in PLATFORMS:
-        path = out / f"{platform}-feedback.zip"
-        theirs = [one for one in sent if found[one["name"]].platform == platform and one.get("participants") != []]
-        if not theirs:
-            path.unlink(missing_ok=True)
-            continue
-        count: Counter[str] = Counter()
-        part = path.with_name(path.name + ".part")
-        with zipfile.ZipFile(part, "w") as archive:
-            for one in theirs:
-                for stem, ending, data in _files(assignment, one, found[one["name"]], page, text):
-                    count[stem] += 1
-                    entry = zipfile.ZipInfo(stem + (f"-{count[stem]}" if count[stem] > 1 else "") + ending)
-                    archive.writestr(entry, data, zipfile.ZIP_DEFLATED)  # with a fixed date
-        written.append(part.replace(path))
+    with reports_folder(out, assignment) as folder:
+        for platform in PLATFORMS:
+            name = f"{platform}-feedback.zip"
+            theirs = [one for one in sent if found[one["name"]].platform == platform and one.get("participants") != []]
+            if not theirs:
+                folder.remove(name)
+                continue
+            count: Counter[str] = Counter()
+            with folder.writing(name) as file, zipfile.ZipFile(file, "w") as archive:
+                for one in theirs:
+                    for stem, ending, data in _files(assignment, one, found[one["name"]], page, text):
+                        count[stem] += 1
+                        entry = zipfile.ZipInfo(stem + (f"-{count[stem]}" if count[stem] > 1 else "") + ending)
+                        archive.writestr(entry, data, zipfile.ZIP_DEFLATED)  # with a fixed date
+            written.append(folder.path / name)
     return written
 
 
