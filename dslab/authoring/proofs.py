@@ -1,5 +1,5 @@
-"""The four proofs of every exercise: the reference passes, the stub fails kindly, each mutant fails where its
-name promises, and nothing of the answers is in the handout."""
+"""The five proofs of every exercise: the reference passes, the stub fails kindly, each mutant fails where its
+name promises, a call of the shipped solution earns nothing, and nothing of the answers is in the handout."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from typing import NamedTuple
 from nbformat import NotebookNode
 from tqdm import tqdm
 
+from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.grading import regions, sandbox, worker
@@ -38,6 +39,7 @@ _WITH_SERVICE = 2  # mutants that are judged of an exercise whose checks start a
 class _Run(NamedTuple):
     answers: dict[str, str]
     exercises: list[str]  # whose checks run
+    part: Assignment | None = None  # in place of the whole assignment
 
 
 def _said(outcome: Outcome) -> str:
@@ -132,7 +134,7 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
 
 def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tuple[str, ...], run: _Run) -> Ran:
     worker.place(beside, layers)
-    return worker.run_answers(assignment, run.answers, seconds=seconds, layers=layers, only=run.exercises)
+    return worker.run_answers(run.part or assignment, run.answers, seconds=seconds, layers=layers, only=run.exercises)
 
 
 def _run_all(assignment: Assignment, runs: Sequence[_Run], beside: Beside, workers: int, timeout: float) -> list[Ran]:
@@ -164,7 +166,7 @@ def prove(
     workers: int = 2,
     timeout: float = 60.0,
 ) -> list[str]:
-    """What the four proofs found wrong, one sentence each; empty if they hold.
+    """What the five proofs found wrong, one sentence each; empty if they hold.
 
     Args:
         student: the handout, executed.
@@ -184,10 +186,14 @@ def prove(
     mutants = judged_mutants(source, all_mutants)
     runs = [_Run(reference, exercises), _Run(stubs, exercises)]
     runs += [_Run(reference | {one.exercise: one.text}, [one.exercise]) for one in mutants]
+    calling = [_Run(answers, tried, part) for part, answers, tried in borrowed.trials(assignment, exercises)]
     try:
-        right, blank, *mutated = [ran.outcomes for ran in _run_all(assignment, runs, beside, workers, timeout)]
+        done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
         return [*problems, f"the proofs could not be run: {error or 'their process ended'}"]
+    right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]
+    for run, ran in zip(calling, done[len(runs) :], strict=True):
+        problems += borrowed.problems_of(run.part or assignment, run.exercises, ran)
     for name, outcome in right.items():
         if outcome.what != "passed":
             problems.append(f'with the reference answers the cell "{name}" fails: {_said(outcome)}')

@@ -50,6 +50,7 @@ class Owner(Protocol):
 
     # what a reply reports beside its value
     def note_refused(self, names: Any) -> None: ...
+    def note_solution(self, connection: Connection, place: Any) -> None: ...
     def note_changed(self, connection: Connection, changed: Any) -> None: ...
 
     # values that are not plain data
@@ -79,6 +80,7 @@ class Connection:
         self.generators: dict[int, Any] = {}  # number of a random generator -> its state as it was handed over last
         self.callbacks: list[Any] = []  # functions and iterators that were handed over; another process's are not there
         self.cells_run = 0
+        self.watched: tuple[str, ...] = ()  # places of a ready solution, which raise there
         self._begin_coding()
         self._requests = 0
         self._space_before = self._space()
@@ -181,6 +183,9 @@ class Connection:
                 number, arguments, named = about
                 called = self.callbacks[number]
                 return ["answered", called(*arguments, **named) if callable(called) else next(called)]
+            if kind == "solution":
+                self.session.note_solution(self, about[0])
+                return ["answered", None]
             if kind == "random":
                 return ["answered", self.randoms[about[0]].getstate()]
         except StudentGone:

@@ -121,6 +121,48 @@ def _judge(check: Cell, ran: Ran, answer: Cell | None, untouched: bool) -> Verdi
     return Verdict("error", _answer_error({"error": outcome.ename, "said": outcome.evalue} | note), note)
 
 
+def _borrowed(assignment: Assignment, exercise: str, ran: Ran, role: str = "check") -> str | None:
+    """The ready solution that an answer ran in the cells of this role, as "(name)"; None if it ran none.
+
+    A hidden check gives no name, because by its choice an answer could tell what that check hands it.
+    """
+    found = [(cell.hidden, place) for cell in assignment.cells if cell.exercise == exercise and cell.role == role
+             for place in ran.feedback.get(cell.id, {}).get("solutions", ())]
+    if not found:
+        return None
+    hidden, place = min(found)
+    return "" if hidden else f" ({place.replace(':', '.')})"
+
+
+def _calls_solution(assignment: Assignment, exercise: str, ran: Ran, all_passed: bool) -> str:
+    """What is said of an answer that uses the ready solution of its exercise; "" of any other.
+
+    A statement of the answer's cell that calls it is left out. If the rest passes, it was only an experiment.
+    """
+    words = f"the answer to {exercise} calls a ready solution of this exercise"
+    if (name := _borrowed(assignment, exercise, ran)) is not None:
+        return f"{words}{name}, so it earns no points: write your own"
+    if not all_passed and (name := _borrowed(assignment, exercise, ran, "answer")) is not None:
+        return f"{words}{name} while its cell runs, so it was graded without the lines that do so"
+    return ""
+
+
+def points_of(assignment: Assignment, exercise: str, ran: Ran) -> Points:
+    """What one exercise earns in a run."""
+    verdicts = _verdicts(assignment, Merged({exercise: ""}, frozenset(), ()), ran)
+    return total(verdicts[check.id].points for check in assignment.checks if check.exercise == exercise)
+
+
+def _solution_flags(assignment: Assignment, ran: Ran, verdicts: dict[str, Verdict]) -> list[dict[str, str]]:
+    flags = []
+    for answer in assignment.answers:
+        checks = [one for one in assignment.checks if one.exercise == answer.exercise]
+        passed = all(verdicts[one.id].status == "passed" for one in checks)
+        if text := _calls_solution(assignment, answer.exercise, ran, passed):
+            flags.append(flag("ready-solution", text, answer.id))
+    return flags
+
+
 def _credited(check: Cell, outcome: Outcome, note: dict[str, Any]) -> Verdict:
     """A check of nbgrader's that came to its end: text on the error stream says that the answer is wrong."""
     if outcome.stderr:
@@ -214,7 +256,9 @@ def grade_notebook(
     except NbvalError as error:
         return unreadable(assignment, name, plain(str(error)))
     verdicts = _verdicts(assignment, merged, ran)
-    carried = _carry_forward(assignment, merged, verdicts, partial(run, seconds=seconds, layers=layers, own=merged.own))
+    borrowed = {one for one in merged.answers if _borrowed(assignment, one, ran) is not None}
+    carried = _carry_forward(assignment, replace(merged, untouched=merged.untouched | borrowed), verdicts,
+                             partial(run, seconds=seconds, layers=layers, own=merged.own))
     unclear = _unclear(assignment, verdicts)
     told = ran
     if unclear:
@@ -236,6 +280,7 @@ def grade_notebook(
         if "run" in checks[-1]:
             pages[check.id] = runs[check.id]
     flags = [*merged.flags, *_refused(assignment, ran), *_odd_credit(assignment, ran)]
+    flags += _solution_flags(assignment, ran, verdicts)
     result = _result(assignment, name, checks, flags)
     return result | {"answers": merged.answers, "runs": pages, "junit": ran.junit}
 
@@ -251,6 +296,10 @@ def _verdicts(assignment: Assignment, merged: Merged, ran: Ran) -> dict[str, Ver
             verdict = Verdict("missing", "there is no answer cell for this exercise in the hand-in", open=True)
         else:
             verdict = _judge(check, ran, answer, check.exercise in merged.untouched)
+            if _borrowed(assignment, check.exercise, ran) is not None:
+                verdict = Verdict("wrong", _calls_solution(assignment, check.exercise, ran, False), open=True)
+            elif verdict.status != "passed" and (said := _calls_solution(assignment, check.exercise, ran, False)):
+                verdict = verdict._replace(message=f"{said}\n\n{verdict.message}")
         verdicts[check.id] = verdict
     return verdicts
 
@@ -284,6 +333,8 @@ def _carry_forward(
         try:
             ran = run(assignment, answers, only=with_their_helpers(assignment, [exercise]))
         except NbvalError:
+            continue
+        if _borrowed(assignment, exercise, ran) is not None:
             continue
         (answer,) = [cell for cell in assignment.answers if cell.exercise == exercise]
         for check in checks:

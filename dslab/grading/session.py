@@ -20,7 +20,7 @@ import socket
 import sys
 import types
 import warnings
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple, NoReturn, TextIO
@@ -36,6 +36,7 @@ from dslab.grading.names import defined_names, function_code, imports_no_library
 from dslab.grading.network import Network
 from dslab.grading.replaced import Replaced
 from dslab.grading.student import put_together, taken_apart
+from dslab.grading.tripwire import MARK
 from dslab.grading.twins import Twins
 from dslab.services.confined import MachineError, after_hand_in
 from dslab.serving.launch import Server
@@ -97,6 +98,9 @@ class Session:
         self.calls: list[remote.Call] = []  # that this cell has made
         self._explain: Callable[[BaseException, str], dict[str, Any]] = _say_nothing  # why this cell has stopped
         self.refused: set[str] = set()
+        self._places: dict[str, tuple[str, ...]] = {}  # cell -> where the solution of its exercise ships
+        self._solutions: set[str] = set()  # those that this cell has reached
+        self._replaying = False
         self._burdens = False  # whether the last answer's cell has left threads running, or much memory taken
         self._moved: set[str] = set()  # names of values that calls have changed, in one of the processes
 
@@ -129,6 +133,10 @@ class Session:
     def own(self, texts: Sequence[str]) -> None:
         """Notes cells that are no answers and of the student's own, of which an answer may need what they define."""
         self._own = list(texts)
+
+    def watch(self, places: Mapping[str, Sequence[str]]) -> None:
+        """Notes, by the ids of answers and checks, the ready solutions that an answer may not run there."""
+        self._places = {cell: tuple(ones) for cell, ones in places.items()}
 
     def setup(self, cell: str, text: str) -> None:
         """Runs a set-up cell on the student's side."""
@@ -207,6 +215,7 @@ class Session:
     def _begin_cell(self) -> None:
         self._cell_used, self._received, self._printed = 0.0, 0, 0
         self.calls.clear()
+        self._solutions.clear()
         for name in (FAILED_RUN, HIDDEN_CHECK):
             os.environ.pop(name, None)
 
@@ -303,7 +312,13 @@ class Session:
             if self._own:
                 connection.request("own", self._own)
         self._catch_up(connection)
+        self._watch(connection, self.cell)
         return connection
+
+    def _watch(self, connection: Connection, cell: str) -> None:
+        if (places := self._places.get(cell, ())) != connection.watched:
+            connection.watched = places
+            connection.request("watch", list(places))
 
     def connection_for(self, node: str) -> Connection:
         """The process of one node: nodes have nothing in common but their messages."""
@@ -311,6 +326,7 @@ class Session:
         connection = self.connections.get(name)
         if connection is None or connection.cells_run < len(self.cells):
             connection = self._connection(name)
+        self._watch(connection, self.cell)
         return connection
 
     def connection_to_start(self, node: str) -> Connection:
@@ -352,7 +368,11 @@ class Session:
 
         def stop() -> Log:
             with running:
-                return read_log(connection.channel.unread(MAX_LOG) if name in self.connections else b"")
+                log = connection.channel.unread(MAX_LOG) if name in self.connections else b""
+                for line in log.splitlines():
+                    if line.startswith(MARK):
+                        self.note_solution(connection, line.removeprefix(MARK).decode(errors="replace"))
+                return read_log(log)
 
         return Server(connection.pid, port, network.new_socket, stop)
 
@@ -398,6 +418,11 @@ class Session:
         """
         if not self.hidden and isinstance(names, list) and len(self.refused) < 20:
             self.refused |= {name for name in names if isinstance(name, str) and name in sandbox.WATCHED}
+
+    def note_solution(self, connection: Connection, place: Any) -> None:
+        """Notes that the answer has called a ready solution. What a cell calls when it is run again is known."""
+        if not self._replaying and place in connection.watched:
+            self._solutions.add(place)
 
     def note_changed(self, connection: Connection, changed: Any) -> None:
         """Notes that values which an answer defines, other than functions and classes, are other ones now."""
@@ -462,7 +487,12 @@ class Session:
         """Runs a cell in a process and names here what it defines; the exception with which it stopped, or None."""
         cell_id, text, names, setup = cell
         first = connection is self.connections.get(VISIBLE)
-        found, messages, failed, refusals = connection.request("run", cell_id, text, list(names), setup)
+        self._watch(connection, cell_id)
+        self._replaying = cell_id != self.cell
+        try:
+            found, messages, failed, refusals = connection.request("run", cell_id, text, list(names), setup)
+        finally:
+            self._replaying = False
         with connection.strictly():
             if len(messages) > remote.MAX_CLASSES or any(len(fields) > remote.MAX_FIELDS for _, fields, _ in messages):
                 raise wire.WireError("it has too many message classes")
@@ -595,6 +625,7 @@ class Session:
         if not self.cell or self._feedback is None:
             return
         line: dict[str, Any] = {"cell": self.cell, "gone": self.gone, "refused": sorted(self.refused)}
+        line |= {"solutions": sorted(self._solutions)} if self._solutions else {}
         line |= {} if self._value is None else {"value": self._value}
         line["checked"] = self._checked  # without it a check has not passed, whatever the kernel could tell of its end
         error = result.error_in_exec or result.error_before_exec

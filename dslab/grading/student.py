@@ -19,9 +19,10 @@ import os
 import random
 import socket
 import sys
+import traceback
 import types
 from collections.abc import Callable, Collection, Iterable, Iterator
-from functools import cache
+from functools import cache, partial
 from operator import is_
 from random import Random
 from typing import Any, NoReturn
@@ -31,6 +32,7 @@ from dslab.grading.cells import NoShell, Printed, names_in, whole, without_magic
 from dslab.grading.channel import Channel
 from dslab.grading.generators import with_state
 from dslab.grading.operators import SPECIAL
+from dslab.grading.tripwire import MARK, Tripwire
 from dslab.serving.process import run_server
 from dslab.sim.constants import Constants
 from dslab.sim.errors import DslabError, MessageError, NodeError
@@ -239,6 +241,8 @@ class Student:
         self.replaced: dict[str, Any] = {}  # name -> what it stood for before a check put something in its place
         self.state: dict[str, Any] = {}  # what an answer defines, functions and classes left out -> as it was told last
         self.fingerprints: dict[str, bytes | None] = {}  # of the same values: most calls change none of them
+        self.tripwire = Tripwire(lambda place: self._tell_of(place))
+        self._tell_of: Callable[[str], Any] = partial(self.ask, "solution")
         decoder, encoder = wire.Decoder(self._decode), wire.Encoder(self._encode, self._class_reference)
         self.decode, self.read, self.encode, self.text = decoder.decode, decoder.read, encoder.encode, encoder.text
 
@@ -465,6 +469,10 @@ class Student:
                     refusals.append([name, whole(str(error)[:MAX_TEXT])])
         return [found, messages, failed, refusals]
 
+    def do_watch(self, places: list[str]) -> None:
+        """Notes where the solution of the exercise that comes now ships."""
+        self.tripwire.watch(places)
+
     def do_own(self, texts: list[str]) -> None:
         """Notes cells of the student's own."""
         self.own = texts
@@ -496,6 +504,7 @@ class Student:
     def do_serve(self, number: int, host: str, *others: Any) -> NoReturn:
         """Becomes a server. There is no reply: from now on the channel carries the server's log."""
         os.set_blocking(self.channel.descriptor, False)
+        self._tell_of = cache(lambda place: os.write(self.channel.descriptor, b"\n%b%b\n" % (MARK, place.encode())))
         run_server(self.handles[number], socket.socket(fileno=self.listener), self.channel.descriptor, host, *others)
 
     def do_replace(self, name: str, described: list[str]) -> None:
@@ -584,7 +593,21 @@ class Student:
             plain = without_magics(text)
             if plain is text:
                 raise
-            code = compile(plain, file, "exec", flags, dont_inherit=True)
+            code = compile(text := plain, file, "exec", flags, dont_inherit=True)
+        before = self.tripwire.tripped
+        try:
+            self._run_code(code)
+        except Exception as error:
+            lines = [line for frame, line in traceback.walk_tb(error.__traceback__) if frame.f_code is code]
+            if self.tripwire.tripped == before or not lines:
+                raise
+            # That statement ran the ready solution, perhaps only to compare: the answer is what stands without it.
+            for one in ast.parse(text).body:
+                if one.lineno > lines[0]:
+                    with contextlib.suppress(Exception):
+                        self._run_code(compile(ast.Module([one], []), file, "exec", flags, dont_inherit=True))
+
+    def _run_code(self, code: types.CodeType) -> None:
         result = eval(code, self.names)
         if code.co_flags & inspect.CO_COROUTINE:
             asyncio.run(result)

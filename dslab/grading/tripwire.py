@@ -1,0 +1,114 @@
+"""In an answer's process: makes the course's solution of one exercise raise, by whatever name it is reached.
+
+The function itself gets other code, so aliases and subclasses have it too, and nothing else becomes slower.
+"""
+
+from __future__ import annotations
+
+import inspect
+import sys
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+from functools import partial
+from importlib.machinery import SourceFileLoader
+from pathlib import Path
+from types import CodeType, FrameType, FunctionType, ModuleType
+from typing import Any
+
+from dslab.grading.shipped import OFFERED
+
+MARK = b"ready solution: "  # begins a line in a server's log
+
+
+class ReadySolutionError(Exception):
+    """An answer has called the ready solution of its own exercise."""
+
+
+class Tripwire:
+    """Watches some places, as `shipped.py` names them.
+
+    Args:
+        tell: is called with a place that an answer has reached.
+    """
+
+    def __init__(self, tell: Callable[[str], None]) -> None:
+        self.tripped = 0  # how often
+        self._tell = tell
+        self._undo = ExitStack()
+
+    def watch(self, places: Sequence[str]) -> None:
+        """Watches these in place of the earlier ones, also in a module that is loaded later or once more."""
+        self._undo.close()
+        if not places:
+            return
+        load = SourceFileLoader.exec_module
+
+        def exec_module(loader: SourceFileLoader, module: ModuleType) -> None:
+            load(loader, module)
+            path = Path(loader.path).as_posix()
+            for place in places:
+                if path.endswith(f"/{place.partition(':')[0].replace('.', '/')}.py"):
+                    self._arm(module, place)
+
+        self._put(SourceFileLoader, "exec_module", exec_module)
+        for place in places:
+            if (module := sys.modules.get(place.partition(":")[0])) is not None:
+                self._arm(module, place)
+
+    def _put(self, owner: Any, name: str, value: Any) -> None:
+        is_own = isinstance(owner, FunctionType) or name in vars(owner)
+        self._undo.callback(*((setattr, owner, name, getattr(owner, name)) if is_own else (delattr, owner, name)))
+        setattr(owner, name, value)
+
+    def _arm(self, module: ModuleType, place: str) -> None:
+        *above, name = place.partition(":")[2].split(".")
+        owner: Any = module
+        for part in above:
+            owner = getattr(owner, part, None)
+        found: Any = getattr(owner, name, None)
+        if name in getattr(owner, "_fields", ()):
+            self._put(owner, name, property(partial(self._reached, place, found.__get__)))
+            for way in ("__getitem__", "__iter__"):
+                self._put(owner, way, self._method(place, getattr(tuple, way)))
+            return
+        function = inspect.unwrap(getattr(found, "fget", found))
+        if isinstance(function, FunctionType):
+            code = function.__code__
+            real = FunctionType(code, function.__globals__, closure=function.__closure__)
+            self._put(function, "__code__", _calling(partial(self._reached, place, real), code))
+
+    def _method(self, place: str, real: Callable[..., Any]) -> Callable[..., Any]:
+        return lambda *arguments: self._reached(place, real, *arguments)
+
+    def _reached(self, place: str, real: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
+        if _is_the_courses_own_call(sys._getframe(1)):
+            return real(*arguments, **named)
+        self.tripped += 1
+        self._tell(place)
+        raise ReadySolutionError(f"{place} is a ready solution of this exercise: write your own")
+
+
+def _is_the_courses_own_call(frame: FrameType | None) -> bool:
+    """Whether a module of the course is being loaded, or an offered function runs, below the answer's last line."""
+    while frame is not None and (module := str(frame.f_globals.get("__name__"))) != "__main__":
+        name = frame.f_code.co_qualname
+        if f"{module}:{name}" in OFFERED or (name == "<module>" and module.startswith("dslab.")):
+            return True
+        frame = frame.f_back
+    return False
+
+
+def _calling(hook: Callable[..., Any], like: CodeType) -> CodeType:
+    """Code with the parameters, free variables and name of `like`, which hands all its arguments to `hook`."""
+    names, rest, named = inspect.getargs(like)
+    first, keywords = names[: like.co_argcount], names[like.co_argcount :]
+    last = [f"**{named}"] if named else []
+    takes = [*first, *([f"*{rest or ''}"] if rest or keywords else []), *keywords, *last]
+    gives = [*first, *([f"*{rest}"] if rest else []), *(f"{one}={one}" for one in keywords), *last]
+    free = ", ".join(like.co_freevars)
+    code = compile(f"def outer({free}):\n def inner({', '.join(takes)}):\n  {f'nonlocal {free}; ' * bool(free)}"
+                   f"return 'hook'.__call__({', '.join(gives)})", like.co_filename, "exec")
+    for _ in ("outer", "inner"):
+        code = next(one for one in code.co_consts if isinstance(one, CodeType))
+    return code.replace(co_consts=tuple(hook if one == "hook" else one for one in code.co_consts),
+                        co_name=like.co_name, co_qualname=like.co_qualname, co_firstlineno=like.co_firstlineno)

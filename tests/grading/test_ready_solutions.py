@@ -1,0 +1,71 @@
+"""An answer that runs the shipped solution of its own exercise earns nothing; an honest one loses nothing."""
+
+import sys
+from pathlib import Path
+
+import pytest
+
+from dslab.authoring.folders import NOTEBOOKS, sources_in
+from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
+from dslab.grading import sandbox, worker
+from dslab.grading.again import part_for
+from dslab.grading.assignment import assignment_of
+from dslab.grading.grade import grade_notebook
+from dslab.grading.intake import hand_in_of, read_notebook
+from dslab.grading.shipped import SOLUTIONS
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader needs Linux")]
+IMPORTED = Path(__file__).parents[1] / "inputs" / "imported"
+PROTOCOL = "import importlib\nfrom dslab.protocols.pbft import protocol\n"
+OWN = "def quorum(n, f):\n    return (n + f) // 2 + 1\n"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def kernel():
+    yield
+    worker.close()
+
+
+def instructors(name):
+    return instructor_notebook(read_source(NOTEBOOKS / "source" / f"{name}.py"))
+
+
+def graded(assignment, hand_in):
+    layers = tuple(layer.name for layer in sandbox.probe() if layer.works)
+    result = grade_notebook(assignment, hand_in, "anna", seconds=30, layers=layers)["json"]
+    return result, [flag["cell"] for flag in result["flags"] if flag["kind"] == "ready-solution"]
+
+
+@pytest.mark.parametrize("name", ["02_consensus", "03_storage"])
+def test_imported_answers_earn_nothing(name):
+    assignment = assignment_of(hand_in_of(instructors(name)), name)
+    result, flagged = graded(assignment, read_notebook(IMPORTED / f"{name[:2]}.ipynb"))
+    assert result["points"] == 0
+    assert flagged == [answer.id for answer in assignment.answers]
+    assert all("calls a ready solution" in check["message"] for check in result["checks"] if not check["hidden"])
+
+
+@pytest.mark.parametrize(("answer", "honest"), [
+    ("quorum = getattr(pbft, 'byzantine' + '_quorum')", False),
+    (PROTOCOL + "quorum = importlib.reload(protocol).byzantine_quorum", False),
+    ("T = {(n, f): pbft.byzantine_quorum(n, f) for n in range(20) for f in range(7)}\n"
+     "def quorum(n, f):\n    return T[n, f]", False),
+    ("def quorum(n, f):\n    try:\n        return pbft.byzantine_quorum(n, f)\n"
+     "    except Exception:\n        return (n + f) // 2 + 1", False),
+    ("from dslab.protocols.pbft.protocol import byzantine_quorum\n" + OWN, True),
+    ("theirs = pbft.byzantine_quorum(4, 1)\nprint(theirs)\n" + OWN, True),
+    ("from dslab.experiments.raft_methods import majority\ndef quorum(n, f):\n    return majority(n + f)", True),
+], ids=["getattr", "reload", "table", "caught", "unused import", "experiment", "another exercise's"])
+def test_what_runs_decides(answer, honest):
+    notebook = instructors("02_consensus")
+    assignment = part_for(assignment_of(hand_in_of(notebook), "02"), ["byzantine-quorum"])
+    next(cell for cell in notebook.cells if cell.id == "byzantine-quorum-exercise").source = answer
+    result, flagged = graded(assignment, hand_in_of(notebook))
+    assert result["points"] == (sum(check.points for check in assignment.checks) if honest else 0)
+    assert bool(flagged) != honest
+
+
+def test_each_entry_names_an_exercise():
+    texts = "".join(path.read_text("utf-8") for path in sources_in())
+    assert [one for one in SOLUTIONS if f'name="{one}-exercise"' not in texts] == []
