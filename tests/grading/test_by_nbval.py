@@ -1,0 +1,69 @@
+"""The manual's line of plain nbval fails an unanswered or wrong exercise, and passes a right notebook."""
+
+import re
+import subprocess
+import sys
+
+import nbformat
+import pytest
+
+from dslab.authoring.beside import copy_beside
+from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place, sources_in
+from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
+from tests.thorough import each_notebook
+
+SOURCES = [source for source in sources_in(NOTEBOOKS) if 'tags=["exercise"' in source.read_text("utf-8")]
+MANUAL = (NOTEBOOKS.parent / "dslab" / "grading" / "README.md").read_text("utf-8")
+(LINE,) = re.findall(r"^    (pytest --nbval-lax .*) \S+\.ipynb$", MANUAL, re.MULTILINE)
+pytestmark = pytest.mark.slow
+
+
+def handout(source, folder, answered):
+    """The students' notebook with its saved outputs, and with the model answers typed in but not run."""
+    read = read_source(source)
+    copy_beside(read, folder)
+    notebook = nbformat.read(NOTEBOOKS / notebook_place(source), as_version=4)
+    answers = {cell.id: cell.source for cell in instructor_notebook(read).cells}
+    for cell in notebook.cells if answered else ():
+        if "exercise" in cell.metadata.get("tags", ()):
+            cell.source = answers[cell.id]
+    return notebook
+
+
+def failed(notebook, folder):
+    """The ids of the cells that fail, and what else does."""
+    nbformat.write(notebook, folder / "mine.ipynb")
+    done = subprocess.run([sys.executable, "-m", *LINE.split(), "mine.ipynb", "-rf"], cwd=folder, capture_output=True,
+                          text=True, errors="replace")
+    ids = [cell.id for cell in notebook.cells if cell.cell_type == "code"]
+    found = re.findall(r"^FAILED mine.ipynb::(?:Cell (\d+)|(.*))", done.stdout, re.MULTILINE)
+    assert done.returncode == bool(found) and (found or " passed" in done.stdout), done.stdout + done.stderr
+    return [ids[int(number)] if number else words for number, words in found]
+
+
+def checks(notebook):
+    return [cell.id for cell in notebook.cells if "check" in cell.metadata.get("tags", ())]
+
+
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("source", each_notebook(SOURCES, "00-start-here"))
+def test_each_check_of_a_handout_fails_and_a_right_notebook_passes(source, tmp_path):
+    untouched = handout(source, tmp_path, answered=False)
+    assert failed(untouched, tmp_path) == checks(untouched)
+    assert failed(handout(source, tmp_path, answered=True), tmp_path) == []
+
+
+@pytest.mark.notebook("02-consensus")
+def test_only_answers_and_checks_decide_whatever_was_saved(tmp_path):
+    (source,) = [one for one in SOURCES if notebook_name(one) == "02-consensus"]
+    notebook = handout(source, tmp_path, answered=True)
+    notebook.cells = [cell for cell in notebook.cells if not cell.id.startswith(("raft-", "commit-", "paxos-value-c"))]
+    cells = {cell.id: cell for cell in notebook.cells}
+    cells["byzantine-quorum-exercise"].source = "def quorum(n, f):\n    return n // 2 + 1"
+    cells["byzantine-quorum-check"].source += "\n# NBVAL_RAISES_EXCEPTION\n# NBVAL_SKIP"
+    cells["ring-pass-check"].execution_count = None
+    cells["ring-pass-check"].outputs = [nbformat.v4.new_output("stream", text="not answered yet")]
+    notebook.cells.insert(0, nbformat.v4.new_code_cell("1 / 0"))
+    wrong, missing = failed(notebook, tmp_path)
+    assert wrong == "byzantine-quorum-check" and missing.startswith("the checks of paxos-value are missing")
