@@ -12,7 +12,8 @@ from typing import Any, NamedTuple
 
 from dslab.commands.environment import say
 from dslab.commands.main import Parser, whole
-from dslab.commands.run import WrongArgumentError, write_whole
+from dslab.commands.run import WrongArgumentError
+from dslab.outputs import OutputError, check_file, marked, write_file
 
 SHOWN = 12          # operations of an order that are printed
 LONGEST = 400       # characters of an error
@@ -170,19 +171,27 @@ def main(argv: Sequence[str]) -> int:
     """Judge one history. Returns the exit status: 0 ok, 1 violation or unknown, 2 a wrong argument or no history."""
     from dslab.check.consistency.history import HistoryError
     from dslab.check.consistency.recorded import judged
+    from dslab.view.svg import SANS
 
     chosen = build_parser().parse_args(list(argv))
+    ours = marked(b"<svg ", f'role="img" font-family="{SANS}"'.encode())
+    rules: dict[str, Any] = {"inputs": [chosen.file], "ours": ours}
     try:
+        if chosen.picture is not None:
+            check_file(chosen.picture, **rules)
         history = read(chosen)
         verdict = judged(history.found, history.operations, history.form, chosen.model, chosen.consistency,
                          chosen.steps)
         if chosen.picture is not None and verdict.smallest:
             title = f"{Path(chosen.file).name}: {verdict.model}, not {verdict.consistency}"
-            write_whole(chosen.picture, picture(verdict, history, title), "--picture")
+            write_file(chosen.picture, picture(verdict, history, title), **rules)
         elif chosen.picture is not None:
             history.found.notes.append(f"{chosen.picture} was not written: there is no violation to draw")
-    except WrongArgumentError as error:
+    except (WrongArgumentError, OutputError) as error:
         say(f"python -m dslab check: {error}")
+        return 2
+    except MemoryError:
+        say(f"python -m dslab check: {chosen.file}: this machine has too little memory for it; check a shorter history")
         return 2
     except HistoryError as error:
         say(f"python -m dslab check: {chosen.file}: {str(error)[:LONGEST]}")

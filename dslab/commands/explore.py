@@ -12,7 +12,8 @@ from typing import Any
 
 from dslab.commands.environment import say
 from dslab.commands.main import Parser, whole
-from dslab.commands.run import WrongArgumentError, systems, today, write_whole
+from dslab.commands.run import WrongArgumentError, systems, today
+from dslab.outputs import OutputError, check_file, marked, write_file
 
 SIZES = ("nodes", "proposers", "acceptors", "learners", "ballots", "clients")
 COUNTS = ("crashes", "restarts", "losses", "duplicates")
@@ -172,18 +173,18 @@ def main(argv: Sequence[str]) -> int:
         if chosen.network:
             bounds["network"] = {"once": "once", "any": "any number"}[chosen.network]
         bounds.update({name: getattr(chosen, name) for name in COUNTS})
-        if chosen.counterexample and not Path(chosen.counterexample).absolute().parent.is_dir():
-            raise WrongArgumentError(f"{chosen.counterexample} cannot be written (there is no such directory): "
-                                     f"--counterexample takes the name of a file")
+        ours = marked(b'{\n "system": ', b'\n "imports": ', b'\n "property": ')
+        if chosen.counterexample:
+            check_file(chosen.counterexample, ours=ours)
         found = explore(system, search=chosen.search.replace("-walk", " walk"),
                         states=chosen.states, depth=chosen.depth, memory=chosen.memory * 1_000_000, seed=chosen.seed,
                         symmetry=chosen.symmetry, progress=progress if live else None, **bounds)
         if chosen.counterexample and found.case and found.system and found.verdict:
-            write_whole(chosen.counterexample, json.dumps(
+            write_file(chosen.counterexample, json.dumps(
                 {"system": found.system.code, "imports": found.system.import_lines, "property": found.verdict.name,
                  "seed": found.case.seed, "until": found.case.until, "schedule": found.case.schedule}, indent=1) + "\n",
-                "--counterexample")
-    except (WrongArgumentError, ScheduleError) as error:
+                ours=ours)
+    except (WrongArgumentError, OutputError, ScheduleError) as error:
         say(f"python -m dslab explore: {error}")
         return 2
     except DslabError as error:

@@ -14,6 +14,7 @@ from typing import NoReturn
 import dslab.grading  # noqa: F401  # before anything imports nbformat, which then loads a second sooner
 from dslab.commands.environment import Environment, SetupError, enter, say
 from dslab.commands.hub import enter_hub, on_hub
+from dslab.limits import RUN_MS
 
 PACKAGE = Path(__file__).resolve().parents[1]
 
@@ -136,7 +137,7 @@ def add_run_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("--seed", type=whole(0), metavar="S", help="the seed (default: 1)", default=1)
     parser.add_argument(
-        "--until", type=whole(1), metavar="MS", help="simulated ms (default: 10000)", default=10_000
+        "--until", type=whole(1, RUN_MS), metavar="MS", help="simulated ms (default: 10000)", default=10_000
     )
     example = '[{"at": 1200, "do": "crash", "node": "n1"}]'
     parser.add_argument("--schedule", metavar="FILE.json", help=f"timed actions, such as {example}")

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import argparse
-import contextlib
 import importlib
 import inspect
 import json
 import pkgutil
-import tempfile
 from collections import Counter
 from pathlib import Path
 from typing import Any
 
+from dslab.commands.bounded_run import TooLargeError, simulated
 from dslab.commands.environment import say
+from dslab.limits import MB, SCHEDULE_BYTES
+from dslab.outputs import OutputError, marked, replace_file, write_file
 
 NODES = 5       # unless --nodes says otherwise
 
@@ -62,16 +63,19 @@ def load_schedule(file: str | None) -> list[Any]:
     if file is None:
         return []
     try:
-        text = Path(file).read_text(encoding="utf-8")
+        with Path(file).open("rb") as opened:
+            data = opened.read(SCHEDULE_BYTES + 1)
+        if len(data) > SCHEDULE_BYTES:
+            raise WrongArgumentError(f"{file} is too large: a schedule may have at most {SCHEDULE_BYTES // MB} MB")
+        text = data.decode("utf-8-sig")
     except (OSError, UnicodeDecodeError) as error:
         why = error.strerror if isinstance(error, OSError) else "it is not UTF-8 text"
         raise WrongArgumentError(f"{file} cannot be read ({why}): --schedule takes a JSON file") from None
     try:
         actions = json.loads(text)
     except (ValueError, RecursionError) as error:
-        where = (
-            f"line {error.lineno}" if isinstance(error, json.JSONDecodeError) else "it is nested too deeply"
-        )
+        where = (f"line {error.lineno}" if isinstance(error, json.JSONDecodeError) else
+                 "a number has too many digits" if isinstance(error, ValueError) else "it is nested too deeply")
         raise WrongArgumentError(
             f"{file} is not JSON ({where}): a schedule is a list of actions such as "
             '[{"at": 1200, "do": "crash", "node": "n1"}]'
@@ -90,20 +94,9 @@ def write_whole(file: str, text: str, option: str = "--json") -> None:
     Raises:
         WrongArgumentError: it cannot be written there.
     """
-    target = Path(file)
-    draft = None
     try:
-        with tempfile.NamedTemporaryFile(
-            "w", encoding="utf-8", dir=target.parent, prefix=f".{target.name}.", delete=False, newline="\n"
-        ) as out:
-            draft = Path(out.name)
-            out.write(text)
-        with contextlib.suppress(FileNotFoundError):
-            draft.chmod(target.stat().st_mode)
-        draft.replace(target)
+        replace_file(Path(file), text)
     except OSError as error:
-        if draft is not None:
-            draft.unlink(missing_ok=True)
         raise WrongArgumentError(
             f"{file} cannot be written ({error.strerror}): {option} takes the name of a file"
         ) from None
@@ -148,7 +141,7 @@ def short(value: Any) -> str:
 
 def run(arguments: argparse.Namespace) -> int:
     """Run a system once. Returns the exit status: 0 done, 1 the run itself failed, 2 a wrong argument."""
-    from dslab.sim import DslabError, simulate
+    from dslab.sim import DslabError
     from dslab.sim.errors import ScheduleError
 
     try:
@@ -159,10 +152,11 @@ def run(arguments: argparse.Namespace) -> int:
             )
         schedule = load_schedule(arguments.schedule)
         system = sized(arguments.system, known[arguments.system], arguments.nodes)
-        trace = simulate(system, seed=arguments.seed, schedule=schedule, until=arguments.until)
+        trace = simulated(system, arguments.seed, schedule, arguments.until)
         if arguments.json:
-            write_whole(arguments.json, trace.to_json())
-    except (WrongArgumentError, ScheduleError) as error:
+            write_file(arguments.json, trace.to_json(), inputs=[arguments.schedule],
+                       ours=marked(b'{"schema":', b',"system":'))
+    except (WrongArgumentError, TooLargeError, OutputError, ScheduleError) as error:
         say(f"python -m dslab run: {error}")
         return 2
     except DslabError as error:

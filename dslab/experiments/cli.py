@@ -10,6 +10,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from dslab.outputs import OutputError, check_file, marked, write_file
+
 from . import registry_cli
 from .arguments import Parser, whole
 from .election_figures import RANGES, plot_elections, range_text, table, usual_trials
@@ -17,6 +19,7 @@ from .raft_elections import Elections, FreshTimers, LeaderCrash, Setup, measure
 
 RECOMMENDED = (150, 300)  # ms, Raft paper section 9.3
 LONGEST_TIMEOUT = 60_000  # ms
+OURS = marked(b"\x89PNG", b"Software\0dslab")  # a picture that this command has drawn
 
 
 def timeouts(text: str) -> tuple[float, float]:
@@ -126,6 +129,11 @@ def raft_elections(chosen: argparse.Namespace) -> int:
         )
     if chosen.out.is_dir():
         chosen.parser.error(f"--out {chosen.out} is a folder; name a file in it")
+    try:
+        if not chosen.json:
+            check_file(chosen.out, ours=OURS)
+    except OutputError as error:
+        chosen.parser.error(f"--out {error}")
     measured: list[Elections] = []
     for setup in planned:
         trials = chosen.trials or trials_of(setup)
@@ -199,11 +207,11 @@ def save(measured: Sequence[Elections], chosen: argparse.Namespace) -> Path:
 
     matplotlib.use("agg")  # no window
     picture = io.BytesIO()
-    plot_elections(measured).savefig(picture, format="png", dpi=120, metadata={"Software": None})
+    plot_elections(measured).savefig(picture, format="png", dpi=120, metadata={"Software": "dslab"})
     try:
-        chosen.out.write_bytes(picture.getvalue())
-    except OSError as error:
-        chosen.parser.error(f"--out {chosen.out}: {error.strerror}; choose another file")
+        write_file(chosen.out, picture.getvalue(), ours=OURS)
+    except OutputError as error:
+        chosen.parser.error(f"--out {error}")
     return chosen.out
 
 

@@ -144,6 +144,8 @@ def loads(text: str, system: Any = None) -> list[Action]:
     except json.JSONDecodeError as error:
         where = f"line {error.lineno}, column {error.colno}"
         raise ScheduleError(f"the schedule is not JSON: {where}: {error.msg}") from None
+    except ValueError:
+        raise ScheduleError("the schedule holds a number with thousands of digits; write a smaller one") from None
     except RecursionError:
         raise ScheduleError("the schedule is nested too deeply; write a flat list of actions") from None
     return check_schedule(data, system)

@@ -25,7 +25,9 @@ from .bundle import css, modules_of, source
 # In JSON these stand only inside texts, where an escape means the same.
 _NOT_PLAIN = re.compile(r"[<>&\x7f-\U0010ffff]")
 # Characters that nobody sees: controls, and those that turn the direction of the text after them.
-_UNSEEN = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ud800-\udfff]")
+# XML does not allow the last two.
+_UNSEEN = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ud800-\udfff"
+                     "\ufffe\uffff]")
 
 _MODEL = """
 const state = JSON.parse(document.getElementById("dslab-state").textContent);

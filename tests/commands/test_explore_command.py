@@ -87,7 +87,7 @@ def test_what_relies_on_time_breaks_and_the_words_say_so(capsys):
     (["raft", "--ballots", "1"], "no attribute 'ballots'"),
     (["raft", "--timeouts", "electoin=2"], "no timer 'electoin'"),
     (["raft", "--request", "@n1"], "there is no command before the @"),
-    (["raft", "--counterexample", "no/such/x.json"], "--counterexample takes the name of a file")])
+    (["raft", "--counterexample", "no/such/x.json"], "give the name of a file in a folder that exists")])
 def test_wrong_argument_is_one_line(capsys, arguments, words):
     """Exit status 2, nothing on standard output."""
     assert main(arguments) == 2
@@ -120,7 +120,7 @@ def test_counterexample_is_written_and_replays(tmp_path, capsys, monkeypatch):
     assert told["system"] == system.code and told["property"] == "consistent"
     assert simulate(system, seed=told["seed"], schedule=check_schedule(told["schedule"], system), until=told["until"])
     assert main(["two_phase_commit", "--counterexample", str(tmp_path / "no" / "x.json")]) == 2
-    assert "--counterexample takes the name of a file" in capsys.readouterr().err
+    assert "give the name of a file in a folder that exists" in capsys.readouterr().err
 
 
 @pytest.mark.slow

@@ -10,6 +10,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from dslab.limits import NESTING
+
 from .history import HistoryError, hashable
 
 BLANK = re.compile(r"(?:[\s,]+|;[^\n]*|#!/[^\n]*)*")
@@ -21,7 +23,7 @@ ENDS = {"(": ")", "[": "]", "{": "}", "#{": "}"}
 WORDS: dict[str, Any] = {"nil": None, "true": True, "false": False}
 ESCAPES = {"n": "\n", "t": "\t", "r": "\r"}
 CHARACTERS = {"newline": "\n", "space": " ", "tab": "\t", "return": "\r"}
-DEEPEST = 100               # collections, tags and the like within each other
+DEEPEST = NESTING           # collections, tags and the like within each other
 LONGEST = 4_000             # digits of a number
 
 

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import gzip
+import io
 import os
 import zlib
 from pathlib import Path
+
+from dslab.limits import HISTORY_BYTES, MB
 
 from .history import HistoryError
 
@@ -17,12 +20,13 @@ def text_of(path: Path) -> str:
     """The text of a file, which may be compressed (gzip), and be UTF-8, UTF-16 or UTF-32.
 
     Raises:
-        HistoryError: it is no such text. OSError: it cannot be read.
+        HistoryError: it is no such text, or too large. OSError: it cannot be read.
     """
-    data = path.read_bytes()
+    with path.open("rb") as file:
+        data = _at_most(file)
     if data[:2] == b"\x1f\x8b":
         try:
-            data = gzip.decompress(data)
+            data = _at_most(gzip.open(io.BytesIO(data)))
         except (EOFError, OSError, zlib.error) as error:
             raise HistoryError(f"it cannot be read: the compressed file is damaged ({error})") from None
     coding = next((name for mark, name in MARKS if data.startswith(mark)), "utf-8-sig")
@@ -34,6 +38,14 @@ def text_of(path: Path) -> str:
         raise HistoryError(f"it cannot be read: byte {error.start + 1} is no {coding.removesuffix('-sig')}; a history "
                            f"is a text file") from None
     return text.replace("\r\n", "\n").replace("\r", "\n")
+
+
+def _at_most(file: io.BufferedIOBase) -> bytes:
+    data = file.read(HISTORY_BYTES + 1)
+    if len(data) > HISTORY_BYTES:
+        raise HistoryError(f"a history may have at most {HISTORY_BYTES // MB} MB when it is unpacked; record a "
+                           "shorter run, or check each key's operations in a file of their own")
+    return data
 
 
 def history_in(folder: Path) -> tuple[Path, int]:

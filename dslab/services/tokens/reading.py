@@ -9,9 +9,11 @@ from typing import Any, NamedTuple
 
 from joserfc.util import urlsafe_b64decode
 
+from dslab.limits import TOKEN_CHARACTERS
+
 from .refusal import TokenRefused, quoted
 
-LONGEST = 200_000  # characters of a token
+LONGEST = TOKEN_CHARACTERS
 MOST_SIGNATURES = 32  # each one costs a calculation for each key
 TOO_LONG = f"the token is longer than {LONGEST:,} characters"
 NO_TOKEN = "this is not a token: it should be three parts of text with dots between them"

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dslab.limits import RECORDING_BYTES
+from dslab.outputs import replace_file
 from dslab.sim import Trace
 from dslab.sim.errors import TraceError
 from dslab.view.charts import kafka, zookeeper
@@ -14,7 +16,7 @@ from dslab.view.charts.drawing import Drawing
 from ..predict import Prediction
 from .chart import Chart
 
-LARGEST = 20_000_000  # bytes
+LARGEST = RECORDING_BYTES
 
 
 class View(NamedTuple):
@@ -81,7 +83,7 @@ def save_trace(trace: Trace | None, path: str | Path) -> None:
             with file.open("rb") as old:
                 if not old.read(10).startswith(b'{"schema":'):
                     raise TraceError(f"{file} exists and is not a recording; choose another name")
-        file.write_text(trace.to_json(), encoding="utf-8")
+        replace_file(file.resolve(), trace.to_json())
     except OSError as error:
         raise TraceError(f"{file} can't be written ({error.strerror}); choose another name or folder") from None
 
