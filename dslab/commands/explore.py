@@ -7,7 +7,6 @@ import inspect
 import json
 import sys
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from dslab.commands.environment import say

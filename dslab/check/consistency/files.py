@@ -26,7 +26,8 @@ def text_of(path: Path) -> str:
         data = _at_most(file)
     if data[:2] == b"\x1f\x8b":
         try:
-            data = _at_most(gzip.open(io.BytesIO(data)))
+            with gzip.open(io.BytesIO(data)) as unpacked:
+                data = _at_most(unpacked)
         except (EOFError, OSError, zlib.error) as error:
             raise HistoryError(f"it cannot be read: the compressed file is damaged ({error})") from None
     coding = next((name for mark, name in MARKS if data.startswith(mark)), "utf-8-sig")
