@@ -3,67 +3,84 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Sequence
-from pathlib import Path
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import closing
 from typing import Any
 
-from dslab.grading import journal, pages
-from dslab.grading.grade import plain, unreadable
+from dslab.grading import pages
 from dslab.grading.handins import file_names
-from dslab.grading.reports import write_reports, write_whole
+from dslab.grading.journal import FOLDER, Journal, keep_result, kept_result
+from dslab.grading.platforms.side_files import described
+from dslab.grading.reports import check_reports, write_reports
+from dslab.live.keeper import ServiceError
+from dslab.outputs import Output, OutputError
+from dslab.project.bounds import bounded
 from dslab.project.examiner import Examiner
-from dslab.project.report import ASSIGNMENT, MEASURES, result_of
-from dslab.project.team import FORM, ProjectError, read_team
+from dslab.project.files import Place, project_in
+from dslab.project.files import find_teams as find_teams
+from dslab.project.report import ASSIGNMENT, MEASURES, not_judged, result_of
+from dslab.project.team import design_of, read_team
+from dslab.services.confined import MachineError
+from dslab.sim import DslabError
 
 Data = dict[str, Any]
 
 
-def find_teams(folder: Path) -> dict[str, Path]:
-    """Each folder in this one is a team's, and so is a zip file that was not unpacked."""
-    return {pages.visible(one.name, 200): one for one in sorted(folder.iterdir()) if one.name[0] not in "._"
-            and (one.is_dir() or one.suffix.lower() == ".zip" and not one.with_suffix("").is_dir())}
-
-
-def _project_in(team: Path) -> Path:
-    """The project is in the team's folder, or up to two levels below, as unpacking leaves it.
-
-    Raises:
-        ProjectError: there is none, or there are several.
-    """
-    for depth in range(3):
-        forms = [form for form in sorted(team.glob("*/" * depth + FORM)) if team.resolve() in form.resolve().parents]
-        if len(forms) > 1:
-            raise ProjectError(f"both {forms[0].parent.name} and {forms[1].parent.name} hold a project; remove one")
-        if forms:
-            return forms[0].parent
-    raise ProjectError(f"there is no {FORM}; if the project is in a zip file, unpack it")
-
-
-def _result(name: str, folder: Path, examiner: Examiner, seed: str) -> Data:
+def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal) -> Data:
+    """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
+    design = ""
     try:
-        result = result_of(name, examiner.judge(read_team(_project_in(folder))))
-    except ProjectError as error:
-        return unreadable(ASSIGNMENT, name, plain(str(error)).rstrip("."))
+        with bounded():
+            design, _ = design_of(folder := project_in(place))
+            team = read_team(folder)
+            key = journal.key(name, ascii((team.brief.name, *team[1:])).encode())
+            if finished := journal.find(file, key):
+                return finished.result
+            result = result_of(name, examiner.judge(team))
+    except (MachineError, ServiceError) as error:
+        return not_judged(name, f"this machine could not judge it: {error}", design) | {"machine": True}
+    except Exception as error:
+        why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
+        return not_judged(name, why, design)
     alias = "team " + hashlib.sha256(ascii((seed, name)).encode()).hexdigest()[:6]
     result["json"]["alias"] = alias
     result["json"]["findings"].append(f"On the page of the class, this is {alias}.")
-    return result
+    return journal.keep(file, key, result, 0).result
 
 
-def judge_class(teams: dict[str, Path], examiner: Examiner, seed: str, out: Path, isolation: str, names: bool,
-                on_judged: Callable[[Data], object]) -> None:
-    """Writes the reports of any assignment, and class.html.
+def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: Output, isolation: str, names: bool,
+                on_judged: Callable[[Data], object]) -> list[str]:
+    """Writes the reports of any assignment, and class.html. A team that is finished and unchanged is not judged again.
 
     Args:
         names: class.html names those teams whose form allows it.
+
+    Returns:
+        The teams that have no points because their cluster is not installed, or has failed.
+
+    Raises:
+        OutputError: a file can't be written.
     """
-    files, results = file_names(sorted(teams)), []
-    for name, folder in teams.items():
-        results.append(result := _result(name, folder, examiner, seed))
-        journal.keep_result(out / journal.FOLDER, files[name], result)
-        on_judged(result["json"])
-    write_reports(ASSIGNMENT, results, out, isolation=isolation)
-    write_whole(out / "class.html", class_page([one["json"] for one in results if "problem" not in one["json"]], names))
+    files, hand_ins, unmarked = file_names(sorted(teams)), [], []
+    about = described([place.found(name) for name, place in teams.items()])
+    check_reports(out, teams, "class.html", f"{FOLDER}/{{}}.json")
+    with closing(Journal(out, ASSIGNMENT, (seed, isolation))) as journal:
+        for name, place in teams.items():
+            result = _result(name, files[name], place, examiner, seed, journal)
+            if "problem" in result["json"]:
+                keep_result(out, files[name], result)
+            unmarked += [name] * ("machine" in result)
+            hand_ins.append(result["json"] | about[name])
+            on_judged(result["json"])
+
+    def with_its_runs(one: Data) -> Data:
+        if (kept := kept_result(out.path / FOLDER, files[one["name"]], one["name"])) is None:
+            raise OutputError(f"{out.path / FOLDER}: the result of {one['name']} is gone; run the command again")
+        return kept | {"json": one}
+
+    write_reports(ASSIGNMENT, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
+    out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names))
+    return unmarked
 
 
 def class_page(teams: Sequence[Data], names: bool) -> str:

@@ -11,8 +11,9 @@ from typing import Any
 from dslab.grading import sandbox
 from dslab.grading.arguments import Parser
 from dslab.grading.pages import points_text, student_page, visible
-from dslab.grading.reports import write_whole
+from dslab.grading.reports_folder import reports_folder
 from dslab.live.keeper import ServiceError
+from dslab.outputs import OutputError, check_file, marked, write_file
 from dslab.project.briefs import BRIEFS
 from dslab.project.classroom import find_teams, judge_class
 from dslab.project.examiner import Examiner
@@ -28,6 +29,7 @@ from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
 REPEATS = 5  # of each published run as processes
+_IS_A_REPORT = marked(f"<title>{ASSIGNMENT.name}: ".encode(), b"Content-Security-Policy")
 
 
 def _parser() -> Parser:
@@ -36,7 +38,7 @@ def _parser() -> Parser:
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--new", choices=list(BRIEFS), help="write the skeleton of this service")
     what.add_argument("--processes", action="store_true", help="run your own code on TCP and disks, without a sandbox")
-    what.add_argument("--teams", action="store_true", help="FOLDER has a folder for each team; needs --seed and --out")
+    what.add_argument("--teams", action="store_true", help="FOLDER has a folder or zip for each; needs --seed, --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: your build-raft.ipynb, to build on")
     parser.add_argument("--seed", metavar="S", help="draw other faults than the published ones")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="for the reports (default: the project's folder)")
@@ -50,8 +52,19 @@ def _isolation() -> str:
     return sandbox.isolation([one.name for one in sandbox.probe() if one.works]) if sys.platform == "linux" else ""
 
 
+def _report(folder: Path) -> Path:
+    """report.html, unless a team has written one of its own."""
+    folder.mkdir(parents=True, exist_ok=True)
+    try:
+        check_file(path := folder / "report.html", ours=_IS_A_REPORT)
+    except OutputError:
+        check_file(path := folder / "dslab-report.html", ours=_IS_A_REPORT)
+    return path
+
+
 def _own(options: argparse.Namespace) -> int:
     team, isolation = read_team(options.folder), _isolation()
+    path = _report(options.out or options.folder)
     if isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
     with Examiner(options.seed, sandbox=bool(isolation)) as examiner:
@@ -65,7 +78,7 @@ def _own(options: argparse.Namespace) -> int:
         if check["exercise"] != "Guarantees" and is_sound(judged.trial):  # until then, figures would only distract
             print(f"{check['title']}. {check['message']}")
     print(*result["json"]["findings"], sep="\n")
-    write_whole(path := (options.out or options.folder) / "report.html", student_page(ASSIGNMENT.name, result))
+    write_file(path, student_page(ASSIGNMENT.name, result), ours=_IS_A_REPORT)
     print(f"{points_text(result['json']['points'])} of {AUTOMATIC} points under these faults. The runs play in {path}")
     return int(bool(judged.trial.failures))
 
@@ -92,22 +105,26 @@ def _class(options: argparse.Namespace) -> int:
         raise ProjectError("judging a class needs Linux or WSL 2")
     if isolation != "full" and not options.allow_reduced:
         raise ProjectError(f"isolation is {isolation}; use another machine, or give --allow-reduced")
-    if not (teams := find_teams(options.folder)):
-        raise ProjectError("there is no folder in it: unpack each team's project into a folder of its own")
+    if not (teams := find_teams(options.folder, options.out)):
+        raise ProjectError("there is no folder in it: give each team's project a folder or a zip file of its own")
 
     def say(one: dict[str, Any]) -> None:
-        said = [f"not judged: {one['problem']}"] if "problem" in one else one["findings"][:-1]
-        points = f"{one['name']}: {points_text(one['points'])} of {AUTOMATIC}"
-        print(points, *map(visible, said), sep="\n  ", flush=True)
+        points = f"{points_text(one['points'])} of {AUTOMATIC}"
+        first = f"not judged: {visible(one['problem'])}" if "problem" in one else points
+        print(f"{one['name']}: {first}", *map(visible, one.get("findings", [])[:-1]), sep="\n  ", flush=True)
 
-    with Examiner(options.seed, sandbox=True, quiet=True) as examiner:
-        judge_class(teams, examiner, options.seed, options.out, isolation, options.names, say)
+    inputs = [options.folder, *(one.path for one in teams.values())]
+    with (reports_folder(options.out, ASSIGNMENT.name, inputs=inputs) as out,
+          Examiner(options.seed, sandbox=True, quiet=True) as examiner):
+        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say)
     print(f"reports: {options.out / 'summary.html'}; for the class: {options.out / 'class.html'}")
-    return 0
+    if unmarked:
+        print(f"Mend this machine, and the same command judges {', '.join(unmarked)}.", file=sys.stderr)
+    return int(bool(unmarked))
 
 
 def main(argv: Sequence[str]) -> int:
-    """Returns 0; 1 if a stated guarantee of one's own project breaks; 2 if the command can't be carried out."""
+    """Returns 0; 1 if a stated guarantee of one's own project breaks, or a cluster fails; 2 if it can't begin."""
     options = _parser().parse_args(argv)
     try:
         if (options.raft and not options.new) or (options.names and not options.teams):
@@ -118,6 +135,8 @@ def main(argv: Sequence[str]) -> int:
         return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
     except (DslabError, MachineError, ServiceError) as error:
         print(f"{options.folder}: {visible(str(error))}", file=sys.stderr)
+    except OutputError as error:
+        print(error, file=sys.stderr)
     except OSError as error:
         print(f"{error.filename or options.folder}: {error.strerror}; give another folder", file=sys.stderr)
     return 2

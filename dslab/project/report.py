@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from dslab.grading.assignment import Assignment, Cell, number, total
-from dslab.grading.grade import plain
+from dslab.grading.grade import plain, unreadable
 from dslab.grading.regions import fingerprint
 from dslab.project import judge
 from dslab.project.guarantees import AVAILABLE
@@ -126,6 +126,18 @@ def _page(failure: Failure) -> str:
     return Lab.recorded(run.trace, system=run.system, start=max(0, failure.broken.ms - 300)).export_html()
 
 
+def _by_hand(rows: Iterable[str], design: str) -> list[Data]:
+    version = "v" + fingerprint(design)[:8]
+    return [_check(row, 0, False, "marked by hand") | {"status": "not run", "version": version} for row in rows]
+
+
+def not_judged(name: str, problem: str, design: str) -> Data:
+    """The result of a project whose code can't be judged; its written half can still be marked."""
+    result = unreadable(ASSIGNMENT, name, plain(problem).rstrip("."))
+    result["json"]["checks"][-len(RUBRIC):] = _by_hand(RUBRIC, design)
+    return result
+
+
 def result_of(name: str, judged: Judged, written: Sequence[str] = tuple(RUBRIC)) -> Data:
     """The result, with a page that plays each failing run.
 
@@ -135,9 +147,8 @@ def result_of(name: str, judged: Judged, written: Sequence[str] = tuple(RUBRIC))
     checks = [*_guarantees(judged), *_measures(judged), *_tests(judged)]
     earned = total(check["points"] for check in checks)
     points = min(earned, AUTOMATIC // 2) if judged.trial.failures else earned
-    version = "v" + fingerprint(judged.team.design)[:8]
-    checks += [_check(row, 0, False, "marked by hand") | {"status": "not run", "version": version} for row in written]
-    notes = findings(judged)
+    checks += _by_hand(written, judged.team.design)
+    notes = [*findings(judged), *judged.team.notes]
     notes += [f"A stated guarantee broke, so {points} of your {earned} points count."] * (points < earned)
     data = {"name": name, "points": points, "max_points": AUTOMATIC + sum(RUBRIC[row][1] for row in written),
             "checks": checks, "flags": [], "findings": notes, "service": judged.team.brief.name,

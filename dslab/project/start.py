@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from dslab.outputs import replace_file
 from dslab.project.briefs import BRIEFS
 from dslab.project.clients import system_of
 from dslab.project.faults import PUBLISHED, RUSH, THE_END, hidden
@@ -34,10 +35,10 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
     files |= {"my_raft.py": own_raft.source(raft)} if raft else {}
     Path(folder).mkdir(parents=True, exist_ok=True)
     for name, text in files.items():
-        if (path := Path(folder, name)).exists():
+        if (path := Path(folder, name)).exists() or path.is_symlink():
             print(f"{path} is there already, and stays as it is.")
         else:
-            path.write_text(text, encoding="utf-8")
+            replace_file(path, text)
             print(f"{path} is new.")
 
 

@@ -2,25 +2,26 @@
 
 from __future__ import annotations
 
+import codecs
+import re
 import tomllib
 from collections.abc import Iterator, Sequence
 from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dslab.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.faults import Scenario
+from dslab.project.files import FORM as FORM
+from dslab.project.files import Place
+from dslab.project.files import ProjectError as ProjectError
 from dslab.project.guarantees import AVAILABLE, FLOOR, OPTIONAL
 from dslab.project.own_tests import read_tests
 from dslab.sim import DslabError
 
-FORM = "claims.toml"
 PLATFORMS = ("simulator", "zookeeper", "kafka")
-LARGEST, MOST_FILES, DEEPEST = 200_000, 30, 5  # bytes of one file; Python files; packages inside each other
-
-
-class ProjectError(DslabError):
-    """A project can't be judged; the text is one sentence."""
+LARGEST, MOST_FILES, DEEPEST = PROJECT_FILE_BYTES, PROJECT_FILES, 5  # DEEPEST: packages inside each other
 
 
 class Team(NamedTuple):
@@ -31,6 +32,7 @@ class Team(NamedTuple):
         show_name: the class page may name the team.
         modules: the text of each Python file, by the name that imports it.
         design: the written half.
+        notes: what is odd about the files and does not keep the code from being judged, a sentence each.
     """
 
     brief: Brief
@@ -40,24 +42,60 @@ class Team(NamedTuple):
     modules: dict[str, str]
     tests: list[Scenario]
     design: str
+    notes: tuple[str, ...] = ()
 
 
-def _text(path: Path) -> str:
+def _bytes(file: Place | None, name: str, most: int) -> bytes:
+    if file is None or not file.is_file:
+        raise ProjectError(f"there is no ordinary file {name}; put it into the project's folder")
     try:
-        if path.is_symlink() or not path.is_file():
-            raise ProjectError(f"there is no ordinary file {path.name}; put it into the project's folder")
-        if path.stat().st_size > LARGEST:
-            raise ProjectError(f"{path.name} has more than {LARGEST // 1000} kB; make it smaller")
-        return path.read_text("utf-8-sig")
-    except (OSError, UnicodeDecodeError):
-        raise ProjectError(f"{path.name} can't be read; save it as UTF-8 text") from None
+        return file.read(most)
+    except OSError as error:
+        raise ProjectError(f"{name} can't be read ({error.strerror})") from None
 
 
-def _table(path: Path) -> dict[str, Any]:
+def _lines(text: str) -> str:
+    return text.replace("\r\n", "\n").replace("\r", "\n")
+
+
+def _text(file: Place | None, name: str) -> str:
+    if len(data := _bytes(file, name, LARGEST + 1)) > LARGEST:
+        raise ProjectError(f"{name} has more than {LARGEST // 1000} kB; make it smaller")
     try:
-        return tomllib.loads(_text(path))
+        return _lines(data.decode("utf-8-sig"))
+    except UnicodeDecodeError:
+        raise ProjectError(f"{name} can't be read; save it as UTF-8 text") from None
+
+
+def _table(folder: Place, name: str) -> dict[str, Any]:
+    text = _text(folder.inside.get(name), name)
+    for number, line in enumerate(text.split("\n"), 1):  # tomllib takes the square of the parts of a key a.b.c
+        if len(re.findall(r"\.+", line)) > NESTING:
+            raise ProjectError(f"{name} has more than {NESTING} dots in line {number}; make that line shorter")
+    try:
+        return tomllib.loads(text)
     except (tomllib.TOMLDecodeError, RecursionError) as error:
-        raise ProjectError(f"{path.name} has a mistake, such as missing quotes: {error}") from None
+        raise ProjectError(f"{name} has a mistake, such as missing quotes: {error}") from None
+    except ValueError:
+        raise ProjectError(f"{name} has a number with too many digits; make it shorter") from None
+
+
+def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
+    """The written half, and a note on it. A person reads it, so nothing about it keeps the code from being judged."""
+    if "design.md" not in folder.inside:
+        return "", ()
+    try:
+        data = _bytes(folder.inside["design.md"], "design.md", DESIGN_BYTES + 1)
+    except ProjectError as error:
+        return "", (f"The written half was not read: {error}.",)
+    if len(data) > DESIGN_BYTES:
+        note = f"design.md has more than {DESIGN_BYTES // MB} MB; keep pictures in files of their own."
+        return data.decode("utf-8", "replace"), (note,)
+    try:
+        return _lines(data.decode("utf-8-sig")), ()
+    except UnicodeDecodeError:
+        encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "cp1252"
+        return _lines(data.decode(encoding, "replace")), ("design.md is not UTF-8 text, so some letters may look odd.",)
 
 
 def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:
@@ -68,35 +106,36 @@ def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:
     return value
 
 
-def _python_files(folder: Path, package: tuple[str, ...] = ()) -> Iterator[tuple[str, Path]]:
+def _python_files(folder: Place, package: tuple[str, ...] = ()) -> Iterator[tuple[str, Place]]:
     """Each by the name that imports it. Virtual environments and links to folders are left out."""
-    for path in sorted(folder.iterdir()):
-        if path.suffix == ".py" and path.stem.isidentifier() and (package or path.stem != "__init__"):
-            yield ".".join((*package, path.stem)).removesuffix(".__init__"), path
-        elif path.name.isidentifier() and path.is_dir() and not path.is_symlink() and len(package) < DEEPEST:
-            yield from () if (path / "pyvenv.cfg").exists() else _python_files(path, (*package, path.name))
+    for name, one in folder.inside.items():
+        if name.endswith(".py") and name[:-3].isidentifier() and (package or name != "__init__.py"):
+            yield ".".join((*package, name[:-3])).removesuffix(".__init__"), one
+        elif name.isidentifier() and one.is_folder and len(package) < DEEPEST:
+            yield from () if "pyvenv.cfg" in one.inside else _python_files(one, (*package, name))
 
 
-def read_team(folder: Path) -> Team:
+def read_team(folder: Path | Place) -> Team:
     """The project in a folder.
 
     Raises:
         ProjectError: a file is missing, or is not what it must be.
     """
-    form = _table(folder / FORM)
+    folder = folder if isinstance(folder, Place) else Place(folder, follow=True)
+    form = _table(folder, FORM)
     brief, platform = BRIEFS[_chosen(form, "service", list(BRIEFS))], _chosen(form, "platform", PLATFORMS)
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))
     available = AVAILABLE.index(_chosen(form, "available", AVAILABLE)) + 1
     show_name = _chosen(form, "show_name", [False, True])
     if form:
         raise ProjectError(f"{FORM} has the unknown field {next(iter(form))[:40]!r}; remove it")
-    files = dict(islice(_python_files(folder), MOST_FILES + 1)) | {"service": folder / "service.py"}
+    files = {**dict(islice(_python_files(folder), MOST_FILES + 1)), "service": folder.inside.get("service.py")}
     if len(files) > MOST_FILES:
         raise ProjectError(f"there are more than {MOST_FILES} Python files; remove those that the service does not use")
     try:
-        tests = read_tests(_table(folder / "tests.toml") if (folder / "tests.toml").exists() else {}, brief)
+        tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief)
     except DslabError as error:
         raise error if isinstance(error, ProjectError) else ProjectError(f"in tests.toml, {error}") from None
-    design = _text(folder / "design.md") if (folder / "design.md").exists() else ""
-    return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name,
-                {name: _text(file) for name, file in files.items()}, tests, design)
+    modules = {name: _text(file, file.name if file else "service.py") for name, file in files.items()}
+    return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name, modules, tests,
+                *design_of(folder))

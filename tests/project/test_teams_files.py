@@ -1,0 +1,135 @@
+"""Teams' files are read as they come, and whatever they hold affects that team alone."""
+
+import io
+import json
+import shutil
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from dslab import new_project
+from dslab.commands.main import main
+from dslab.project import bounds, cli
+from dslab.project.examiner import Examiner
+from dslab.project.files import ProjectError, find_teams, project_in
+from dslab.project.start import SKELETON
+from dslab.project.team import read_team
+from dslab.services.confined import MachineError
+
+FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}
+
+
+def zipped(files, prefix=""):
+    with zipfile.ZipFile(data := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(prefix + name, content)
+    return data.getvalue()
+
+
+def write(folder, files):
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+    return folder
+
+
+PROJECT = zipped(FILES | {"__MACOSX/claims.toml": b"", "../up.py": b""}, "my-project/")
+
+
+@pytest.mark.parametrize("is_packed", [False, True])
+@pytest.mark.parametrize(("files", "names"), [
+    ({"a.zip": zipped(FILES), "b.ZIP": zipped(FILES, "windows\\"), "notes.txt": b""}, ["a", "b"]),
+    ({"a.zip": b"was unpacked", **{f"a/{name}": data for name, data in FILES.items()}}, ["a"]),
+    ({"Team 1_5_assignsubmission_file/p.zip": PROJECT, "Team 1_5_assignsubmission_onlinetext/t.html": b""},
+     ["Team 1_5_assignsubmission_file"]),
+    ({"team1_71_900_p.zip": zipped({"inner.zip": PROJECT})}, ["team1_71_900_p"]),
+    ({"export/submission_1/p.zip": PROJECT, "export/submission_2/p.zip": PROJECT}, ["submission_1", "submission_2"]),
+    ({"1-9 - Anna Ek - Dec 9, 2025 1000 PM/p.zip": PROJECT, "index.html": b""},
+     ["1-9 - Anna Ek - Dec 9, 2025 1000 PM"])])
+def test_a_download_is_read_as_it_comes(tmp_path, files, names, is_packed):
+    write(tmp_path, {"all.zip": zipped(files)} if is_packed else files)
+    teams = find_teams(tmp_path / "all.zip" if is_packed else tmp_path)
+    assert list(teams) == names
+    assert all(read_team(project_in(one)).modules == read_team(SKELETON).modules for one in teams.values())
+
+
+@pytest.mark.parametrize(("files", "said"), [
+    ({"t.zip": b"broken"}, "no zip file, or a broken one"), ({"t.rar": b""}, "no zip file, unpack it"),
+    ({"t/1.zip": PROJECT, "t/2.zip": PROJECT}, "remove one"),
+    ({f"t/{number}.zip": zipped({}) for number in range(5)}, "more than 4 zip files"),
+    ({"t.zip": zipped(FILES | {"service.py": b" " * 1_000_000})}, "more than 200 kB"),
+    ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nseed = " + b"9" * 5000})}, "too many digits"),
+    ({"t.zip": zipped(FILES | {"tests.toml": b"a." * 90_000 + b"a = 1"})}, "dots in line 1")])
+def test_what_cannot_be_read_gets_one_sentence(tmp_path, files, said):
+    (team,) = find_teams(write(tmp_path, files)).values()
+    with pytest.raises(ProjectError, match=said):
+        read_team(project_in(team))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "cp1252", "utf-16"])
+def test_the_written_half_may_be_long_and_in_another_encoding(tmp_path, encoding):
+    text = "Größe\n" + "A" * 210_000
+    team = read_team(write(tmp_path, FILES | {"design.md": text.encode(encoding)}))
+    assert team.design == text and len(team.notes) == (encoding != "utf-8")
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="a class is judged on Linux")
+@pytest.mark.parametrize(("limit", "value", "said"), [("TEAM_SECONDS", 0, "0 s"), ("TEAM_MEMORY", -10**12, "MB")])
+def test_a_team_has_only_so_much_time_and_memory(monkeypatch, limit, value, said):
+    monkeypatch.setattr(bounds, limit, value)
+    with pytest.raises(ProjectError, match=said), bounds.bounded():
+        for _ in range(10**9):
+            pass
+
+
+@pytest.fixture(scope="module")
+def skeleton():
+    with Examiner(None, sandbox=False) as examiner:
+        return examiner.judge(read_team(SKELETON))
+
+
+@pytest.fixture
+def judged(skeleton, monkeypatch, tmp_path):
+    """The designs of the teams that were judged. Each gets the skeleton's runs, unless its design names a mishap."""
+    def judge(_, team):
+        designs.append(team.design[:7])
+        if mishap := {"crash": KeyError, "cluster": MachineError}.get(team.design):
+            raise mishap("on fire")
+        return skeleton._replace(team=team)
+
+    designs = []
+    monkeypatch.setattr(Examiner, "judge", judge)
+    monkeypatch.setattr(cli, "_isolation", lambda: "full")
+    monkeypatch.chdir(tmp_path)
+    return designs
+
+
+@pytest.mark.slow
+def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
+    for name, design in {"a": b"![](" + b"A" * 210_000, "b": b"b", "c": b"crash", "d": b"cluster"}.items():
+        write(Path("T", name), FILES | {"design.md": design})
+    Path("T/b/tests.toml").write_text("[t]\nseed = " + "9" * 5000)
+    command = ["project", "T", "--teams", "--seed", "s", "--out", "T/reports"]
+    assert main(command) == 1 and judged == ["![](AAA", "crash", "cluster"]
+    assert "b: not judged: tests.toml has a number" in capsys.readouterr().out
+    assert Path("T/reports/by-hand.csv").read_text("utf-8").count("defence,") == 4
+    shutil.rmtree("T/d")
+    Path("T/c/design.md").write_text("mended")
+    assert main(command) == 0 and judged[3:] == ["mended"]
+    results = json.loads(Path("T/reports/results.json").read_text("utf-8"))["hand_ins"]
+    assert [(one["name"], "problem" in one) for one in results] == [("a", False), ("b", True), ("c", False)]
+    assert main([*command, "--seed", "another"]) == 0 and len(judged) == 6
+    assert main([*command, "--out", "T/a"]) == 2 and list(find_teams(Path("T"))) == ["a", "b", "c"]
+
+
+@pytest.mark.slow
+def test_a_teams_own_report_stays(judged):
+    new_project("mine", "tickets")
+    for _ in range(2):
+        assert main(["project", "mine"]) == 1
+    assert [path.name for path in Path("mine").glob("*.html")] == ["report.html"]
+    Path("mine/report.html").write_text("ours")
+    assert main(["project", "mine"]) == 1
+    assert Path("mine/report.html").read_text() == "ours" and Path("mine/dslab-report.html").exists()
