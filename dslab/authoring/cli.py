@@ -66,7 +66,8 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
     sources = sources_in(folder)
     if not sources:
         raise ValueError(
-            f"there is no source in {folder / 'source'}: say --notebooks FOLDER, the folder above it"
+            f"there is no source in {folder / 'source'}: say --notebooks FOLDER, the folder above it. "
+            "Only the course's repository has the sources; a package and a release do not"
         )
     by_name = {notebook_name(path): path for path in sources}
     chosen = []

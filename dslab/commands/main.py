@@ -199,7 +199,7 @@ def hand_over(command: str, arguments: Sequence[str]) -> int:
     """Run another package's command line, in the course's environment if this Python lacks what it needs."""
     module, needed, _ = HANDED_OVER[command]
     if command == "release" and any(argument.partition("=")[0] == "--course" for argument in arguments):
-        module, needed = "dslab.commands.course.release", ()
+        module, needed = "dslab.commands.course.release", ("jupytext", "nbformat")
     if command == "grade" and _names_a_folder(arguments):
         module, needed = "dslab.exams.marking", HANDED_OVER["exam"][1]
     if (needed and on_hub()) or not all(importable(name) for name in needed):

@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import sys
+import tarfile
 import venv
 import zipfile
 from pathlib import Path
@@ -36,6 +37,27 @@ def released(tmp_path_factory):
     folder = tmp_path_factory.mktemp("course")
     assert commands.main(["release", "--course", str(folder)]) == 0
     return folder
+
+
+def test_the_source_archive_has_no_solutions(tmp_path):
+    python(ROOT, "-m", "hatchling", "build", "-t", "sdist", "-d", tmp_path).check_returncode()
+    with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as archive:
+        names = {name.partition("/")[2] for name in archive.getnames()}
+    assert {name for name in names if name.startswith("notebooks/") and "/." not in name} == NOTEBOOKS
+
+
+def test_a_release_has_what_binder_needs(released):
+    assert set(names_below(released, "binder")) == set(names_below(ROOT, "binder")) != set()
+
+
+def test_a_notebook_that_is_older_than_its_source_is_not_released(tmp_path, monkeypatch, capsys):
+    source = "notebooks/source/00_start_here.py"
+    (tmp_path / source).parent.mkdir(parents=True)
+    (tmp_path / "notebooks/00-start-here.ipynb").write_bytes((ROOT / "notebooks/00-start-here.ipynb").read_bytes())
+    (tmp_path / source).write_text((ROOT / source).read_text("utf-8").replace(" the ", " The "), "utf-8")
+    monkeypatch.setattr("dslab.commands.course.release.ROOT", tmp_path)
+    assert commands.main(["release", "--course", str(tmp_path / "out")]) != 0 and not (tmp_path / "out").exists()
+    assert "`python -m dslab build 00-start-here` first" in capsys.readouterr().err
 
 
 def test_a_release_can_be_set_up_and_has_no_sources(released):

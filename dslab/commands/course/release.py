@@ -37,6 +37,19 @@ def _refuse_solutions(files: Files) -> None:
             raise CourseError(f"{name} has a solution or a hidden test in it: move it to notebooks/source")
 
 
+def _refuse_stale(notebooks: Path) -> None:
+    from dslab.authoring.source import BuildError
+    from dslab.authoring.stale import stale_in
+
+    try:
+        names = stale_in(notebooks)
+    except (BuildError, ValueError) as error:
+        raise CourseError(f"A notebook cannot be compared with its source: {error}") from None
+    if names:
+        raise CourseError(f"{', '.join(names)}: the notebook is older than its source; run "
+                          f"`python -m dslab build {' '.join(names)}` first")
+
+
 def release_course(root: Path, folder: Path, package: bool) -> Files:
     """Write the students' copy of the course at `root` into a folder that is empty or holds an earlier release.
 
@@ -79,6 +92,7 @@ def main(argv: Sequence[str]) -> int:
     if not Environment().can_be_made():
         raise CourseError("An installed package cannot release the course: run this command in the course's folder")
     try:
+        _refuse_stale(ROOT / "notebooks")
         files = release_course(ROOT, options.course, package=not options.notebooks_only)
     except OSError as error:
         raise CourseError(
