@@ -867,7 +867,12 @@ import dslab
 
 dslab.verify("ring-owner", owner, dslab.consistent_hashing.placement_steps.owning,
              like=dslab.consistent_hashing.placement_steps.owned_by_ring,
-             cases=dslab.consistent_hashing.placement_steps_cases.OTHER_OWNERS, seeds=builtins.range(501, 503),
+             cases=[*dslab.consistent_hashing.placement_steps_cases.OTHER_OWNERS,
+                    dslab.consistent_hashing.placement_steps_cases.OTHER_OWNERS[0]._replace(name="again", schedule=[
+                        {"at": 10, "do": "request", "command": "#29=a", "to": "n8"},
+                        {"at": 80, "do": "request", "command": "#117=a", "to": "n6"},
+                        {"at": 150, "do": "request", "command": "#149=a", "to": "n4"},
+                        {"at": 220, "do": "request", "command": "#253=a", "to": "n2"}])], seeds=builtins.range(501, 503),
              minutes=10)
 
 # %% [markdown] name="placement-own-task" tags=["play"]

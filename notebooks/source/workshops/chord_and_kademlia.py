@@ -178,7 +178,9 @@ dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing,
 import dslab
 
 dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing, like=dslab.chord.steps.routed,
-             cases=dslab.chord.steps.OTHER_RINGS, minutes=15)
+             cases=[*dslab.chord.steps.OTHER_RINGS,
+                    dslab.chord.steps.OTHER_RINGS[0]._replace(name="sixteen-again", schedule=(
+                        dslab.chord.steps._lookups((47, "n4"), (5, "n11"), (63, "n16"), (22, "n13"))))], minutes=15)
 
 # %% [markdown] name="fingers-own-task" tags=["play"]
 # ### Your lookups

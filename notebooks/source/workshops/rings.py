@@ -185,7 +185,12 @@ import dslab
 
 dslab.verify("ring-copies", holders, dslab.consistent_hashing.placement_steps.copying,
              like=dslab.consistent_hashing.placement_steps.copied,
-             cases=dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES, minutes=15)
+             cases=[*dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES,
+                    dslab.consistent_hashing.placement_steps_cases.OTHER_COPIES[0]._replace(name="again", schedule=[
+                        {"at": 10, "do": "request", "command": "#29=a", "to": "n8"},
+                        {"at": 80, "do": "request", "command": "#117=a", "to": "n6"},
+                        {"at": 150, "do": "request", "command": "#149=a", "to": "n4"},
+                        {"at": 220, "do": "request", "command": "#253=a", "to": "n2"}])], minutes=15)
 
 # %% [markdown] name="rack-own-task" tags=["play"]
 # ### The same failure on your ring
