@@ -116,7 +116,8 @@ def _collected(files: Iterable[PurePath], folders: Collection[PurePath]) -> list
 def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],
                      outputs: Mapping[PurePath, set[str]]) -> tuple[list[PurePath], list[PurePath]]:
     """Files and folders without those that dslab wrote. Somebody else's notebook among them is still a hand-in."""
-    written = {folder / name for folder, names in outputs.items() for name in names}
+    written = {place for place in files for folder in place.parents
+               if folder in outputs and place.relative_to(folder).as_posix() in outputs[folder]}
     used = {folder for place in files if place not in written and _is_notebook(place) for folder in place.parents}
     gone = written | {*outputs, *(folder for place in written for folder in place.parents[:-1])} - used
     kept = {place for place in (*files, *folders) if gone.isdisjoint((place, *place.parents))}

@@ -157,7 +157,8 @@ def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
         file.writestr("Ben_13_assignsubmission_file_/01-sums.ipynb", "no notebook")
     arguments = ["--assignment", course.assignment_path, "--out", course.folder / "out", "--allow-reduced"]
     assert grade(course.folder / "all.zip", *arguments) == 0
-    first, second, _ = capsys.readouterr().out.splitlines()
+    first, second, feedback, _ = capsys.readouterr().out.splitlines()
+    assert "moodle-feedback.zip. Upload the filled worksheet before this zip" in feedback
     assert first == "Anna_12_assignsubmission_file_: 9 of 9"
     assert second.startswith("Ben_13_assignsubmission_file_: not graded: the file is not JSON")
     assert grade(course.folder / "all.zip") == 1 and "unpack it" in capsys.readouterr().err
