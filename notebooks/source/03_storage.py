@@ -872,8 +872,8 @@ dslab.verify("ring-owner", owner, dslab.consistent_hashing.placement_steps.ownin
                         {"at": 10, "do": "request", "command": "#29=a", "to": "n8"},
                         {"at": 80, "do": "request", "command": "#117=a", "to": "n6"},
                         {"at": 150, "do": "request", "command": "#149=a", "to": "n4"},
-                        {"at": 220, "do": "request", "command": "#253=a", "to": "n2"}])], seeds=builtins.range(501, 503),
-             minutes=10)
+                        {"at": 220, "do": "request", "command": "#253=a", "to": "n2"}])],
+             seeds=builtins.range(501, 503), minutes=10)
 
 # %% [markdown] name="placement-own-task" tags=["play"]
 # ### Your table on three servers
