@@ -6,7 +6,7 @@ import base64
 import hashlib
 import json
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
@@ -94,7 +94,15 @@ def exam_page(exam: Data, file: str) -> str:
 
 def print_page(exams: Iterable[Data]) -> str:
     """These exams for paper, each from a new sheet."""
-    return _page("Exams to print", "".join(_body("print", exam) for exam in exams))
+    return "".join(print_pieces(exams))
+
+
+def print_pieces(exams: Iterable[Data]) -> Iterator[str]:
+    """The same, one exam at a time."""
+    head, tail = _page("Exams to print", "\0").split("\0")
+    yield head
+    yield from (_body("print", exam) for exam in exams)
+    yield tail
 
 
 def practice_body(exam: Data) -> str:

@@ -137,7 +137,7 @@ def tried(work, before, command):
         same()
     home = fresh()
     both = sorted(map(end, [start(home, command), start(home, command)]))
-    assert both[0][0] == status and (both[1][0] == status or "another" in both[1][1]), both
+    assert both[0][0] == status and (both[1][0] == status or "another" in both[1][1].lower()), both
     same()
     second = "both ended well" if both[1][0] == status else "one refused"
     return f"killed before step {' and '.join(map(str, kills))} of {steps}, and went on; twice at once, {second}"
