@@ -17,7 +17,7 @@ from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, practice_exam
 from dslab.exams.folder import Data, ExamError, Folder, exams_folder
 from dslab.exams.midterms import Midterms
-from dslab.exams.students import read_students
+from dslab.exams.students import read_class
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
 from dslab.grading.arguments import Parser, whole
@@ -61,7 +61,8 @@ def _midterm(path: Path) -> list[Data]:
 
 
 def _write(options: argparse.Namespace) -> int:
-    students = read_students(options.students)
+    students, how_read = read_class(options.students)
+    print(*how_read, sep="\n")
     with exams_folder(options.out, [options.students, *options.midterm]) as out:
         folder = Folder(options.out)
         folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms

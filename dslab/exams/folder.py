@@ -20,7 +20,7 @@ from dslab.exams.students import Student, roster_of
 from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import moodle_name
 from dslab.grading.platforms.roster import Roster, key
-from dslab.grading.reports import no_formula
+from dslab.grading.platforms.tables import no_formula
 from dslab.grading.reports_folder import earlier_exams
 from dslab.outputs import Output
 
@@ -117,7 +117,8 @@ class Folder:
             if file in asked or not (self.path / page).exists() or not (self.path / notebook).exists():
                 out.write(notebook, json.dumps(notebook_of(exam := self.exam(entry)), indent=1) + "\n")
                 out.write(page, pages.exam_page(exam, f"{kind}-{file}.ipynb"))
-        out.write("print.html", pages.print_page(map(self.exam, self.entries)))
+        with out.writing("print.html") as paper:
+            paper.writelines(one.encode("utf-8", "replace") for one in pages.print_pieces(map(self.exam, self.entries)))
         out.write("keys/keys.csv", self._keys())
         self._pack_for_moodle(out)
         return [student.called for student in new]

@@ -75,6 +75,7 @@ def _check(cell: Cell, count: int, question: Data, given: Data) -> Data:
     shown = [name for place, answer in enumerate(answers) for name in pages.mistakes(question, place).get(answer, ())]
     return {"id": cell.id, "exercise": cell.exercise, "title": cell.title, "status": status, "hidden": False,
             "points": given["points"], "max_points": POINTS, "message": "\n".join(lines),
+            "parts": [[part["points"], part["most"]] for part in given["parts"]],
             "template": question["template"], "predicted": question["difficulty"], "misconceptions": sorted(set(shown))}
 
 

@@ -2,15 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.grading.pages import visible
-from dslab.grading.platforms.roster import Roster, fit_of_headings, heading_row, key
-from dslab.grading.platforms.tables import GradebookError, read_rows
+from dslab.grading.pages import SPELLING, visible
+from dslab.grading.platforms.headings import TAKEN_FOR, cell_of, column_name, key, plain, some
+from dslab.grading.platforms.roster import MAIL, TITLE_ROWS, Roster, fit_of_headings, heading_row
+from dslab.grading.platforms.tables import GradebookError, Rows, is_workbook, read_bytes, rows_in, text_in
+from dslab.limits import CLASS_SIZE
 
-MOST = 5_000
+MOST = CLASS_SIZE
+_LONGEST = 200  # characters of a name
+_NAMED = 200  # students whom the command lists
+_HALVES = ("first", "last")
+_LOGIN = re.compile(r"[a-z\d._-]+|[A-Z]{1,3}\d+")
+_WITH_ADDRESS = re.compile(r'"?([^<>"]+?)"?\s*<([^<>@\s]+@[^<>@\s]+)>[,;]?')  # as a mail program writes it
+_LAST_FIRST = re.compile(r"[^,;\t@\d]+(, (?![a-z\d._-]+$)[^,;\t@\d]+)?(,? (?i:jr|sr|ii|iii|iv)\.?)?")
 
 
 class Student(NamedTuple):
@@ -37,30 +46,91 @@ class Student(NamedTuple):
         return [one for one in (self.login, self.mail, self.id, self.name) if one]
 
 
-def read_students(path: Path) -> list[Student]:
-    """The students in a table, or in a file with a name or login on each line.
+def _rows(path: Path) -> Rows:
+    """The cells of a class list. A line such as "Ek, Anna" is one name, and "Anna Ek <anna@uni.example>" two cells."""
+    rows = rows_in(data := read_bytes(path), str(path), fit_of_headings, MOST + TITLE_ROWS)
+    if not is_workbook(data) and ((heading := heading_row(rows)) is None or not any(rows[heading][1:])):
+        lines = [line.strip('\ufeff \t')[:_LONGEST] for line in text_in(data, str(path))[0].splitlines()]
+        with_commas = [line for line in lines if "," in line]
+        is_divided = any(sign in line.rstrip(";") for line in lines for sign in ";\t|")
+        if not is_divided and all(_LAST_FIRST.fullmatch(one) or _WITH_ADDRESS.fullmatch(one) for one in with_commas):
+            rows = [[", ".join(filter(None, row))] for row in rows]
+    return [list(found.groups()) if row and (found := _WITH_ADDRESS.fullmatch(row[0][:_LONGEST])) and not any(row[1:])
+            else row for row in rows]
+
+
+def _is_title(first: str, others: Sequence[str]) -> bool:
+    """Whether the first line of a list is unlike all others: words above logins, or a year above names."""
+    alike = (MAIL.fullmatch, _LOGIN.fullmatch, re.compile(r"\D+").fullmatch)
+    is_unlike = others and any(all(map(test, others)) and not test(first) for test in alike)
+    return first.endswith(":") or bool(is_unlike and not MAIL.fullmatch(first) and not _LOGIN.fullmatch(first))
+
+
+def _roster(path: Path, rows: Rows) -> Roster:
+    if not (filled := [at for at, row in enumerate(rows) if any(row)]):
+        raise GradebookError(f"{path}: there is no student in it; export the class again")
+    heading = heading_row(rows)
+    if not any(cell for row in rows for cell in row[1:]):
+        first, *others = (rows[at][0] for at in filled)
+        return Roster(rows, heading if heading is not None else filled[0] if _is_title(first, others) else -1)
+    roster = Roster(rows, -1 if heading is None else heading)
+    columns = roster.columns
+    if heading is None and not columns["mail"]:
+        keys = [cell_of(rows[filled[0]], at) for at in (*columns["id"], *columns["login"])]
+        if columns["last"]:
+            both = " and ".join(f'"{visible(cell_of(rows[filled[-1]], columns[way][0]), 60)}"' for way in _HALVES)
+            raise GradebookError(f"{path}: {both} may be one name in either order, or a name and something else; add "
+                                 "a row of headings, such as Last name, First name")
+        if not columns["name"] or not keys:
+            raise GradebookError(f"{path}: no column says who somebody is; head one of them Username, Email or Name")
+        if not all(map(_LOGIN.fullmatch, keys)):
+            raise GradebookError(f"{path}: row {filled[0] + 1} may be a student, or headings that are not understood; "
+                                 "head the columns Name, Username, Email or ID")
+    for way in ("name", *_HALVES, "login"):
+        one, other = [*columns[way], 0, 0][:2]
+        if other and roster.headings[one] == roster.headings[other] and any(
+                cell_of(rows[row], one) != cell_of(rows[row], other) for row in roster.students):
+            raise GradebookError(f"{path}: either column {one + 1} or column {other + 1} may be {TAKEN_FOR[way]}, as "
+                                 f"both are headed {column_name(roster.written, one)}; rename one")
+    return roster
+
+
+def _is_canvas_dummy(roster: Roster, student: Student) -> bool:
+    return "sis login id" in roster.headings and bool(
+        plain(student.name) == "test student" or re.fullmatch("[0-9a-f]{40}", student.login))
+
+
+def read_class(path: Path) -> tuple[list[Student], list[str]]:
+    """The students in a table, or in a file with one on each line; and lines that say how it was read.
 
     Raises:
-        GradebookError: it can't be read, has nobody in it, or has two students that can't be told apart.
+        GradebookError: it can't be read, has nobody in it, can mean two things, or has two students that can't be told
+            apart.
     """
-    rows = read_rows(path, fit_of_headings)
-    if not any(cell for row in rows for cell in row[1:]) and heading_row(rows[:1]) is None:
-        rows = [["name"], *rows]
-    if (heading := heading_row(rows)) is None:
-        raise GradebookError(f"{path}: no column says who somebody is; call one of them Username, Email or Name")
-    if len(rows) > MOST:
-        raise GradebookError(f"{path}: it has more than {MOST} rows; give the list of one class")
-    roster = Roster(rows, heading)
-    students = [Student(*(visible(text, 120) for text in roster.person(row))) for row in roster.students]
-    seen: set[str] = set()
-    for row, student in zip(roster.students, students, strict=True):
-        if not student.called or key(student.called) in seen:
+    roster = _roster(path, _rows(path))
+    if len(roster.students) > MOST:
+        raise GradebookError(f"{path}: it has more than {MOST:,} students; give the list of one class")
+    students: dict[str, Student] = {}
+    nameless = []
+    for row in roster.students:
+        student = Student(*(visible(text, _LONGEST, keep=f"{SPELLING}\xad\u200b") for text in roster.person(row)))
+        if _is_canvas_dummy(roster, student):
+            roster.left_out[row] = roster.rows[row]
+        elif not key(student.called) or students.setdefault(key(student.called), student) is not student:
             raise GradebookError(f'{path}: row {row + 1} does not tell "{student.called}" from the others; '
                                  "remove it, or add a column of logins")
-        seen.add(key(student.called))
+        elif student.known_as == [student.name] and any(roster.columns[way] for way in ("id", "login", "mail")):
+            nameless.append(f"{path.name}: row {row + 1} has only a name, and {student.name} gets an exam under it.")
     if not students:
         raise GradebookError(f"{path}: there is no student in it; export the class again")
-    return students
+    listed = (one.called if one.name in ("", one.called) else f"{one.name} ({one.called})" for one in students.values())
+    count = f"{len(students)} student{'s' * (len(students) > 1)}"
+    return list(students.values()), [*roster.how_read(path.name), *nameless, f"{count}: {some(listed, _NAMED)}"]
+
+
+def read_students(path: Path) -> list[Student]:
+    """The students that `read_class` gives."""
+    return read_class(path)[0]
 
 
 def roster_of(students: Sequence[Student]) -> Roster:

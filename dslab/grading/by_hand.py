@@ -1,35 +1,37 @@
-"""Points that a person gives: the sheet with all answers to read, and the marks that come back."""
+"""Points that a person gives: the sheet with all answers to read, and the tables of marks that come back."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from dslab.grading import pages
-from dslab.grading.assignment import number, total
-from dslab.grading.platforms.roster import key
+from dslab.grading.platforms.headings import column_name, is_excused, kind_of, number_of, plain, some
+from dslab.grading.platforms.lists import Listing, Scope, Target
 from dslab.grading.platforms.tables import GradebookError, Rows
 
 Data = dict[str, Any]
 COLUMNS = ("question", "student", "points", "max_points", "remark", "answer", "version")  # of the sheet
-_HEADINGS = {
-    "points": ("points", "mark", "marks", "score", "grade", "punkte", "note", "nota", "puntos"),
-    "remark": ("remark", "remarks", "comment", "comments", "feedback", "kommentar", "bemerkung"),
-    "student": ("student", "email", "e-mail", "email address", "login", "username", "name", "full name"),
-    "question": ("question",),
-    "version": ("version",),
-}
-_PLAIN = {"student": 0, "points": 1, "remark": 2}  # the columns of a table without such headings
-_NO_MARK = ("", "-")
+_VALUES = ("total", "points", "grade", "add", "deduct")
+_YES, _NO = ("yes", "y", "x", "true", "1", "ja", "oui", "si", "sim"), ("", "no", "n", "false", "0", "nein", "non")
+SAY_WHICH = 'head its column "bonus", "deduction" or "new total"'
 
 
 class Mark(NamedTuple):
-    """One line of the marks; without a question, its points are for the whole hand-in."""
+    """One decision in a table of marks; without a question, it is about the whole hand-in.
 
-    line: int
+    Attributes:
+        where: the table and the row, as a message begins.
+        kind: "add", "deduct", "total" or "excused"; or "points" or "grade", where the heading says no more.
+    """
+
+    table: str
+    where: str
     student: str
-    question: str
+    target: Target
+    kind: str
     points: float
+    question: str
     remark: str
     version: str
 
@@ -50,93 +52,97 @@ def is_begun(rows: Rows) -> bool:
     return rows[:1] != [list(COLUMNS)] or any(cell for row in rows[1:] for at, cell in enumerate(row) if at in filled)
 
 
-def _points(text: str) -> float | None:
-    try:
-        return float(text.replace(",", "."))
-    except ValueError:
-        return None
+def _is_mark(text: str) -> bool:
+    return number_of(text) is not None or plain(text) == "ex"
 
 
-def _places(row: Sequence[str]) -> dict[str, int]:
-    """The place of each column, if this row has a heading for the points."""
-    headings = [key(cell) for cell in row]
-    found = {name: places[0] for name, words in _HEADINGS.items()
-             if (places := [headings.index(word) for word in words if word in headings])}
-    return {"student": int(found["points"] == 0)} | found if "points" in found and len(row) > 1 else {}
+def _take_plain(table: Listing) -> None:
+    """Without headings, a row is a student, points and perhaps a remark."""
+    for title in (" ".join(row).strip() for at, row in table.left_out.items() if at < min(table.rows)):
+        if {"deduct", "total"} & set(map(kind_of, plain(title).split())):
+            raise GradebookError(f'{table.name}: below "{pages.visible(title, 60)}", a number may be points to add or '
+                                 f"something else; {SAY_WHICH}")
+    free = table.unknown()
+    numbers = [at for at in free if any(_is_mark(cell) or is_excused(cell) for cell in table.cells(at))]
+    numbers = numbers or [max(table.taken) + 1]
+    table.taken |= dict.fromkeys(numbers[:1], "points")
+    for number in table.rows:
+        table.check_commas(number, _VALUES)
+    table.take("points", [at for at in numbers if at == numbers[0] or any(map(_is_mark, table.cells(at)))])
+    table.taken |= {at: "remark" for at in free if at not in table.taken}
 
 
-def _marks(rows: Rows, is_student: Callable[[str], bool]) -> Iterator[Mark]:
-    """Titles and headings may stand above the first mark, but a line that looks like a mark is never taken for one."""
-    places, begun, width = _PLAIN, False, 2
-    for line, row in enumerate(rows, start=1):
-        cells = dict.fromkeys(_HEADINGS, "") | {name: row[at] for name, at in places.items() if at < len(row)}
-        student, given, remark = cells["student"], cells["points"], cells["remark"]
-        points = _points(given)
-        if not begun and points is None and not given[:1].isdecimal() and not is_student(student):
-            places, width = (_places(row), len(row)) if _places(row) else (places, width)
-            continue
-        begun = True
-        if given in _NO_MARK and remark in _NO_MARK:
-            continue
-        shown = pages.visible(", ".join(filter(None, [student, given, remark])), 80)
-        if given in _NO_MARK:
-            raise GradebookError(f"line {line} of the marks has a remark but no points ({shown}): write them, or 0")
-        if points is None or _points("".join(row[width : width + 1])) is not None:  # as in: anna,2,5
-            raise GradebookError(f"line {line} of the marks is not a name and points: {shown}")
-        yield Mark(line, student, cells["question"], points, remark, cells["version"])
-    if not begun and places is _PLAIN and any(map(any, rows[1:])):
-        raise GradebookError("no line of the marks is a name and points: write one such line for each student")
+def _take_columns(table: Listing) -> None:
+    for at in table.places("note"):
+        is_grade = not table.places(*_VALUES) and any(map(_is_mark, table.cells(at)))
+        table.kinds[at] = "grade" if is_grade else "remark" if not all(map(_is_mark, table.cells(at))) else ""
+    for kind in (*_VALUES, "excused", "question", "version"):
+        table.take(kind, table.places(kind))
+    table.taken |= dict.fromkeys(table.places("remark"), "remark")
+    filled = {kind: column_name(table.headings, at) for at, kind in table.taken.items() if table.cells(at)}
+    vague = [filled[kind] for kind in ("points", "grade") if kind in filled]
+    if vague and len(both := [filled[kind] for kind in _VALUES if kind in filled]) > 1:
+        raise table.either(*both[:2])
+    if {*_VALUES, "excused"} & set(table.taken.values()):
+        return
+    if words := [at for at in table.unknown() if all(map(is_excused, table.cells(at)))]:
+        table.take("excused", words)
+    elif numbers := [at for at in table.unknown() if any(map(_is_mark, table.cells(at)))]:
+        raise GradebookError(f"{table.name}: a number under {column_name(table.headings, numbers[0])} may be points to "
+                             f"add, points to take off or a new total; {SAY_WHICH}")
+    else:
+        raise GradebookError(f'{table.name}: no column has points; add one headed "bonus", "deduction" or "new total"')
 
 
-def with_marks(hand_ins: Sequence[Data], rows: Rows, find: Callable[[str], Sequence[str] | None]) -> list[Data]:
-    """The hand-ins of results.json with the points and remarks of a table.
+def _decisions(table: Listing, number: int) -> Iterator[tuple[str, float]]:
+    """The kind and the points of each decision in a row."""
+    table.check_commas(number, _VALUES)
+    if plain(said := table.text(number, "excused")) not in _NO:
+        if plain(said) not in _YES and not is_excused(said):
+            raise GradebookError(f'{table.where(number)}: it is not clear who is excused; write "yes" or "no"')
+        yield "excused", 0
+    for kind in _VALUES:
+        if is_excused(text := table.text(number, kind)):
+            yield "excused", 0
+        elif (points := number_of(text)) is not None:
+            signed = kind in ("points", "grade") and (points < 0 or text[0] == "+")
+            if points < 0 and kind == "total":
+                raise GradebookError(f"{table.where(number)}: a total can't be below 0; write a number from 0 up")
+            yield ("add" if signed else kind), -abs(points) if kind == "deduct" else points
+        elif text:
+            raise GradebookError(f'{table.where(number)}: "{pages.visible(text, 40)}" is no number of points; write '
+                                 'one, or "excused"')
 
-    Args:
-        find: gives the names of a student's hand-ins; None if the name is nobody's, or that of several students.
+
+def read_marks(name: str, rows: Rows, scope: Scope) -> tuple[list[Mark], list[str], list[str]]:
+    """The marks in a table, lines on how it was read, and notes on what to look at.
 
     Raises:
-        GradebookError: a line can't be meant as it is.
+        GradebookError: a row or a column can't be meant as it is, or can mean two things.
     """
-    marked = {one["name"]: one for one in hand_ins}
-    seen: dict[tuple[str, str], Mark] = {}
-    for mark in _marks(rows, lambda student: find(student) is not None):
-        where = f'line {mark.line} of the marks: "{pages.visible(mark.student, 80)}"'
-        if (names := find(mark.student)) is None:
-            raise GradebookError(f"{where} is the name of no hand-in, and not of exactly one student: write a login")
-        if not names:
-            raise GradebookError(f"{where} has no hand-in: enter these points on the platform")
-        if not 0 <= mark.points < 1e6:
-            raise GradebookError(f"{where} has {mark.points:g} points: write a number from 0 up")
-        for name in names:
-            if (first := seen.setdefault((name, key(mark.question)), mark)) is not mark:
-                raise GradebookError(f"{where} is there twice, or shares a hand-in with line {first.line}: keep one")
-            marked[name] = _marked(marked[name], mark, where)
-    return list(marked.values())
-
-
-def _marked(hand_in: Data, mark: Mark, where: str) -> Data:
-    """A mark without a question is for the only one that there is, if it fits; or else it is added to the sum."""
-    checks = hand_in.get("checks", [])
-    questions = [check for check in checks if pages.by_hand(check)]
-    if mark.question:
-        questions = [check for check in questions if key(mark.question) in map(key, _names(check))]
-        if mark.version and mark.version not in (check.get("version") for check in questions):
-            return hand_in | {"outdated_marks": True}
-        if len(questions) != 1:
-            raise GradebookError(f'{where} has no question "{pages.visible(mark.question, 80)}" that is marked by hand')
-        if "remark" in questions[0]:
-            raise GradebookError(f"{where} has a mark for this question in another file too: keep one")
-        if mark.points > questions[0]["max_points"]:
-            raise GradebookError(f"{where} gets {mark.points:g} points, and the most is {questions[0]['max_points']:g}")
-    given = {"points": number(mark.points), "remark": mark.remark}
-    summed = {"points": total([hand_in["points"], mark.points])}
-    if not mark.question and given in [*hand_in.get("added", []), *({one: check.get(one) for one in given}
-                                                                    for check in questions)]:
-        raise GradebookError(f"{where} has the same mark in another file too: keep one, or give them different remarks")
-    if len(questions) != 1 or "remark" in questions[0] or mark.points > questions[0]["max_points"]:
-        return hand_in | summed | {"added": [*hand_in.get("added", []), given]}
-    return hand_in | summed | {"checks": [check | given if check is questions[0] else check for check in checks]}
-
-
-def _names(check: Mapping[str, Any]) -> tuple[str, ...]:
-    return check["id"], check["exercise"], check["title"]
+    table, marks, empty = Listing(name, rows, scope, _is_mark), [], []
+    if not table.rows and not table.headings and table.left_out:
+        raise GradebookError(f"{name}: no row is a student and points; write one such row for each student")
+    if table.rows:
+        (_take_columns if table.headings else _take_plain)(table)
+    taken_off = [points for number in table.rows if (points := number_of(table.text(number, "deduct")))]
+    if taken_off and min(taken_off) < 0 < max(taken_off):
+        raise GradebookError(f"{name}: among the deductions, {min(taken_off):g} may take points off or give them back; "
+                             'write all with one sign, and points to add into a column "bonus"')
+    for number, row in table.rows.items():
+        decisions, remark = list(_decisions(table, number)), table.text(number, "remark")
+        if table.headings and table.taken.get(len(table.headings) - 1) == "remark":  # its commas have no quotes
+            remark = ", ".join(filter(None, [remark, *row[len(table.headings):]]))
+            table.rows[number] = row[: len(table.headings)]
+        if not decisions and remark and not table.text(number, "excused"):
+            raise GradebookError(f"{table.where(number)}: it has a remark but no points; write them, or 0")
+        if len(decisions) > 1 and {"total", "excused"} & {kind for kind, _ in decisions}:
+            what = "total" if table.text(number, "total") else "excuse"
+            raise GradebookError(f"{table.where(number)}: either its {what} or its other points may be meant; keep one")
+        empty += [str(number + 1)] * (not decisions)
+        marks += [Mark(name, table.where(number), *table.whom(number), kind, points, table.text(number, "question"),
+                       remark, table.text(number, "version")) for kind, points in decisions]
+    lines = table.how_read() + [f"{name}: rows without points: {some(empty, 100)}."] * bool(empty)
+    if not marks and not table.notes:
+        table.notes.append(f"{name}: this table of marks has no points in it; fill them in, or leave it out.")
+    return marks, lines, table.notes

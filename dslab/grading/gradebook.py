@@ -1,8 +1,4 @@
-"""`python -m dslab gradebook`: fills the points of a class into the gradebook that a learning platform exported.
-
-A platform takes back only what it gave out, so every other cell, its quotes, the order of rows, the encoding and the
-ends of lines stay as they are.
-"""
+"""`python -m dslab gradebook`: fills the points of a class into the gradebook that a learning platform exported."""
 
 from __future__ import annotations
 
@@ -17,19 +13,27 @@ from pathlib import Path
 from typing import Any
 
 from dslab.grading.arguments import Parser
-from dslab.grading.by_hand import with_marks
+from dslab.grading.export import FILE, Export
+from dslab.grading.filling import filled
 from dslab.grading.handins import file_names
 from dslab.grading.journal import FOLDER, kept_result
-from dslab.grading.lateness import Deadline
+from dslab.grading.lateness import duration_of
 from dslab.grading.pages import points_text, visible
-from dslab.grading.platforms.columns import column_of, doubts, new_column
-from dslab.grading.platforms.roster import FIRST, KINDS, LAST, Roster, fit_of_headings, heading_row
-from dslab.grading.platforms.tables import GradebookError, Record, Rows, read_rows, read_text, rows_of, table_of
+from dslab.grading.platforms.feedback import MOODLE_ORDER, PLATFORMS
+from dslab.grading.platforms.headings import WORDS, cell_of, key, number_of
+from dslab.grading.platforms.roster import Roster
+from dslab.grading.platforms.tables import GradebookError, Record, read_bytes, read_rows, rows_in, text_in
 from dslab.grading.platforms.times import time_of
-from dslab.grading.reports import no_formula, write_for_students
+from dslab.grading.reports import write_for_students
+from dslab.grading.reports_folder import reports_folder
 from dslab.grading.settle import Rules, Settled
+from dslab.outputs import Output, OutputError, check_file, write_file
 
 __all__ = ["FIRST", "KINDS", "LAST", "GradebookError", "Record", "add_marks", "fill_gradebook", "main"]
+
+# The headings of columns that say who somebody is.
+KINDS = tuple(tuple(WORDS[kind].split(", ")) for kind in ("id", "login", "mail", "name"))
+FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 
 Data = dict[str, Any]
 _NOT_GRADED: Data = {"answers": {}, "runs": {}}
@@ -49,43 +53,8 @@ def fill_gradebook(csv_text: str, results: Sequence[Data], column: str) -> tuple
     Raises:
         GradebookError: the text is no table, or no column of it says who somebody is.
     """
-    text, settled = _filled(csv_text, results, column, Rules())
+    text, settled = filled(csv_text, results, column, Rules())
     return text, settled.notes
-
-
-def _filled(csv_text: str, results: Sequence[Data], column: str, rules: Rules) -> tuple[str, Settled]:
-    if not (column := column.strip()):
-        raise GradebookError("the column has no name: give the one that the learning platform uses")
-    if not csv_text.strip("\ufeff\r\n\t ,;"):
-        raise GradebookError("the gradebook is empty: export it from the learning platform again")
-    table = table_of(csv_text, fit_of_headings)
-    rows = table.rows
-    if (heading := heading_row(rows)) is None:
-        listed = ", ".join(visible(cell, 40) for cell in rows[0][:8])
-        raise GradebookError(
-            f"no column of the gradebook says who somebody is ({listed}): it needs e-mail addresses, or a column named "
-            "student_id, ID number, Username or Name"
-        )
-    place, settled = column_of(rows[heading], column), Settled(results, Roster(rows, heading), rules)
-    if place is None:
-        place, name, said = new_column(rows[heading], max(map(len, rows[heading:])), column)
-        settled.notes.append(said)
-        for row in range(heading, len(rows)):
-            if any(rows[row]):
-                table.put(row, place, no_formula(visible(name, 200)) if row == heading else "", new=True)
-    else:
-        most = next((one["max_points"] for one in results if "max_points" in one), None)
-        below = {row - heading: points for row, points in settled.points.items()}
-        settled.notes += doubts(rows[heading:], place, column, below, most)
-    comma = table.delimiter != "," and _decimal_comma(rows)
-    for row, points in settled.points.items():
-        table.put(row, place, points_text(points).replace(".", "," if comma else "."))
-    return table.text, settled
-
-
-def _decimal_comma(rows: Rows) -> bool:
-    signs = {found[1] for row in rows for cell in row if (found := re.fullmatch(r"\d+([.,])\d+", cell))}
-    return signs == {","}
 
 
 def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
@@ -94,8 +63,9 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
     Raises:
         GradebookError: a name that no hand-in has, a name twice, or points that are no number.
     """
-    names = {one["name"] for one in results}
-    return with_marks(results, rows_of(csv_text), lambda name: [name] if name in names else None)
+    rules = Rules([("the marks", rows_in(csv_text.encode("utf-8", "replace"), "the marks"))])
+    marked = Settled(results, Roster([["name"]], 0), rules).hand_ins
+    return [{name: value for name, value in marked[one["name"]].items() if name != "participants"} for one in results]
 
 
 def _results(folder: Path) -> tuple[str, list[Data]]:
@@ -112,19 +82,38 @@ def _results(folder: Path) -> tuple[str, list[Data]]:
     return str(results.get("assignment", "")), list(results["hand_ins"])
 
 
-def _write_again(folder: Path, assignment: str, settled: Settled) -> list[Path]:
-    """Brings marks and lateness into what the students get; returns the zip files for the platform."""
-    if not (folder / "students").is_dir():
+def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
+    """Brings marks and lateness into what the students get, one page at a time; returns the platform's zip files."""
+    if not (out.path / "students").is_dir():
         return []
-    files, results = file_names(list(settled.hand_ins)), []
-    for name, hand_in in settled.hand_ins.items():
-        kept = _NOT_GRADED if hand_in.get("problem") else kept_result(folder / FOLDER, files[name], name)
-        if kept is None:
-            settled.notes.append(f"the students' pages are as they were, because {folder / FOLDER} lacks "
-                                 f"{visible(name, 120)}; grade again to get marks and lateness onto them.")
-            return []
-        results.append(kept | {"json": hand_in})
-    return write_for_students(assignment, results, folder)
+    files, hand_ins = file_names(list(settled.hand_ins)), list(settled.hand_ins.values())
+
+    def kept(one: Data) -> Data | None:
+        return _NOT_GRADED if one.get("problem") else kept_result(out.path / FOLDER, files[one["name"]], one["name"])
+
+    if lost := next((one["name"] for one in hand_ins if kept(one) is None), None):
+        settled.notes.append(f"the students' pages are as they were, because {out.path / FOLDER} lacks "
+                             f"{visible(lost, 120)}; grade again to get marks and lateness onto them.")
+        return []
+    out.check(["grades.csv"])
+    results = ((kept(one) or _NOT_GRADED) | {"json": one} for one in hand_ins)
+    return write_for_students(assignment, results, out, hand_ins)
+
+
+def _unrecorded(folder: Path, results: Sequence[Data], settled: Settled) -> list[str]:
+    """Notes on an export that kept no rules, as those of earlier versions did: grades.csv has its points."""
+    points, notes = {}, []
+    for one in results:
+        origin = settled.origins[name := one["name"]]
+        points[origin.student if origin.platform == "nbgrader" else name] = one, settled.hand_ins[name]
+    with suppress(GradebookError, ValueError):
+        headings, *rows = read_rows(folder / "grades.csv")
+        for row in rows:
+            name, score = cell_of(row, headings.index("student_id")), number_of(cell_of(row, headings.index("score")))
+            if name in points and score not in (None, *(one["points"] for one in points[name])):
+                notes.append(f"{visible(name, 120)}: {points_text(score)} before, and other points now; the rules of "
+                             "the earlier export were not kept, so give its options once more.")
+    return notes
 
 
 def _time(text: str) -> datetime:
@@ -139,57 +128,103 @@ def _percent(text: str) -> float:
     return float(text.rstrip("%"))
 
 
+def _minutes(text: str) -> float:
+    if (span := duration_of(text, "minutes")) is None:
+        raise argparse.ArgumentTypeError(f'{text!r} is no length of time; write minutes, such as 15, or "2 hours"')
+    return span.total_seconds() / 60
+
+
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
         description="Fills the points of graded hand-ins into the gradebook that a learning platform exported.",
+        epilog="The rules of an export stay with the reports, so a later one needs only what is new.",
     )
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the --out of grade")
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv")
     parser.add_argument("--column", required=True, metavar="NAME", help="where the points go")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="the filled gradebook")
     parser.add_argument("--marks", type=Path, action="append", default=[], metavar="MARKS.csv",
-                        help="by-hand.csv, or rows of student and points; may be given several times")
-    parser.add_argument("--attempt", choices=("last", "best"), default="last", help="which one counts (default: last)")
+                        help='by-hand.csv, or students with a "bonus", a "deduction" or a "new total"; several times')
+    parser.add_argument("--attempt", choices=("last", "best"), help="which one counts (default: last)")
     parser.add_argument("--due", type=_time, metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
     parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="of all points, for each day begun")
-    parser.add_argument("--extensions", type=Path, metavar="FILE.csv", help="rows of student and a later time")
+    parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="by which every deadline is moved")
+    parser.add_argument("--extensions", type=Path, action="append", default=[], metavar="FILE.csv",
+                        help='students with a time "until", or "extra days"; several times')
+    parser.add_argument("--rows-for", metavar="NAME", help='what a column "assignment" in your tables calls this one')
+    parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
+                        help="strike out 3, 3b, a template of questions.csv, TEMPLATE:b or a check; several times")
+    parser.add_argument("--struck", choices=("full", "average"),
+                        help="what that gets: all its points (default), or the student's share of the other points")
+    parser.add_argument("--drop", action="append", default=[], metavar="RULE",
+                        help="forget a table or a struck-out question; or marks, extensions, strike, grace, due or all")
     return parser
 
 
-def _rules(options: argparse.Namespace) -> Rules:
-    if options.due is None and (options.late_penalty is not None or options.extensions):
-        raise GradebookError("--late-penalty and --extensions need --due TIME, after which a hand-in is late")
-    if options.out.resolve() in [path.resolve() for path in (*options.marks, options.extensions) if path]:
-        raise GradebookError(f"{options.out}: the filled gradebook would replace your table; give another --out")
-    marks, extensions = list(map(read_rows, options.marks)), read_rows(options.extensions) if options.extensions else []
-    deadline = Deadline(options.due, options.late_penalty or 0, extensions) if options.due else None
-    return Rules(marks, deadline, best=options.attempt == "best")
+def _change_rules(export: Export, options: argparse.Namespace) -> None:
+    """What the command line says goes before what was kept."""
+    for what in options.drop:
+        export.drop(what)
+    rules = export.rules
+    given = {"due": options.due and options.due.isoformat(" ", "minutes"), "late_penalty": options.late_penalty,
+             "grace_minutes": options.grace, "attempt": options.attempt, "struck": options.struck,
+             "rows_for": options.rows_for}
+    for name, value in given.items():
+        if value is not None:
+            setattr(rules, name, value)
+    if not rules.due and (options.late_penalty is not None or options.grace is not None or options.extensions):
+        raise GradebookError("--late-penalty, --grace and --extensions need --due TIME, after which a hand-in is late")
+    rules.strike = list({key(one): one for one in (*rules.strike, *options.strike)}.values())
+    for tables, paths in ((rules.marks, options.marks), (rules.extensions, options.extensions)):
+        for path in paths:
+            export.give(tables, path)
+
+
+def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) -> tuple[list[str], list[Path]]:
+    """Nothing is written until all is read, and the filled gradebook comes last. Returns notes and zip files."""
+    assignment, results = _results(out.path)
+    export = Export(out.path, afresh="all" in options.drop)
+    _change_rules(export, options)
+    text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
+    book = export.copy(options.gradebook, data)
+    text, settled = filled(text, results, options.column, export.to_apply(assignment, options.column), book["name"])
+    content = text.encode(encoding, "replace")
+    others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]
+    check_file(options.out, inputs=inputs, others=others, receipt=True, ours=lambda file: (
+        file.stat().st_size == len(content) and file.read_bytes() == content))
+    out.check([FILE])
+    if rules := export.rules.options():
+        print(f"rules, kept in {out.path / FILE}: {rules}")
+    print(*settled.lines, sep="\n")
+    if not export.last:
+        export.notes += _unrecorded(out.path, results, settled)
+    elif changes := export.changes(settled):
+        print("changed since the last export:", *changes, sep="\n  ")
+    else:
+        print("nobody's points have changed since the last export")
+    archives = _write_again(out, assignment, settled)
+    export.save(out, assignment, options.column, book, settled)
+    write_file(options.out, content, inputs=inputs, receipt=True)
+    return [*export.notes, *settled.notes], archives
 
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Fills a gradebook; returns 0, or 2 if one of the files cannot be used."""
     options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
-    part = options.out.with_name(options.out.name + ".part")
+    inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
     try:
-        assignment, results = _results(options.reports)
-        text, encoding = read_text(options.gradebook)
-        filled, settled = _filled(text, results, options.column, _rules(options))
-        part.write_bytes(filled.encode(encoding, "replace"))
-        part.replace(options.out)
-        archives = _write_again(options.reports, assignment, settled)
-    except GradebookError as error:
+        if not inputs[0].is_file():
+            raise GradebookError(f"{inputs[0]}: there is no such file; give the folder of the reports")
+        with reports_folder(options.reports, None, inputs=inputs) as out:
+            notes, archives = _export(options, out, inputs)
+    except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
-    except OSError as error:
-        with suppress(OSError):
-            part.unlink()
-        place = options.out if error.filename == str(part) else error.filename
-        print(f"{place}: it cannot be written there ({error.strerror}); give another place", file=sys.stderr)
-        return 2
-    for note in settled.notes:
+    sys.stdout.flush()
+    for note in notes:
         print(note, file=sys.stderr)
-    print(f"filled: {options.out}" + (f" ({len(settled.notes)} to look at)" if settled.notes else ""))
+    print(f"filled: {options.out}" + (f" ({len(notes)} to look at)" if notes else ""))
     for archive in archives:
-        print(f"feedback to upload: {archive}")
+        print(f"feedback to upload: {archive}" + f". {MOODLE_ORDER}" * archive.name.startswith("moodle"))
     return 0

@@ -27,6 +27,8 @@ TEMPLATES = Path(__file__).parent / "templates"
 _UNSEEN = re.compile(
     "[\x00-\x08\x0b-\x1f\x7f-\x9f\xad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ud800-\udfff]"
 )
+# Joiners and marks of direction belong to the spelling of Persian, Hebrew or Sinhala, and hide nothing there.
+SPELLING = "\u061c\u200c\u200d\u200e\u200f"
 _IN_SCRIPT = re.compile(r"[<>&\u2028\u2029]")
 _PLAYER = re.compile(r'<script type="module">(.*?)</script>', re.DOTALL)
 _MARK = "<the player>"  # with a sign that no text in the page keeps
@@ -80,10 +82,15 @@ _HIDDEN = (
 )
 
 
-def visible(text: str, most: int = LONGEST) -> str:
-    """A text of bounded length in which signs that nobody sees are spelled out."""
+def visible(text: str, most: int = LONGEST, keep: str = "") -> str:
+    """A text of bounded length in which signs that nobody sees are spelled out, apart from those to `keep`."""
+    def spelled(found: re.Match[str]) -> str:
+        around = found.string[max(0, found.start() - 2) : found.end() + 2]
+        is_spelling = found[0] in SPELLING and any(one > "\u0590" and one.isalpha() for one in around)
+        return found[0] if is_spelling or found[0] in keep else f"⟨U+{ord(found[0]):04X}⟩"
+
     left = len(text) - most
-    text = _UNSEEN.sub(lambda found: f"⟨U+{ord(found[0]):04X}⟩", text[:most])
+    text = _UNSEEN.sub(spelled, text[:most])
     return f"{text}… ({left} more characters)" if left > 0 else text
 
 
@@ -239,14 +246,28 @@ def second_run(checks: Sequence[Data], everything: Sequence[Data]) -> str:
 def adjustments(result: Data) -> list[str]:
     """Sentences on what makes the points differ from those of the checks."""
     lines = list(result.get("findings", ()))
-    lines += [f"Points added by hand: {points_text(one['points'])}. {one['remark']}".strip()
-              for one in result.get("added", ())]
+    lines += [f"{one['title']} is struck out. You get {points_text(one['points'])} of {points_text(one['most'])} "
+              f"points for it, in place of {points_text(one['before'])}." for one in result.get("struck", ())]
+    lines += [f"{_by_a_person(one)} {one['remark']}".strip() for one in result.get("added", ())]
+    if result.get("excused"):
+        lines.append("You are excused from this assignment, so these points do not count.")
+    if result.get("members_differ"):
+        lines.append("These are the team's points. Where a member has other points, the gradebook shows them.")
     if late := result.get("late"):
         days = f"{late['days']} day{'s' * (late['days'] > 1)}"
         lines.append(f"This hand-in was {days} late. Points taken off: {points_text(late['penalty'])}.")
     if "replaced_by" in result:
         lines.append(f"Another hand-in of yours counts in place of this one: {result['replaced_by']}.")
     return lines
+
+
+def _by_a_person(mark: Data) -> str:
+    if "title" in mark:
+        now, before = points_text(mark["now"]), points_text(mark["before"])
+        return f"{mark['title']} was marked by hand: {now} in place of {before}."
+    if "now" in mark:
+        return f"The total was set by hand: {points_text(mark['now'])}."
+    return f"Points {'taken off' if mark['points'] < 0 else 'added'} by hand: {points_text(abs(mark['points']))}."
 
 
 def _reason(check: Data) -> str:
@@ -330,7 +351,7 @@ def _flags(data: Data) -> list[Data]:
 def student_page(assignment: str, result: Data) -> str:
     """One student's page, of the dict that grading a hand-in gives; that of an exam brings its own "page"."""
     data = result["json"]
-    if "page" in result:
+    if "page" in result and not data.get("problem"):
         return with_points(result["page"], data)
     open_ids = {check["id"] for check in data["checks"] if not check["hidden"] and check["status"] != "passed"}
     runs = {name: text for name, text in sorted(result["runs"].items()) if name in open_ids}

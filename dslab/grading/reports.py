@@ -17,10 +17,11 @@ from typing import Any
 
 from dslab.grading import by_hand, pages
 from dslab.grading.assignment import Assignment, total
+from dslab.grading.export import as_exported
 from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import write_feedback
 from dslab.grading.platforms.origins import origins
-from dslab.grading.platforms.tables import GradebookError, read_rows
+from dslab.grading.platforms.tables import GradebookError, no_formula, read_rows
 from dslab.grading.reports_folder import reports_folder
 from dslab.outputs import Output, replace_file
 
@@ -63,11 +64,6 @@ def _in_order(results: Iterable[Data], hand_ins: Sequence[Data] | None) -> tuple
     return results, _sorted(results)
 
 
-def no_formula(text: str) -> str:
-    """A text that no spreadsheet takes for a formula, whichever sign it begins with."""
-    return "'" + text if text.lstrip(" \u3000\u200b\ufeff")[:1] in tuple("=+-@\t\r\n＝＋－＠") else text
-
-
 def _table(columns: Sequence[str], rows: Sequence[Mapping[str, Any]]) -> str:
     out = io.StringIO()
     writer = csv.DictWriter(out, columns, restval="", lineterminator="\n")
@@ -90,7 +86,7 @@ def _grades(assignment: str, hand_ins: Sequence[Data]) -> str:
             rows.append({
                 "assignment": assignment, "timestamp": str(origin.time or ""), "late_submission_penalty": penalty,
                 "student_id": origin.student if origin.platform == "nbgrader" else one["name"],
-                "raw_score": total([one["points"], penalty]), "score": one["points"],
+                "raw_score": total([one["points"], penalty]), "score": "EX" if "excused" in one else one["points"],
                 "max_score": one["max_points"],
             })
     return _table(_GRADES, rows)
@@ -282,7 +278,9 @@ def write_reports(
 
     with reports_folder(out, assignment.name) as folder:
         check_reports(folder, files)
-        archives = write_for_students(assignment.name, each(folder), folder, hand_ins)
+        settled = as_exported(folder.path, assignment.name, hand_ins)
+        exported = (result | {"json": settled[result["json"]["name"]]} for result in each(folder))
+        archives = write_for_students(assignment.name, exported, folder, list(settled.values()))
         without_pages = [{"json": one, "answers": answers[one["name"]]} for one in hand_ins]
         folder.write("integrity.csv", integrity_csv(without_pages))
         _write_sheet(folder, without_pages)

@@ -174,7 +174,8 @@ def test_the_command_fills_and_says_who_was_not_matched(folder, capsys):
     assert run(folder) == 0
     assert (folder / "filled.csv").read_bytes() == "\ufeffstudent_id,Hw\r\nanna,2\r\nzoë,\r\n".encode()
     said = capsys.readouterr()
-    assert said.out == f"filled: {folder / 'filled.csv'} (2 to look at)\n"
+    assert said.out == ('book.csv: read "student_id" as the id, "Hw" as the place for the points.\n'
+                        f"filled: {folder / 'filled.csv'} (2 to look at)\n")
     assert said.err.startswith("ben: no row of the gradebook") and "row 3, zoë, : there is no hand-in" in said.err
 
 
@@ -197,9 +198,9 @@ def test_marks_given_by_hand_are_added(folder):
     [
         ("anna,2\nanna,2\n", "is there twice"),
         ("zed,1\n", "no hand-in"),
-        ("anna,-1\n", "from 0 up"),
-        ("anna,nan\n", "from 0 up"),
-        ("anna,1\nben,two\n", "line 2 of the marks is not a name and points: ben, two"),
+        ("student,total\nanna,-1\n", "from 0 up"),
+        ("anna,nan\n", "no number of points"),
+        ("anna,1\nben,two\n", r'row 2 \(ben, two\): "two" is no number'),
     ],
 )
 def test_marks_that_cannot_be_meant(marks, says):
@@ -216,7 +217,7 @@ def test_marks_that_cannot_be_meant(marks, says):
         (lambda f: (f / "results.json").write_text('{"hand_ins": [{"name": 1, "points": 2}]}'), "no results"),
         (lambda f: (f / "book.csv").write_bytes(b"PK\x03\x04 as a workbook begins"), "no CSV file"),
         (lambda f: (f / "book.csv").unlink(), "cannot be read"),
-        (lambda f: (f / "filled.csv").mkdir(), "cannot be written there"),
+        (lambda f: (f / "filled.csv").mkdir(), "cannot be written (it is a folder)"),
     ],
 )
 def test_files_that_cannot_be_used(folder, capsys, spoil, says):

@@ -93,7 +93,8 @@ def test_the_sheet_goes_question_by_question_and_its_marks_reach_gradebook_and_p
     assert "9.5 of 10 points" in sent_to(folder, 7) and "Half; &lt;b&gt;see 2.3" in sent_to(folder, 7)
     assert "Half" not in sent_to(folder, 8) and f"=I am {BEN}" in sent_to(folder, 8)
     assert json.loads(min((folder / "gradescope").iterdir()).read_text("utf-8"))["score"] == 9.5
-    assert fill(folder) == ["6", "5"] and "Half" not in sent_to(folder, 7)
+    assert fill(folder) == ["9.5", "5"]
+    assert fill(folder, "--drop", "by-hand.csv") == ["6", "5"] and "Half" not in sent_to(folder, 7)
 
 
 def test_a_sheet_without_marks_is_said(folder, capsys):
@@ -165,12 +166,12 @@ def test_marks_as_spreadsheets_save_them(folder, data):
 
 
 @pytest.mark.parametrize(("text", "says"), [
-    ("anna,two\nben,1\n", "line 1 of the marks is not a name and points"), ("anna,2,5\n", "not a name and points"),
-    ("anna,1\nAnna Ek,1\n", "is there twice"), ("anna 1\nben 2\n", "no line of the marks"),
-    ("Ana Ek,2 pts\nben,1\n", "line 1 of the marks"), ("student,Q1,Q2\nanna,2,1.5\n", "line 2 of the marks"),
-    ("anna,,see me\n", "a remark but no points"), ("name,points\nanna,2,5\n", "line 2 of the marks"),
-    ("question,student,points\nwhy,anna,3\n", "gets 3 points, and the most is 2"),
-    ("question,student,points\nwho,anna,1\n", 'has no question "who"'), ("PK\3\4", "no table that can be read")])
+    ("anna,two\nben,1\n", 'row 1 (anna, two): "two" is no number'), ("anna,2,5\n", "may mean 2 or 2.5"),
+    ("anna,1\nAnna Ek,1\n", "is there twice"), ("anna 1\nben 2\n", "no row is a student and points"),
+    ("Ana Ek,2 pts\nben,1\n", "row 1 (Ana Ek, 2 pts)"), ("student,Q1,Q2\nanna,2,1.5\n", 'a number under "Q1" may be'),
+    ("anna,,see me\n", "a remark but no points"), ("name,points\nanna,2,5\n", "row 2 (anna, 2, 5): this may mean"),
+    ("question,student,points\nwhy,anna,3\n", "3 points for the question, and the most is 2"),
+    ("question,student,points\nwho,anna,1\n", 'no question "who"'), ("PK\3\4", "no table that can be read")])
 def test_marks_that_cannot_be_meant_stop_the_command(folder, capsys, text, says):
     (folder / "marks").write_text(text)
     assert fill(folder, "--marks", folder / "marks") is None and says in capsys.readouterr().err
@@ -201,7 +202,7 @@ def test_an_extension_moves_one_students_deadline(folder, capsys):
     assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
     (folder / "more.csv").write_text("Until,Student\n2025-12-07 10:00,ben\n")
     assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
-    for line, says in (("ben,6/12/2025", "has no clear time"), ("bne,6/12/2025", "exactly one student"),
+    for line, says in (("ben,6/12/2025", "has no clear time"), ("bne,2025-12-06", "exactly one student"),
                        ("ben,2024-12-07", "before --due")):
         (folder / "more.csv").write_text(line)
         assert fill(folder, *DUE, "--extensions", folder / "more.csv") is None and says in capsys.readouterr().err
@@ -238,8 +239,8 @@ def test_each_member_of_a_moodle_group_gets_points_and_page(tmp_path):
 
 
 def test_a_mark_that_is_in_two_files_is_not_added_twice(folder, capsys):
-    for name, line in (("a.csv", "anna,1,tidy"), ("b.csv", "anna,1,tidy"), ("c.csv", "anna,1,early")):
+    for name, line in (("a.csv", "anna,1,tidy"), ("b.csv", "ben,1\nanna,1,tidy"), ("c.csv", "anna,1,early")):
         (folder / name).write_text(line + "\n")
     assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "b.csv") is None
-    assert "the same mark in another file" in capsys.readouterr().err
+    assert "the same mark is in another file" in capsys.readouterr().err
     assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "c.csv") == ["8", "5"]

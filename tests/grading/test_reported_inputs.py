@@ -3,6 +3,7 @@
 import csv
 import io
 import json
+import shutil
 import sys
 
 import pytest
@@ -105,7 +106,8 @@ def test_f4_autotest_is_refused(tmp_path, capsys, folder):
 @pytest.mark.parametrize(("reports", "book"), [("reports", "blackboard.csv"), ("reports", "brightspace.csv"),
                                                ("reports", "blackboard-tab.xls"), ("reports-moodle", "moodle.csv")])
 def test_f6_points_go_into_the_platforms_own_column(tmp_path, reports, book):
-    assert filled(tmp_path, BOOKS / reports, book) == {"anna": 10, "ben": 7.5}
+    copy = shutil.copytree(BOOKS / reports, tmp_path / reports)  # an export keeps its rules there
+    assert filled(tmp_path, copy, book) == {"anna": 10, "ben": 7.5}
 
 
 @pytest.mark.parametrize(("archive", "book", "counted"), [

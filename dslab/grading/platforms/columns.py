@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
 from dslab.grading.pages import visible
-from dslab.grading.platforms.roster import key
+from dslab.grading.platforms.headings import key, some
 from dslab.grading.platforms.tables import GradebookError, Rows
 
 _END_OF_LINE = "end-of-line indicator"  # Brightspace's last column
@@ -78,4 +78,6 @@ def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], mos
                      "the maximum on the platform.")
     if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):
         notes.append(f"{named} had other points in {changed} of the cells that were filled.")
+    if texts := sorted({rows[row][place] for row in points if _number(rows[row][place]) is None} - {"", "-"}):
+        notes.append(f"{named} had text where points were filled in: {some(visible(text, 40) for text in texts)}.")
     return notes
