@@ -31,6 +31,8 @@ def read_tests(tests: Any, brief: Brief) -> list[Scenario]:
     for name, test in tests.items():
         if not isinstance(test, Mapping) or set(test) != {"seed", "schedule"} or type(test["seed"]) is not int:
             raise DslabError(f"[{name}] needs a whole number as `seed`, a `schedule`, and nothing else")
+        if test["seed"].bit_length() > 10_000:
+            raise DslabError(f"[{name}] has a seed with too many digits; make it shorter")
         try:
             actions = check_schedule(test["schedule"], system)
         except DslabError as error:

@@ -61,6 +61,7 @@ def test_a_download_is_read_as_it_comes(tmp_path, files, names, is_packed):
     ({f"t/{number}.zip": zipped({}) for number in range(5)}, "more than 4 zip files"),
     ({"t.zip": zipped(FILES | {"service.py": b" " * 1_000_000})}, "more than 200 kB"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nseed = " + b"9" * 5000})}, "too many digits"),
+    ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nschedule = []\nseed = 0x" + b"F" * 5000})}, "too many digits"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"a." * 90_000 + b"a = 1"})}, "dots in line 1")])
 def test_what_cannot_be_read_gets_one_sentence(tmp_path, files, said):
     (team,) = find_teams(write(tmp_path, files)).values()
