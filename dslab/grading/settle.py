@@ -309,4 +309,5 @@ def _meant(mark: Mark, hand_ins: Mapping[str, Data]) -> Sequence[str]:
 
 
 def _has_points(hand_in: Data) -> bool:
-    return not hand_in.get("problem") or "added" in hand_in or "excused" in hand_in
+    is_marked = any("remark" in check for check in hand_in.get("checks", ()))  # a project's written half
+    return not hand_in.get("problem") or is_marked or "added" in hand_in or "excused" in hand_in

@@ -121,6 +121,9 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
     assert main(command) == 0 and judged[3:] == ["mended"]
     results = json.loads(Path("T/reports/results.json").read_text("utf-8"))["hand_ins"]
     assert [(one["name"], "problem" in one) for one in results] == [("a", False), ("b", True), ("c", False)]
+    write(Path(), {"class.csv": b"name,P\nb,\n", "marks.csv": b"student,question,points\nb,protocol,7\n"})
+    assert main(["gradebook", "T/reports", "class.csv", "--column", "P", "--out", "f.csv", "--marks", "marks.csv"]) == 0
+    assert "b,7" in Path("f.csv").read_text()
     assert main([*command, "--seed", "another"]) == 0 and len(judged) == 6
     assert main([*command, "--out", "T/a"]) == 2 and list(find_teams(Path("T"))) == ["a", "b", "c"]
 
