@@ -84,17 +84,18 @@ def checked(request, forks, one_grader):
         with_service = {cell.exercise for cell in source.tagged("exercise") if "service" in cell.keys}
 
         def run_all(assignment, runs, beside, workers, _):
-            found.runs, found.mutants = runs, proofs.judged_mutants(source)
+            calling = [run for run in runs if run.part]  # the last ones, which only call the shipped solutions
+            found.runs, found.mutants = [run for run in runs if not run.part], proofs.judged_mutants(source)
             mutants = dict(enumerate(found.mutants, 2))
             graded = [0, 1, *(at for at, one in mutants.items()
                               if thorough or one == source.tagged("mutant", one.exercise)[0])]
-            ran = in_grader(assignment, [runs[at] for at in graded], beside, workers, SECONDS)
-            found.graded = dict(zip(graded, ran, strict=True))
+            ran = in_grader(assignment, [*(runs[at] for at in graded), *calling], beside, workers, SECONDS)
+            found.graded = dict(zip(graded, ran[:len(graded)], strict=True))
             wrong = {at: (one.exercise, one.text, at in graded) for at, one in mutants.items()
                      if one.exercise not in with_service}
             plain = forks.call(wrong_answers.judged, assignment, beside, [*wrong.values()]) if wrong else []
             found.plain = dict(zip(wrong, plain, strict=True))
-            return [Ran(outcomes, {}, {}, "") for outcomes in found.outcomes()]
+            return [Ran(outcomes, {}, {}, "") for outcomes in found.outcomes()] + ran[len(graded):]
 
         with pytest.MonkeyPatch.context() as patch, contextlib.redirect_stderr(io.StringIO()) as said:
             patch.setattr(proofs, "_run_all", run_all)
