@@ -7,6 +7,7 @@ import re
 import sys
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
+from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
@@ -40,6 +41,7 @@ class _Run(NamedTuple):
     answers: dict[str, str]
     exercises: list[str]  # whose checks run
     part: Assignment | None = None  # in place of the whole assignment
+    mutant: bool = False  # which may be written as the shipped solution with one change
 
 
 def _said(outcome: Outcome) -> str:
@@ -134,7 +136,8 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
 
 def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tuple[str, ...], run: _Run) -> Ran:
     worker.place(beside, layers)
-    return worker.run_answers(run.part or assignment, run.answers, seconds=seconds, layers=layers, only=run.exercises)
+    assignment = replace(run.part or assignment, watched=not run.mutant)
+    return worker.run_answers(assignment, run.answers, seconds=seconds, layers=layers, only=run.exercises)
 
 
 def _run_all(assignment: Assignment, runs: Sequence[_Run], beside: Beside, workers: int, timeout: float) -> list[Ran]:
@@ -185,7 +188,7 @@ def prove(
     stubs = {cell.exercise: cell.text for cell in assignment.answers}
     mutants = judged_mutants(source, all_mutants)
     runs = [_Run(reference, exercises), _Run(stubs, exercises)]
-    runs += [_Run(reference | {one.exercise: one.text}, [one.exercise]) for one in mutants]
+    runs += [_Run(reference | {one.exercise: one.text}, [one.exercise], mutant=True) for one in mutants]
     calling = [_Run(answers, tried, part) for part, answers, tried in borrowed.trials(assignment, exercises)]
     try:
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)

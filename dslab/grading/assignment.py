@@ -62,6 +62,7 @@ class Assignment:
         total: points of the whole assignment; more than its checks have when hidden ones are not here.
         expected: ids of the checks that the handout had.
         given: fingerprints of the code cells that the handout had, answers left out.
+        watched: an answer may not call the shipped solution of its exercise.
     """
 
     name: str
@@ -71,6 +72,7 @@ class Assignment:
     total: Points
     expected: tuple[str, ...]
     given: tuple[str, ...] = ()
+    watched: bool = True
 
     @property
     def answers(self) -> list[Cell]:

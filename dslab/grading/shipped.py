@@ -108,4 +108,4 @@ OFFERED = _in(_PUZZLES, "puzzle")
 def solutions_of(assignment: Assignment) -> dict[str, tuple[str, ...]]:
     """The places by exercise. A notebook that was made for nbgrader has none, whatever its exercises are called."""
     ours = [check.exercise for check in assignment.checks if not check.by_value and not check.by_hand]
-    return {exercise: SOLUTIONS[exercise] for exercise in ours if exercise in SOLUTIONS}
+    return {exercise: SOLUTIONS[exercise] for exercise in ours if assignment.watched and exercise in SOLUTIONS}
