@@ -18,8 +18,8 @@ from typing import Any
 from .bytecode import is_own, nested, used_from_outside
 from .sets import SortedFrozenSet, SortedSet, in_order
 
-SORTED = {"set": "_dslab_set", "frozenset": "_dslab_frozenset"}
-IN_ORDER = "_dslab_in_order"
+SORTED = {"set": "__dslab_set__", "frozenset": "__dslab_frozenset__"}
+IN_ORDER = "__dslab_in_order__"
 GOING_THROUGH = frozenset({"list", "tuple", "iter", "enumerate", "zip", "map", "filter", "min", "max", "sorted", "sum",
                            "deque", "Counter", "join", "extend", "fromkeys"})
 _COMPILED_EITHER_WAY = {"LOAD_METHOD": "LOAD_ATTR"}     # depending on what else is compiled at the same time
