@@ -88,8 +88,9 @@ def make_dask(make, wait_until):
 
 
 def reports(out):
-    """Every report, without how long each hand-in took."""
-    files = [file for file in sorted(out.rglob("*")) if file.is_file() and "finished" not in file.parts]
+    """Every report, without how long each hand-in took. The folder's record has a digest of these times."""
+    files = [file for file in sorted(out.rglob("*")) if file.is_file() and "finished" not in file.parts
+             and file.name != ".dslab-output"]
     return {file.relative_to(out): SLOWEST.sub(b"", file.read_bytes()) for file in files}
 
 
@@ -204,7 +205,7 @@ def test_workers_with_another_course_are_refused(make_dask):
     other = 'from dslab.grading import classroom\nclassroom.grader_version = lambda: "another"\n'
     school, dask = make_dask("anna", workers=1, preload=other)
     assert "another version of the course" in school.grade("--scheduler", dask.address, status=2)[1]
-    assert list(school.out.iterdir()) == []
+    assert not school.out.exists()
 
 
 IN_A_LOOP = """

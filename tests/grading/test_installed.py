@@ -74,7 +74,7 @@ def _course(tmp_path, monkeypatch, capsys):
 def test_grade_does_not_start_without_haproxy(capsys):
     assert main([*GRADE, "--grade-anyway"]) == 2
     (line,) = capsys.readouterr().err.splitlines()
-    assert "HAProxy, which is not installed" in line and list(Path("out").iterdir()) == []
+    assert "HAProxy, which is not installed" in line and not Path("out").exists()
 
 
 def test_an_author_and_a_student_are_told_what_is_left_out(capsys):
