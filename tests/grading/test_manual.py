@@ -66,6 +66,6 @@ def test_every_option_that_is_named_exists():
     named = set(re.findall(r"(?<![\w-])--[a-z][a-z-]+", PAGE))
     helped = "".join(
         subprocess.run([sys.executable, "-m", "dslab", name, "--help"], cwd=ROOT, capture_output=True, text=True).stdout
-        for name in ("build", "release", "grade", "gradebook")
+        for name in ("build", "release", "grade", "gradebook", "project")
     )
     assert named - set(re.findall(r"--[a-z][a-z-]+", helped)) <= {"--nthreads", "--nbval-lax"}
