@@ -40,6 +40,8 @@ def told(out):
 def filled(tmp_path, reports, book, *more):
     """The cells that have changed, by their column and row; the standard library reads both files."""
     out = tmp_path / "filled.csv"
+    if reports.is_relative_to(BOOKS):  # an export keeps its rules with the reports
+        reports = shutil.copytree(reports, tmp_path / "copied-reports", dirs_exist_ok=True)
     assert gradebook.main([str(reports), str(BOOKS / book), "--column", "Assignment 2", "--out", str(out), *more]) == 0
     encoding, delimiter = ("utf-16", "\t") if book.endswith(".xls") else ("utf-8-sig", ",")
     before, after = (list(csv.reader(io.StringIO(path.read_text(encoding)), delimiter=delimiter))
