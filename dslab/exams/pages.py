@@ -32,6 +32,12 @@ def script() -> str:
 
 
 @cache
+def _sitting() -> str:
+    """What a real exam's page adds. It follows `script()` in one module, so it needs no import."""
+    return re.sub(r"(?m)^import .*\n", "", (STATIC / "sitting.js").read_text("utf-8"))
+
+
+@cache
 def style() -> str:
     """The rules for all that is inside the element of an exam."""
     variables = css_variables().replace(".dslab-lab", ".dslab-exam")
@@ -68,7 +74,7 @@ def _environment() -> Environment:
 
 @cache
 def _program(is_sat: bool) -> str:
-    more, start = ((STATIC / "sitting.js").read_text("utf-8"), "sit") if is_sat else ("", "attach")
+    more, start = (_sitting(), "sit") if is_sat else ("", "attach")
     return f'{script()}\n{more}\n{start}(document.querySelector(".dslab-exam"));\n'
 
 

@@ -11,11 +11,12 @@ from dslab.authoring.beside import copy_beside
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place, sources_in
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
+from dslab.grading import by_nbval
 from tests.thorough import each_notebook
 
 SOURCES = [source for source in sources_in(NOTEBOOKS) if 'tags=["exercise"' in source.read_text("utf-8")]
 MANUAL = (NOTEBOOKS.parent / "dslab" / "grading" / "README.md").read_text("utf-8")
-(LINE,) = re.findall(r"^    (pytest --nbval-lax .*) \S+\.ipynb$", MANUAL, re.MULTILINE)
+(LINE,) = re.findall(rf"^    (pytest --nbval-lax -p {by_nbval.__name__}) \S+\.ipynb$", MANUAL, re.MULTILINE)
 pytestmark = pytest.mark.slow
 
 

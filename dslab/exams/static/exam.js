@@ -30,12 +30,12 @@ export function share(form, key, answer) {
   return words(answer).length === Math.min(...key.map((one) => words(one).length)) ? 1 : NOT_THE_SHORTEST;
 }
 
-const all = (within, selector) => [...within.querySelectorAll(selector)];
+export const all = (within, selector) => [...within.querySelectorAll(selector)];
 const rounded = (points) => Math.round(points * 100) / 100;
-const timeIn = (value) => (Number.isFinite(value) && value > 0 && value < 1e14 ? value : 0);
-const answerOf = (part) => readAnswer(part.dataset.form, Number(part.dataset.options), writtenIn(part));
+export const timeIn = (value) => (Number.isFinite(value) && value > 0 && value < 1e14 ? value : 0);
+export const answerOf = (part) => readAnswer(part.dataset.form, Number(part.dataset.options), writtenIn(part));
 
-function writtenIn(part) {
+export function writtenIn(part) {
   return all(part, "input").filter((one) => one.type === "text" || one.checked).map((one) => one.value).join(" ");
 }
 
@@ -54,7 +54,7 @@ function complain(part) {
 }
 
 /** Whether this went without an error. */
-function attempt(action) {
+export function attempt(action) {
   try {
     action();
     return true;
@@ -67,7 +67,7 @@ function attempt(action) {
  * What this browser keeps of an exam. Tabs merge what they know: the later change of a part, the later save and the
  * earlier start win. Where the browser keeps nothing, `works` is false and the page itself remembers.
  */
-function storeOf(root, room = 0) {
+export function storeOf(root, room = 0) {
   const parts = all(root, "fieldset"), name = `dslab-exam-${root.dataset.code}`;
   const store = {
     name, works: true, kept: { started: 0, answers: {}, changed: {}, saved: null },
@@ -104,7 +104,7 @@ function storeOf(root, room = 0) {
   return store;
 }
 
-function onAnswer(root, store, then) {
+export function onAnswer(root, store, then) {
   root.addEventListener("input", (event) => {
     const part = event.target.closest("fieldset");
     if (!part) return;

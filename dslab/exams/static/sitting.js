@@ -1,6 +1,8 @@
 // What the page of a real exam adds to exam.js: the clock, and saving and loading the notebook.
 // `answersIn` and `codeIn` follow ../notebook.py. Time that is up locks nothing: the platform's time counts.
 
+import { all, answerOf, attempt, onAnswer, readAnswer, storeOf, timeIn, writtenIn } from "./exam.js";
+
 const WARN_MS = 5 * 60_000;
 const ROOM = 12_000; // characters taken in the browser's storage at once, so that it can't run out during the exam
 const LONGEST = 60; // characters of an answer
@@ -87,7 +89,7 @@ function ask(dialog, times, rows) {
 }
 
 /** Brings the page of a real exam to life. */
-function sit(root) {
+export function sit(root) {
   const parts = all(root, "fieldset"), store = storeOf(root, ROOM), chooser = root.querySelector('[type="file"]');
   const answers = () => new Map(parts.map((part) => [part.dataset.part, inNotebook(part, writtenIn(part))]));
   const listed = (some) => JSON.stringify(parts.map((part) => some.get(part.dataset.part) ?? ""));
