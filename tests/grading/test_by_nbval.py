@@ -62,6 +62,7 @@ def test_only_answers_and_checks_decide_whatever_was_saved(tmp_path):
     notebook.cells = [cell for cell in notebook.cells if not cell.id.startswith(("raft-", "commit-", "paxos-value-c"))]
     cells = {cell.id: cell for cell in notebook.cells}
     cells["byzantine-quorum-exercise"].source = "def quorum(n, f):\n    return n // 2 + 1"
+    # These marks must not hide the wrong answer: the check is expected to fail all the same.
     cells["byzantine-quorum-check"].source += "\n# NBVAL_RAISES_EXCEPTION\n# NBVAL_SKIP"
     cells["ring-pass-check"].execution_count = None
     cells["ring-pass-check"].outputs = [nbformat.v4.new_output("stream", text="not answered yet")]
