@@ -48,6 +48,7 @@ def _family(workload, file, mistakes, schedule=(), **how):
 CASES = [
     *_family("echo", "alone.py", ["shouts", "repeats"]),
     *_family("unique-ids", "alone.py", ["counts", "clock"]),
+    Case("unique-ids", "on_lin_kv.py"),
     *_family("broadcast", "gossip.py", ["silent", "once"], SPLIT),
     *_family("g-set", "gossip.py", ["silent", "once"], SPLIT),
     *_family("g-counter", "seq_counter.py", ["overwrites", "stale"], SPLIT),

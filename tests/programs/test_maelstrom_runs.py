@@ -80,13 +80,27 @@ def test_latency_is_between_servers_and_shows_in_the_stable_latency(dslab):
 
 
 @pytest.mark.parametrize(("words", "status", "said"), [
-    ("-w echo refuses", 2, "only 0 of"), ("-w lin-kv refuses-write", 2, "of type write"),
+    ("-w echo refuses", 2, "no request was answered"), ("-w lin-kv refuses-write", 2, "of type write"),
     ("-w echo --rate 0", 2, "no request"), ("-w lin-kv refuses-cas", 0, ""), ("-w echo refuses-some", 0, ""),
     ("-w echo --availability 0.7 refuses-some", 0, ""), ("-w echo --availability 0.9 refuses-some", 1, "demands 90%"),
     ("-w echo --availability total refuses-some", 1, "demands all"), ("-w echo prints", 2, "hello")])
 def test_too_few_answers_are_not_ok(dslab, words, status, said):
     found = dslab(words)
     assert found["status"] == status and said in found["why"] and bool(found["page"]) == (status == 1)
+    assert " in on_" not in found["why"]
+
+
+@pytest.mark.parametrize(("words", "cause"), [
+    ("-w echo buffers", "flush"), ("-w lin-kv --availability total buffers", "flush"), ("-w echo refuses", None),
+    ("-w echo exits", "no more")])
+def test_a_run_without_answers_names_only_the_cause_that_fits(dslab, words, cause):
+    why = dslab(f"--no-page --no-shorten {words}")["why"]
+    assert [word for word in ("flush", "no more") if word in why] == [cause] * bool(cause)
+
+
+def test_an_element_that_is_read_twice_is_a_violation_with_a_note_on_maelstrom(dslab):
+    found = dslab("-w broadcast --no-page --no-shorten doubles")
+    assert found["status"] == 1 and "Maelstrom lets" in found["notes"][0]
 
 
 def test_two_runs_that_differ_get_a_warning(dslab, tmp_path):

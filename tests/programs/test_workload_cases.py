@@ -63,6 +63,31 @@ def test_any_value_in_an_answer_is_refused_in_a_sentence_or_judged(workload):
     assert judged
 
 
+def history_of(workload, *pairs, took_us=1):
+    """Each pair is a command, and the fields of its answer."""
+    return [{"client": "c1", "command": command, "invoked_us": 10**7 * i, "completed_us": 10**7 * i + took_us,
+             "result": result_of(workload, command, {"type": command.split()[0] + "_ok"} | fields, "n0")}
+            for i, (command, fields) in enumerate(pairs)]
+
+
+@pytest.mark.parametrize("text", ["failed", "not done", '"failed"', 'failed"'])
+def test_a_text_that_looks_like_the_lack_of_a_result_is_a_result(text):
+    echoed = history_of("echo", (f"echo {text}", {"echo": text}))
+    assert answered(echoed) == 1 and judge("echo", echoed).verdict == "ok"
+    for workload, *pairs in [("echo", ("echo hello", {"echo": text})), ("echo", (f'echo "{text}"', {"echo": text})),
+                             ("unique-ids", *[("generate", {"id": text})] * 2),
+                             ("lin-kv", ("write 1 2", {}), ("read 1", {"value": text}))]:
+        assert judge(workload, history_of(workload, *pairs)).verdict == "violation"
+
+
+@pytest.mark.parametrize("took_us", [1, 5_000_000])
+def test_one_answer_in_eleven_is_too_few_and_only_silence_points_to_the_flush(took_us):
+    pairs = [("echo a", {"echo": "a"}), *[("echo b", {"type": "error", "code": 0})] * 10]
+    found = judge("echo", history_of("echo", *pairs, took_us=took_us))
+    assert found.verdict == "unknown" and ("flush" in found.why) == (took_us > 1)
+    assert judge("echo", history_of("echo", *pairs[:-1])).verdict == "ok"
+
+
 @pytest.mark.parametrize(("workload", "fields", "demand"), [
     ("echo", {}, 'the field "echo" is missing'),
     ("echo", {"in_reply_to": "1"}, 'needs the "msg_id" of its request as "in_reply_to"'),

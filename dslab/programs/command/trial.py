@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 import shlex
 import sys
 from bisect import bisect_left
@@ -19,14 +20,13 @@ from dslab.sim import DslabError, Network, NodeError, System, Trace, simulate
 from ..build import build, folder
 from ..source import MOST_BYTES, SUFFIXES, Source
 from ..workloads import answered, cluster, judge, until
-from ..workloads.judges import models
+from ..workloads.judges import flush_hint, models, too_few
 from ..workloads.system import SHORTEST_MS
 from .measures import History, by_operation, operation
 from .nemesis import Fault, schedule
 
 ERROR = "error"
 AVAILABILITY = "availability"
-LEAST_ANSWERED = 0.1    # with a smaller share of answers, a run shows too little to be ok
 FEW = 5                 # an operation that was asked so often must have been answered once
 INTERPRETERS = {".py": sys.executable, ".js": "node", ".mjs": "node", ".rb": "ruby"}     # run beside their modules
 
@@ -129,7 +129,8 @@ def run(flags: argparse.Namespace, command: Sequence[str], inputs: Inputs) -> Tr
         return _judged(flags, Trial(inputs, UNKNOWN, "", None, system, trace, trace.history))
     except DslabError as error:
         so_far = getattr(error, "trace", None)
-        return Trial(inputs, ERROR, str(error), None, system, so_far, so_far.history if so_far else [])
+        why = re.sub(r"^(\w+) in on_\w+ at ", r"\1 at ", str(error))      # the program has no such handler
+        return Trial(inputs, ERROR, why, None, system, so_far, so_far.history if so_far else [])
 
 
 def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
@@ -142,25 +143,33 @@ def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
     count = answered(history)
     if history and flags.availability and count / len(history) < flags.availability:
         why = (f"{count:,} of {len(history):,} requests were answered, and --availability demands "
-               + ("all" if flags.availability == 1 else f"{100 * flags.availability:g}%"))
+               + ("all" if flags.availability == 1 else f"{100 * flags.availability:g}%") + _cause(trial, history))
         return replace(trial, verdict=VIOLATION, why=why, broken=AVAILABILITY,
                        find=lambda: _one_too_many(trial, flags.availability, why))
-    if why := _too_little(history):
+    if why := _too_little(trial):
         return replace(trial, why=why)
     worst = next((verdict for verdict in verdicts if verdict.verdict != LEGAL), verdicts[0])
     return replace(trial, verdict=worst.verdict, why=worst.why)
 
 
-def _too_little(history: History) -> str:
-    """Why a run without a violation shows nothing: who never answers is never wrong."""
-    if not history:
-        return "no request was made, so there is nothing to judge"
-    if (count := answered(history)) < LEAST_ANSWERED * len(history):
-        return f"only {count:,} of {len(history):,} requests were answered, which is too few to judge"
-    for name, entries in by_operation(history).items():
+def _too_little(trial: Trial) -> str:
+    """Why a run without a violation shows nothing."""
+    if why := too_few(trial.history):
+        return why + _cause(trial, trial.history)
+    for name, entries in by_operation(trial.history).items():
         if len(entries) >= FEW and name != "cas" and not answered(entries):      # a quorum store has no cas
-            return f"none of the {len(entries):,} requests of type {name} was answered, so the run shows too little"
+            return (f"none of the {len(entries):,} requests of type {name} was answered, so the run shows too little"
+                    + _cause(trial, entries))
     return ""
+
+
+def _cause(trial: Trial, requests: History) -> str:
+    """The end of a sentence on requests without a result: a program that has ended, or else a missing flush."""
+    assert trial.trace is not None
+    for name, state in trial.trace.state_at(len(trial.trace) - 1).items():
+        if state.get("exited"):
+            return f"; on {name}, {state['exited']}"
+    return flush_hint(requests) if too_few(requests) else ""
 
 
 def _up_to(history: History, event: int) -> list[dict[str, Any]]:

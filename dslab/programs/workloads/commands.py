@@ -122,8 +122,17 @@ def result_of(workload: str, command: Any, answer: Mapping[str, Any], sender: st
     elif form := _lacking_form(workload, asked, answer[field]):
         demand = f'"{field}" must be {form}'
     else:
-        return answer[field]
+        return f'"{answer[field]}"' if _looks_unanswered(answer[field]) else answer[field]
     raise NodeError(f"{sender} answered {shortly(asked)} with {shortly(answer)}, but {demand}")
+
+
+def value_of(result: Any) -> Any:
+    """The value in an answer. `result_of` puts quotes around a text that could be taken for the lack of a result."""
+    return result[1:-1] if _looks_unanswered(result) else result
+
+
+def _looks_unanswered(value: Any) -> bool:
+    return isinstance(value, str) and value.strip('"') in (NO_ANSWER, NOT_DONE)
 
 
 def _lacking_form(workload: str, asked: Mapping[str, Any], value: Any) -> str | None:

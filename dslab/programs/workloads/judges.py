@@ -20,12 +20,15 @@ from dslab.check.consistency.history import (
 )
 from dslab.check.consistency.levels import level_named
 
-from .commands import CALM_MS, NO_ANSWER, NOT_DONE, check_workload, comparable, is_last, request, shortly
+from .commands import CALM_MS, NO_ANSWER, NOT_DONE, check_workload, comparable, is_last, request, shortly, value_of
 from .converging import Fault, counter_fault, set_fault
 from .logs import log_fault, never_polled
 
 Entry = Mapping[str, Any]                   # of `Trace.history`
 Consistency = str | Sequence[str] | None
+LEAST_ANSWERED = 0.1                        # with a smaller share of answers, a run shows too little to be ok
+SILENCE_US = 1_000_000                      # no client gives up sooner
+FLUSH = "if the program prints its answers, it probably does not flush its standard output after each line"
 
 
 def answered(history: Sequence[Entry]) -> int:
@@ -33,8 +36,26 @@ def answered(history: Sequence[Entry]) -> int:
     return sum(_status(entry) == OK for entry in history)
 
 
+def too_few(history: Sequence[Entry]) -> str:
+    """A sentence if almost no request was answered: who never answers is never wrong."""
+    if not history:
+        return "no request was made, so there is nothing to judge"
+    if (count := answered(history)) >= LEAST_ANSWERED * len(history):
+        return ""
+    if not count:
+        return "no request was answered"
+    return f"only {count:,} of {len(history):,} requests were answered, which is too few to judge"
+
+
+def flush_hint(history: Sequence[Entry]) -> str:
+    """The end of a sentence, if most requests met silence. An error that comes at once shows that output gets out."""
+    silent = sum(entry["completed_us"] is None or entry["result"] == NO_ANSWER
+                 and entry["completed_us"] - entry["invoked_us"] >= SILENCE_US for entry in history)
+    return f"; {FLUSH}" if 2 * silent > len(history) else ""
+
+
 def judge(workload: str, history: Sequence[Entry], consistency: Consistency = None) -> HistoryVerdict:
-    """The verdict on `trace.history`. It is "unknown" if nothing was answered, or if last reads are missing.
+    """The verdict on `trace.history`. It is "unknown" if almost nothing was answered, or last reads are missing.
 
     Args:
         consistency: one model, or several in a list or with commas between. Transactions take an isolation level,
@@ -46,8 +67,14 @@ def judge(workload: str, history: Sequence[Entry], consistency: Consistency = No
     check_workload(workload)
     wanted = models(workload, consistency)
     found = [_operation(workload, entry) for entry in history]
-    if not any(one.status == OK for one in found):
-        return HistoryVerdict(UNKNOWN, workload, workload, why="no request was answered")
+    verdict = _by_rule(workload, wanted, found, history) if answered(history) else None
+    why = too_few(history)
+    if verdict and (verdict.verdict == VIOLATION or not why):
+        return verdict
+    return HistoryVerdict(UNKNOWN, workload, workload, why=why + flush_hint(history))
+
+
+def _by_rule(workload: str, wanted: list[str], found: list[Operation], history: Sequence[Entry]) -> HistoryVerdict:
     if wanted:
         verdicts = [check_history(found, "cas-register", model) if workload == "lin-kv" else
                     _transactions(found, workload.removeprefix("txn-"), model) for model in wanted]
@@ -94,7 +121,7 @@ def _operation(workload: str, entry: Entry) -> Operation:
         argument = tuple(map(tuple, body["txn"]))
     invoked, completed = entry.get("invoked", entry["invoked_us"]), entry.get("completed", entry["completed_us"])
     return Operation(entry["client"], "add" if kind == "broadcast" else kind, key, argument,
-                     _result(workload, kind, entry["result"]) if status == OK else None, invoked,
+                     _result(workload, kind, value_of(entry["result"])) if status == OK else None, invoked,
                      None if status == UNKNOWN else completed, status)
 
 

@@ -23,7 +23,7 @@ def answer(body):
         seen.append(body["message"])
         return {}
     if "key" not in body:
-        return {"messages": seen}
+        return {"messages": seen * (2 if fault == "doubles" else 1)}
     if kind != "write" and body["key"] not in store:
         return {"type": "error", "code": 20}
     if kind == "read":
@@ -44,5 +44,8 @@ for line in sys.stdin:
     print("got", body["type"], *more, file=sys.stderr, flush=True)
     if fault == "prints" and body["type"] != "init":
         print("hello \x1b[2J", flush=True)
+    if fault == "exits" and body["type"] != "init":
+        sys.exit("no more")
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]} | answer(body)
-    print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
+    print(json.dumps({"src": me, "dest": message["src"], "body": reply}),
+          flush=fault != "buffers" or body["type"] == "init")

@@ -1,4 +1,4 @@
-"""lin-kv, strictly serializable transactions and kafka, with all their state in the service lin-kv."""
+"""lin-kv, strictly serializable transactions, kafka and unique-ids, with all their state in lin-kv and lin-tso."""
 
 from wire import MISTAKE, Node
 
@@ -25,6 +25,9 @@ class Client(Node):
         return (yield STORE, body)
 
     on_write = on_cas = on_read
+
+    def on_generate(self, body):
+        return {"id": (yield "lin-tso", {"type": "ts"})["ts"]}
 
     def on_txn(self, body):
         done = []
