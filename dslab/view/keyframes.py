@@ -63,5 +63,5 @@ def key_frames(
     if len(weight) < 4:                    # a protocol of which little is known: spread what there is to say
         told = told or [0, len(events) - 1]
         add([told[i * (len(told) - 1) // 3] for i in range(4)], 1)
-    most = FRAMES if len(reading.trace.servers) <= MANY else FRAMES_OF_MANY
+    most = FRAMES if len(reading.servers) <= MANY else FRAMES_OF_MANY
     return sorted(sorted(weight, key=lambda event: (-weight[event], event))[:most])

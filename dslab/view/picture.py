@@ -279,7 +279,7 @@ def _messages(reading: Reading, event: int, flying: list[MessageRecord], places:
         # messages keep to one side of their way, so that a reply does not hide a request
         x, y = ax + ux * along - uy * 3, ay + uy * along + ux * 3
         dropped = record.end_event == event
-        dot = len(reading.trace.servers) > 12 and not (dropped or reading.trace.topology)
+        dot = len(reading.servers) > 12 and not (dropped or reading.trace.topology)
         drawn.append(circle(x, y, 1.6, MARK, "") if dot else _message(x, y, ux, uy, dropped, *classify(record)))
         if dot or not worded:
             continue

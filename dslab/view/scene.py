@@ -6,7 +6,7 @@ class gives a meaning (see sim/shown_as.py), and do without those that are missi
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord, Trace
@@ -16,19 +16,30 @@ from dslab.sim.topology import Topology, linked
 LEADING = ("leader", "primary", "coordinator")
 STANDING = ("candidate", "proposer")
 ASKING = ("pre-candidate",)
+SERVICES = ("lin-kv", "seq-kv", "lww-kv", "lin-tso")      # beside programs; see programs/services.py
 
 
 class Reading(NamedTuple):
-    """A trace read once into lists, for functions that look at every event."""
+    """A trace read once into lists, for functions that look at every event. `servers` are those that are drawn."""
 
     trace: Trace
     events: list[Event]
     messages: list[MessageRecord]
+    servers: list[str]
 
 
 def read(trace: Trace) -> Reading:
-    """Reads a trace."""
-    return Reading(trace, list(trace.events), list(trace.messages))
+    """Reads a trace. A service is drawn only if it gets a message or an action happens to it."""
+    events, messages = list(trace.events), list(trace.messages)
+    if idle := set(services_of(trace)):
+        idle -= {record.target for record in messages} | {event.node for event in events if event.kind != "start"}
+    return Reading(trace, events, messages, [server for server in trace.servers if server not in idle])
+
+
+def services_of(trace: Trace) -> list[str]:
+    """The servers that are there for programs to ask. Like clients, they reach both sides of a partition."""
+    programs = any("program" in words for words in trace.shown_as.values())
+    return [server for server in trace.servers if programs and server in SERVICES]
 
 
 class NodeScene:
@@ -99,12 +110,13 @@ class Scene:
         servers, clients: node ids in order.
         shown_as: the words of each node.
         topology: the links that exist; None if all do.
+        services: what `services_of` gives, drawn or not.
     """
 
     def __init__(self, servers: list[str], clients: list[str], shown_as: Mapping[str, tuple[str, ...]],
-                 topology: Topology | None = None) -> None:
-        self.servers, self.clients, self.topology = servers, clients, topology
-        self.nodes = {node: NodeScene(node, shown_as[node]) for node in [*servers, *clients]}
+                 topology: Topology | None = None, services: Sequence[str] = ()) -> None:
+        self.servers, self.clients, self.topology, self.services = servers, clients, topology, services
+        self.nodes = {node: NodeScene(node, shown_as[node]) for node in [*servers, *services, *clients]}
         self.groups: list[list[str]] = []
         self.cuts: dict[tuple[str, str], bool] = {}
 
@@ -139,6 +151,8 @@ class Scene:
             node.status = STATUS[kind]
             if kind == "crash":
                 node.timers = {}
+            elif kind == "restart" and "program" in node.shown_as:
+                node.state.pop("exited", None)      # a trace cannot say that an attribute is gone
         if kind in ("turn_traitor", "turn_loyal"):
             node.traitor = kind == "turn_traitor"
         changed = []
@@ -174,7 +188,7 @@ class Scene:
         for number, group in enumerate(self.groups):
             if node in group:
                 return number
-        return None if node in self.clients else -1
+        return None if node in self.clients or node in self.services else -1
 
     def is_open(self, source: str, target: str) -> bool:
         """Whether there is a link from one node to another, and it is not cut."""
@@ -215,16 +229,21 @@ class Scene:
         return [node.id for node in nodes if index <= node.base or node.entry_at(index) == entry]
 
 
+def _before(reading: Reading) -> Scene:
+    trace = reading.trace
+    return Scene(reading.servers, trace.clients, trace.shown_as, trace.topology, services_of(trace))
+
+
 def scenes(reading: Reading) -> Iterator[tuple[Event, Scene, list[str]]]:
     """Each event with the scene after it (one object, brought up to date) and the fields it changed."""
-    scene = Scene(reading.trace.servers, reading.trace.clients, reading.trace.shown_as, reading.trace.topology)
+    scene = _before(reading)
     for event in reading.events:
         yield event, scene, scene.apply(event)
 
 
 def scene_at(reading: Reading, event: int) -> Scene:
     """The scene after an event; -1 for before the first."""
-    scene = Scene(reading.trace.servers, reading.trace.clients, reading.trace.shown_as, reading.trace.topology)
+    scene = _before(reading)
     for item in reading.events[: event + 1]:
         scene.apply(item)
     return scene

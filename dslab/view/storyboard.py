@@ -133,7 +133,7 @@ def _paragraph(reading: Reading, frames: list[int], captions: list[Said], *more:
     trace = reading.trace
     clients = f" and {_count(len(trace.clients), 'client')}" if trace.clients else ""
     kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
-    what = f"{trace.system}, {_count(len(trace.servers), kind)}{clients}, seed {trace.seed}"
+    what = f"{trace.system}, {_count(len(reading.servers), kind)}{clients}, seed {trace.seed}"
     sentences = [f"{what}, {trace.until_us / 1e6:g} s, {_count(len(trace.schedule), 'action')}."]
     sentences += [f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(headline)}."
                   for event, (headline, _) in zip(frames, captions, strict=True)]

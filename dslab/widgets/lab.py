@@ -174,6 +174,7 @@ class Lab(Served, Actions):
         more = {"title": title, "predict": self._predict.spec() if self._predict else None, "recorded": recorded,
                 "beside": beside}
         spec = lab_spec(runs, runs.of(tree[MAIN]).trace, verbs, start_us=to_us(start), speed=speed, **more)
+        spec["servers"] = runs.of(tree[MAIN]).reading.servers
         self._answered: dict[str, Any] | None = None
         history = bool(runs.system.clients) and not runs.hidden
         parts = parts_for(spec["words"], history)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from copy import copy
@@ -13,6 +14,7 @@ from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.invariants import VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
 from dslab.sim.schedule import to_us
+from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
 from dslab.view import announce, narrate, pack, read, shared_prefix, survey
 from dslab.view.history import Chart
@@ -24,11 +26,13 @@ from .branches import Branch, Tree
 from .history import trace_chart
 
 MOST_EVENTS = 200_000
+MOST_WAITING = 5_000  # messages under way at once between programs, each of whose events is slow
 _STUBS = ("", "write your answer here")  # what the NotImplementedError of an open exercise says
 KEPT_RUNS = 24
 MOST_BROUGHT = 40  # operations; the chart of a longer history is worked out when somebody looks at it
 RECORDED = "this run was recorded from real processes"
-
+FLOOD = (f"More than {MOST_WAITING:,} messages are under way at once. Look for a server that passes on what it has "
+         "passed on before, or that replies to a reply")
 REAL_TIME = "this run took place in real time and cannot be repeated"
 
 
@@ -244,9 +248,12 @@ class Runs:
 
     def _run(self, branch: Branch) -> Run:
         stopped, self._printed = None, NewlyPrinted(self._printed)
+        programs = any("program" in words for words in self.system.shown_as.values())
         trace: Trace | None
         try:
             with held_back(self._printed):
+                if programs:
+                    return self._run_programs(branch)
                 trace = simulate(
                     self.system, seed=self.seed, schedule=branch.actions, until=branch.until, budget=MOST_EVENTS
                 )
@@ -256,7 +263,18 @@ class Runs:
                 raise
             if isinstance(error.__cause__, NotImplementedError) and str(error.__cause__) in _STUBS:
                 stopped = "It needs an exercise that is not answered yet. Answer it, and run this cell again"
+            elif programs:  # the handler is ours, not the program's
+                stopped = re.sub(r"^(\S+) in on_.*? at ", r"\1 at ", stopped)
         return Run(trace, stopped, self.properties)
+
+    def _run_programs(self, branch: Branch) -> Run:
+        """As `simulate` does it, but a flood of messages ends the run long before the budget would."""
+        most = MOST_WAITING + len(branch.actions) + 10 * len(self.system.nodes)  # actions and timers wait there too
+        with Simulation(self.system, self.seed, branch.actions, budget=MOST_EVENTS) as simulation:
+            trace = simulation.run(branch.until, lambda now: len(now.heap) > most).trace()
+            flooded = len(simulation.heap) > most
+            simulation.discard()
+        return Run(trace, FLOOD if flooded else None, self.properties)
 
     def describe(self, branch: Branch, tree: Tree) -> tuple[dict[str, Any], bytes]:
         """What the browser gets for a branch: its description, and the bytes of its own part of the trace."""

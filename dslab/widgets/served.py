@@ -18,7 +18,7 @@ from dslab.check.exercises.printed import captured
 from dslab.sim import DslabError, ScheduleError
 from dslab.sim.schedule import LONGEST_MS, VERBS, to_us, whole_ms
 
-from .branches import MAIN, Branch, Branches
+from .branches import MAIN, Branch, Branches, Tree
 from .bundle import common_program, css, own_program
 from .methods import make_action
 from .minimising import Stopped, Tell, cell_for, smaller, smallest
@@ -116,12 +116,20 @@ class Served(OnPage):
         described = {name: self._runs.describe(branch, tree) for name, branch in tree.items()}
         new = target is not None and all(item["id"] != target for item in self.branches)
         with self.hold_sync():
+            self.spec = {**self.spec, "servers": self._drawn(tree)}
             self.chunks = {name: chunk for name, (_, chunk) in described.items()}
             self.branches = [description for description, _ in described.values()]
             if target is not None or self.branch not in tree:
                 shown = tree[target if target in tree else MAIN]
                 time = us if us is not None else shown.fork_us if new else self.cursor["time_us"]
                 self._set_cursor(shown.id, min(time, to_us(shown.until)))
+
+    def _drawn(self, tree: Tree) -> list[str]:
+        """The servers on the stage. A service comes with the first run that uses it, and stays."""
+        drawn = set(self.spec["servers"])
+        for branch in tree.values() if "services" in self.spec else ():
+            drawn.update(self._runs.of(branch).reading.servers)
+        return [server for server in self._runs.system.servers if server in drawn]
 
     def _shown(self, branch: Branch) -> Branch:
         """As much of a branch as the browser may know."""
@@ -305,10 +313,11 @@ class Served(OnPage):
         before = self._tree.save()
         try:
             target = self._click(c)
-            described = self._runs.foresee({name: self._shown(branch) for name, branch in self._tree.tree.items()})
+            tree = {name: self._shown(branch) for name, branch in self._tree.tree.items()}
+            described = self._runs.foresee(tree)
         finally:
             self._tree.restore(before)
-        if described is None:
+        if described is None or self._drawn(tree) != self.spec["servers"]:
             return None
         chunks = {name: chunk.decode() for name, (_, chunk) in described.items() if chunk != self.chunks.get(name)}
         branches = [description for description, _ in described.values()]

@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
 import { render } from "../../dslab/widgets/static/lab.js";
+import { wholeGroups } from "../../dslab/widgets/static/shared/trace.js";
 import "../../dslab/widgets/static/views/log.js";
 import { FakeModel, electionRun, modelState, partitionRun } from "./fixture.js";
 
@@ -652,4 +653,25 @@ test("with reduced motion, play reaches an outcome that lies after the last even
   it.control("play").click();
   it.play(3000);
   assert.deepEqual([it.us(), it.root.matches(".is-asking"), it.root.dataset.playing], [last + 1000, false, "false"]);
+});
+
+test("a service that comes into use is drawn, and a partition that does not name it leaves it out", async () => {
+  const { model, window, settle, stop, run } = lab({ spec: { services: ["lin-kv"] } });
+  const drawn = () => [...window.document.querySelectorAll(".dslab-node[data-node=lin-kv]")].length;
+  assert.equal(drawn(), 0);
+  model.set("spec", { ...model.get("spec"), servers: [...run.servers, "lin-kv"] });
+  await settle();
+  assert.deepEqual([drawn(), window.document.querySelectorAll(".dslab-lab").length], [1, 1]);
+  assert.deepEqual(wholeGroups([run.servers], model.get("spec")), [run.servers]);
+  stop();
+  assert.equal(window.document.querySelector(".dslab-lab"), null);
+});
+
+test("a run of programs that stops early says so at its beginning", () => {
+  const state = modelState(electionRun(), { spec: { start_us: 0, words: { program: ["logged"] } } });
+  Object.assign(state, { cursor: { branch: "A", time_us: 0 }, branches: [{ ...state.branches[0], truncated: "Too many" }] });
+  const el = new JSDOM("<main></main>", { pretendToBeVisual: true }).window.document.querySelector("main");
+  const stop = render({ model: new FakeModel(state), el });
+  assert.match(el.querySelector(".ds-say").textContent, /^This run stops after [\d.]+ sToo many\.$/);
+  stop();
 });

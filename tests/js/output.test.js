@@ -41,3 +41,9 @@ test("lines up to the cursor are shown as text, the newest first", () => {
 test("a chosen server shows only its own lines", () => {
   assert.deepEqual(shownLines(5, { kind: "node", id: "n1" }), [MARKUP]);
 });
+
+test("a program that runs again has not exited", () => {
+  const again = buildTrace([["start", [["logged", []], ["exited", "status 1"]]], ["crash", []], ["restart", []]]
+    .map(([kind, patch], at) => ({ at, kind, node: "n0", patch })), spec);
+  assert.deepEqual([1, 2].map((event) => again.frameAt(event).nodes.get("n0").state.exited), ["status 1", undefined]);
+});

@@ -49,6 +49,9 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
         return say(
             f"{node.id} crashes", "If it was waiting for a reply, it will never learn the result."
         )
+    if "program" in node.shown_as and "which counts as a crash)" in str(node.state.get("logged")):
+        return say(f"The program of {node.id} ends",
+                   "That counts as a crash. Read its last lines in the tab Standard error.")
     if event.detail and "unsent" in event.detail:
         unsent = event.detail["unsent"]
         what = "message to {} is" if len(unsent) == 1 else "messages to {} are"

@@ -25,14 +25,26 @@ let labsMade = 0;
 /** anywidget's entry: draws the lab into `el`; the returned function stops and removes it. */
 export function render({ model, el }) {
   const doc = el.ownerDocument;
-  const lab = parts.strip?.lab(model, labRoot(doc), idMaker()) ?? createLab(model, doc);
+  let lab = parts.strip?.lab(model, labRoot(doc), idMaker()) ?? createLab(model, doc, drawAgain);
+
+  function drawAgain() {
+    const old = lab;
+    const focused = old.root.contains(doc.activeElement);
+    lab = createLab(model, doc, drawAgain);
+    old.root.after(lab.root);
+    old.destroy();
+    lab.start();
+    lab.readDigests();
+    if (focused) lab.root.focus({ preventScroll: true });
+  }
+
   el.append(lab.root);
   lab.start();
-  return lab.destroy;
+  return () => lab.destroy();
 }
 
-/** The widget without its host: `root` to place, `start()` once placed, `destroy()`. */
-export function createLab(model, doc) {
+/** The widget without its host: `root` to place, `start()` once placed, `destroy()`. It is `outgrown` once a run has more servers to draw. */
+export function createLab(model, doc, outgrown = () => {}) {
   const win = doc.defaultView;
   const root = labRoot(doc);
   let frame = null;
@@ -42,7 +54,7 @@ export function createLab(model, doc) {
 
   const session = createSession(model, win, {
     busy: (now) => narration.busy(now), refused: (text) => narration.notice(text),
-    ended, data: reload, signed: () => markRoot(root, store),
+    ended, outgrown, data: reload, signed: () => markRoot(root, store),
     selection: (chosen) => selection.apply(chosen), cursor: (cursor) => playback.followCursor(cursor),
   });
   const { store, spec } = session;
@@ -179,7 +191,7 @@ export function createLab(model, doc) {
     root.remove();
   }
 
-  return { root, start, destroy };
+  return { root, start, destroy, readDigests: session.readDigests };
 }
 
 function labRoot(doc) {

@@ -1,6 +1,6 @@
 // What the lab says: the sentence at the cursor, a notice below it, and both again for a screen reader.
 
-import { countText, h, markup, plainText, setText } from "../shared/format.js";
+import { clockText, countText, h, markup, plainText, setText } from "../shared/format.js";
 import { runButton } from "../shared/kernel.js";
 import { createSpeaker } from "../shared/keys.js";
 /** @import { Context } from "../shared/context.js" */
@@ -10,6 +10,8 @@ import { createSpeaker } from "../shared/keys.js";
 function lastSentence(store, spec) {
   const stopped = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.truncated;
   if (stopped) return ["The run stops here", `${stopped}.`];
+  const early = spec.words?.program && !store.asking && !store.cursor.time_us && store.branch.truncated;
+  if (early) return [`This run stops after ${clockText(store.trace.endUs)} s`, `${early}.`];
   const at = store.trace.saidAt(store.cursor.event);
   return at < 0 ? [`The run begins with ${countText(spec.servers.length, "server")}`, "Press play, or step through the events."] : store.trace.says(at);
 }

@@ -111,6 +111,25 @@ function createExtension(model, store, requests, on) {
   return { lookAhead, extend, extending: () => extending > 0 };
 }
 
+/** Digests take as long as a run, so Python is asked for them once the rest is drawn. */
+function createDigests(model, win, store, requests, on) {
+  let timer = 0;
+  const stop = () => win.clearTimeout(timer);
+
+  function read() {
+    const digests = new Map(model.get("branches").map(({ id, digest }) => [id, digest]));
+    for (const branch of store.branches) branch.digest = digests.get(branch.id);
+    on.signed?.();
+    stop();
+    if ([...digests.values()].includes(null)) timer = win.setTimeout(() => requests.post("sign"), SIGN_AFTER_MS);
+  }
+
+  return { read, stop };
+}
+
+/** Whether a run has come that uses a service which is not drawn. */
+const isOutgrown = (spec, model) => model.get("spec").servers.length > spec.servers.length;
+
 /** @returns {Store} */
 function firstStore(model, spec) {
   const cursor = model.get("cursor") ?? {};
@@ -133,8 +152,8 @@ export function createSession(model, win, on) {
   const seen = new Map();
   const news = newsOf(foresight);
   let flushTimer = 0;
-  let signTimer = 0;
   let unsent = {};
+  let destroyed = false;
   let stamp = model.get("cursor")?.stamp ?? 0;        // a Lamport clock: of all who move the cursor, Python and each view, the last one wins
 
   /** Show branch `id`, with its trace put together from its ancestors. */
@@ -207,6 +226,7 @@ export function createSession(model, win, on) {
   const requests = createRequests(model, win, { cursor: whereItStands, busy: on.busy, ended: on.ended });
   const { command } = requests;
   const waitingMove = createWaitingMove(model, command, on);
+  const digests = createDigests(model, win, store, requests, on);
 
   /** A verb at `atUs`: Python forks when that time, or later, was already on show. */
   function actionAt(verb, args, atUs = store.cursor.time_us) {
@@ -227,7 +247,7 @@ export function createSession(model, win, on) {
 
   function onCursor() {
     const next = model.get("cursor") ?? {};
-    if (!(next.stamp > stamp)) return;             // an echo, or what Python knew before it heard of the latest move
+    if (!(next.stamp > stamp) || isOutgrown(spec, model)) return;      // an echo, or what Python knew before it heard of the latest move
     stamp = next.stamp;
     delete unsent.cursor;
     const same = next.branch === store.cursor.branch && next.time_us === Math.floor(store.cursor.time_us);
@@ -236,13 +256,11 @@ export function createSession(model, win, on) {
 
   // One message of Python changes several traits, and the first that is heard of draws them all.
   function onData() {
+    if (destroyed) return;
+    if (isOutgrown(spec, model)) return on.outgrown();
     if (news.any()) on.data();
     waitingMove.resume();
-    const digests = new Map(model.get("branches").map(({ id, digest }) => [id, digest]));
-    for (const branch of store.branches) branch.digest = digests.get(branch.id);
-    on.signed?.();
-    win.clearTimeout(signTimer);
-    if ([...digests.values()].includes(null)) signTimer = win.setTimeout(() => requests.post("sign"), SIGN_AFTER_MS);
+    digests.read();
   }
 
   const soon = () => win.queueMicrotask(onData);           // the same message may move the cursor to another branch
@@ -254,7 +272,7 @@ export function createSession(model, win, on) {
 
   return {
     store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush,
-    foresee: (verb, args) => foresight.prepare(actionAt(verb, args)),
+    foresee: (verb, args) => foresight.prepare(actionAt(verb, args)), readDigests: digests.read,
     traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
@@ -264,8 +282,9 @@ export function createSession(model, win, on) {
       model.save_changes();
     },
     destroy() {
+      destroyed = true;
       win.clearTimeout(flushTimer);
-      win.clearTimeout(signTimer);
+      digests.stop();
       foresight.forget();
       requests.stop();
       stopListening();

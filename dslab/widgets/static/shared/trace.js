@@ -317,7 +317,7 @@ function foldNode(node, trace, i) {
   if (detail?.ignored) return node;
   switch (trace.kind(i)) {
     case "crash": return { ...node, status: "crashed", statusSince: us, timers: {} };
-    case "restart": return { ...node, status: "up", statusSince: us, diskLost: detail?.disk === false };
+    case "restart": return { ...node, status: "up", statusSince: us, diskLost: detail?.disk === false, state: restarted(node) };
     case "join": return { ...node, status: "up", statusSince: us };
     case "absent":
     case "leave": return { ...node, status: "absent", statusSince: us, timers: {} };
@@ -330,6 +330,9 @@ function foldNode(node, trace, i) {
     default: return node;
   }
 }
+
+// A trace cannot say that an attribute is gone, as `exited` is when a program runs again.
+const restarted = ({ state, fields }) => ("logged" in fields ? Object.fromEntries(Object.entries(state).filter(([name]) => name !== "exited")) : state);
 
 function patchNode(node, patch, declared) {
   if (!patch.length) return node;
@@ -390,10 +393,10 @@ function withoutNulls(record) {
   return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== null));
 }
 
-/** Groups of a partition; servers that none names are one more group. */
+/** Groups of a partition; servers that none names are one more group, but such services reach all. */
 export function wholeGroups(groups, spec) {
   const named = new Set(groups.flat());
-  const rest = spec.servers.filter((id) => !named.has(id));
+  const rest = spec.servers.filter((id) => !named.has(id) && !spec.services?.includes(id));
   return rest.length ? [...groups, rest] : groups;
 }
 

@@ -127,7 +127,8 @@ export function hiddenParts(trace, { heartbeats = false, runs = false, lanes = n
     const about = [...sends.get(i) ?? [], ...(k !== null && trace.kind(i) === "deliver" ? [k] : [])];
     return laneOf(trace.events, i) !== only && about.every((m) => hidden.messages[m]);
   };
-  for (let i = 0; i < trace.n; i++) if (lanes.has(trace.node(i)) || (only && silent(i))) hidden.events[i] = 1;
+  const undrawn = new Set(trace.spec?.services?.filter((id) => !trace.spec.servers.includes(id)));
+  for (let i = 0; i < trace.n; i++) if (lanes.has(trace.node(i)) || undrawn.has(trace.node(i)) || (only && silent(i))) hidden.events[i] = 1;
   if (only) hidden.beads = hidden.beads.filter(({ lane }) => lane === only);
   return hidden;
 }
