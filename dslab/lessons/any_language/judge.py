@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 from typing import Any
 
@@ -10,6 +11,7 @@ from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, folded, sentence, without_place, wrong_answer
 from dslab.check.grading_mode import is_grading
 from dslab.programs.build import Built
+from dslab.programs.support import NEEDS_WSL
 from dslab.programs.workloads import answered
 from dslab.sim import DslabError, System, Trace, simulate
 from dslab.sim.errors import BudgetError
@@ -20,6 +22,7 @@ from .trials import CALM_MS, Trial
 
 MOST_EVENTS, ANSWER_MS, LATENCY_MS = 5_000, 1_000, 10
 LONGEST_REAL_MS = 25_000                                   # of a run for which a student must really wait
+START_MS = 2_000                                           # in real time, for the programs to start
 STUB = "NotImplementedError: write your answer here"
 Finding = tuple[str, str, float]                           # what has happened, the question, and when, in ms
 
@@ -27,7 +30,7 @@ Finding = tuple[str, str, float]                           # what has happened, 
 def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: int = 20) -> str:
     """Tries a program in some runs, up to the first that goes wrong.
 
-    Without virtual time it leaves out the long runs, and never says "right".
+    Without virtual time it leaves out the long runs, and never says "right". Without POSIX it tries nothing.
 
     Args:
         name: the exercise's id.
@@ -37,27 +40,28 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
     Raises:
         CheckFailed: a run goes wrong; or the answer is not there, while grading.
     """
+    if os.name != "posix" and not is_grading():
+        return folded(f"{name}: not checked, because {NEEDS_WSL}.")
     why = None if is_grading() else programs.why_not_virtual()
     tried = [trial for trial in trials if not why or trial.case.until <= LONGEST_REAL_MS]
     try:
         if not isinstance(getattr(program, "source", None) and program, Built):
             raise wrong_answer(name, "the answer must be a program: keep the first line, which begins with %%program.")
         for trial in tried:
-            _try(name, program, trial, real=bool(why))
+            _try(name, program, trial.later(START_MS) if why else trial, real=bool(why))
     except NotImplementedError:
         return not_answered(name, minutes)
     if why:
         return folded(f"{name}: no mistake in {len(tried)} of {count(len(trials), 'run')}, but this is no verdict.",
-                      f"The programs ran in real time, because {why.rstrip('.')}.",
-                      "So no run can be repeated, and runs that take long were left out. Marks come from virtual time.")
+                      f"Marks come from virtual time, and these runs were in real time: {why.rstrip('.')}.")
     quiet = " All servers got all values, and then fell silent." * (trials[0].workload == "broadcast")
     return folded(f"{name}: right. In {count(len(trials), 'run')}, each request got a correct reply in time.{quiet}")
 
 
 def _try(name: str, program: Built, trial: Trial, real: bool) -> None:
     case = trial.case
-    system = programs.cluster(program, trial.workload, case.nodes, rate=0, seconds=trial.busy_ms / 1000, services=[],
-                              latency=LATENCY_MS, time="real" if real else "virtual")
+    system = programs.cluster(program, trial.workload, case.nodes, clients=case.clients, rate=0, services=[],
+                              seconds=trial.busy_ms / 1000, latency=LATENCY_MS, time="real" if real else "virtual")
     try:
         trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS)
         stopped = None
@@ -95,11 +99,26 @@ def _unanswered(trace: Trace) -> Finding | None:
     for entry in trace.history:
         if not answered([entry]) or entry["completed_us"] - entry["invoked_us"] > 1000 * ANSWER_MS:
             ms, command = entry["invoked_us"] / 1000, entry["command"].removeprefix("last ")
-            logged = [line for state in trace.state_at(len(trace) - 1).values() for line in state.get("logged") or ()]
-            return (f"At {ms:,.0f} ms, {entry['client']} sends `{command}`, and gets no result within a second."
-                    + "".join(f"\nA server has logged: {line}" for line in logged[-1:]),
+            server = trace.servers[trace.clients.index(entry["client"]) % len(trace.servers)]
+            return (f"At {ms:,.0f} ms, {entry['client']} sends `{command}` to {server}, and gets no result within a "
+                    f"second.{_said(trace, server, entry['invoked_us'])}",
                     "Does your server reply to this type of request? Does it wait for another server first?", ms)
     return None
+
+
+def _said(trace: Trace, server: str, asked_us: int) -> str:
+    """A further line: how the server's program has ended, or else what it logged first after the request was sent."""
+    logged = ""
+    for event, world in zip(trace.events, trace.states(), strict=True):
+        if event.time_us > asked_us + 1000 * ANSWER_MS:
+            break
+        if event.node == server and event.kind in ("deliver", "timer"):
+            state = vars(world.nodes[server])
+            if state.get("exited"):
+                return f"\nOn {server}, {state['exited']}"
+            if event.time_us > asked_us and state.get("logged"):
+                logged = logged or f"\nThen {server} logs: {state['logged'][-1]}"
+    return logged
 
 
 def _wrong(trial: Trial, trace: Trace) -> Finding | None:
@@ -110,7 +129,8 @@ def _wrong(trial: Trial, trace: Trace) -> Finding | None:
     ms = max((history[i]["completed_us"] for i in verdict.smallest), default=trace.until_us) / 1000
     doubled = trial.workload == "broadcast" and verdict.why.endswith(" twice")
     question = "Can a value arrive twice? What does your server do then?" if doubled else trial.case.question
-    return sentence(DslabError(verdict.why)), question, ms
+    why = verdict.why.replace("whose add", "whose broadcast").replace("been added", "been broadcast")
+    return sentence(DslabError(why)), question, ms
 
 
 def _noise(trial: Trial, trace: Trace) -> Finding | None:

@@ -12,7 +12,7 @@ AFTER_RESTART: dict[str, Any] = {
     "question": "n0 gives out two ids, crashes and restarts. Which id does it give out next?",
     "options": [("third", "n0-3", "Where would the new process find the old value of `count`?"),
                 ("first", "n0-1", "A restart begins a new process, in which `count` is 0 again."),
-                ("none", "None, because it has forgotten its name", "Each new process receives `init` again.")],
+                ("none", "None, because it has forgotten its name", "Where does this program get its name from?")],
     "right": "first", "reveal": 3_200}
 
 SHORT_SPLIT = [at(1_000, "request", command="broadcast 1"), at(1_400, "partition", groups=[["n2"]]),

@@ -22,11 +22,17 @@ class Trial(NamedTuple):
         """When the last request or fault happens."""
         return float(max(action["at"] for action in self.case.schedule))
 
+    def later(self, ms: float) -> Trial:
+        """The same run, after so long a time in which the programs can start."""
+        schedule = [action | {"at": action["at"] + ms} for action in self.case.schedule]
+        return self._replace(case=self.case._replace(schedule=schedule, until=self.case.until + ms))
+
 
 def _trial(workload: str, name: str, shows: str, schedule: Schedule, question: str, nodes: int, seed: int) -> Trial:
     end = max(action["at"] for action in schedule) + (CALM_MS + WATCHED_MS if workload == "broadcast" else 1_500)
     schedule = sorted(schedule, key=lambda action: action["at"])
-    return Trial(workload, Case(name, shows, schedule, end, nodes, nodes, seed, question=question))
+    clients = max(nodes, *[int(action["client"][1:]) for action in schedule if "client" in action])
+    return Trial(workload, Case(name, shows, schedule, end, nodes, clients, seed, question=question))
 
 
 def _ask(ms: float, server: int, command: str = "generate") -> dict[str, Any]:
@@ -82,8 +88,11 @@ IDS = [
     ids("same-moment", "Both servers are asked twice, at the same moments.",
         [_ask(ms, server) for ms in (50, 100) for server in (0, 1)],
         "What does one server know that is different at the other?"),
-    ids("restart", "n0 is asked before and after each of two restarts.",
-        [_ask(50, 0), *_outage(1_200, 0), _ask(1_300, 0), *_outage(2_400, 0), _ask(2_500, 0)],
+    ids("two-clients", "Two clients ask n0 at the same moment.",
+        [at(50, "request", command="generate", client=client) for client in ("c1", "c3")],
+        "What changes in one process between two requests of the same millisecond?"),
+    ids("restart", "n0 is asked before and after each of two quick restarts.",
+        [_ask(50, 0), *_outage(200, 0), _ask(300, 0), *_outage(1_400, 0), _ask(1_500, 0)],
         "What does a new process know about the ids that the old one gave out?"),
     ids("cut-off", "The two servers can't reach each other, and each is asked 100 times.",
         [at(10, "partition", groups=[["n0"]]), *[_ask(50 + 25 * i, server) for i in range(100) for server in (0, 1)]],

@@ -4,7 +4,8 @@
 # So far, a server was a Python class. In this workshop it is an ordinary program in a language of your choice. You will
 # start with an echo, give out unique ids, and then broadcast values while the network is split.
 #
-# Python is all that you need. There are also starters in Go, JavaScript, Java and Rust. On Windows, you need WSL.
+# Python is enough. You can also use Go, JavaScript, Java or Rust, if you have installed it. The programs need Linux or
+# macOS, so on Windows run the course in the Windows Subsystem for Linux (WSL).
 # Work through the [introduction](../01-introduction.ipynb) before you start.
 
 # %% name="any-language-progress" tags=["explain"]
@@ -16,9 +17,9 @@ progress("any-language")
 # <a id="unique-ids"></a>
 # ## A program as a server
 #
-# In 2010, Twitter was spreading its data over many database servers. Its new databases had no built-in way to give each
-# tweet a unique number. Twitter needed tens of thousands of such ids a second, also when some servers failed. So it
-# built Snowflake, whose servers make an id without asking each other.
+# In 2010, Twitter was spreading its data over many database servers. Its new database, Cassandra, had no built-in way
+# to give each tweet a unique number. Twitter needed tens of thousands of such ids a second, also when some servers
+# failed. So it built Snowflake, whose servers make an id without asking each other.
 
 # %% name="programs-setup"
 import dslab.lessons.any_language as dslab_lesson
@@ -36,8 +37,10 @@ from dslab.programs import cluster
 # {"src": "c1", "dest": "n0", "body": {"type": "echo", "msg_id": 1, "echo": "hello"}}
 # ```
 #
-# A reply adds `_ok` to the type, and repeats the `msg_id` as `in_reply_to`. The first request is always `init`, with
-# the server's name in `node_id` and all names in `node_ids`. Notes for yourself go to the standard error.
+# A reply goes to the request's sender. It adds `_ok` to the type, and repeats the `msg_id` as `in_reply_to`. The first
+# request is always `init`, with the server's name in `node_id` and all servers' names in `node_ids`. It needs a reply
+# too. Flush the output after each line, or the message may stay in a buffer. Notes for yourself go to the standard
+# error.
 #
 # The line `%%program echo.py` builds the rest of its cell, and calls the result `echo`.
 
@@ -57,8 +60,9 @@ for line in sys.stdin:
 # %% [markdown] name="programs-play-task" tags=["play"]
 # ### Break it
 #
-# The lab starts this program twice. On Linux on x86-64, it also controls the programs' clocks and random numbers, so a
-# run can be repeated. This is called *virtual time*. Elsewhere you wait for a recording, which clicks can't change.
+# The lab starts this program twice, as n0 and n1. In *virtual time*, it controls the programs' clocks and random
+# numbers, so a run can be repeated. This needs Linux on x86-64, and the permission to trace programs. Otherwise the
+# lab's title says "a recording in real time". Then you can only watch, so skip the steps that add a fault.
 #
 # 1. Press play, and watch the tab *Standard error*.
 # 2. Go back to the start. Click n0, choose *Crash*, and press play. Which client still gets replies?
@@ -106,14 +110,16 @@ Lab(cluster(counting, "unique-ids", nodes=2, rate=0, services=[]), schedule=ques
 # Write a server that answers `generate` with an `id`, which may be any JSON value. No two replies may have the same id.
 #
 # - Reply within a second, also when the servers can't reach each other.
-# - A server may crash and restart. It then keeps only what it has saved in a file with `fsync`.
-# - You may read the clock and draw random numbers. Here, a clock never goes back, but two servers may read the same
-#   time.
+# - Several requests may arrive in the same millisecond, at one server or at several.
+# - A server may crash, and restart a few milliseconds later. It keeps only those files of its working folder that it
+#   has forced to the disk with `fsync`.
+# - You may read the clock. Unlike a real clock, it never goes back here.
+# - You may rely on random numbers, if a repeat stays very unlikely even among a billion ids.
 #
-# For another language, run `starter("go", "ids")` in a new cell, or name `"javascript"`, `"java"` or `"rust"`. Replace
-# the whole answer cell with the text that it prints.
+# For another language, run `starter("go", "ids")` in a new cell, or name `"javascript"`, `"java"` or `"rust"`. It
+# prints an echo server. Replace the whole answer cell with that text, and add a branch for `generate`.
 
-# %% name="unique-ids-exercise" tags=["exercise"] points=4 learned="Servers can make unique ids without asking each other, but not from a name and a counter in memory alone."
+# %% name="unique-ids-exercise" tags=["exercise"] points=4 learned="Servers can make unique ids without asking each other. If they may restart, a name and a counter in memory are not enough."
 # %%program ids.py
 import json, random, sys
 
@@ -131,7 +137,7 @@ for line in sys.stdin:
 # 1. Two requests can reach two servers, two processes of one server, or the same process. For each of these cases, find
 #    something that differs between the two requests.
 # 2. An id may have several parts. A new process starts later than the old one, and it draws other random numbers. If
-#    you rely on chance, remember that 23 people are enough for a shared birthday in half of all cases.
+#    you draw each id from $N$ equally likely ones, expect a repeat after roughly $\sqrt{N}$ ids.
 
 # %% name="unique-ids-mutant-counter" tags=["mutant"] property="different at the other"
 # %%program ids.py
@@ -173,6 +179,32 @@ for line in sys.stdin:
         reply["id"] = int(time.time())
     print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
 
+# %% name="unique-ids-mutant-name-and-milliseconds" tags=["mutant"] property="same millisecond"
+# %%program ids.py
+import json, sys, time
+
+for line in sys.stdin:
+    message = json.loads(line)
+    me, body = message["dest"], message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if body["type"] == "generate":
+        reply["id"] = [me, time.time_ns() // 10**6]
+    print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
+
+# %% name="unique-ids-mutant-second-of-start" tags=["mutant"] property="What does a new process know"
+# %%program ids.py
+import json, sys, time
+
+started, count = int(time.time()), 0
+for line in sys.stdin:
+    message = json.loads(line)
+    me, body = message["dest"], message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if body["type"] == "generate":
+        count += 1
+        reply["id"] = [me, started, count]
+    print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
+
 # %% name="unique-ids-mutant-small-dice" tags=["mutant"] property="How many different ids"
 # %%program ids.py
 import json, random, sys
@@ -209,9 +241,9 @@ Lab(cluster(ids, "unique-ids", rate=10, seconds=3, services=[]), until=3_500, ti
 # <a id="broadcast-anyway"></a>
 # ## Broadcast while the network is split
 #
-# In December 2012, during work on a switch, traffic inside GitHub's data centre stopped for 90 seconds. The servers
-# kept running, but they could not reach each other. Such a split is called a *network partition*. A server can't know
-# how long it will last.
+# In December 2012, during maintenance, traffic between the switches in GitHub's data centre was blocked for about 90
+# seconds. Servers on different switches were running, but they could not reach each other. Such a split is called a
+# *network partition*. A server can't know how long it will last.
 
 # %% name="gossip-setup"
 import dslab.lessons.any_language as dslab_lesson
@@ -222,15 +254,16 @@ from dslab.programs import cluster
 # %% [markdown] name="gossip-once-task" tags=["explain"]
 # ### Tell everybody once
 #
-# A client gives a number to one server, and all servers should learn it. There are three requests:
+# A client gives a value to one server, and all servers should learn it. Our values are whole numbers. After `init`,
+# there are three requests, and each needs a reply:
 #
 # | type | the request has | the reply has |
 # |---|---|---|
-# | `broadcast` | a number in `message` | nothing more |
-# | `read` | nothing more | all numbers that this server knows, in `messages` |
+# | `broadcast` | a value in `message` | nothing more |
+# | `read` | nothing more | a list of all values that this server knows, in `messages` |
 # | `topology` | proposed neighbours, which you may ignore | nothing more |
 #
-# Servers may send each other any body. In the next program, a server tells each other server once.
+# You choose the bodies that servers send to each other. In the next program, a server tells each other server once.
 
 # %% name="gossip-once" tags=["explain"]
 # %%program once.py
@@ -277,25 +310,26 @@ Lab(cluster(once, "broadcast", rate=8, seconds=1, services=[]), until=11_200, ti
 # %% [markdown] name="gossip-break-answer" tags=["play"]
 # <details><summary>Is one lost message enough?</summary>
 #
-# Yes. Its receiver never learns that number. The sender does not notice the loss, because it expects no reply.
+# Yes. Its receiver never learns that value. The sender does not notice the loss, because it expects no reply.
 #
 # </details>
 
 # %% [markdown] name="broadcast-anyway-statement" tags=["exercise"]
 # ### Exercise: broadcast in spite of partitions (25 minutes)
 #
-# Write a server for `broadcast` and `read`. Messages between servers may be lost, in one direction or in both. A
-# partition may last for minutes, but it ends. No server crashes.
+# Write a server for `broadcast` and `read`. During a partition, messages between some servers are lost, in one
+# direction or in both. A partition may last for minutes, but it ends. Other messages arrive, and no server crashes.
 #
 # - Reply to each request within a second, also during a partition.
-# - A read returns only numbers that were broadcast, and each of them once.
-# - Ten seconds after the last request and the end of the last fault, every server must know every number.
-# - From then on, the servers must send nothing more to each other.
+# - A read returns only values that were broadcast, and none of them twice.
+# - After ten seconds without a request or a partition, a read at any server must return every value.
+# - From then on, the servers must send nothing more to each other, unless a new value is broadcast.
 #
 # The check stops a run after 5,000 events, so repeat a message only about twice a second. Without virtual time, it
-# takes about a minute. For another language, replace the whole answer cell with what `starter("go", "gossip")` prints.
+# takes about a minute, and can find mistakes but gives no tick. For another language, replace the whole answer cell
+# with what `starter("go", "gossip")` prints. Then add branches for `broadcast`, `read` and your own messages.
 
-# %% name="broadcast-anyway-exercise" tags=["exercise"] points=6 learned="If no server crashes and every partition ends, a broadcast can reach everybody and still come to rest."
+# %% name="broadcast-anyway-exercise" tags=["exercise"] points=6 learned="If no server crashes and messages get through in the end, a broadcast can reach every server and then stop sending."
 # %%program gossip.py
 import json, sys, threading, time
 
@@ -357,8 +391,8 @@ for line in sys.stdin:
 # %% [markdown] name="broadcast-anyway-hints" tags=["hints"]
 # 1. A sender can't see whether its message was lost. What would have to reach the sender before it may stop? What
 #    happens if that message is lost too?
-# 2. Remember for each other server which numbers it has not confirmed yet, and send these in `tick`. A receiver
-#    confirms every time, also for a number that it knew already. A confirmation itself needs no reply.
+# 2. Remember for each other server which values it has not confirmed yet, and send these in `tick`. A receiver
+#    confirms every time, also for a value that it knew already. A confirmation itself needs no reply.
 
 # %% name="broadcast-anyway-mutant-once" tags=["mutant"] property="Who sends it again"
 # %%program gossip.py
@@ -639,12 +673,12 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 # ### Your servers at work
 #
 # Run the cell when you have answered the exercise. Split the network, and heal it again. Then crash and restart a
-# server that has received some numbers. These clicks need virtual time.
+# server that has received some values. These clicks need virtual time.
 #
-# <details><summary>Does the restarted server get its numbers back?</summary>
+# <details><summary>Does the restarted server get its values back?</summary>
 #
-# Probably not. It has confirmed them, so nobody sends them again. It would have to save them before it confirms, or ask
-# the others after its restart.
+# Probably not. It has confirmed them, so nobody sends them again. It could ask the others after its restart, but a
+# value that only it had would still be lost. To prevent that, it must save each value with `fsync` before it replies.
 #
 # </details>
 

@@ -1,0 +1,47 @@
+"""The checks of the workshop any-language, where programs have no virtual time or do not run at all."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from dslab.check.exercises.feedback import CheckFailed
+from dslab.lessons.any_language import judge, trials
+from dslab.lessons.any_language.starting import starter_cell
+from dslab.programs import why_not_virtual
+from dslab.programs.build import build
+from dslab.programs.cells import read_cell
+from dslab.sim import NodeError
+
+virtual = pytest.mark.skipif(bool(why_not_virtual()), reason="needs virtual time")
+
+
+@pytest.fixture
+def ids(tmp_path):
+    """Builds the Python starter, with this line for `generate`."""
+    def built(line):
+        branch = f'    elif body["type"] == "generate":\n        {line}\n    else:'
+        return build(read_cell(starter_cell("python", "ids").replace("    else:", branch)), tmp_path)
+
+    return built
+
+
+def test_without_posix_nothing_is_checked(ids, monkeypatch):
+    monkeypatch.setattr(judge, "os", SimpleNamespace(name="nt"))
+    said = " ".join(judge.judge_program("unique-ids", ids("pass"), trials.IDS).split())
+    assert said.startswith("unique-ids: not checked, because") and said.endswith("in WSL.")
+
+
+def test_without_tracing_nobody_gets_marks(ids, monkeypatch):
+    monkeypatch.setenv("DSLAB_NO_TRACING", "1")
+    monkeypatch.setenv("DSLAB_GRADING", "1")
+    with pytest.raises(NodeError, match=r"virtual time|WSL"):
+        judge.judge_program("unique-ids", ids('reply(src, body, id=[src, body["msg_id"]])'), trials.IDS)
+
+
+@virtual
+@pytest.mark.parametrize(("line", "told"), [
+    ('print("seen by", me, file=sys.stderr)', "Then n0 logs: seen by n0"),
+    ("reply(src, body, id=missing)", "NameError: name 'missing' is not defined")])
+def test_a_request_without_a_reply_comes_with_the_log_of_its_server(ids, line, told):
+    with pytest.raises(CheckFailed, match=told):
+        judge.judge_program("unique-ids", ids(line), trials.IDS)
