@@ -149,3 +149,15 @@ def test_nothing_stays_behind_when_python_is_killed(probe, scratch, lifeline, ti
     for handle in handles:
         assert select.select([handle], [], [], 60)[0]
         os.close(handle)
+
+
+def test_one_write_of_the_longest_line_arrives_whole(tmp_path, scratch):
+    (file := tmp_path / "long.py").write_text(
+        "import json, os\n"
+        "input()\n"
+        f"body = {{'type': 'init_ok', 'in_reply_to': 1, 'pad': 'x' * {limits.LINE_BYTES - 200}}}\n"
+        "os.write(1, json.dumps({'src': 'n1', 'dest': 'c0', 'body': body}).encode() + b'\\n')\n"
+        "os.write(2, b'dslab: {\"done\": true}\\n')\n"
+        "input()\n")
+    trace = simulate(System(program([sys.executable, "-S", file]), nodes=1), seed=1, until=11_000)
+    assert trace.state_at(len(trace) - 1)["n1"]["done"] is True
