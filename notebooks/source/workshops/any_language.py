@@ -40,9 +40,10 @@ from dslab.programs import cluster
 # A reply goes to the request's sender. It adds `_ok` to the type, and repeats the `msg_id` as `in_reply_to`. The first
 # request is always `init`, with the server's name in `node_id` and all servers' names in `node_ids`. It needs a reply
 # too. Flush the output after each line, or the message may stay in a buffer. Notes for yourself go to the standard
-# error.
+# error. In Go, use `fmt.Fprintln(os.Stderr, ...)`, and in JavaScript `console.error`.
 #
-# The line `%%program echo.py` builds the rest of its cell, and calls the result `echo`.
+# The line `%%program echo.py` builds the rest of its cell, and calls the result `echo`. An error names a line of
+# the cell, and JupyterLab shows the numbers under View > Show Line Numbers.
 
 # %% name="programs-echo" tags=["explain"]
 # %%program echo.py
@@ -69,7 +70,7 @@ for line in sys.stdin:
 # 3. Remove `, file=sys.stderr` from the program, and run both cells again. What does the lab say?
 
 # %% name="programs-play" tags=["play"]
-Lab(cluster(echo, "echo", nodes=2, rate=10, seconds=1, services=[]), until=1_200, title="Echo", tab="Standard error")
+Lab(cluster(echo, "echo", nodes=2, rate=10, seconds=1), until=1_200, title="Echo", tab="Standard error")
 
 # %% [markdown] name="programs-play-answer" tags=["play"]
 # <details><summary>Answers</summary>
@@ -101,7 +102,7 @@ for line in sys.stdin:
     print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
 
 # %% name="programs-predict" tags=["predict"]
-Lab(cluster(counting, "unique-ids", nodes=2, rate=0, services=[]), schedule=questions.RESTART, until=3_400,
+Lab(cluster(counting, "unique-ids", nodes=2, rate=0), schedule=questions.RESTART, until=3_400,
     predict=Prediction(**questions.AFTER_RESTART), title="A restart")
 
 # %% [markdown] name="unique-ids-statement" tags=["exercise"]
@@ -117,7 +118,8 @@ Lab(cluster(counting, "unique-ids", nodes=2, rate=0, services=[]), schedule=ques
 # - You may rely on random numbers, if a repeat stays very unlikely even among a billion ids.
 #
 # For another language, run `starter("go", "ids")` in a new cell, or name `"javascript"`, `"java"` or `"rust"`. It
-# prints an echo server. Replace the whole answer cell with that text, and add a branch for `generate`.
+# prints an echo server. Replace the whole answer cell with that text, and add a branch for `generate`. Keep its
+# first line. The first build in Go can take half a minute.
 
 # %% name="unique-ids-exercise" tags=["exercise"] points=4 learned="Servers can make unique ids without asking each other. If they may restart, a name and a counter in memory are not enough."
 # %%program ids.py
@@ -229,7 +231,7 @@ dslab_lesson.judge_program("unique-ids", ids, [dslab_lesson.trials.random_ids(71
 # Run the cell when you have answered the exercise. Crash and restart your servers. Does the property *Unique ids* hold?
 
 # %% name="programs-own" tags=["experiment", "skip-needs-answer"]
-Lab(cluster(ids, "unique-ids", rate=10, seconds=3, services=[]), until=3_500, title="Your ids")
+Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, title="Your ids")
 
 # %% [markdown] name="programs-reading" tags=["reading"]
 # ### Reading
@@ -292,7 +294,7 @@ for message in map(json.loads, sys.stdin):
 # c1 broadcasts 1, 2 and 3 through n0. Answer the question, and then press play.
 
 # %% name="gossip-predict" tags=["predict"]
-Lab(cluster(once, "broadcast", rate=0, services=[]), schedule=questions.SHORT_SPLIT, until=2_800,
+Lab(cluster(once, "broadcast", rate=0), schedule=questions.SHORT_SPLIT, until=2_800,
     predict=Prediction(**questions.AFTER_HEALING), title="A short partition")
 
 # %% [markdown] name="gossip-break-task" tags=["play"]
@@ -305,7 +307,7 @@ Lab(cluster(once, "broadcast", rate=0, services=[]), schedule=questions.SHORT_SP
 #    now?
 
 # %% name="gossip-break" tags=["play"]
-Lab(cluster(once, "broadcast", rate=8, seconds=1, services=[]), until=11_200, title="No faults yet")
+Lab(cluster(once, "broadcast", rate=8, seconds=1), until=11_200, title="No faults yet")
 
 # %% [markdown] name="gossip-break-answer" tags=["play"]
 # <details><summary>Is one lost message enough?</summary>
@@ -683,7 +685,7 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 # </details>
 
 # %% name="gossip-own" tags=["experiment", "skip-needs-answer"]
-Lab(cluster(gossip, "broadcast", rate=5, seconds=3, services=[]), until=13_200, title="Your broadcast")
+Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, title="Your broadcast")
 
 # %% [markdown] name="gossip-reading" tags=["reading"]
 # ### Reading
