@@ -14,6 +14,7 @@ from typing import Any
 Operation = Mapping[str, Any]
 READ = "read"
 IN_STOCK = 2  # of each product
+FOR_A_DRAW = 100  # numbers that a draw may use up
 
 
 def told(one: Operation) -> str:
@@ -35,9 +36,16 @@ def _is_table(result: Any, of: type) -> bool:
 
 
 class Brief:
-    """A service. The two judges get an answered operation, and return what is wrong with it, or ""."""
+    """A service. The two judges get an answered operation, and return what is wrong with it, or "".
+
+    Attributes:
+        for_examples: worked examples solve it, so it is not for teams.
+        version: tells a lecturer's file from another of the same name.
+    """
 
     name: str
+    for_examples = False
+    version = ""
 
     def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
         """A client's next command that changes something; `seen` is the answer to its last read."""
@@ -93,7 +101,7 @@ class Tickets(Brief):
 class Poll(Brief):
     """"vote red" returns "ok". "read" returns {colour: votes}, and may leave out a colour without votes."""
 
-    name, verb = "poll", "vote"
+    name, verb, for_examples = "poll", "vote", True
 
     def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
         return f"vote {random.choice(['red', 'green', 'blue'])}"
@@ -131,7 +139,7 @@ class Poll(Brief):
 class Stock(Poll):
     """"take p7" returns True, or False if both pieces of p7 are gone. "read" returns {product: pieces sold}."""
 
-    name, verb = "stock", "take"
+    name, verb, for_examples = "stock", "take", False
 
     def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
         return f"take p{int(now // 500) + random.randint(1, 2)}"
@@ -194,4 +202,34 @@ class ShoppingList(Brief):
         return ""
 
 
-BRIEFS = {brief.name: brief for brief in (Tickets(), Stock(), ShoppingList(), Poll())}
+class Numbers(Brief):
+    """"draw" returns a number that no other draw gets. "read" returns a bound, which no drawn number exceeds.
+
+    Numbers may be skipped and a bound may be too high, so a server need not tell anybody of a draw. The worked examples
+    rest on that, and no service for teams may allow it.
+    """
+
+    name, for_examples = "numbers", True
+
+    def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
+        return "draw"
+
+    def run(self, state: dict[str, Any], client: str, command: str) -> Any:
+        if command != READ:
+            state["last"] = state.get("last", 0) + 1
+        return state.get("last", 0)
+
+    def untrue(self, one: Operation, history: Sequence[Operation]) -> str:
+        draws, number = _begun(history, one, "draw"), one["result"]
+        least, most = int(one["command"] != READ), FOR_A_DRAW * (len(draws) + 1)
+        if type(number) is not int or not least <= number <= most:
+            return f"is not a whole number from {least} to {most}"
+        return next((f"is {number}, which {told(other)} has got already" for other in draws if one["command"] != READ
+                     and other["result"] == number and other["completed"] < one["completed"]), "")
+
+    def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
+        return next((f"is {read['result']}, but {told(one)} had got {one['result']}" for one in earlier
+                     if one["command"] != READ and one["result"] > read["result"]), "")
+
+
+BRIEFS: dict[str, Brief] = {brief.name: brief for brief in (Tickets(), Stock(), ShoppingList(), Numbers(), Poll())}

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from dslab.project.briefs import READ, Brief, Operation, told
 from dslab.project.faults import CLIENTS, LAST_READ, VIEWERS, Fault, living_with
+from dslab.project.keyed import Keyed
 from dslab.project.runs import Run
 
 FLOOR = ("no errors", "true answers", "nothing lost")  # every service states these
@@ -39,7 +40,11 @@ def broken_in(run: Run, brief: Brief) -> dict[str, Broken]:
     for one in answered:
         if why := brief.untrue(one, history):
             return found | {"true answers": _about(one, why)}  # the other judges need answers of the right form
-    for name, broken in _stale(run, brief, answered):
+    wrong = list(_unexplained(run, brief) if isinstance(brief, Keyed) else _stale(run, brief, answered))
+    for name, broken in wrong:
+        if name == "true answers":
+            return found | {name: broken}
+    for name, broken in wrong:
         found.setdefault(name, broken)
     if not run.error:
         for name, broken in _silent(run, answered):
@@ -65,6 +70,12 @@ def _stale(run: Run, brief: Brief, answered: Sequence[Operation]) -> Iterator[tu
                 yield "nothing lost", _about(read, f"comes long after the last fault, and {why}")
             if why := brief.missed(read, [one for one in earlier if one["client"] == read["client"]], history):
                 yield "session", _about(read, why)
+
+
+def _unexplained(run: Run, brief: Keyed) -> Iterator[tuple[str, Broken]]:
+    found = brief.unexplained(run.trace.history, lambda one: _is_last(run, one))
+    for name, one, why in sorted(found, key=lambda each: each[1]["completed"]):
+        yield name, _about(one, "comes long after the last fault, and " * (name == "nothing lost") + why)
 
 
 def _silent(run: Run, answered: Sequence[Operation]) -> Iterator[tuple[str, Broken]]:

@@ -1,0 +1,129 @@
+"""A service that is given by what one command does to the value of one key. Its answers are judged by a search.
+
+The second word of a command is its key, and "read" returns {key: value}. As in the other services, keys are judged
+apart. For each, there must be one order of its commands, each between its request and its answer, that explains all
+answers. The guarantees differ in where a read may stand in that order:
+
+    true answers    anywhere before its own answer
+    nothing lost    a last read also stands after all that was answered before it began
+    session         a client's read also stands after all that this client was told before
+    fresh reads     every read stands after all that was answered before it began, which is linearizability
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from dslab.check.consistency import history as checked
+from dslab.check.consistency.objects import ILLEGAL, Model
+from dslab.check.consistency.wing_gong import Search
+from dslab.project.briefs import READ, Brief, Operation
+from dslab.sim import DslabError
+
+STEPS = 1_000_000  # of one search; the reference design needs a few hundred
+_EVER = -1  # when a read that may be stale counts as begun
+
+Apply = Callable[[Any, str, str], tuple[Any, Any]]
+_Part = list[checked.Operation]  # the operations of one key; `line` is the place of each in the whole history
+
+
+def _text(value: Any) -> str:
+    """Equal for equal values, and tells True from 1."""
+    return json.dumps(value, sort_keys=True)
+
+
+class Keyed(Brief):
+    """`apply(value, client, command)` returns the key's next value and the answer. A value is None at first."""
+
+    def __init__(self, apply: Apply) -> None:
+        self._apply = apply
+
+    def _applied(self, value: str, client: str, command: str) -> tuple[str, str]:
+        """On text, so that a function that changes its argument does no harm."""
+        after, answer = self._apply(json.loads(value), client, command)
+        return _text(after), _text(answer)
+
+    def run(self, state: dict[str, Any], client: str, command: str) -> Any:
+        if command == READ:
+            return json.loads(_text({key: value for key, value in state.items() if value is not None}))
+        key = command.split()[1]
+        state[key], answer = map(json.loads, self._applied(_text(state.get(key)), client, command))
+        return answer
+
+    def untrue(self, one: Operation, history: Sequence[Operation]) -> str:
+        """Only what is wrong with the form of the answer; `unexplained` finds the rest."""
+        if one["command"] != READ:
+            return ""
+        if not isinstance(one["result"], dict):
+            return "is not a dict of keys and values"
+        keys = {other["command"].split()[1] for other in history if other["command"] != READ}
+        return next((f"has {key}, which no command names" for key in one["result"] if key not in keys), "")
+
+    def unexplained(self, history: Sequence[Operation],
+                    is_last: Callable[[Operation], bool]) -> Iterator[tuple[str, Operation, str]]:
+        """For each key: the guarantees that break, each with the answer that no order reaches, and why.
+
+        Raises:
+            DslabError: a search is too long.
+        """
+        applied = cache(self._applied)
+        for key, part in _parts(history).items():
+            if not (stale := self._stuck(part, applied)):
+                continue
+            old = [replace(one, invoked=_EVER) if one.do == READ else one for one in part]
+            if one := self._stuck(old, applied):
+                what = f"has {one.result[:100]} for {key}" if one.do == READ else f"is {one.result[:100]}"
+                yield "true answers", history[one.line or 0], (
+                    f"{what}, which no order of the commands for {key} explains together with the other answers")
+                continue
+            searches = {"fresh reads": [stale], "session": [
+                self._stuck(_in_turn(old, client), applied) for client in dict.fromkeys(one.process for one in part)]}
+            searches["nothing lost"] = [self._stuck(
+                [new if is_last(history[new.line or 0]) else one for new, one in zip(part, old)], applied)]
+            for name, found in searches.items():
+                for one in filter(None, found):
+                    who = one.process if name == "session" else "a client"
+                    yield name, history[one.line or 0], (
+                        f"has {one.result[:100]} for {key}, which is older than what {who} had been told"
+                        if one.do == READ else f"is {one.result[:100]}, which does not fit the earlier reads of {key}")
+
+    def _stuck(self, part: _Part, applied: Callable[[str, str, str], tuple[str, str]]) -> checked.Operation | None:
+        """None if there is an order. A state is the value, and how many operations with a turn are placed."""
+        def step(state: tuple[str, int], one: checked.Operation) -> Any:
+            (value, placed), (client, command, turn) = state, one.argument
+            after, answer = (value, value) if command == READ else applied(value, client, command)
+            fits = turn in (None, placed) and one.result in (None, answer)
+            return (after, placed + (turn is not None)) if fits else ILLEGAL
+
+        free = [replace(one, do="in turn") if one.argument[2] is not None else one for one in part]
+        search = Search(Model(self.name, (_text(None), 0), step, frozenset({READ}), frozenset()), free)
+        if search.run(STEPS) is None:
+            raise DslabError(f"{STEPS:,} steps did not decide whether the answers for {part[0].key} are right; "
+                             f"the service {self.name} must spread its commands over more keys")
+        return None if search.legal else part[search.stuck()]
+
+
+def _parts(history: Sequence[Operation]) -> dict[str, _Part]:
+    """A read belongs to every key. An open command has the result None, and an open read says nothing."""
+    parts: dict[str, _Part] = defaultdict(list)
+    keys = list(dict.fromkeys(one["command"].split()[1] for one in history if one["command"] != READ))
+    for place, one in enumerate(history):
+        client, command, result, completed = one["client"], one["command"], one["result"], one["completed"]
+        reads = command == READ
+        for key in [command.split()[1]] if not reads else () if completed is None else keys:
+            answer = None if completed is None else _text(result.get(key) if reads else result)
+            parts[key].append(checked.Operation(client, READ if reads else "change", key, (client, command, None),
+                                                answer, one["invoked"], completed, line=place))
+    return parts
+
+
+def _in_turn(part: _Part, client: str) -> _Part:
+    """Numbers a client's answered operations, so that they must be placed in its own order."""
+    own = [one.line for one in part if one.process == client and one.completed is not None]
+    turns = {line: turn for turn, line in enumerate(own)}
+    return [replace(one, argument=(*one.argument[:2], turns[one.line])) if one.line in turns else one for one in part]
