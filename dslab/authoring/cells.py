@@ -8,6 +8,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
+from dslab.grading.assignment import total
+from dslab.grading.written import rubric_in
+
 _PART = re.compile(r"^## ", re.MULTILINE)
 
 
@@ -79,7 +82,13 @@ class Source:
 
     @property
     def points(self) -> int | float:
-        return sum(cell.keys["points"] for cell in self.tagged("check") + self.tagged("hidden"))
+        checks = [cell.keys["points"] for cell in self.tagged("check") + self.tagged("hidden")]
+        return total([*checks, *(points for cell in self.pages for _, points in rubric_in(cell.text))])
+
+    @property
+    def pages(self) -> list[SourceCell]:
+        """The tasks of its written pages."""
+        return [cell for cell in self.cells if "written" in cell.tags]
 
     def error(self, cell: SourceCell, text: str, line: int = 0) -> BuildError:
         """An error at a cell's header, or at `line` of its text, counted from 1."""

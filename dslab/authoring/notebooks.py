@@ -8,7 +8,8 @@ import nbformat
 from nbformat import NotebookNode
 
 from dslab.authoring.cells import Source, SourceCell
-from dslab.grading import regions
+from dslab.grading import regions, written
+from dslab.grading.assignment import number, total
 from dslab.grading.installed import is_needed
 from dslab.grading.program_cells import program_cell
 from dslab.view.glossary import with_definitions
@@ -84,6 +85,16 @@ def _new_cell(cell: SourceCell, text: str, metadata: dict[str, Any]) -> Notebook
     return nbformat.v4.new_code_cell(text, id=cell.name, metadata=metadata)
 
 
+def _page(task: SourceCell) -> NotebookNode:
+    """The cell below a task, in which the student writes. For nbgrader, it is an answer that is marked by hand."""
+    name, rubric = f"{task.name}-page", written.rubric_in(task.text)
+    ours = {"role": "written", "exercise": name, "title": task.keys["title"], "stub": regions.fingerprint(written.STUB),
+            "rubric": [[words, number(points)] for words, points in rubric]}
+    theirs = _nbgrader(task, "answer") | {"grade_id": name, "grade": True, "points": total(row[1] for row in rubric)}
+    metadata = {"dslab": ours, "nbgrader": theirs, "deletable": False}
+    return nbformat.v4.new_markdown_cell(written.STUB, id=name, metadata=metadata)
+
+
 def student_notebook(source: Source) -> NotebookNode:
     """The handout: stubs for solutions; no solution, mutant or hidden cell."""
     cells = []
@@ -97,6 +108,7 @@ def student_notebook(source: Source) -> NotebookNode:
         if cell.is_code("check"):
             metadata["jupyter"] = {"source_hidden": True}
         cells.append(_new_cell(cell, text, metadata))
+        cells += [_page(cell)] if "written" in cell.tags else []
     return _notebook(source, cells, "student")
 
 
@@ -110,4 +122,5 @@ def instructor_notebook(source: Source) -> NotebookNode:
         if "hidden" in cell.tags:  # nbgrader too must know what to cut
             text = "\n".join([regions.HIDDEN_MARKS[0], cell.text, regions.HIDDEN_MARKS[1]])
         cells.append(_new_cell(cell, text, _metadata(cell)))
+        cells += [_page(cell)] if "written" in cell.tags else []
     return _notebook(source, cells, "instructor")

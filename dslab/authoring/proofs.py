@@ -201,7 +201,7 @@ def prove(
         if outcome.what != "passed":
             problems.append(f'with the reference answers the cell "{name}" fails: {_said(outcome)}')
     for check in assignment.checks:
-        if check.exercise not in left_out and blank[check.id].what == "passed":
+        if check.exercise not in left_out and not check.by_hand and blank[check.id].what == "passed":
             problems.append(f'the check "{check.id}" passes with the untouched stub')
     found = [_mutant_problem(source, one, outcomes) for one, outcomes in zip(mutants, mutated, strict=True)]
     return problems + [problem for problem in found if problem]

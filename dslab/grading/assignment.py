@@ -49,6 +49,8 @@ class Cell:
     task: bool = False  # nbgrader's cell that only says what to do: what the student adds below it is the answer
     cell_id: str | None = None  # what the file has, which need not be valid or there at all
     grade_id: str | None = None
+    page: str = ""  # of a row of a rubric: the title of its written page
+    below: str = ""  # of such a row: the fingerprint of the text above that page
     service: str = ""  # of an answer: the installed program that its checks start
     program: str = ""  # of an answer that is a program in any language: its name in the checks
 
@@ -64,6 +66,7 @@ class Assignment:
         total: points of the whole assignment; more than its checks have when hidden ones are not here.
         expected: ids of the checks that the handout had.
         given: fingerprints of the code cells that the handout had, answers left out.
+        prose: ids and fingerprints of the text cells, where there is a written page, which ends at one of them.
         watched: an answer may not call the shipped solution of its exercise.
         trusted: the answers are the user's own, so a program may run without the sandbox where there is none.
     """
@@ -77,6 +80,7 @@ class Assignment:
     given: tuple[str, ...] = ()
     watched: bool = True
     trusted: bool = False
+    prose: tuple[str, ...] = ()
 
     @property
     def programs(self) -> dict[str, str]:
@@ -170,6 +174,16 @@ def _by_hand(cell: HandInCell, cell_id: str) -> Cell | None:
     return Cell(own_id, "check", "", exercise, cell_id, points, by_hand=True, task=task)
 
 
+def _rubric(cell: HandInCell, cell_id: str, above: HandInCell) -> list[Cell]:
+    """A check for each row of a written page's rubric."""
+    try:
+        return [Cell(f"{cell_id}-{at}", "check", "", cell_id, str(words), number(points), by_hand=True,
+                     page=str(cell.dslab.get("title", cell_id)), below=regions.fingerprint(above.source))
+                for at, (words, points) in enumerate(cell.dslab["rubric"], start=1)]
+    except (KeyError, TypeError, ValueError):
+        raise HandInError(f'its written page "{cell_id}" has lost its rubric: take a fresh copy of that cell') from None
+
+
 def _answer(cell: HandInCell, cell_id: str, own: bool) -> tuple[Cell, str]:
     """An answer cell and the fingerprint of its stub."""
     exercise = str(cell.dslab.get("exercise", cell.grade_id or cell_id))
@@ -210,6 +224,11 @@ def _titled(cells: list[Cell], notebook: HandIn) -> tuple[Cell, ...]:
                  else cell for cell in cells)
 
 
+def _prose(notebook: HandIn) -> tuple[str, ...]:
+    texts = [cell for cell in notebook.cells if cell.kind == "markdown" and not cell.dslab]
+    return tuple(name for cell in texts for name in (cell.id, regions.fingerprint(cell.source)) if name)
+
+
 def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignment:
     """The assignment in `notebook`; cells with the role "demo" are left out, the grader never runs them.
 
@@ -231,6 +250,9 @@ def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignme
         cell_id = _cell_id(source, index, taken)
         if cell_id is not None and not ours and (by_hand := _by_hand(source, cell_id)):
             cells.append(replace(by_hand, cell_id=source.id, grade_id=source.grade_id))
+        if cell_id is not None and source.dslab.get("role") == "written":
+            taken.add(cell_id)
+            cells += _rubric(source, cell_id, notebook.cells[index - 1])
         if source.kind != "code" or role == "demo" or cell_id is None:
             continue
         taken.add(cell_id)
@@ -260,14 +282,11 @@ def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignme
         )
     total = number(ours.get("points")) or number(sum(check.points for check in result.checks))
     expected = ours.get("checks")
-    names = (
-        tuple(map(str, expected))
-        if isinstance(expected, list)
-        else tuple(check.id for check in result.checks)
-    )
+    names = tuple(map(str, expected)) if isinstance(expected, list) else tuple(check.id for check in result.checks)
     code = [cell.source for cell in notebook.cells if cell.kind == "code"]
     given = dict.fromkeys(map(regions.fingerprint, [*code, *(check.handout for check in result.checks)]))
-    return replace(result, total=total, expected=names, given=tuple(given))
+    return replace(result, total=total, expected=names, given=tuple(given),
+                   prose=_prose(notebook) if any(check.page for check in result.checks) else ())
 
 
 def read_instructors(path: Path) -> HandIn:

@@ -13,6 +13,7 @@ from dslab.grading.results import Result
 
 Data = dict[str, Any]
 COLUMNS = ("question", "student", "points", "max_points", "remark", "answer", "version")  # of the sheet
+WITH_RUBRIC = (*COLUMNS[:5], "rubric", *COLUMNS[5:])
 _VALUES = ("total", "points", "grade", "add", "deduct")
 _YES, _NO = ("yes", "y", "x", "true", "1", "ja", "oui", "si", "sim"), ("no", "n", "false", "0", "nein", "non")
 SAY_WHICH = 'head its column "bonus", "deduction" or "new total"'
@@ -38,19 +39,28 @@ class Mark(NamedTuple):
 
 
 def sheet(results: Sequence[Result]) -> list[Data]:
-    """A row for each answer that somebody has to read, question by question."""
-    rows = [
-        (place, {"question": check["id"], "student": result["json"]["name"], "max_points": check["max_points"],
-                 "answer": result["answers"].get(check["exercise"], ""), "version": check.get("version", "")})
-        for result in results for place, check in enumerate(result["json"]["checks"]) if pages.by_hand(check)
-    ]
+    """A row for each answer that somebody has to read, question by question.
+
+    The rows of one student's written page stand together, and the first has the text.
+    """
+    rows = []
+    for result in results:
+        first: dict[str, int] = {}
+        for place, check in enumerate(result["json"]["checks"]):
+            if pages.by_hand(check):
+                begins = first.setdefault(check["exercise"], place) if "page" in check else place
+                row = {"question": check["id"], "student": result["json"]["name"], "max_points": check["max_points"],
+                       "answer": result["answers"].get(check["exercise"], "") if begins == place else "",
+                       "version": check.get("version", "")}
+                rows.append((begins, row | ({"rubric": check["title"]} if "page" in check else {})))
     return [row for _, row in sorted(rows, key=lambda one: one[0])]
 
 
 def is_begun(rows: Rows) -> bool:
     """Whether somebody has written into a sheet."""
     filled = (COLUMNS.index("points"), COLUMNS.index("remark"))
-    return rows[:1] != [list(COLUMNS)] or any(cell for row in rows[1:] for at, cell in enumerate(row) if at in filled)
+    is_ours = rows[:1] in ([list(COLUMNS)], [list(WITH_RUBRIC)])
+    return not is_ours or any(cell for row in rows[1:] for at, cell in enumerate(row) if at in filled)
 
 
 def _is_mark(text: str) -> bool:

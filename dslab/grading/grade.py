@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, NamedTuple
 
-from dslab.grading import regions
+from dslab.grading import regions, written
 from dslab.grading.assignment import Assignment, Cell, Points, total
 from dslab.grading.cells import names_in
 from dslab.grading.credit import credit
@@ -188,6 +188,8 @@ def _report(check: Cell, verdict: Verdict, run: bool = False) -> Check:
         "max_points": check.points,
         "hidden": check.hidden,
     }
+    if check.page:
+        report["page"] = check.page
     if check.hidden or status == "passed":
         return report
     if message:
@@ -292,7 +294,9 @@ def _verdicts(assignment: Assignment, merged: Merged, ran: Ran) -> dict[str, Ver
     verdicts = {}
     for check in assignment.checks:
         answer = answers.get(check.exercise)
-        if check.by_hand:
+        if check.page and check.exercise not in merged.answers:
+            verdict = Verdict("missing", written.NOT_WRITTEN)
+        elif check.by_hand:
             verdict = Verdict("not run", "marked by hand")
         elif answer is not None and check.exercise not in merged.answers:
             verdict = Verdict("missing", "there is no answer cell for this exercise in the hand-in", open=True)

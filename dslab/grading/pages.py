@@ -36,8 +36,9 @@ _MARK = "<the player>"  # with a sign that no text in the page keeps
 POINTS_HERE = "<!-- the points -->"
 
 LONGEST = 4000  # characters of one text
+LONGEST_PAGE = 30_000  # of an answer that somebody reads; a cell of a spreadsheet holds little more
 LONGEST_LINE = 300
-MOST_LINES = 400  # of an answer
+MOST_LINES = 1000  # of an answer
 MOST_STEPS = 200  # of a schedule
 SLOWEST = 5
 FEW = 5  # hand-ins with the same problem; more are folded
@@ -227,8 +228,10 @@ def _repair_first(exercise: str, failed: Sequence[Check]) -> Data:
 
 def _title(exercise: str, checks: Sequence[Check]) -> str:
     """What an exercise is called; one with an automatic id has the title of its first check."""
-    titles = [check["title"] for check in checks if check["exercise"] == exercise]
-    return visible(titles[0] if titles and AUTOMATIC_ID.fullmatch(exercise) else exercise, 120)
+    own = [check for check in checks if check["exercise"] == exercise]
+    if own and "page" in own[0]:
+        return visible(own[0]["page"], 120)
+    return visible(own[0]["title"] if own and AUTOMATIC_ID.fullmatch(exercise) else exercise, 120)
 
 
 def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
@@ -304,6 +307,11 @@ def _listing(answer: str, checks: Sequence[Check]) -> Data | None:
     return {"rows": rows, "skipped": begin, "left": max(0, len(lines) - begin - MOST_LINES)}
 
 
+def _paragraphs(page: str) -> list[str]:
+    """A written page in pieces that a template shows whole."""
+    return [one[at : at + LONGEST] for one in page[:LONGEST_PAGE].split("\n\n") for at in range(0, len(one), LONGEST)]
+
+
 def exercises(result: Entry, answers: Mapping[str, str]) -> list[Data]:
     """The checks by exercise, in the order of the notebook, with the student's own answer; none if none was begun."""
     if result.get("problem") and all(one["status"] == "not run" and not by_hand(one) for one in result["checks"]):
@@ -319,7 +327,9 @@ def exercises(result: Entry, answers: Mapping[str, str]) -> list[Data]:
             "passed": sum(check["status"] == "passed" for check in checks),
             "points": sum(check["points"] for check in checks),
             "max_points": sum(check["max_points"] for check in checks),
-            "listing": _listing(answers.get(name, ""), checks),
+            "listing": None if "page" in checks[0] else _listing(answers.get(name, ""), checks),
+            "paragraphs": _paragraphs(answers.get(name, "")) if "page" in checks[0] else [],
+            "by_hand": all(map(by_hand, checks)),
         }
         for name, checks in groups.items()
     ]
@@ -376,6 +386,22 @@ def student_page(assignment: str, result: Result) -> str:
         runs_json=_escaped_json({"mark": _MARK, "player": player, "pages": pages}),
         loader=loader,
     )
+
+
+def marking_page(assignment: str, results: Sequence[Result], files: Mapping[str, str]) -> str:
+    """All written pages, each beside the rows of its rubric, in the order of by-hand.csv."""
+    found: dict[str, list[Data]] = {}
+    for result in results:
+        rows: dict[str, list[Check]] = {}
+        for check in result["json"]["checks"]:
+            if "page" in check:
+                found.setdefault(check["page"], [])
+                rows.setdefault(check["exercise"], []).append(check)
+        for name, checks in rows.items():
+            if text := result["answers"].get(name):
+                found[checks[0]["page"]].append({"student": result["json"]["name"], "rows": checks,
+                                                 "words": len(text.split()), "paragraphs": _paragraphs(text)})
+    return _render("by-hand.html", [], assignment=assignment, pages=found, files=files)
 
 
 def table_page(title: str, about: str, head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:

@@ -61,12 +61,13 @@ def _in_order(results: Iterable[Result], hand_ins: Sequence[Entry] | None) -> tu
     return results, _sorted(results)
 
 
-def _table(columns: Sequence[str], rows: Sequence[Mapping[str, Any]]) -> str:
+def _table(columns: Sequence[str], rows: Sequence[Mapping[str, Any]], most: int = pages.LONGEST) -> str:
     out = io.StringIO()
     writer = csv.DictWriter(out, columns, restval="", lineterminator="\n")
     writer.writeheader()
     for row in rows:
-        writer.writerow({name: no_formula(pages.visible(v)) if isinstance(v, str) else v for name, v in row.items()})
+        writer.writerow({name: no_formula(pages.visible(value, most)) if isinstance(value, str) else value
+                         for name, value in row.items()})
     return out.getvalue()
 
 
@@ -225,7 +226,8 @@ def _write_sheet(out: Output, results: Sequence[Result]) -> None:
         while (out.path / name).exists() and (name not in out.record.files or _is_begun(out.path / name)):
             copy += 1
             name = f"by-hand-{copy}.csv"
-        out.write(name, "\ufeff" + _table(by_hand.COLUMNS, rows))
+        columns = by_hand.WITH_RUBRIC if any("rubric" in row for row in rows) else by_hand.COLUMNS
+        out.write(name, "\ufeff" + _table(columns, rows, pages.LONGEST_PAGE))
 
 
 def _is_begun(path: Path) -> bool:
@@ -284,6 +286,8 @@ def write_reports(
         without_pages = [result_for(one) | {"answers": answers[one["name"]]} for one in hand_ins]
         folder.write("integrity.csv", integrity_csv(without_pages))
         _write_sheet(folder, without_pages)
+        if any(check.page for check in assignment.checks):
+            folder.write("by-hand.html", pages.marking_page(assignment.name, without_pages, files))
         with folder.writing("results.json") as file:
             file.writelines(piece.encode("utf-8", "replace") for piece in _results_json(assignment.name, hand_ins))
         folder.write("summary.html", pages.summary_page(assignment.name, assignment.total, checks, hand_ins, files,

@@ -42,6 +42,7 @@ class Check(_Check, total=False):
     builds_on: list[str]        # it was graded again on the instructor's answers to these exercises
     carried_forward: bool       # and got more points then
     version: str                # of an answer that is marked by hand
+    page: str                   # of a row of a rubric: the title of the written page
     remark: str                 # of the person who marked it
     # A question of an exam:
     parts: list[list[float]]    # points and most points of each

@@ -70,7 +70,11 @@ def standing(path: Path, timeout: float = 10.0) -> list[str]:
         raise HandInError(f"this machine can't judge it ({error}): run the checks in the notebook") from None
     if "problem" in result:
         raise HandInError(result["problem"])
+    rows = [check for check in result["checks"] if "page" in check]
+    result["checks"] = [check for check in result["checks"] if "page" not in check]
     lines = [_line(check) for check in result["checks"]]
+    lines += dict.fromkeys(f"  {row['page']}: {'not written yet' if row['status'] == 'missing' else 'marked by hand'}"
+                           for row in rows)
     lines += [
         f"  {check.title}: not run, because {programs[check.exercise]} is not installed; run this check in the notebook"
         for check in left_out
@@ -82,12 +86,14 @@ def standing(path: Path, timeout: float = 10.0) -> list[str]:
     ]
     passed = sum(check["status"] == "passed" for check in result["checks"])
     seen = sum(check["max_points"] for check in result["checks"])
-    more = round(result["max_points"] - seen, 6)
+    read = sum(row["max_points"] for row in rows)
+    more = round(result["max_points"] - seen - read, 6)
     others = "Hidden checks and those not run here" if left_out or lost else "Hidden checks"
     lines.append(
         f"visible checks: {passed} of {len(result['checks']) + len(lost)} passed."
         f" You have {result['points']:g} of the {seen:g} visible points."
         + f" {others} can give {more:g} more." * (more > 0)
+        + f" What you write can give {read:g} more." * (read > 0)
     )
     waiting = sorted({check["exercise"] for check in result["checks"] if check["status"] == "missing"})
     if waiting:

@@ -50,7 +50,7 @@ def fingerprint(cell: Cell) -> str:
 
 def exercise_of(cell: Cell) -> str:
     """The exercise that a cell answers, by its metadata or else by its marker line; "" for other cells."""
-    if key(cell, "role") == "answer":
+    if key(cell, "role") in ("answer", "written"):
         return key(cell, "exercise")
     return next(iter(regions.marked_exercises(cell["source"])), "") if cell["cell_type"] == "code" else ""
 
