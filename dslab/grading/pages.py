@@ -71,8 +71,9 @@ _STATUS: dict[str, tuple[str, str, bool, str]] = {
         "Write your answer into the cell of this exercise, and keep that cell: answers are found by it.",
     ),
     "not run": ("–", "not run", True, ""),
-    "not judged": ("–", "not judged", False, ""),  # these two are of a design project
+    "not judged": ("–", "not judged", False, ""),  # these three are of a design project
     "not stated": ("–", "not stated", False, ""),
+    "not found": ("–", "not found", False, ""),
 }
 _PARTLY = (
     "◐", "partly right", True,

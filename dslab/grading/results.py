@@ -76,6 +76,7 @@ class Entry(_Entry, Submission, total=False):
     written_for: list[str]
     # A project:
     findings: list[str]
+    marking: int
     service: str
     platform: str
     stated: list[str]

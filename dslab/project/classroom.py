@@ -18,28 +18,30 @@ from dslab.project.bounds import bounded
 from dslab.project.examiner import Examiner
 from dslab.project.files import Place, project_in
 from dslab.project.files import find_teams as find_teams
-from dslab.project.report import ASSIGNMENT, MEASURES, not_judged, result_of
+from dslab.project.markings import NEWEST
+from dslab.project.report import MEASURES, assignment_of, not_judged, result_of
 from dslab.project.team import design_of, read_team
 from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
 
-def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal) -> Result:
+def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
+            marking: int) -> Result:
     """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
     design = ""
     try:
         with bounded():
             design, _ = design_of(folder := project_in(place))
-            team = read_team(folder)
+            team = read_team(folder, marking)
             key = journal.key(name, ascii((team.brief.name, *team[1:])).encode())
             if finished := journal.find(file, key):
                 return finished.result
             result = result_of(name, examiner.judge(team))
     except (MachineError, ServiceError) as error:
-        return not_judged(name, f"this machine could not judge it: {error}", design) | {"machine": True}
+        return not_judged(name, f"this machine could not judge it: {error}", design, marking, seed) | {"machine": True}
     except Exception as error:
         why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
-        return not_judged(name, why, design)
+        return not_judged(name, why, design, marking, seed)
     alias = "team " + hashlib.sha256(ascii((seed, name)).encode()).hexdigest()[:6]
     result["json"]["alias"] = alias
     result["json"]["findings"].append(f"On the page of the class, this is {alias}.")
@@ -47,11 +49,12 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
 
 
 def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: Output, isolation: str, names: bool,
-                on_judged: Callable[[Entry], object]) -> list[str]:
+                on_judged: Callable[[Entry], object], marking: int = NEWEST.number) -> list[str]:
     """Writes the reports of any assignment, and class.html. A team that is finished and unchanged is not judged again.
 
     Args:
         names: class.html names those teams whose form allows it.
+        marking: of all teams, whatever their forms say.
 
     Returns:
         The teams that have no points because their cluster is not installed, or has failed.
@@ -60,12 +63,13 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
         OutputError: a file can't be written.
     """
     files, unmarked = file_names(sorted(teams), out.path), []
+    assignment = assignment_of(marking, seed)
     hand_ins: list[Entry] = []
     about = described([place.found(name) for name, place in teams.items()])
     check_reports(out, teams, "class.html", f"{FOLDER}/{{}}.json")
-    with closing(Journal(out, ASSIGNMENT, (seed, isolation))) as journal:
+    with closing(Journal(out, assignment, (seed, isolation, marking))) as journal:
         for name, place in teams.items():
-            result = _result(name, files[name], place, examiner, seed, journal)
+            result = _result(name, files[name], place, examiner, seed, journal, marking)
             if "problem" in result["json"]:
                 keep_result(out, files[name], result)
             unmarked += [name] * ("machine" in result)
@@ -77,17 +81,17 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
             raise OutputError(f"{out.path / FOLDER}: the result of {one['name']} is gone; run the command again")
         return kept | {"json": one}
 
-    write_reports(ASSIGNMENT, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
-    out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names))
+    write_reports(assignment, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
+    out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names, marking))
     return unmarked
 
 
-def class_page(teams: Sequence[Entry], names: bool) -> str:
+def class_page(teams: Sequence[Entry], names: bool, marking: int) -> str:
     """Scores and figures, the best first. It has no mark for the written half, and no link to a team's page."""
     head = ["Team", "Points", "Service", "Stated", *(title for _, title, _ in MEASURES.values())]
     rows = [[one["name"] if names and one["show_name"] else one["alias"], pages.points_text(one["points"]),
              f"{one['service']}, {one['platform']}", ", ".join(one["stated"][3:]),
              *(form.format(one["measures"][name]) for name, (_, _, form) in MEASURES.items())]
             for one in sorted(teams, key=lambda one: (-one["points"], one["alias"]))]
-    return pages.table_page("The design project", "Points are for the automatic half, of 60. Figures from different "
-                            "services or platforms can't be compared.", head, rows)
+    return pages.table_page("The design project", f"Points are for the automatic half, of 60, by marking {marking}. "
+                            "Figures from different services or platforms can't be compared.", head, rows)

@@ -20,16 +20,17 @@ from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import loaded_here
-from dslab.project.judge import AUTOMATIC, is_sound
+from dslab.project.judge import is_sound
+from dslab.project.markings import AUTOMATIC, MARKINGS, NEWEST
 from dslab.project.real.processes import as_processes
-from dslab.project.report import ASSIGNMENT, result_of
+from dslab.project.report import NAME, result_of, urgent
 from dslab.project.start import new_project
 from dslab.project.team import ProjectError, read_team
 from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
 REPEATS = 5  # of each published run as processes
-_IS_A_REPORT = marked(f"<title>{ASSIGNMENT.name}: ".encode(), b"Content-Security-Policy")
+_IS_A_REPORT = marked(f"<title>{NAME}: ".encode(), b"Content-Security-Policy")
 
 
 def _parser() -> Parser:
@@ -40,7 +41,9 @@ def _parser() -> Parser:
     what.add_argument("--processes", action="store_true", help="run your own code on TCP and disks, without a sandbox")
     what.add_argument("--teams", action="store_true", help="FOLDER has a folder or zip for each; needs --seed, --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: your build-raft.ipynb, to build on")
-    parser.add_argument("--seed", metavar="S", help="draw other faults than the published ones")
+    parser.add_argument("--seed", metavar="S", help="draw other faults and bugs than the published ones")
+    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the rules for points (default: "
+                        f"{NEWEST.number} with --teams; else what claims.toml says, or 1)")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="for the reports (default: the project's folder)")
     parser.add_argument("--names", action="store_true", help="with --teams: name those that allow it on class.html")
     parser.add_argument("--allow-reduced", action="store_true", help="with --teams: also without full isolation")
@@ -63,7 +66,7 @@ def _report(folder: Path) -> Path:
 
 
 def _own(options: argparse.Namespace) -> int:
-    team, isolation = read_team(options.folder), _isolation()
+    team, isolation = read_team(options.folder, options.marking), _isolation()
     path = _report(options.out or options.folder)
     if isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
@@ -75,16 +78,17 @@ def _own(options: argparse.Namespace) -> int:
         print("".join(f'  "{name}": {visible(one.why)}\n' for name, one in stated.items()), end="")
     result = result_of(options.folder.resolve().name, judged, written=())
     for check in result["json"]["checks"]:
-        if check["exercise"] != "Guarantees" and is_sound(judged.trial):  # until then, figures would only distract
+        is_idle = not check["max_points"] and check["status"] != "passed"  # the report lists these bugs
+        if check["exercise"] != "Guarantees" and not is_idle and is_sound(judged.trial):  # until then, they distract
             print(f"{check['title']}. {check['message']}")
-    print(*result["json"]["findings"], sep="\n")
-    write_file(path, student_page(ASSIGNMENT.name, result), ours=_IS_A_REPORT)
+    print(*map(visible, result["json"]["findings"]), sep="\n")
+    write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
     print(f"{points_text(result['json']['points'])} of {AUTOMATIC} points under these faults. The runs play in {path}")
     return int(bool(judged.trial.failures))
 
 
 def _as_processes(options: argparse.Namespace) -> int:
-    team = read_team(options.folder)
+    team = read_team(options.folder, options.marking)
     if team.platform != "simulator":
         raise ProjectError(f"a service on {team.platform} always runs in real time; leave out --processes")
     server, failed = loaded_here(team), False
@@ -111,13 +115,14 @@ def _class(options: argparse.Namespace) -> int:
     def say(one: Entry) -> None:
         points = f"{points_text(one['points'])} of {AUTOMATIC}"
         first = f"not judged: {visible(one['problem'])}" if "problem" in one else points
-        print(f"{one['name']}: {first}", *map(visible, one.get("findings", [])[:-1]), sep="\n  ", flush=True)
+        print(f"{one['name']}: {first}", *map(visible, urgent(one)), sep="\n  ", flush=True)
 
+    marking = options.marking or NEWEST.number
     inputs = [options.folder, *(one.path for one in teams.values())]
-    with (reports_folder(options.out, ASSIGNMENT.name, inputs=inputs) as out,
+    with (reports_folder(options.out, NAME, inputs=inputs) as out,
           Examiner(options.seed, sandbox=True, quiet=True) as examiner):
-        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say)
-    print(f"reports: {options.out / 'summary.html'}; for the class: {options.out / 'class.html'}")
+        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking)
+    print(f"marking {marking}; reports: {options.out / 'summary.html'}; for the class: {options.out / 'class.html'}")
     if unmarked:
         print(f"Mend this machine, and the same command judges {', '.join(unmarked)}.", file=sys.stderr)
     return int(bool(unmarked))

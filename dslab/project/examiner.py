@@ -12,8 +12,9 @@ from dslab.project import faults, reference
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import loaded_here, sandboxed
 from dslab.project.judge import try_out
+from dslab.project.markings import MARKINGS
 from dslab.project.measures import Measures
-from dslab.project.own_tests import bugs_found
+from dslab.project.own_tests import try_tests
 from dslab.project.real.gateway import on_cluster
 from dslab.project.report import Judged
 from dslab.project.runs import Runner, simulated
@@ -78,4 +79,5 @@ class Examiner(ExitStack):
             trial = try_out(server, brief, scenarios, run, team.stated, repeatable)
             tuned = bool(repeatable and self._seed is not None and trial.failures) and not any(
                 broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in faults.PUBLISHED)
-        return Judged(team, trial, self._usual[key], bugs_found(team.tests, brief), tuned)
+        tested = try_tests(team.tests, brief, MARKINGS[team.marking].bugs)
+        return Judged(team, trial, self._usual[key], tested, tuned, self._seed)

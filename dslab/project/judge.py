@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple
@@ -10,17 +9,12 @@ from typing import NamedTuple
 from dslab.project.briefs import Brief
 from dslab.project.faults import LONG_RUSH, RUSH, Scenario
 from dslab.project.guarantees import AVAILABLE, FLOOR, Broken, broken_in
+from dslab.project.markings import FIRST, GOALS, Marking
 from dslab.project.measures import Measures, measure
 from dslab.project.runs import Run, Runner
 from dslab.sim import Node
 
-AUTOMATIC = 60  # points
 LEAST_AVAILABLE = 0.5  # below this share of windows, a service counts as one that blocks
-FOR_GUARANTEES = {"no errors": 3, "true answers": 6, "nothing lost": 6, "session": 4, "fresh reads": 6,
-                  "majority": 0, "cut-off reads": 1.5, "cut-off writes": 1.5}
-FOR_MEASURES = {"available": 5, "recovery": 2, "throughput": 4, "p99_calm": 3, "p99_faults": 3,
-                "messages": 2, "size": 1.5, "writes": 1.5}
-FOR_A_BUG = 2
 
 
 class Failure(NamedTuple):
@@ -79,18 +73,24 @@ def is_sound(trial: Trial) -> bool:
     return not blocks(trial) and not trial.failures.keys() & set(FLOOR)
 
 
-def guarantee_points(trial: Trial, stated: Sequence[str]) -> dict[str, float]:
+def guarantee_points(trial: Trial, stated: Sequence[str], marking: Marking = FIRST) -> dict[str, float]:
     """A guarantee counts if it was stated and held, and so did those that every service has."""
     return {name: points * (is_sound(trial) and name in stated and name not in trial.failures)
-            for name, points in FOR_GUARANTEES.items() if name != AVAILABLE[0]}
+            for name, points in marking.for_guarantees.items() if name != AVAILABLE[0]}
 
 
-def measure_points(trial: Trial, reference: Measures) -> dict[str, float]:
-    """The reference gets all points for availability. For speed and cost it gets half; twice as good gets all."""
+def weight(trial: Trial, stated: Sequence[str], marking: Marking) -> float:
+    """The share of the points for speed and cost that counts. Stale reads make it easy to be fast and cheap."""
+    return 1 if "fresh reads" in stated and "fresh reads" not in trial.failures else marking.without_fresh_reads
+
+
+def measure_points(trial: Trial, reference: Measures, stated: Sequence[str] = (),
+                   marking: Marking = FIRST) -> dict[str, float]:
+    """The points for each figure, beside that of the reference design."""
     points = {}
-    for name, most in FOR_MEASURES.items():
+    for name, most in marking.for_measures.items():
         own, usual = (max(getattr(one, name), 1e-6) for one in (trial.measures, reference))
-        ratio = own / usual if name in ("available", "throughput") else usual / own
-        share = ratio if name in ("available", "recovery") else 0.5 + 0.5 * math.log2(ratio)
-        points[name] = round(most * min(1.0, max(0.0, share)), 1) * is_sound(trial)
+        share = marking.share(name, own / usual if name in ("available", "throughput") else usual / own)
+        counts = weight(trial, stated, marking) if name in GOALS else 1
+        points[name] = round(most * min(1.0, max(0.0, share)) * counts, 1) * is_sound(trial)
     return points

@@ -1,4 +1,4 @@
-"""The design that every service is measured against, and five copies with a bug each, for a team's tests to find."""
+"""The design that every service is measured against, and the five planted bugs of marking 1."""
 
 from __future__ import annotations
 

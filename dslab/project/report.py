@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from itertools import takewhile
 from typing import NamedTuple
 
 from dslab.grading.assignment import Assignment, Cell, number, total
@@ -10,10 +12,12 @@ from dslab.grading.grade import plain, unreadable
 from dslab.grading.regions import fingerprint
 from dslab.grading.results import Check, Entry, Result, result_for
 from dslab.project import judge
+from dslab.project.bugs import FAMILIES
 from dslab.project.guarantees import AVAILABLE
-from dslab.project.judge import AUTOMATIC, FOR_A_BUG, FOR_GUARANTEES, FOR_MEASURES, Failure, Trial
+from dslab.project.judge import Failure, Trial
+from dslab.project.markings import AUTOMATIC, FIRST, FOR_TESTS, GOALS, MARKINGS
 from dslab.project.measures import Measures
-from dslab.project.reference import BUGS
+from dslab.project.own_tests import Tested
 from dslab.project.team import Team
 from dslab.widgets import Lab
 
@@ -35,38 +39,55 @@ RUBRIC = {"needs": ("Needs and faults", 4), "protocol": ("The protocol, and why 
           "alternatives": ("Designs that were rejected", 4), "failures": ("Three failures, step by step", 8),
           "measurements": ("Honest measurements", 4), "operation": ("Running the service", 4),
           "defence": ("The defence", 8)}
-_BUGS = {f"bug-{count}": f"Planted bug {count}: {bug.__doc__}".rstrip(".") for count, bug in enumerate(BUGS, 1)}
+NAME = "design-project"
+_MARKED_BY = "These are the points of marking"
+_FAMILY = {bug: family for family, bugs in FAMILIES.items() for bug in bugs}
+Cells = Mapping[str, Cell]
 
 
 def _cell(name: str, group: str, title: str, points: float) -> Cell:
     return Cell(name.replace(" ", "-").replace("_", "-"), "check", "", group, title, number(points))
 
 
-CELLS = {name: _cell(name, "Guarantees", title, FOR_GUARANTEES[name]) for name, title in GUARANTEES.items()}
-CELLS |= {name: _cell(name, group, title, FOR_MEASURES[name]) for name, (group, title, _) in MEASURES.items()}
-CELLS |= {name: _cell(name, "Bugs that your tests find", title, FOR_A_BUG) for name, title in _BUGS.items()}
-CELLS |= {name: _cell(name, "The written half", title, points) for name, (title, points) in RUBRIC.items()}
-_ALL = tuple(CELLS.values())
-ASSIGNMENT = Assignment("design-project", _ALL, {}, {}, total(one.points for one in _ALL), ())
+@cache
+def _cells(marking: int, seed: str | None) -> Cells:
+    """The rows of a report, by the name of a guarantee, a figure, a bug's class or a row of the rubric."""
+    rules = MARKINGS[marking]
+    cells = {name: _cell(name, "Guarantees", title, rules.for_guarantees[name]) for name, title in GUARANTEES.items()}
+    cells |= {name: _cell(name, group, title, rules.for_measures[name]) for name, (group, title, _) in MEASURES.items()}
+    drawn = rules.draw("published" if seed is None else seed)
+    for count, bug in sorted(enumerate(rules.bugs, 1), key=lambda one: one[1] not in drawn):
+        group = ("Bugs that your tests find" if bug in drawn else "Bugs that were not drawn" if bug in _FAMILY
+                 else "Bugs for practice")
+        called = f"{_FAMILY[bug]}, bug" if bug in _FAMILY else "Planted bug" if bug in drawn else "Practice, bug"
+        cells[bug.__name__] = _cell(f"bug {count}", group, f"{called} {count}: {bug.__doc__}".rstrip("."),
+                                    FOR_TESTS / len(drawn) * (bug in drawn))
+    return cells | {name: _cell(name, "The written half", title, points) for name, (title, points) in RUBRIC.items()}
+
+
+def assignment_of(marking: int, seed: str | None) -> Assignment:
+    """The project as the grader's reports know it; the seed draws the bugs."""
+    cells = tuple(_cells(marking, seed).values())
+    return Assignment(NAME, cells, {}, {}, total(one.points for one in cells), ())
 
 
 class Judged(NamedTuple):
     """All that is known of a project.
 
     Attributes:
-        bugs: for each planted bug, the test that finds it, or "".
         tuned: it passes the published faults, and fails others.
+        seed: of the hidden faults and of the draw of bugs; None stands for the published ones.
     """
 
     team: Team
     trial: Trial
     reference: Measures
-    bugs: Mapping[str, str]
+    tested: Tested
     tuned: bool = False
+    seed: str | None = None
 
 
-def _check(name: str, points: float, passed: bool, message: str) -> Check:
-    cell = CELLS[name]
+def _check(cell: Cell, points: float, passed: bool, message: str) -> Check:
     return {"id": cell.id, "exercise": cell.exercise, "title": cell.title, "status": "passed" if passed else "wrong",
             "points": number(points), "max_points": cell.points, "hidden": False, "message": plain(message)}
 
@@ -79,20 +100,20 @@ def _story(failure: Failure, runs: int) -> str:
     return f'{often}In the run "{scenario.name}": {faults}.{clocks}\n\n{failure.broken.why}'
 
 
-def _guarantees(judged: Judged) -> Iterator[Check]:
+def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
     trial, stated = judged.trial, judged.team.stated
-    points = judge.guarantee_points(trial, stated)
+    points = judge.guarantee_points(trial, stated, MARKINGS[judged.team.marking])
     for name in GUARANTEES:
         if name in trial.failures:
-            yield _check(name, 0, False, _story(trial.failures[name], len(trial.broken) - 1))
+            yield _check(cells[name], 0, False, _story(trial.failures[name], len(trial.broken) - 1))
         elif name not in stated:
-            yield _check(name, 0, False, "You have not stated it.") | {"status": "not stated"}
+            yield _check(cells[name], 0, False, "You have not stated it.") | {"status": "not stated"}
         elif name != "no errors" and trial.failures.keys() & {"no errors", "true answers"}:
-            yield _check(name, 0, False, "A run is judged only up to an error or a false answer.") | {
+            yield _check(cells[name], 0, False, "A run is judged only up to an error or a false answer.") | {
                 "status": "not judged"}
         else:
             counts = name == AVAILABLE[0] or points[name] > 0
-            yield _check(name, points.get(name, 0), True, "" if counts else _why_nothing(trial))
+            yield _check(cells[name], points.get(name, 0), True, "" if counts else _why_nothing(trial))
 
 
 def _why_nothing(trial: Trial) -> str:
@@ -101,17 +122,35 @@ def _why_nothing(trial: Trial) -> str:
     return "This earns no points until the first three guarantees hold." * (not judge.is_sound(trial))
 
 
-def _measures(judged: Judged) -> Iterator[Check]:
-    for name, points in judge.measure_points(judged.trial, judged.reference).items():
-        own, usual = (MEASURES[name][2].format(getattr(one, name)) for one in (judged.trial.measures, judged.reference))
-        said = f"Yours: {own}. The reference design: {usual}. {_why_nothing(judged.trial)}"
-        yield _check(name, points, True, said) | ({} if judge.is_sound(judged.trial) else {"status": "not judged"})
+def _measures(judged: Judged, cells: Cells) -> Iterator[Check]:
+    marking = MARKINGS[judged.team.marking]
+    for name, points in judge.measure_points(judged.trial, judged.reference, judged.team.stated, marking).items():
+        written, usual = MEASURES[name][2].format, getattr(judged.reference, name)
+        said = f"Yours: {written(getattr(judged.trial.measures, name))}. The reference design: {written(usual)}. "
+        if marking is not FIRST and name in GOALS:
+            said += f"The goal: {written(usual * GOALS[name] if name == 'throughput' else usual / GOALS[name])}. "
+        yield _check(cells[name], points, True, said + _why_nothing(judged.trial)) | (
+            {} if judge.is_sound(judged.trial) else {"status": "not judged"})
 
 
-def _tests(judged: Judged) -> Iterator[Check]:
-    for name, test in zip(_BUGS, judged.bugs.values(), strict=True):
-        yield _check(name, FOR_A_BUG * bool(test), bool(test),
-                     f'Your test "{test}" finds it.' if test else "None of your tests finds this bug.")
+def _tests(judged: Judged, cells: Cells) -> Iterator[Check]:
+    found = {bug.__name__: test for bug, test in judged.tested.found.items()}
+    for cell, test in ((cell, found[name]) for name, cell in cells.items() if name in found):
+        said = f'Your test "{test}" finds it.' if test else "None of your tests finds this bug."
+        check = _check(cell, cell.points * bool(test), bool(test), said)
+        yield check if test or cell.points else check | {"status": "not found"}
+
+
+def _how_it_is_marked(judged: Judged) -> Iterator[str]:
+    marking, found = MARKINGS[judged.team.marking], judged.tested.found
+    yield f"{_MARKED_BY} {marking.number}."
+    if judge.is_sound(judged.trial) and (counts := judge.weight(judged.trial, judged.team.stated, marking)) < 1:
+        yield f"Without fresh reads, {counts:.0%} of the points for speed and cost count."
+    if graded := [test for bug, test in found.items() if bug in _FAMILY]:
+        yield (f"Your tests find {sum(map(bool, graded))} of the {len(graded)} bugs from which your lecturer's seed "
+               f"draws {len(marking.draw(''))}.")
+    for name, why in judged.tested.unfair.items():
+        yield f'Your test "{name}" finds nothing, because the correct reference design fails it too. {why}'
 
 
 def findings(judged: Judged) -> list[str]:
@@ -121,20 +160,26 @@ def findings(judged: Judged) -> list[str]:
     return said + ["The service survives the published faults, but not others of the same kinds."] * judged.tuned
 
 
+def urgent(entry: Entry) -> list[str]:
+    """Those findings of a result that stand before the sentences on its marking."""
+    return list(takewhile(lambda one: not one.startswith(_MARKED_BY), entry.get("findings", ())))
+
+
 def _page(failure: Failure) -> str:
     run = failure.run
     return Lab.recorded(run.trace, system=run.system, start=max(0, failure.broken.ms - 300)).export_html()
 
 
-def _by_hand(rows: Iterable[str], design: str) -> list[Check]:
+def _by_hand(rows: Iterable[str], design: str, cells: Cells) -> list[Check]:
     version = "v" + fingerprint(design)[:8]
-    return [_check(row, 0, False, "marked by hand") | {"status": "not run", "version": version} for row in rows]
+    return [_check(cells[row], 0, False, "marked by hand") | {"status": "not run", "version": version} for row in rows]
 
 
-def not_judged(name: str, problem: str, design: str) -> Result:
+def not_judged(name: str, problem: str, design: str, marking: int = FIRST.number, seed: str | None = None) -> Result:
     """The result of a project whose code can't be judged; its written half can still be marked."""
-    result = unreadable(ASSIGNMENT, name, plain(problem).rstrip("."))
-    result["json"]["checks"][-len(RUBRIC):] = _by_hand(RUBRIC, design)
+    result = unreadable(assignment_of(marking, seed), name, plain(problem).rstrip("."))
+    result["json"]["checks"][-len(RUBRIC):] = _by_hand(RUBRIC, design, _cells(marking, seed))
+    result["json"]["marking"] = marking
     return result
 
 
@@ -144,16 +189,20 @@ def result_of(name: str, judged: Judged, written: Sequence[str] = tuple(RUBRIC))
     Args:
         written: the rows of the rubric that a person will mark.
     """
-    checks = [*_guarantees(judged), *_measures(judged), *_tests(judged)]
-    earned = total(check["points"] for check in checks)
-    points = min(earned, AUTOMATIC // 2) if judged.trial.failures else earned
-    checks += _by_hand(written, judged.team.design)
+    marking, cells = MARKINGS[judged.team.marking], _cells(judged.team.marking, judged.seed)
+    tests = list(_tests(judged, cells))
+    checks = [*_guarantees(judged, cells), *_measures(judged, cells), *tests]
+    points = earned = total(check["points"] for check in checks)
+    if judged.trial.failures:
+        points = min(earned, marking.if_broken(total(check["points"] for check in tests)))
+    checks += _by_hand(written, judged.team.design, cells)
     notes = [*findings(judged), *judged.team.notes]
     notes += [f"A stated guarantee broke, so {points} of your {earned} points count."] * (points < earned)
+    notes += map(plain, _how_it_is_marked(judged))
     data: Entry = {
         "name": name, "points": points, "max_points": AUTOMATIC + sum(RUBRIC[row][1] for row in written),
-        "checks": checks, "flags": [], "findings": notes, "service": judged.team.brief.name,
+        "checks": checks, "flags": [], "marking": marking.number, "findings": notes, "service": judged.team.brief.name,
         "platform": judged.team.platform, "stated": list(judged.team.stated), "show_name": judged.team.show_name,
         "measures": {key: round(value, 3) for key, value in judged.trial.measures._asdict().items()}}
-    runs = {CELLS[guarantee].id: _page(failure) for guarantee, failure in judged.trial.failures.items()}
+    runs = {cells[guarantee].id: _page(failure) for guarantee, failure in judged.trial.failures.items()}
     return result_for(data) | {"runs": runs}

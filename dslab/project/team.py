@@ -17,6 +17,7 @@ from dslab.project.files import FORM as FORM
 from dslab.project.files import Place
 from dslab.project.files import ProjectError as ProjectError
 from dslab.project.guarantees import AVAILABLE, FLOOR, OPTIONAL
+from dslab.project.markings import FIRST, MARKINGS
 from dslab.project.own_tests import read_tests
 from dslab.sim import DslabError
 
@@ -33,6 +34,7 @@ class Team(NamedTuple):
         modules: the text of each Python file, by the name that imports it.
         design: the written half.
         notes: what is odd about the files and does not keep the code from being judged, a sentence each.
+        marking: the number of the rules by which it is judged.
     """
 
     brief: Brief
@@ -43,6 +45,7 @@ class Team(NamedTuple):
     tests: list[Scenario]
     design: str
     notes: tuple[str, ...] = ()
+    marking: int = FIRST.number
 
 
 def _bytes(file: Place | None, name: str, most: int) -> bytes:
@@ -115,8 +118,11 @@ def _python_files(folder: Place, package: tuple[str, ...] = ()) -> Iterator[tupl
             yield from () if "pyvenv.cfg" in one.inside else _python_files(one, (*package, name))
 
 
-def read_team(folder: Path | Place) -> Team:
+def read_team(folder: Path | Place, marking: int | None = None) -> Team:
     """The project in a folder.
+
+    Args:
+        marking: counts in place of the form's; a form without one asks for the first.
 
     Raises:
         ProjectError: a file is missing, or is not what it must be.
@@ -127,15 +133,18 @@ def read_team(folder: Path | Place) -> Team:
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))
     available = AVAILABLE.index(_chosen(form, "available", AVAILABLE)) + 1
     show_name = _chosen(form, "show_name", [False, True])
+    asked = {"marking": form.pop("marking", FIRST.number)}
+    marking = marking or _chosen(asked, "marking", list(MARKINGS))
     if form:
         raise ProjectError(f"{FORM} has the unknown field {next(iter(form))[:40]!r}; remove it")
     files = {**dict(islice(_python_files(folder), MOST_FILES + 1)), "service": folder.inside.get("service.py")}
     if len(files) > MOST_FILES:
         raise ProjectError(f"there are more than {MOST_FILES} Python files; remove those that the service does not use")
     try:
-        tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief)
+        tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief,
+                           MARKINGS[marking])
     except DslabError as error:
         raise error if isinstance(error, ProjectError) else ProjectError(f"in tests.toml, {error}") from None
     modules = {name: _text(file, file.name if file else "service.py") for name, file in files.items()}
     return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name, modules, tests,
-                *design_of(folder))
+                *design_of(folder), marking=marking)

@@ -23,6 +23,13 @@ class Server(raft.Server):
 RETIMED = INHERITED + '''
     election_timeout, heartbeat = (100, 180), 50
 '''
+# Entries wait for the next heartbeat.
+BATCHED = INHERITED + '''
+    def on_client_request(self, sender, m):
+        if self.role != "leader":
+            return super().on_client_request(sender, m)
+        self.log.append(raft.Entry(self.term, m.command, sender, m.number))
+'''
 # Every server answers reads from what it has applied.
 STALE_READS = INHERITED + '''
     def on_client_request(self, sender, m):
@@ -126,6 +133,7 @@ DESIGNS = {
     "optimised Raft, tickets": ("tickets", *FRESH, OPTIMISED), "optimised Raft, stock": ("stock", *FRESH, OPTIMISED),
     "inherited Raft, tickets": ("tickets", *FRESH, INHERITED), "inherited Raft, list": ("list", *FRESH, INHERITED),
     "inherited Raft with other timeouts": ("tickets", *FRESH, RETIMED),
+    "inherited Raft that sends only heartbeats": ("tickets", *FRESH, BATCHED),
     "Raft with stale reads": ("tickets", "any", "cut-off reads", STALE_READS),
     "adapted example": ("list", *ANY, ADAPTED),
     "adapted example that sends once a second": ("list", *ANY, ADAPTED.replace("BATCH_MS = 150", "BATCH_MS = 1000")),

@@ -159,7 +159,7 @@ def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
             (folder / "service.py").write_text(code)
     results = teams.judged(tmp_path, "a seed", "--names")
     with Examiner("a seed", sandbox=False) as examiner:
-        here = result_of("strong", examiner.judge(read_team(teams.WORKED / "strong")))["json"]
+        here = result_of("strong", examiner.judge(read_team(teams.WORKED / "strong", 2)))["json"]
     assert results["strong"]["checks"] == here["checks"] and '"nothing lost"' in str(results["smuggles"]["findings"])
     assert all("problem" in results[name] for name in ("ends", "empty", "writes"))
     assert "line 1" in results["writes"]["problem"] and not (tmp_path / "escaped").exists()
