@@ -92,6 +92,7 @@ Writing reports and gradebooks
     reports         JSON, tables and pages
     pages           the HTML pages
     reports_folder  the folder that holds them
+    copies          builds that are like the course's code, or like each other
     written         the rubric and the text of a written page
     by_hand         reads a person's marks
     decisions       applies marks and struck-out questions

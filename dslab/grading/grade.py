@@ -132,7 +132,7 @@ def _borrowed(assignment: Assignment, exercise: str, ran: Ran, role: str = "chec
     if not found:
         return None
     hidden, place = min(found)
-    return "" if hidden else f" ({place.replace(':', '.')})"
+    return "" if hidden else f" ({place.removesuffix(':*').replace(':', '.')})"
 
 
 def _calls_solution(assignment: Assignment, exercise: str, ran: Ran, all_passed: bool) -> str:

@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from dslab.grading import by_hand, pages
+from dslab.grading import by_hand, copies, pages
 from dslab.grading.assignment import Assignment, total
 from dslab.grading.export import as_exported, student_ids
 from dslab.grading.handins import file_names
@@ -284,7 +284,9 @@ def write_reports(
         exported = (result | {"json": settled[result["json"]["name"]]} for result in each(folder))
         archives = write_for_students(assignment.name, exported, folder, list(settled.values()), apart)
         without_pages = [result_for(one) | {"answers": answers[one["name"]]} for one in hand_ins]
-        folder.write("integrity.csv", integrity_csv(without_pages))
+        alike = copies.copy_flags(assignment, answers)  # they name other students, so no student's page has them
+        flagged = [result_for(one | {"flags": [*one["flags"], *alike[one["name"]]]}) for one in hand_ins]
+        folder.write("integrity.csv", integrity_csv(flagged))
         _write_sheet(folder, without_pages)
         if any(check.page for check in assignment.checks):
             folder.write("by-hand.html", pages.marking_page(assignment.name, without_pages, files))

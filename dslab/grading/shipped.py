@@ -111,6 +111,12 @@ SOLUTIONS: dict[str, tuple[str, ...]] = {
     "raft-break-it": _protocol("raft.cases", "OLDER_APPEND.schedule"),
 }
 
+# A place "package:*" is every method of every server class in that package or module.
+_STORES = "raft kv_store quorum dynamo paxos multi_paxos pbft chain primary_backup local_reads shop spanner"
+_SERVERS = (*(f"dslab.protocols.{name}:*" for name in _STORES.split()),
+            *(f"dslab.{name}:*" for name in ("project", "lessons", "exams", "experiments")))
+BUILDS = {"whole-raft": _SERVERS, "whole-quorum": _SERVERS}
+
 # Functions that a task offers, and that use a solution themselves.
 OFFERED = _in(_PUZZLES, "puzzle")
 
@@ -119,3 +125,10 @@ def solutions_of(assignment: Assignment) -> dict[str, tuple[str, ...]]:
     """The places by exercise. A notebook that was made for nbgrader has none, whatever its exercises are called."""
     ours = [check.exercise for check in assignment.checks if not check.by_value and not check.by_hand]
     return {exercise: SOLUTIONS[exercise] for exercise in ours if assignment.watched and exercise in SOLUTIONS}
+
+
+def watched_in(assignment: Assignment) -> dict[str, tuple[str, ...]]:
+    """The solutions, and for a build the course's servers, none of which may stand in for the student's own."""
+    builds = {one: BUILDS[one] for one in assignment.stubs if assignment.watched and one in BUILDS}
+    solutions = solutions_of(assignment)
+    return solutions | {one: (*solutions.get(one, ()), *places) for one, places in builds.items()}

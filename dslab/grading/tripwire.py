@@ -9,15 +9,17 @@ import inspect
 import sys
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
-from functools import partial
+from functools import cache, partial
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
 from dslab.grading.shipped import OFFERED
+from dslab.sim import Client, Node
 
 MARK = b"ready solution: "  # begins a line in a server's log
+_compile = cache(compile)  # most methods have the same parameters
 
 
 class ReadySolutionError(Exception):
@@ -49,11 +51,23 @@ class Tripwire:
             for place in places:
                 if path.endswith(f"/{place.partition(':')[0].replace('.', '/')}.py"):
                     self._arm(module, place)
+            self._arm_servers(module, places)
 
         self._put(SourceFileLoader, "exec_module", exec_module)
         for place in places:
             if (module := sys.modules.get(place.partition(":")[0])) is not None:
                 self._arm(module, place)
+        for name, module in list(sys.modules.items()):
+            if name.startswith("dslab.") and module is not None:
+                self._arm_servers(module, places)
+
+    def _arm_servers(self, module: ModuleType, places: Sequence[str]) -> None:
+        for place in places:
+            if place.endswith(":*") and f"{module.__name__}.".startswith(f"{place[:-2]}."):
+                for kind in list(vars(module).values()):
+                    is_server = isinstance(kind, type) and issubclass(kind, Node) and not issubclass(kind, Client)
+                    for method in vars(kind).values() if is_server and kind.__module__ == module.__name__ else ():
+                        self._arm_function(method, place)
 
     def _put(self, owner: Any, name: str, value: Any) -> None:
         is_own = isinstance(owner, FunctionType) or name in vars(owner)
@@ -68,7 +82,9 @@ class Tripwire:
         if name in getattr(owner, "_fields", ()):
             self._arm_field(owner, name, place)
             return
-        found: Any = getattr(owner, name, None)
+        self._arm_function(getattr(owner, name, None), place)
+
+    def _arm_function(self, found: Any, place: str) -> None:
         function = inspect.unwrap(getattr(found, "fget", found))
         if isinstance(function, FunctionType):
             code = function.__code__
@@ -115,9 +131,10 @@ def _calling(hook: Callable[..., Any], like: CodeType) -> CodeType:
     takes = [*first, *([f"*{rest or ''}"] if rest or keywords else []), *keywords, *last]
     gives = [*first, *([f"*{rest}"] if rest else []), *(f"{one}={one}" for one in keywords), *last]
     free = ", ".join(like.co_freevars)
-    code = compile(f"def outer({free}):\n def inner({', '.join(takes)}):\n  {f'nonlocal {free}; ' * bool(free)}"
-                   f"return 'hook'.__call__({', '.join(gives)})", like.co_filename, "exec")
+    code = _compile(f"def outer({free}):\n def inner({', '.join(takes)}):\n  {f'nonlocal {free}; ' * bool(free)}"
+                    f"return 'hook'.__call__({', '.join(gives)})", "", "exec")
     for _ in ("outer", "inner"):
         code = next(one for one in code.co_consts if isinstance(one, CodeType))
     return code.replace(co_consts=tuple(hook if one == "hook" else one for one in code.co_consts),
+                        co_filename=like.co_filename,
                         co_name=like.co_name, co_qualname=like.co_qualname, co_firstlineno=like.co_firstlineno)
