@@ -50,26 +50,11 @@ class StaysLeader(Reference):
             super().on_request_vote(sender, m)
 
 
-class LongestLogWins(Reference):
-    """A voter compares the lengths of two logs, and not their last terms."""
-
-    def up_to_date(self, m: raft.RequestVote) -> bool:
-        return bool(m.last_index >= self.last_index)
-
-
 class ComparesWhatIsCommitted(Reference):
     """A voter compares the candidate's log only with the entries that it knows to be committed."""
 
     def up_to_date(self, m: raft.RequestVote) -> bool:
         return (m.last_term, m.last_index) >= (self.term_at(self.commit_index), self.commit_index)
-
-
-class ChecksOnlyTheIndex(Reference):
-    """A follower checks that it has an entry before the new ones, but not that entry's term."""
-
-    def on_append_entries(self, sender: str, m: raft.AppendEntries) -> None:
-        own = self.term_at(m.prev_index)
-        super().on_append_entries(sender, raft.AppendEntries(m.term, m.prev_index, own, m.entries, m.commit_index))
 
 
 class KeepsConflicts(Reference):
@@ -104,29 +89,12 @@ class ReportsItsWholeLog(Reference):
         super().send(to, m)
 
 
-class CommitsBeforeItChecks(Reference):
-    """A follower takes over the leader's commit index even when it refuses the entries."""
-
-    def on_append_entries(self, sender: str, m: raft.AppendEntries) -> None:
-        super().on_append_entries(sender, m)
-        if m.term == self.term:
-            self.commit_up_to(min(m.commit_index, self.last_index))
-
-
 class ForgetsItsTerm(Reference):
     """After a restart, a server takes its term from the last entry of its log."""
 
     def on_start(self) -> None:
         super().on_start()
         self.term = self.term_at(self.last_index)
-
-
-class ReplaysItsWholeLog(Reference):
-    """After a restart, a server applies its whole log, committed or not."""
-
-    def on_start(self) -> None:
-        super().on_start()
-        self.commit_up_to(self.last_index)
 
 
 class OnlyAppendsToItsDisk(Reference):
@@ -212,10 +180,10 @@ class RemembersLostRequests(Reference):
 
 
 FAMILIES: dict[str, tuple[type[Reference], ...]] = {
-    "Elections": (ForgetsItsVote, FreesItsVote, CountsOldVotes, StaysLeader),
-    "Logs": (LongestLogWins, ComparesWhatIsCommitted, ChecksOnlyTheIndex, KeepsConflicts),
-    "Commitment": (CommitsOldTerms, ReplyCountsForAll, ReportsItsWholeLog, CommitsBeforeItChecks),
-    "Restarts": (ForgetsItsTerm, ReplaysItsWholeLog, OnlyAppendsToItsDisk, RewritesItsLog),
+    "Elections": (FreesItsVote, CountsOldVotes, StaysLeader),
+    "Logs": (ComparesWhatIsCommitted, KeepsConflicts, OnlyAppendsToItsDisk),
+    "Commitment": (CommitsOldTerms, ReplyCountsForAll, ReportsItsWholeLog),
+    "Restarts": (ForgetsItsVote, ForgetsItsTerm, RewritesItsLog),
     "Clients": (LeaseFromArrival, WaitsForTheOldEntry, RemembersLostRequests),
 }
 GRADED = tuple(bug for family in FAMILIES.values() for bug in family)

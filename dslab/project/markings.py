@@ -64,6 +64,6 @@ SECOND = Marking(
     {"available": 3, "recovery": 2, "throughput": 4, "p99_calm": 4, "p99_faults": 4,
      "messages": 5, "size": 4, "writes": 3},
     _towards_goals, without_fresh_reads=0.5, if_broken=lambda tests: 20 + tests, bugs=(*bugs.GRADED, *BUGS),
-    draw=bugs.drawn, most_tests=12, most_actions=16, mends_all=True)
+    draw=bugs.drawn, most_tests=15, most_actions=16, mends_all=True)
 MARKINGS = {one.number: one for one in (FIRST, SECOND)}
 NEWEST = SECOND
