@@ -9,7 +9,7 @@ from functools import cache
 from typing import Any, TypeVar, cast
 from weakref import WeakKeyDictionary
 
-from dslab.sim import ClientRequest, Node, message
+from dslab.sim import Node, message
 from dslab.sim.host import Host
 from dslab.sim.simulation import Simulation
 
@@ -40,8 +40,6 @@ def as_message(body: dict[str, Any]) -> Any:
 
 
 def as_body(m: Any) -> dict[str, Any]:
-    if isinstance(m, ClientRequest):                       # of the design project
-        return {"type": "request", "msg_id": m.number, "command": m.command}
     kind, keys = m.wire
     return ({"type": kind} if kind else {}) | dict(zip(keys, m))
 

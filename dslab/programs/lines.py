@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections import deque
 from typing import Any
 
@@ -13,6 +14,9 @@ from . import limits
 SHOW = "dslab:"                                           # begins a line of the log that sets shown state
 OUR_OWN = "Picked up JAVA_TOOL_OPTIONS"                   # the JVM's remark on a variable that we set
 RESERVED = ("id", "random", "logged", "exited", "status")
+# The line in which a runtime says why it stops. A long stack may follow.
+_CAUSE = re.compile(r"panic: |fatal error: |Exception in thread |[\w.]*(Error|Exception)\b")
+_NODE_ITSELF = re.compile(r"\s+at .*\bnode:|Node\.js v")
 
 
 def _no_constant(name: str) -> None:
@@ -77,11 +81,15 @@ class Reader:
 class Log:
     """One program's standard error.
 
+    Args:
+        folder: is left out of each line.
+
     Attributes:
         shown: the state that it has set since the last `take`.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, folder: str = "") -> None:
+        self.folder, self.cause = folder, ""
         self.lines: list[str] = []
         self.last: deque[str] = deque(maxlen=8)
         self.shown: dict[str, Any] = {}
@@ -90,12 +98,14 @@ class Log:
 
     def add(self, lines: list[bytes]) -> None:
         for raw in lines:
-            line = raw[:limits.SHOWN_LENGTH].decode(errors="replace").rstrip()
+            line = raw[:limits.SHOWN_LENGTH].decode(errors="replace").rstrip().replace(self.folder, "")
             if line.startswith(SHOW):
                 self._show(line)
             elif line and not line.startswith(OUR_OWN):
                 line = line if len(line) <= limits.LOGGED_LENGTH else line[:limits.LOGGED_LENGTH - 1] + "…"
-                self.last.append(line)
+                self.cause = line if _CAUSE.match(line) else self.cause
+                if not _NODE_ITSELF.match(line):
+                    self.last.append(line)
                 if len(self.lines) < limits.LOGGED_LINES and self.room > 0:
                     self.lines.append(line)
                     self.room -= len(line) + 50           # with what Python needs to hold it
@@ -125,5 +135,6 @@ class Log:
         return lines
 
     def tail(self) -> str:
-        """Its last lines, to follow a sentence."""
-        return ". Its standard error ends with:" + "".join(f"\n  {line}" for line in self.last) if self.last else ""
+        """Its last lines, and the last that names an error, to follow a sentence."""
+        lines = [self.cause, "…", *self.last] if self.cause and self.cause not in self.last else self.last
+        return ". Its standard error ends with:" + "".join(f"\n  {line}" for line in lines) if lines else ""

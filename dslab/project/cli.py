@@ -12,6 +12,7 @@ from dslab.grading.arguments import Parser
 from dslab.grading.pages import points_text, student_page, visible
 from dslab.grading.reports_folder import reports_folder
 from dslab.grading.results import Entry
+from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
 from dslab.outputs import OutputError, check_file, marked, write_file
 from dslab.project.briefs import BRIEFS
@@ -44,6 +45,7 @@ def _parser() -> Parser:
     parser.add_argument("--seed", metavar="S", help="draw other faults and bugs than the published ones")
     parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the rules for points (default: "
                         f"{NEWEST.number} with --teams; else what claims.toml says, or 1)")
+    parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: the server is a program, not a Node")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="for the reports (default: the project's folder)")
     parser.add_argument("--names", action="store_true", help="with --teams: name those that allow it on class.html")
     parser.add_argument("--allow-reduced", action="store_true", help="with --teams: also without full isolation")
@@ -70,7 +72,7 @@ def _own(options: argparse.Namespace) -> int:
     path = _report(options.out or options.folder)
     if isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
-    with Examiner(options.seed, sandbox=bool(isolation)) as examiner:
+    with Examiner(options.seed, sandbox=isolation == "full" if team.program else bool(isolation)) as examiner:
         judged = examiner.judge(team)
     for run, broken in judged.trial.broken.items():
         stated = {name: one for name, one in broken.items() if name in team.stated}
@@ -91,6 +93,8 @@ def _as_processes(options: argparse.Namespace) -> int:
     team = read_team(options.folder, options.marking)
     if team.platform != "simulator":
         raise ProjectError(f"a service on {team.platform} always runs in real time; leave out --processes")
+    if team.program:
+        raise ProjectError("a program runs only in the simulator; leave out --processes")
     server, failed = loaded_here(team), False
     for scenario in PUBLISHED:
         runs = [broken_in(as_processes(server, team.brief, scenario), team.brief) for _ in range(REPEATS)]
@@ -134,8 +138,10 @@ def main(argv: Sequence[str]) -> int:
     try:
         if (options.raft and not options.new) or (options.names and not options.teams):
             raise ProjectError("--raft needs --new, and --names needs --teams")
+        if options.language and not options.new:
+            raise ProjectError("--language needs --new")
         if options.new:
-            new_project(options.folder, options.new, options.raft)
+            new_project(options.folder, options.new, options.raft, options.language)
             return 0
         return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
     except (DslabError, MachineError, ServiceError) as error:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import ExitStack, nullcontext
+from contextlib import AbstractContextManager, ExitStack, nullcontext
 from functools import partial
 from typing import Any
 
 from dslab.lessons.clusters.installed import why_missing
 from dslab.project import faults, reference
 from dslab.project.guarantees import broken_in
-from dslab.project.hosting import loaded_here, sandboxed
+from dslab.project.hosting import built, loaded_here, sandboxed
 from dslab.project.judge import try_out
 from dslab.project.markings import MARKINGS
 from dslab.project.measures import Measures
@@ -62,17 +62,21 @@ class Examiner(ExitStack):
             return faults.on_a_cluster(self._seed or "published")
         return faults.PUBLISHED if self._seed is None else faults.hidden(self._seed)
 
+    def _hosted(self, team: Team, runner: Runner) -> AbstractContextManager[tuple[type[Node], Runner]]:
+        if team.program:
+            return built(team.program, runner, self._sandbox)
+        return sandboxed(team, runner, self._quiet) if self._sandbox else nullcontext((loaded_here(team), runner))
+
     def judge(self, team: Team) -> Judged:
         """All that the runs tell about a project.
 
         Raises:
             ProjectError: its code can't be run.
-            MachineError, ServiceError: its cluster is not installed, or has failed.
+            MachineError, ServiceError: its cluster, or what its program needs, is not installed or has failed.
         """
         (runner, design), brief = self._platform(team.platform), team.brief
         scenarios, repeatable = self._scenarios(team.platform), team.platform == "simulator"
-        hosted = sandboxed(team, runner, self._quiet) if self._sandbox else nullcontext((loaded_here(team), runner))
-        with hosted as (server, run):
+        with self._hosted(team, runner) as (server, run):
             if (key := (team.platform, brief.name)) not in self._usual:  # first, because a new cluster is slow
                 usual = reference.serving(design, brief)
                 self._usual[key] = try_out(usual, brief, scenarios, runner, repeatable=repeatable).measures

@@ -1,19 +1,27 @@
-"""Where a team's code runs: each server in a sandboxed process with a network of its own, or in this process."""
+"""Where a team's code runs: each server in a sandboxed process with a network of its own, or without a sandbox."""
 
 from __future__ import annotations
 
 import io
+import tempfile
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, redirect_stdout
+from pathlib import Path
 
 from dslab.grading.connection import StudentGone
+from dslab.grading.programs import build_walled
 from dslab.grading.session import Session
+from dslab.limits import TEAM_SECONDS
+from dslab.programs import why_not_virtual
+from dslab.programs.build import BuildError, Source, build
 from dslab.project.briefs import Brief
 from dslab.project.faults import Scenario
 from dslab.project.modules import load
+from dslab.project.program_server import Account, server_of
 from dslab.project.runs import Run, Runner
 from dslab.project.team import ProjectError, Team
+from dslab.services.confined import MachineError
 from dslab.sim import DslabError, Node
 
 SECONDS = 30.0  # that a team's code may use in one run
@@ -32,12 +40,44 @@ def loaded_here(team: Team) -> type[Node]:
 
     Raises:
         ProjectError: its code does not load.
+        NodeError: its program can't be built or started.
     """
+    if team.program:
+        return server_of(build(team.program), Account())
     try:
         server: type[Node] = load(team.modules)["Server"]
     except Exception as error:
         raise _stopped(error) from None
     return server
+
+
+@contextmanager
+def built(source: Source, runner: Runner, sandbox: bool) -> Iterator[tuple[type[Node], Runner]]:
+    """The server class of a team's program, and a runner for it.
+
+    Raises:
+        ProjectError: the program can't be built, or takes too much time, memory or disk.
+        MachineError: this machine lacks virtual time, the sandbox or the language, or has failed.
+    """
+    if why := why_not_virtual():
+        raise MachineError(f"a program is judged only in virtual time, and {why}")
+    account = Account(SECONDS, TEAM_SECONDS)
+
+    def run(server: type[Node], brief: Brief, scenario: Scenario) -> Run:
+        ran, wall = runner(server, brief, scenario), command.wall
+        if failure := (wall and wall.failure) or account.failure:
+            raise MachineError(failure)
+        exceeded = wall and wall.exceeded()
+        if stopped := f"the program was stopped, because it {exceeded}" if exceeded else account.stopped:
+            raise ProjectError(f'in the run "{scenario.name}", {stopped}')
+        return ran
+
+    with tempfile.TemporaryDirectory(prefix="dslab-project-") as home:
+        try:
+            command = build_walled(source, Path(home)) if sandbox else build(source)
+        except BuildError as error:
+            raise ProjectError(str(error)) from None
+        yield server_of(command, account), run
 
 
 @contextmanager

@@ -11,9 +11,11 @@ from typing import NamedTuple
 from dslab.project.faults import CLIENTS, LAST_REQUEST, SERVERS, THE_END
 from dslab.project.guarantees import served
 from dslab.project.runs import Run
+from dslab.sim.trace import MessageRecord
 
 WINDOW_MS = 500
 WARM_UP_MS = 400  # of the rush, in which a leader may be elected
+FREE_NAMES = 1_000  # characters of different types and keys in a program's messages
 
 
 class Measures(NamedTuple):
@@ -51,13 +53,32 @@ def measure(rush: Run, faulty: Sequence[Run]) -> Measures:
     stop = rush.scenario.calm + LAST_REQUEST
     done = sum(WARM_UP_MS <= (one["completed_us"] or 0) / 1000 < stop for one in rush.trace.history)
     operations = max(1, sum(one["completed"] is not None for run in faulty for one in run.trace.history))
-    sent = [one for run in faulty for one in run.trace.messages
-            if one.source not in CLIENTS and one.target not in CLIENTS and one.copy_of is None]
-    size = sum(len(json.dumps(list(one.fields.values()), separators=(",", ":"))) for one in sent)
+    sent = [one for run in faulty for one in _between_servers(run)]
+    size = sum(len(json.dumps(list(one.fields.values()), separators=(",", ":"))) for one in sent) + _names(faulty)
     writes = sum(event.kind == "write" and event.node in SERVERS for run in faulty for event in run.trace.events)
     return Measures(statistics.fmean(windows), statistics.fmean(recoveries), 1000 * done / (stop - WARM_UP_MS),
                     _p99([rush], WARM_UP_MS), _p99(faulty, 0), len(sent) / operations, size / operations,
                     writes / operations)
+
+
+def _between_servers(run: Run) -> Iterator[MessageRecord]:
+    return (one for one in run.trace.messages
+            if one.source not in CLIENTS and one.target not in CLIENTS and one.copy_of is None)
+
+
+def _names(runs: Sequence[Run]) -> int:
+    """The bytes of data that a program has put into types and keys. Only its first names are free, as a Node's are."""
+    free, room, size = set[str](), FREE_NAMES, 0
+    for run in runs:
+        for one in _between_servers(run) if "program" in run.system.classes[SERVERS[0]].shown_as else ():
+            kind, keys = run.trace._messages[one.id][2].wire
+            for name in (name for name in (kind, *keys) if name not in free):
+                if len(name) <= room:
+                    free.add(name)
+                    room -= len(name)
+                else:
+                    size += len(json.dumps(name)) + 1
+    return size
 
 
 def _phases(run: Run) -> Iterator[tuple[int, int, Sequence[str]]]:

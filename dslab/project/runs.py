@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import NamedTuple
 
 from dslab.project.briefs import Brief
 from dslab.project.clients import system_of
-from dslab.project.faults import THE_END, Scenario
+from dslab.project.faults import SERVERS, THE_END, Scenario
 from dslab.sim import DslabError, Node, System, Trace
 from dslab.sim.simulation import Simulation
 
@@ -39,6 +40,10 @@ def run_system(system: System, scenario: Scenario, pace: Callable[[Simulation], 
     try:
         return Run(scenario, system, simulation.run(scenario.calm + THE_END, pace).trace())
     except DslabError as error:
+        if "program" in system.classes[SERVERS[0]].shown_as:  # the handler that the error names is ours
+            why = str(error).removeprefix(f"{getattr(error, 'place', '')}: ")
+            where = re.sub(r"(?s) in on_.*? (at \S+ ms).*", r" \1", getattr(error, "place", ""))
+            return Run(scenario, system, simulation.trace(), f"{where}: {why}".removeprefix(": ")[:3_000])
         line, code = getattr(error.__cause__, "answer_line", None) or (0, "")  # from the sandbox
         place = f"\nLine {line}: {code}" * (code not in str(error))
         return Run(scenario, system, simulation.trace(), str(error)[:1_000] + place)

@@ -11,33 +11,42 @@ from dslab.project.faults import PUBLISHED, RUSH, THE_END, hidden
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import loaded_here
 from dslab.project.runs import run_system
-from dslab.project.team import ProjectError, read_team
+from dslab.project.starters import program_files
+from dslab.project.team import FORM, ProjectError, read_team
 from dslab.protocols.kv_store import own_raft
 from dslab.widgets import Lab
 
 SKELETON = Path(__file__).parent / "skeleton"
 
 
-def new_project(folder: str | Path, service: str, raft: str | Path | None = None) -> None:
+def new_project(folder: str | Path, service: str, raft: str | Path | None = None, language: str | None = None) -> None:
     """Writes the files that a project begins with. A file that is there already stays as it is.
 
     Args:
         service: "tickets", "stock" or "list".
         raft: your saved build-raft.ipynb; its code becomes my_raft.py, whose class is `Restarting`.
+        language: for a server that is a program: "python", "go", "javascript", "java" or "rust". Without one, it is
+            a `Node`.
 
     Raises:
-        DslabError: there is no such service, or the notebook can't be read.
+        DslabError: there is no such service or language, or the notebook can't be read.
     """
     if service not in BRIEFS:
         raise ProjectError(f"there is no service {service!r}: choose {', '.join(BRIEFS)}")
     files = {file.name: file.read_text("utf-8").replace('"tickets"', f'"{service}"')
              for file in sorted(SKELETON.iterdir()) if file.is_file()}
+    if language is not None:
+        if raft:
+            raise ProjectError("your Raft is a Node, which a program can't use: leave out the Raft or the language")
+        del files["service.py"]
+        files[FORM] += '\n# The folder with the source of your server.\nprogram = "server"\n'
+        files |= {f"server/{name}": text for name, text in program_files(language).items()}
     files |= {"my_raft.py": own_raft.source(raft)} if raft else {}
-    Path(folder).mkdir(parents=True, exist_ok=True)
     for name, text in files.items():
         if (path := Path(folder, name)).exists() or path.is_symlink():
             print(f"{path} is there already, and stays as it is.")
         else:
+            path.parent.mkdir(parents=True, exist_ok=True)
             replace_file(path, text)
             print(f"{path} is new.")
 
@@ -67,5 +76,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     # The last thing that happens before the first violation, such as a server that sends the false answer.
     first_us = round(1000 * min([one.ms for one in broken.values()], default=0))
     start = max((event.time_us for event in ran.trace.events if event.time_us < first_us), default=0) / 1000
+    if getattr(system.classes[system.servers[0]], "real_time", False):
+        print("This run was in real time, so it can't be repeated. Crashes kept all files, and no clock was changed.")
+        return Lab.recorded(ran.trace, system=system, start=start)
     return Lab(system, seed=scenario.seed, schedule=scenario.schedule(system.nodes), until=scenario.calm + THE_END,
                start=start)

@@ -7,10 +7,12 @@ import re
 import tomllib
 from collections.abc import Iterator, Sequence
 from itertools import islice
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
 from dslab.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
+from dslab.programs.source import MOST_BYTES, BuildError, Source, is_source
+from dslab.programs.source import MOST_FILES as MOST_SOURCES
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.faults import Scenario
 from dslab.project.files import FORM as FORM
@@ -23,6 +25,7 @@ from dslab.sim import DslabError
 
 PLATFORMS = ("simulator", "zookeeper", "kafka")
 LARGEST, MOST_FILES, DEEPEST = PROJECT_FILE_BYTES, PROJECT_FILES, 5  # DEEPEST: packages inside each other
+_NO_SOURCE = (FORM, "tests.toml", "design.md", "report.html", "dslab-report.html")  # beside a program's own files
 
 
 class Team(NamedTuple):
@@ -35,6 +38,7 @@ class Team(NamedTuple):
         design: the written half.
         notes: what is odd about the files and does not keep the code from being judged, a sentence each.
         marking: the number of the rules by which it is judged.
+        program: the source of its server, if that is no `Node`; then it has no modules.
     """
 
     brief: Brief
@@ -46,6 +50,7 @@ class Team(NamedTuple):
     design: str
     notes: tuple[str, ...] = ()
     marking: int = FIRST.number
+    program: Source | None = None
 
 
 def _bytes(file: Place | None, name: str, most: int) -> bytes:
@@ -118,6 +123,45 @@ def _python_files(folder: Place, package: tuple[str, ...] = ()) -> Iterator[tupl
             yield from () if "pyvenv.cfg" in one.inside else _python_files(one, (*package, name))
 
 
+def _modules(folder: Place) -> dict[str, str]:
+    if "service.py" not in folder.inside:
+        raise ProjectError(f'there is no service.py; if your server is a program, name its folder in {FORM}, as in '
+                           'program = "server"')
+    files = {**dict(islice(_python_files(folder), MOST_FILES + 1)), "service": folder.inside["service.py"]}
+    if len(files) > MOST_FILES:
+        raise ProjectError(f"there are more than {MOST_FILES} Python files; remove those that the service does not use")
+    return {name: _text(file, file.name) for name, file in files.items()}
+
+
+def _source(project: Place, named: object) -> Source:
+    """The files that `dslab.programs.folder` would take from the folder that the form names."""
+    place = PurePosixPath(named.replace("\\", "/")) if isinstance(named, str) and named else PurePosixPath("/")
+    top = project
+    for part in place.parts:
+        if part not in top.inside or not (top := top.inside[part]).is_folder:
+            raise ProjectError(f'in {FORM}, program is {named!r:.60}, but the project has no such folder; name the one '
+                               'with the source, as in program = "server"')
+    name, files, room = place.name or "the program", dict[str, bytes](), MOST_BYTES
+    folders = [(PurePosixPath(), top)]
+    for above, folder in folders:  # the list grows
+        for one in folder.inside.values():
+            path = above / one.name
+            if one.is_folder:
+                folders += [(path, one)] * (is_source(path / "any") and "pyvenv.cfg" not in one.inside)
+            elif folder is not project or one.name not in _NO_SOURCE:
+                if not one.is_file:
+                    raise ProjectError(f"{place / path} is a link, or no ordinary file; put a copy in its place")
+                files[str(path)] = _bytes(one, str(place / path), room + 1)
+                room -= len(files[str(path)])
+            if room < 0 or max(len(files), len(folders)) > MOST_SOURCES:
+                raise ProjectError(f"{name} has more than {MOST_SOURCES:,} files or folders, or more than "
+                                   f"{MOST_BYTES // MB} MB; keep only its source there")
+    try:
+        return Source(name, files)
+    except BuildError as error:
+        raise ProjectError(str(error)) from None
+
+
 def read_team(folder: Path | Place, marking: int | None = None) -> Team:
     """The project in a folder.
 
@@ -135,16 +179,16 @@ def read_team(folder: Path | Place, marking: int | None = None) -> Team:
     show_name = _chosen(form, "show_name", [False, True])
     asked = {"marking": form.pop("marking", FIRST.number)}
     marking = marking or _chosen(asked, "marking", list(MARKINGS))
+    named = form.pop("program", None)
     if form:
         raise ProjectError(f"{FORM} has the unknown field {next(iter(form))[:40]!r}; remove it")
-    files = {**dict(islice(_python_files(folder), MOST_FILES + 1)), "service": folder.inside.get("service.py")}
-    if len(files) > MOST_FILES:
-        raise ProjectError(f"there are more than {MOST_FILES} Python files; remove those that the service does not use")
+    if named is not None and platform != "simulator":
+        raise ProjectError(f'a program can\'t use {platform}; in {FORM}, set platform to "simulator", or write a Node')
+    modules, program = (_modules(folder), None) if named is None else ({}, _source(folder, named))
     try:
         tests = read_tests(_table(folder, "tests.toml") if "tests.toml" in folder.inside else {}, brief,
                            MARKINGS[marking])
     except DslabError as error:
         raise error if isinstance(error, ProjectError) else ProjectError(f"in tests.toml, {error}") from None
-    modules = {name: _text(file, file.name if file else "service.py") for name, file in files.items()}
     return Team(brief, platform, (*FLOOR, *OPTIONAL[:reads], *AVAILABLE[:available]), show_name, modules, tests,
-                *design_of(folder), marking=marking)
+                *design_of(folder), marking=marking, program=program)

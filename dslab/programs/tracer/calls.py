@@ -33,9 +33,14 @@ class Stepped(Waits):
 
     Args:
         files: what its folder holds at first. random: the source of all its random bytes.
+
+    Attributes:
+        syncs: with "timed", a sync takes until the next tick. With "held", it waits, which makes this "waiting", until
+            the caller sets "free" and steps again. Then it takes no time.
     """
 
     def __init__(self, start: Start, files: dict[str, str], random: Random) -> None:
+        self.syncs = "timed"
         self.alias = 2**22 + 1 + random.randrange(10**6)  # its process id; no real process has one so high
         self.writes_through = False                       # it has opened a file with O_SYNC or O_DSYNC
         self.posix_timers: list[tuple[int, int]] = []     # clock and signal
@@ -169,13 +174,20 @@ class Stepped(Waits):
                 self.files.sync(copy.fd)
 
     def fsync(self, thread: Thread, fd: int, *_: int) -> Outcome:
-        """Takes until the next tick, so that a crash can fall between an early answer and the disk."""
-        copy = thread.process.descriptor(fd)
-        return self.park(thread, self.ns, partial(self._save, copy))
+        return self._sync(thread, thread.process.descriptor(fd))
 
     def sync(self, thread: Thread, *_: int) -> Outcome:
         """Also syncfs and msync."""
-        return self.park(thread, self.ns, partial(self._save, None))
+        return self._sync(thread, None)
+
+    def _sync(self, thread: Thread, copy: Descriptor | None) -> Outcome:
+        """The thread waits, so that a crash can fall between an early answer and the disk."""
+        if self.syncs == "timed":
+            return self.park(thread, self.ns, partial(self._save, copy))
+        if self.syncs == "free":
+            return self._save(copy)
+        self.syncs = "waiting"
+        return self.park(thread, None, partial(self._save, copy), lambda: self.syncs == "free")
 
     def _save(self, copy: Descriptor | None) -> int:
         assert self.files is not None
