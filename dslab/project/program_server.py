@@ -1,6 +1,6 @@
 """A team's program as a server of the project, on the same terms as a `Node`.
 
-    disk     The syncs of one step are one write of the simulator's disk. What follows the first leaves after that write.
+    disk     The syncs of one step are one write of the simulator's disk. Messages after the first wait for it.
     timers   They end at the next whole ms, however often the program wakes.
     clocks   The wall clock is the node's. The steady clock is that of its timers, and has a new origin at each start.
     errors   A program that ends has stopped with an error.
