@@ -55,6 +55,8 @@ def _metadata(cell: SourceCell) -> dict[str, Any]:
         metadata["deletable"] = False
     if role == "answer" and (program := program_cell(cell.text)):
         metadata["dslab"]["program"] = program.name
+    elif role == "answer" and "program" in cell.keys:
+        metadata["dslab"] |= {"program": cell.keys["program"], "or_python": True}
     if is_needed(cell.keys.get("service")):
         metadata["dslab"]["service"] = cell.keys["service"]
     if role == "check":

@@ -53,6 +53,7 @@ class Cell:
     below: str = ""  # of such a row: the fingerprint of the text above that page
     service: str = ""  # of an answer: the installed program that its checks start
     program: str = ""  # of an answer that is a program in any language: its name in the checks
+    or_python: bool = False  # of such an answer: Python that names no program is run like any other answer
 
 
 @dataclass(frozen=True)
@@ -189,14 +190,16 @@ def _answer(cell: HandInCell, cell_id: str, own: bool) -> tuple[Cell, str]:
     exercise = str(cell.dslab.get("exercise", cell.grade_id or cell_id))
     written = program_cell(cell.source)
     program = str(cell.dslab.get("program", written.name if written and "stub" not in cell.dslab else ""))
+    or_python = bool(cell.dslab.get("or_python"))
+    answer = Cell(cell_id, "answer", cell.source, exercise, program=program, or_python=or_python)
     if isinstance(cell.dslab.get("stub"), str):
         # A student's own notebook: the stub itself may be gone, its fingerprint is not.
-        return Cell(cell_id, "answer", cell.source, exercise, program=program), cell.dslab["stub"]
+        return answer, cell.dslab["stub"]
     default = (regions.DEFAULT_STUB,) if cell.dslab else NBGRADER_STUB
     # As nbgrader does: without markers the whole cell is the solution.
     marked = not own and regions.has_solution(cell.source)
     stub = regions.stub_of(cell.source, default) if marked else "\n".join(default)
-    return Cell(cell_id, "answer", stub, exercise, program=program), regions.fingerprint(stub)
+    return replace(answer, text=stub), regions.fingerprint(stub)
 
 
 def _cell_id(cell: HandInCell, index: int, taken: set[str]) -> str | None:

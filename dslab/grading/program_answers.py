@@ -64,10 +64,24 @@ def folders_of(programs: Mapping[str, str], answers: Mapping[str, str],
     return folders
 
 
+def _followed(text: str, name: str, own: Sequence[str]) -> str:
+    """The student's own `%%program` cell if the answer only names it, and else the answer."""
+    if isinstance(other := _assigned(text, name), ast.Name):
+        return next((one for one in reversed(own) if (cell := program_cell(one)) and cell.name == other.id), text)
+    return text
+
+
+def names_program(text: str, name: str, own: Sequence[str]) -> bool:
+    """Whether an answer is meant as a program, even if its folder can't be read off the text."""
+    match _assigned(text, name):
+        case ast.Call(ast.Name("folder") | ast.Attribute(attr="folder")):
+            return True
+    return program_cell(_followed(text, name, own)) is not None
+
+
 def described(text: str, name: str, own: Sequence[str], folders: Folders) -> dict[str, Any]:
     """An answer as plain values, for the merged notebook; `source_of` reads them."""
-    if isinstance(other := _assigned(text, name), ast.Name):
-        text = next((one for one in reversed(own) if (cell := program_cell(one)) and cell.name == other.id), text)
+    text = _followed(text, name, own)
     if cell := program_cell(text):
         return {"cell": f"{cell.file} {cell.options}", "text": cell.body}
     if (named := named_folder(text, name)) is None:

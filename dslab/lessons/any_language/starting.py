@@ -7,7 +7,7 @@ from pathlib import Path
 from dslab.sim import DslabError
 
 LANGUAGES = {"python": "py", "go": "go", "javascript": "js", "java": "java", "rust": "rs"}
-EXERCISES = {"ids": "unique-ids", "gossip": "broadcast-anyway"}        # by the name of their program
+EXERCISES = {"ids": "unique-ids", "gossip": "broadcast-anyway", "Store": "whole-quorum"}    # by their program
 
 
 def starter_cell(language: str, name: str = "echo") -> str:

@@ -1,0 +1,229 @@
+"""Judges one step of a store, and looks for a short run that shows its mistake."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from dslab import programs, widgets
+from dslab.check.exercises.answers import not_answered
+from dslab.check.exercises.feedback import CheckFailed, folded, schedule_lines, without_place, wrong_answer
+from dslab.check.exercises.printed import Printed, captured, held_back
+from dslab.check.grading_mode import is_grading, is_hidden_check
+from dslab.check.shrink import shortest
+from dslab.programs.support import NEEDS_WSL
+from dslab.sim import DslabError, Simulation, System, Trace, simulate
+from dslab.sim.case import Case
+from dslab.sim.errors import BudgetError
+from dslab.sim.wording import count
+from dslab.widgets.shell import show_after_cell
+
+from .director import START_MS, Director, Story
+from .findings import Finding, finding_in
+from .scenes import first_write
+from .steps import CORRECTNESS, Run, Step
+from .system import CLIENTS, cluster, is_class, is_program
+
+MINUTES, MOST_EVENTS = 360, 50_000
+REAL_START_MS = 2_000
+ATTEMPTS_FOR_CLASS, ATTEMPTS_FOR_PROGRAM = 120, 12         # runs in which a random schedule is shortened
+MOST_LISTED = 20                                           # actions of a shortened schedule
+AS_A_NODE = "A Node class gets every check on any system."
+
+
+class Played(NamedTuple):
+    """A run, and what is wrong with it. `scene` is the place of that scene in the run; -1 is the first write."""
+
+    trace: Trace
+    finding: Finding | None
+    scene: int
+    story: Story
+
+
+@dataclass
+class _Known:
+    """The steps that the latest store has passed or failed, so that a target need not play them again."""
+
+    store: Any = None
+    passed: dict[str, bool] = field(default_factory=dict)
+
+    def of(self, store: Any) -> dict[str, bool]:
+        if store is not self.store:
+            self.store, self.passed = store, {}
+        return self.passed
+
+
+_KNOWN = _Known()
+
+
+def judge_step(name: str, store: Any, step: Step) -> str:
+    """Tries a store in the runs of one step, up to the first that goes wrong.
+
+    A program without virtual time never gets "right".
+
+    Args:
+        name: the exercise's id.
+        store: a Node class, or what `%%program` or `folder` has made.
+
+    Raises:
+        CheckFailed: a run goes wrong; or the answer is not there, while grading.
+    """
+    if not (is_class(store) or is_program(store)):
+        raise wrong_answer(name, '`Store` must be a class that inherits from Node, a cell that begins with %%program, '
+                           'or folder("its name").')
+    why = _why_real(store)
+    if why and os.name != "posix":
+        return folded(f"{name}: not checked, because {NEEDS_WSL}. {AS_A_NODE}")
+    if why and step.virtual:
+        return folded(f"{name}: not checked, because this step needs virtual time: {why}. {AS_A_NODE}")
+    try:
+        if step.measure:
+            _demand_correctness(name, store)
+        with held_back() as printed:
+            said = _try(name, store, step, printed)
+    except NotImplementedError:
+        return not_answered(name, MINUTES)
+    if why:
+        return folded(f"{name}: no mistake, but this is no verdict.",
+                      f"Marks come from virtual time, and these runs were in real time: {why}.")
+    return folded(f"{name}: right. {said}")
+
+
+def _why_real(store: Any) -> str:
+    return (programs.why_not_virtual() or "").rstrip(".") if is_program(store) and not is_grading() else ""
+
+
+def _demand_correctness(name: str, store: Any) -> None:
+    known = _KNOWN.of(store)
+    for step in CORRECTNESS:
+        if step.name not in known:
+            with captured():
+                known[step.name] = not any(play(store, run).finding for run in step.runs)
+        if not known[step.name]:
+            raise wrong_answer(name, f'a target needs a correct store, and yours fails the step "{step.name}".',
+                               question="What does the check of that step say?")
+
+
+def _try(name: str, store: Any, step: Step, printed: Printed) -> str:
+    known, requests, said = _KNOWN.of(store), 0, ""
+    for run in step.runs:
+        printed.begin()
+        played = play(store, run)
+        if step.measure and not played.finding:
+            measured = step.measure(played.trace)
+            if isinstance(measured, Finding):
+                raise _failure(name, store, step, played._replace(finding=measured))
+            said = measured
+        if played.finding:
+            known[step.name] = False
+            short = played if is_hidden_check() or _why_real(store) else _shortened(store, run, played, printed)
+            raise _failure(name, store, step, short)
+        requests += len(played.trace.history)
+    known[step.name] = True
+    return said or (f"In {count(len(step.runs), 'run')} with {requests} requests, the history was linearizable, and "
+                    "your store answered whenever it had to.")
+
+
+def play(store: Any, run: Run, only: Sequence[int] | None = None) -> Played:
+    """Plays the scenes of a run, or those at some places in it.
+
+    Raises:
+        NotImplementedError: the store is the untouched stub.
+    """
+    places = [-1, *(range(len(run.scenes)) if only is None else only)]
+    with Simulation(cluster(store, run.nodes), run.seed, budget=MOST_EVENTS) as sim:
+        d = Director(sim, REAL_START_MS if _why_real(store) else START_MS)
+        try:
+            for place in places:
+                d.begin(f"{run.seed}/{place}")
+                run.scenes[place](d) if place >= 0 else first_write(d)
+                d.calm()
+                d.sleep(2 * d.pace)
+                if not d.has_result(0):
+                    break
+            trace, finding = sim.trace(), finding_in(sim.trace())
+        except DslabError as error:
+            trace, finding = _stopped(error)
+    at = max(i for i, story in enumerate(d.stories) if not finding or not i or story.begins_ms < finding.ms)
+    return Played(trace, finding, places[at], d.stories[at])
+
+
+def _stopped(error: DslabError) -> tuple[Trace, Finding]:
+    """The run that an error has ended, and what was wrong with it first."""
+    if isinstance(error.__cause__, NotImplementedError):
+        raise error.__cause__ from None
+    if getattr(error, "trace", None) is None:
+        raise error
+    trace = error.trace
+    ms = trace.events[-1].time_us / 1000 if len(trace) else 0
+    if isinstance(error, BudgetError) and len(trace) > MOST_EVENTS // 2:
+        return trace, Finding("events", ms, f"The run is stopped after {MOST_EVENTS:,} events, at {ms:,.0f} ms.",
+                              question="How often do your servers send? Does each answer cause more messages?")
+    what, *lines = without_place(error).splitlines()
+    stop = Finding("keeps running", ms, f"At {ms:g} ms, the run stops: {what}", tuple(lines),
+                   "What was this server given last, and what did it do then?")
+    return trace, finding_in(trace) or stop
+
+
+def _case(played: Played) -> Case:
+    """The run up to its finding."""
+    trace, finding = played.trace, played.finding
+    assert finding is not None
+    end = min(finding.ms, 200) if finding.rule == "events" else finding.ms
+    return Case("store", played.story.shows, [action for action in trace.schedule if action["at"] <= end],
+                int(end) + 1, len(trace.servers), CLIENTS, trace.seed)
+
+
+def _shortened(store: Any, run: Run, played: Played, printed: Printed) -> Played:
+    """The failing scene alone, if it fails alone. A random scene has no story to keep true, so it loses actions."""
+    assert played.finding is not None
+    rule, said = played.finding.rule, printed.state()
+    if rule == "events":
+        return played
+
+    def same(case: Case) -> Played | None:
+        nonlocal said
+        printed.begin()
+        trace, finding = _repeated(system, case)
+        if finding is None or finding.rule != rule:
+            return None
+        said = printed.state()
+        return played._replace(trace=trace, finding=finding)
+
+    if played.scene > 0:
+        printed.begin()
+        if (alone := play(store, run, [played.scene])).finding and alone.finding.rule == rule:
+            played, said = alone, printed.state()
+    if not played.story.shows:
+        system = cluster(store, run.nodes)
+        attempts = ATTEMPTS_FOR_PROGRAM if is_program(store) else ATTEMPTS_FOR_CLASS
+        played = shortest(_case(played), played, same, attempts=attempts)[1]
+    printed.restore(said)
+    return played
+
+
+def _repeated(system: System, case: Case) -> tuple[Trace, Finding | None]:
+    try:
+        trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS)
+    except DslabError as error:
+        return _stopped(error)
+    return trace, finding_in(trace)
+
+
+def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
+    finding, case = played.finding, _case(played)._replace(name=step.name)
+    assert finding is not None
+    system, question = cluster(store, case.nodes), finding.question or played.story.question
+    story = case.shows or "Clients read and write while the faults change at random."
+    facts: list[Any] = [("What happens", finding.what), *[f"    {line}" for line in finding.lines]]
+    if not case.shows and len(case.schedule) <= MOST_LISTED:
+        facts += ["  The shortest schedule that was found:", *schedule_lines(case)]
+    if not _why_real(store):
+        start = max(played.story.begins_ms if case.shows else 0, case.until - 300)
+        return wrong_answer(name, story, *facts, question=question, system=system, case=case, start=start)
+    title = f"{step.name}: a recording in real time"
+    show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title))
+    return wrong_answer(name, story, *facts, "  This run took place in real time, and cannot be repeated.",
+                        question=question)

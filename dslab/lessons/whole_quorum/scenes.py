@@ -1,0 +1,474 @@
+"""The scenes of a run. Each begins with all servers up and a calm network, and uses keys of its own.
+
+A scene judges nothing. It makes the history in which one kind of mistake would show, for three to five servers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from dslab.sim.wording import listed
+
+from .director import Director
+from .system import CLIENTS, LATENCY_MS
+
+Scene = Callable[[Director], None]
+SLOW_MS, FAST_MS = 2 * LATENCY_MS, 0.1
+
+
+def _names(servers: Sequence[str]) -> str:
+    return listed(sorted(servers))
+
+
+def _majorities(d: Director) -> list[list[str]]:
+    """For each server, its neighbours to either side; then the first of these again. The server comes first."""
+    size = len(d.servers)
+    found = [[d.servers[(i + way * k) % size] for k in range(d.majority)] for way in (1, -1) for i in range(size)]
+    return [*found, found[0]]
+
+
+def _read_everywhere(d: Director, *keys: str) -> None:
+    """Reads within one majority after the other, while the other servers are cut off."""
+    d.heal()
+    for group in _majorities(d):
+        d.split(group)
+        d.wait(*[d.read(group[0], key) for key in keys])
+
+
+def _read_from_all_sides(d: Director, *keys: str) -> None:
+    """As `_read_everywhere`, but the other servers only answer later."""
+    for group in _majorities(d):
+        late = d.links(set(d.servers) - set(group), group[:1])
+        d.change(late, latency=SLOW_MS)
+        d.wait(*[d.read(group[0], key) for key in keys])
+        d.change(late, latency=LATENCY_MS)
+
+
+# ---- without faults
+
+
+def first_write(d: Director) -> None:
+    """Opens every run, and measures the store's pace."""
+    d.tell("Nothing fails, and a client writes a key.", "What does your server do with a write?")
+    d.sleep(d.start_ms)
+    began = d.now
+    d.wait(d.write(d.sim.system.servers[0], d.key()))
+    d.pace = max(d.pace, d.now - began)
+
+
+def new_key(d: Director) -> None:
+    """Finds a missing value that is confused with 0."""
+    d.tell("Nothing fails. A new key is read, written and read again. One of its values is 0.",
+           "What does a read return for a key without a value, and what for the value 0?")
+    key = d.key()
+    d.wait(d.read(d.servers[0], key))
+    for writer, reader, value in zip(d.servers, d.servers[::-1], (5, 0, 5)):
+        d.wait(d.write(writer, key, value))
+        d.wait(d.read(reader, key))
+
+
+def in_turns(d: Director) -> None:
+    """Finds versions that do not grow, or are compared as text."""
+    d.tell("Nothing fails. One key is written twelve times, through changing servers, and read after each write.",
+           "Which version does each write get, and how do your servers compare two versions?")
+    key = d.key()
+    for _ in range(12):
+        d.wait(d.write(d.dice.choice(d.servers), key))
+        d.wait(d.read(d.dice.choice(d.servers), key))
+
+
+def many_keys(d: Director) -> None:
+    """Finds state that keys or requests share."""
+    a, b = d.servers[:2]
+    d.tell(f"Nothing fails. Several clients at once write different keys through {a}, and read them through {b}.",
+           "What does a server keep for each key, and what for each request?")
+    keys = [d.key() for _ in range(3)]
+    for count in (3, 1, 2):
+        d.wait(*[d.write(a, key) for key in keys[:count]])
+        d.wait(*[d.read(b, key) for key in [*keys, keys[0]]])
+
+
+# ---- concurrent writes
+
+
+def two_writers(d: Director) -> None:
+    """Finds ties between two servers."""
+    a, b = d.servers[:2]
+    d.tell(f"Two clients write one key at the same moment, through {a} and {b}. Then it is read at every server.",
+           "Which versions do the two writes get? Do all servers agree which of them is newer?")
+    key = d.key()
+    d.wait(d.write(a, key), d.write(b, key))
+    d.sleep(d.pace)
+    _read_from_all_sides(d, key)
+
+
+def one_coordinator(d: Director) -> None:
+    """Finds one version for two writes through one server."""
+    a, late = d.servers[0], d.servers[d.majority:]
+    d.tell(f"Two clients write one key through {a} at the same moment. Its messages reach {_names(late)} late, and in "
+           "reverse order. Then the key is read at every server.", f"Which versions does {a} give to the two writes?")
+    key = d.key()
+    d.hold(d.links([a], late))
+    writes = d.write(a, key), d.write(a, key)
+    d.wait_a_little(*writes)
+    for one in reversed(d.take_held()):
+        d.act("release", message=one.number)
+        d.sleep(FAST_MS)
+    d.wait(*writes)
+    d.sleep(d.pace)
+    _read_from_all_sides(d, key)
+
+
+def many_writers(d: Director) -> None:
+    """Finds ties in random orders of messages."""
+    d.tell(f"Messages take 1 to {SLOW_MS} ms. Several clients write one key at once, and then it is read at every "
+           "server.", "Can two writes get the same version? What does a server do with a version below its own?")
+    d.change(d.links(), latency=[1, SLOW_MS])
+    for key in [d.key() for _ in range(4)]:
+        d.wait(*[d.write(d.dice.choice(d.servers[:2]), key) for _ in range(CLIENTS)])
+        d.sleep(d.pace)
+        for server in [*d.servers, d.servers[0]]:
+            d.wait(d.read(server, key))
+
+
+# ---- partitions
+
+
+def two_sides(d: Director) -> None:
+    """Finds quorums that do not overlap, or are too large."""
+    half = len(d.servers) // 2
+    few, rest = d.servers[:half], d.servers[half:]
+    d.tell(f"The network is split between {_names(few)} on one side and {_names(rest)} on the other. Each side gets "
+           "a write, and then a read of the key that the other side was to write.",
+           "How many servers does each round of a request wait for? Can two such groups have no server in common?")
+    one, two = d.key(), d.key()
+    d.wait(d.write(few[0], one), d.write(rest[0], two))
+    d.split(few)
+    wait = d.wait if len(rest) >= d.majority else d.wait_a_little
+    wait(d.write(rest[0], two))
+    d.wait_a_little(d.write(few[0], one))
+    wait(d.read(rest[-1], one))
+    d.wait_a_little(d.read(few[-1], two))
+    _read_everywhere(d, one, two)
+
+
+def _miss_writes(d: Director, doubled: bool) -> None:
+    """A minority misses three writes. When it is back, its servers hear each other first."""
+    most, few = d.servers[:d.majority], d.servers[d.majority:]
+    one, two = d.key(), d.key()
+    d.wait(d.write(few[0], one), d.write(few[0], two))
+    d.split(few)
+    for _ in range(3):
+        d.wait(d.write(most[0], one), d.write(most[0], two))
+    d.change(d.links(few, few), latency=1, duplicate=int(doubled))
+    d.split([*few, *most[len(few) - d.majority:]])
+    d.wait(d.read(few[0], one), d.write(few[0], two))
+    _read_everywhere(d, two)
+
+
+def missed_writes(d: Director) -> None:
+    """Finds a request without a first round."""
+    few = d.servers[d.majority:]
+    d.tell(f"A partition keeps three writes from {_names(few)}. Then {few[0]} can reach a majority again, and at once "
+           "gets a read and a write.", f"How does {few[0]} learn the newest version before it reads or writes?")
+    _miss_writes(d, doubled=False)
+
+
+def half_written(share: float, d: Director) -> None:
+    """The write is disturbed after this share of its usual time."""
+    a = d.servers[0]
+    few, rest = d.servers[:len(d.servers) - d.majority], d.servers[len(d.servers) - d.majority:]
+    readers = [few[-1], *rest[:d.majority - 1]]
+    d.tell(f"While {a} carries out a write, its messages to {_names(rest)} begin to get lost. A client reads through "
+           f"{few[-1]}. Right after that, another reads through {rest[-1]}, which reaches only {_names(rest[:-1])}.",
+           "How many servers have stored a value at the moment when a read returns it?")
+    key = d.key()
+    d.wait(d.write(a, key))
+    write = d.write(a, key)
+    d.sleep(round(share * d.pace))
+    d.cut(d.links([a], rest))
+    d.wait_a_little(write)
+    d.heal()
+    d.split(readers)
+    d.wait(d.read(few[-1], key))
+    d.split(rest)
+    d.wait(d.read(rest[-1], key))
+
+
+HALF_WRITTEN: list[Scene] = [partial(half_written, share) for share in (0.15, 0.3, 0.45, 0.6, 0.75, 0.9)]
+
+
+def slow_read(share: float, d: Director) -> None:
+    """The reader's messages are held after this share of a write's usual time."""
+    a, b, rest = d.servers[0], d.servers[1], d.servers[1:]
+    d.tell(f"{a} has missed a write. While it carries out a read, its messages begin to be held up. They arrive after "
+           f"{b} has finished a newer write.", "Which version does a write-back carry, and what does a server do with "
+           "a version below its own?")
+    key = d.key()
+    d.split([a])
+    d.wait(d.write(b, key))
+    d.heal()
+    read = d.read(a, key)
+    d.sleep(round(share * d.pace))
+    d.hold(d.links([a], rest))
+    d.sleep(d.pace)
+    d.wait(d.write(b, key))
+    d.release()
+    d.wait(read)
+    d.sleep(d.pace)
+    _read_from_all_sides(d, key)
+
+
+# ---- late and repeated messages
+
+SLOW_READS: list[Scene] = [partial(slow_read, share) for share in (0.1, 0.4)]
+
+
+def late_write(d: Director) -> None:
+    """Finds an old version that replaces a newer one."""
+    a, early, late = d.servers[0], d.servers[1:d.majority], d.servers[d.majority:]
+    newer = [*late, *early][:d.majority]
+    d.tell(f"The messages of a write through {a} reach {_names(late)} only after a newer write, which {a} has missed.",
+           "What does a server do with a version below its own?")
+    key = d.key()
+    d.hold(d.links([a], late))
+    d.wait(d.write(a, key))
+    held = d.take_held()
+    d.split(newer)
+    d.wait(d.write(late[0], key))
+    d.heal()
+    for one in held:
+        d.act("release", message=one.number)
+    d.sleep(LATENCY_MS + 1)
+    d.split([a, *late, *early[:0:-1]][:d.majority])
+    d.sleep(d.pace)
+    d.wait(d.read(a, key))
+
+
+def doubled_answers(d: Director) -> None:
+    """Finds a first round that counts a server twice."""
+    few = d.servers[d.majority:]
+    d.tell(f"A partition keeps three writes from {_names(few)}. Then {few[0]} gets a read and a write, while each "
+           "message within that group arrives twice.", "Does a round count answers, or servers that have answered?")
+    _miss_writes(d, doubled=True)
+
+
+def doubled_acks(share: float, d: Director) -> None:
+    """The write is disturbed after this share of its usual time."""
+    few, rest = d.servers[:len(d.servers) - d.majority], d.servers[len(d.servers) - d.majority:]
+    d.tell(f"While {few[0]} carries out a write, the network cuts off {_names(few)}. Each message within that group "
+           "arrives twice. Then a client reads on the other side.",
+           "Does a round count answers, or servers that have answered?")
+    key = d.key()
+    d.change(d.links(few, few), duplicate=1)
+    write = d.write(few[0], key)
+    d.sleep(round(share * d.pace))
+    d.split(few)
+    d.wait_a_little(write)
+    d.wait(d.read(rest[0], key))
+
+
+DOUBLED_ACKS: list[Scene] = [partial(doubled_acks, share) for share in (0.3, 0.55, 0.8)]
+
+
+def _replay(d: Director, restarts: bool) -> None:
+    """A server gets the same two requests twice. The second time, it hears only copies of the first time's messages."""
+    a, b = d.servers[:2]
+    one, two = d.key(), d.key()
+    d.wait(d.write(b, one), d.write(b, two))
+    d.sleep(d.pace)
+    if restarts:                                           # so that both lives count from the same number
+        d.crash(a)
+        d.restart(a)
+    d.change(d.links(None, [a]), duplicate=1)
+    rounds = []
+    for ask, key in ((d.read, one), (d.write, two)):
+        d.hold(d.links(None, [a]), copies=True)
+        began = d.now
+        d.wait(ask(a, key))
+        d.sleep(d.pace)
+        rounds.append((ask, key, [(held.number, held.sent_ms - began) for held in d.take_held()]))
+    d.change(d.links(None, [a]), duplicate=0)
+    d.split([a])
+    d.wait(d.write(b, one))
+    if restarts:
+        d.crash(a)
+        d.restart(a)
+    d.heal()
+    d.cut(d.links([a]))
+    for ask, key, copies in rounds:
+        began, request = d.now, ask(a, key)
+        for number, after in copies:
+            d.sleep(max(0, began + after - d.now))
+            d.act("release", message=number)
+        d.wait_a_little(request)
+    d.wait(d.read(b, two))
+
+
+def old_answers(d: Director) -> None:
+    """Finds answers that count for another request."""
+    a = d.servers[0]
+    d.tell(f"{a} carries out a read and a write, and later gets two such requests again. Now its own messages are "
+           "lost, but late copies of the earlier answers arrive.",
+           f"How can {a} tell to which request, and to which round of it, an answer belongs?")
+    _replay(d, restarts=False)
+
+
+def late_round(d: Director) -> None:
+    """Finds answers that count for another round."""
+    a, late = d.servers[0], d.servers[d.majority:]
+    d.tell(f"{a} carries out writes, while the messages from {_names(late)} are slow. In the middle of each, all "
+           f"further messages from {a} get lost. Then a client reads through another server.",
+           "Can a late answer of the first round count in the second?")
+    d.change(d.links(late, [a]), latency=SLOW_MS)
+    for share in (0.3, 0.5):
+        key = d.key()
+        write = d.write(a, key)
+        d.sleep(round(share * d.pace))
+        d.cut(d.links([a]))
+        d.wait_a_little(write)
+        d.wait(d.read(late[0], key))
+        d.heal()
+
+
+# ---- clocks
+
+
+def wrong_clocks(d: Director) -> None:
+    """Finds versions that rely on clocks."""
+    a, b = d.servers[:2]
+    d.tell(f"The clock of {a} is a minute ahead. Clients write through {a}, and then through {b}. Then the clock is "
+           f"put right, and {a} gets another write.", "Does a later write always get a higher version?")
+    key = d.key()
+    for offset, writers in ((60_000, (a, b)), (0, (a,))):
+        d.act("skew", node=a, offset=offset)
+        for writer in writers:
+            d.wait(d.write(writer, key))
+            d.wait(d.read(d.servers[-1], key))
+
+
+# ---- power failures
+
+
+def blackouts(d: Director) -> None:
+    """Finds what is acknowledged but not on the disk."""
+    most, few = d.servers[:d.majority], d.servers[d.majority:]
+    d.tell(f"Messages are fast, and none reach {_names(few)}. All servers lose power just as some writes are "
+           "acknowledged. They restart, get one more write, and lose power again.",
+           "What is on a server's disk at the moment when it acknowledges a value? What does it load at a restart?")
+    one, two, three, four = (d.key() for _ in range(4))
+    d.change([*d.links(most, most), *[(most[0], client) for client in d.sim.system.clients]], latency=FAST_MS)
+    d.split(most)
+    for _ in range(3):
+        d.wait(d.write(most[0], three), d.write(most[0], four))
+    d.wait(d.write(most[0], one), d.write(most[0], two))
+    d.crash(*d.servers)
+    d.restart(*d.servers)
+    sides = [*few, *most][:d.majority], [*few, *most[::-1]][:d.majority]
+    for side, key in zip(sides, (one, two)):
+        d.split(side)
+        d.wait(d.read(few[0], key))
+    d.wait(d.write(few[0], three))
+    d.crash(*d.servers)
+    d.restart(*d.servers)
+    _read_everywhere(d, three, four)
+
+
+def written_back(d: Director) -> None:
+    """Finds a write-back that is not on the disk."""
+    a, b = d.servers[:2]
+    most = d.servers[:d.majority]
+    d.tell(f"{a} is cut off in the middle of some writes. Then clients read these keys through {a}, and "
+           f"{_names(most[1:])} {'loses' if len(most) == 2 else 'lose'} power just as the reads end. Later reads can't "
+           f"reach {a}.", "Is a value that was written back as safe on the disks as one that was written?")
+    keys = _staggered_writes(d, a, CLIENTS - 2)
+    d.split([a])
+    d.sleep(d.pace)
+    d.split(most)
+    d.wait(*[d.read(a, key) for key in keys])
+    d.crash(*most[1:])
+    d.split([a])
+    d.restart(*most[1:])
+    d.wait(*[d.read(b, key) for key in keys])
+
+
+def _staggered_writes(d: Director, server: str, count: int) -> list[str]:
+    """Begins writes of new keys, so that in the end each has got to another point."""
+    keys = [d.key() for _ in range(count)]
+    for key in keys:
+        d.write(server, key)
+        d.sleep(round(d.pace / (count + 1)))
+    return keys
+
+
+def interrupted_writes(d: Director) -> None:
+    """Finds a version that is used again after a restart."""
+    a = d.servers[0]
+    first, second = d.servers[:d.majority], [a, *d.servers[1 - d.majority:]]
+    d.tell(f"{a} loses power in the middle of some writes, while it reaches only {_names(first[1:])}. After its "
+           f"restart it reaches only {_names(second[1:])}, and clients write the same keys through it again.",
+           f"Can {a} give the same version to a write before the crash and to one after it?")
+    d.split(first)
+    keys = _staggered_writes(d, a, CLIENTS - 1)
+    d.crash(a)
+    d.restart(a)
+    d.split(second)
+    d.wait(*[d.write(a, key) for key in keys])
+    _read_everywhere(d, *keys)
+
+
+def answers_to_an_earlier_life(d: Director) -> None:
+    """Finds names of rounds that are used again after a restart."""
+    a = d.servers[0]
+    d.tell(f"{a} restarts, and carries out a read and a write. It restarts again, and gets two such requests. Now its "
+           "own messages are lost, but late copies of the earlier answers arrive.",
+           f"How can {a} tell an answer to its new request from one that was meant for it before the restart?")
+    _replay(d, restarts=True)
+
+
+# ---- random faults
+
+
+def storm(d: Director, *, crashes: int = 0, turns: int = 60) -> None:
+    """Clients read and write two keys, while the faults change at random; so many servers crash and restart."""
+    d.tell("", "Which servers had which version when each of these requests was answered?")
+    keys, dice, down = (d.key(), d.key()), d.dice, list[str]()
+    moments = dice.sample(range(5, turns), crashes)
+    d.change(d.links(), latency=[1, SLOW_MS])
+    for turn in range(turns):
+        if down and dice.random() < 0.4:
+            d.act("restart", node=down.pop(0))
+        for _ in range(moments.count(turn)):
+            if up := [server for server in d.servers if server not in down]:
+                down.append(dice.choice(up))
+                d.crash(down[-1])
+        _random_fault(d, crashes > 0)
+        for _ in range(min(2, len(d.free_clients())) or int(dice.random() < 0.3)):
+            dice.choice((d.read, d.read, d.write))(dice.choice(d.servers), dice.choice(keys))
+        d.sleep(round(dice.uniform(0.05, 0.6) * d.pace))
+    d.calm()
+    d.restart(*down)
+    _read_everywhere(d, *keys)
+
+
+def _random_fault(d: Director, with_clocks: bool) -> None:
+    dice, kind = d.dice, d.dice.randrange(10)
+    links = d.links([dice.choice(d.servers)], dice.sample(d.servers, d.majority))
+    if kind == 0:
+        d.split(dice.sample(d.servers, dice.randint(1, len(d.servers) // 2)))
+    elif kind == 1:
+        d.cut(links)
+    elif kind in (2, 3):
+        d.heal()
+    elif kind == 4:
+        d.change(links, latency=[1, 10 * SLOW_MS], duplicate=0.5)
+    elif kind == 5:
+        d.change(links, loss=0.3)
+    elif kind in (6, 7):
+        d.change(links, latency=[1, SLOW_MS], loss=0)
+    elif kind == 8 and with_clocks:
+        d.act("skew", node=dice.choice(d.servers), offset=dice.choice((0, 300, 60_000)))
+
+
+storm_with_crashes: Scene = partial(storm, crashes=4)

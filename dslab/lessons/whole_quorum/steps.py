@@ -1,0 +1,52 @@
+"""The visible steps for correctness. Scenes share runs, because each start of a program is costly."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+from dslab.sim import Trace
+
+from . import scenes
+from .findings import Finding
+
+
+class Run(NamedTuple):
+    """So many servers play these scenes, one after the other."""
+
+    nodes: int
+    seed: int
+    scenes: Sequence[scenes.Scene]
+
+
+class Step(NamedTuple):
+    """What one check tries.
+
+    Attributes:
+        name: for sentences.
+        virtual: for a program, it means nothing in real time.
+        measure: of a target, which counts only after the steps in `CORRECTNESS`. It gives a sentence with the figure,
+            or the finding that this is too high.
+    """
+
+    name: str
+    runs: Sequence[Run]
+    virtual: bool = False
+    measure: Callable[[Trace], str | Finding] | None = None
+
+
+CALM = Step("No faults", [Run(3, 1, [scenes.new_key, scenes.in_turns, scenes.many_keys])])
+CONCURRENT = Step("Concurrent writes", [
+    Run(3, 2, [*[scenes.two_writers] * 2, *[scenes.one_coordinator] * 4, scenes.many_writers])])
+PARTITIONS = Step("Partitions", [
+    Run(3, 3, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN]),
+    Run(4, 4, [scenes.two_sides]),
+    Run(5, 5, [scenes.two_sides, scenes.missed_writes, *scenes.HALF_WRITTEN])])
+MESSAGES = Step("Late and repeated messages", [
+    Run(3, 6, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers]),
+    Run(5, 7, [scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm])])
+CLOCKS = Step("Wrong clocks", [Run(3, 8, [scenes.wrong_clocks])], virtual=True)
+POWER = Step("Power failures", [
+    Run(3, 9, [scenes.blackouts, scenes.written_back, scenes.interrupted_writes, scenes.answers_to_an_earlier_life])],
+    virtual=True)
+CORRECTNESS = (CALM, CONCURRENT, PARTITIONS, MESSAGES, CLOCKS, POWER)

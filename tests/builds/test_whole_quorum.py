@@ -1,0 +1,30 @@
+"""The steps of whole-quorum pass right stores and fail the classic wrong ones; quorum_counts.py tries all."""
+
+import pytest
+
+from dslab.programs import why_not_virtual
+from tests.builds.quorum_answers import VISIBLE, graded, hidden_steps, loaded, reply_to
+from tests.builds.wrong_stores import BATCHING, FOLDER, LOG, WRONG
+
+CLASSIC = ["silent", "no-tie-break", "one-coordinator-twice", "no-write-back", "half-is-enough", "write-without-query",
+           "duplicate-acks-count", "wall-clock", "ack-before-the-disk", "ids-reused-after-restart"]
+
+
+@pytest.mark.slow
+def test_another_design_passes_every_step():
+    store = loaded((FOLDER / BATCHING).read_text("utf-8"))
+    replies = [reply_to(store, step) for step in [*VISIBLE, *hidden_steps()]]
+    assert [text for passed, text in replies if not passed] == []
+
+
+@pytest.mark.parametrize("name", CLASSIC)
+def test_a_wrong_store_loses_the_step_of_its_fault(name):
+    passed, text = reply_to(loaded(WRONG[name].text), WRONG[name].loses)
+    assert not passed and ("gets no result" if name == "silent" else "not linearizable") in " ".join(text.split())
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(bool(why_not_virtual()), reason="needs virtual time")
+def test_the_grader_takes_a_program_in_the_cell_of_the_class():
+    entry = graded((FOLDER / LOG).read_text("utf-8"), only=["whole-quorum-check-power"])
+    assert entry["points"] == 5
