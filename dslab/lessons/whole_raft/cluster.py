@@ -1,0 +1,128 @@
+"""A cluster of a student's servers. Its trace has the named attributes in one form, however the class keeps them."""
+
+from __future__ import annotations
+
+from collections import deque
+from enum import Enum
+from functools import lru_cache
+from typing import Any
+
+from dslab.protocols.kv_store import parse
+from dslab.sim import Network, Node, NodeError, System, message
+from dslab.sim.node import short
+from dslab.sim.shown_as import attributes_of
+from dslab.sim.snapshot import keep
+from dslab.sim.values import parts
+
+from .properties import ALWAYS
+
+NAMED = ("role", "term", "voted_for", "log", "commit_index")
+ROLES = ("follower", "candidate", "leader", "pre-candidate")
+SHOWN_AS = ("election", "log")
+# What the Raft view also draws, if the class shows it in this form.
+OPTIONAL = (("leader", str), ("last_applied", int), ("store", dict), ("next_index", dict), ("match_index", dict))
+LATENCY, CLIENTS = (5, 15), 4
+
+
+@message
+class Entry:
+    """An entry of a log: `command` is its label, and `writes` are its commands that are not gets."""
+
+    term: int
+    command: str | None
+    writes: tuple[str, ...]
+
+
+def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS) -> System:
+    """The system in which the checks run a class, with their properties and the Raft view.
+
+    Raises:
+        NodeError: it is no node class, or its `shows` lacks a named attribute.
+    """
+    if not (isinstance(server, type) and issubclass(server, Node)):
+        raise NodeError("the answer must be a class that inherits from Node")
+    if missing := [name for name in NAMED if name not in (server.shows or ())]:
+        raise NodeError(f"`shows` does not name {missing[0]!r}: write `shows = {NAMED}` in your class")
+    return System(_adapted(server), nodes, clients=clients, network=Network(latency=LATENCY, fifo=True), always=ALWAYS,
+                  code=f"cluster({server.__name__}, {nodes}, clients={clients})",
+                  imports=f"from {__name__} import cluster")
+
+
+@lru_cache(maxsize=8)
+def _adapted(server: Any) -> Any:
+    unknown_form = attributes_of(SHOWN_AS) - dict(OPTIONAL).keys()
+    shows = (*NAMED, *(name for name in server.shows if name not in unknown_form))
+    body = {"shows": shows, "shown_as": SHOWN_AS, "_as_shown": _as_shown, "__module__": server.__module__}
+    return type(server)(server.__name__, (server,), body)
+
+
+def _as_shown(node: Any) -> dict[str, Any]:
+    shown = {name: getattr(node, name) for name in node.shows}
+    for name in ("term", "commit_index"):
+        if type(shown[name]) is not int or shown[name] < 0:
+            raise NodeError(f"`{name}` must be a whole number that starts at 0, not {short(shown[name])}")
+    if (vote := shown["voted_for"]) is not None and vote != node.id and vote not in node.peers:
+        raise NodeError(f"`voted_for` must be None or the name of a server, not {short(vote)}")
+    for name, kind in OPTIONAL:
+        if name in shown and not isinstance(shown[name], kind):
+            shown[name] = None
+    shown["role"], shown["log"] = _role(shown["role"]), _log(node, shown["log"])
+    if shown["log"] and shown["log"][-1].term > shown["term"]:
+        raise NodeError(f"`log` ends with an entry of term {shown['log'][-1].term} while `term` is {shown['term']}: "
+                        "adopt a newer term before you store its entries, and begin a plain tuple with its term")
+    return shown
+
+
+def _role(role: Any) -> str:
+    if type(role) is str and role in ROLES:
+        return role
+    for word in (role.name, role.value) if isinstance(role, Enum) else (role,):
+        for known in ROLES:
+            if "".join(filter(str.isalpha, str(word).lower())) == known.replace("-", ""):
+                return known
+    raise NodeError(f'`role` must be "follower", "candidate", "leader" or "pre-candidate", not {short(role)}')
+
+
+def _log(node: Any, log: Any) -> list[Entry]:
+    if not isinstance(log, (list, tuple, deque)):
+        raise NodeError(f"`log` must be a list of entries, not {short(log)}")
+    log = list(log)
+    before, entries = vars(node).get("_log_as_shown", ([], []))
+    if log != before:
+        has_placeholder = bool(log) and (log[0] is None or _term(log[0]) <= 0)
+        entries = [_entry(one) for one in log[has_placeholder:]]
+        vars(node)["_log_as_shown"] = keep(log, before), entries
+    return entries
+
+
+def _term(entry: Any) -> int:
+    term = entry.get("term") if isinstance(entry, dict) else getattr(entry, "term", None)
+    if term is None and isinstance(entry, (tuple, list)) and entry:
+        term = entry[0]
+    if type(term) is not int:
+        raise NodeError("an entry of `log` must have a whole number as its field `term`, its key \"term\" or its first "
+                        f"item, but one is {short(entry)}")
+    return term
+
+
+def _entry(entry: Any) -> Entry:
+    if (term := _term(entry)) < 1:
+        raise NodeError(f"only a placeholder at the start of `log` may have term {term}, since the first election is "
+                        "for term 1")
+    texts = texts_in(entry)
+    writes = tuple(filter(_is_write, texts))
+    others = [text for text in texts if text and not (text[0] in "cn" and text[1:].isdigit())]    # no node's name
+    return Entry(term, ", ".join(writes or others[:1]) or None, writes)
+
+
+@lru_cache(maxsize=1024)
+def _is_write(text: str) -> bool:
+    return parse(text).do != "get"
+
+
+def texts_in(value: Any) -> list[str]:
+    """All texts in an entry or a message, however deep they lie."""
+    if type(value) is str:
+        return [value]
+    inner = value.values() if isinstance(value, dict) else parts(value) or ()
+    return [text for part in inner if type(part) is not int for text in texts_in(part)]

@@ -1,0 +1,240 @@
+"""The checks of the build: each plays the runs of one step, and explains the first that goes wrong."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
+
+from dslab.check.exercises.answers import not_answered
+from dslab.check.exercises.feedback import CheckFailed, folded, schedule_lines, stopped_lines, wrong_answer
+from dslab.check.exercises.printed import Printed, held_back
+from dslab.check.grading_mode import is_grading, is_hidden_check
+from dslab.check.invariants import Verdict, first_violation
+from dslab.check.shrink import shortest
+from dslab.sim import DslabError, NodeError, System, Trace, simulate
+from dslab.sim.case import Case
+from dslab.sim.wording import count
+from dslab.widgets.report import reporting
+
+from .cluster import cluster
+from .progress import BOUND_MS, overdue
+from .properties import requests_for
+from .scenarios import STEPS, VISIBLE, WITH_RESTARTS, Scenario
+from .steering import MOST_EVENTS, Missed, Run
+from .targets import TARGETS, Target
+
+MINUTES = 600
+SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulate for a shorter schedule
+MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists
+QUESTIONS = {
+    "Linearizable": "Which server gave this result, and how did it know that the result was right?",
+    "Results come from the log": "When does your server reply, and which entries has it run by then?",
+    "Saved state": "Which attributes does `durable` name, and where does your code give them a new value?",
+    "Election Safety": "Which votes did each of the two leaders count?",
+    "Leader Append-Only": "Which message made the leader change its log, and should it still lead after that message?",
+    "Log Matching": "What does a follower compare before it stores entries, and what does it delete at a conflict?",
+    "Leader Completeness": "Why was this entry committed, and why did the voters accept a log without it?",
+    "State Machine Safety": "Which part of its log does this server know to be the same as the leader's?",
+    "Votes": "What does a server check before it gives a vote, and before it counts one?",
+    "Commits": "What did the leader count before it committed this entry, and may a follower delete it?",
+    "Requests are answered": "Is there a leader at the end, is the request in its log, and what does it wait for?",
+}
+
+_passed: WeakKeyDictionary[type, set[str]] = WeakKeyDictionary()    # visible steps, which the targets need first
+
+
+class Wrong(NamedTuple):
+    """A run and what ends it: a broken property, or else an error."""
+
+    trace: Trace
+    verdict: Verdict | None
+    error: DslabError | None = None
+
+    @property
+    def kind(self) -> str:
+        """What a shorter run must have in common with it."""
+        return self.verdict.name if self.verdict else str(self.error).removeprefix(getattr(self.error, "place", ""))
+
+    @property
+    def ms(self) -> int:
+        """When it goes wrong."""
+        return ((self.verdict and self.verdict.time_us) or self.trace.until_us) // 1000
+
+
+def _judged(play: Callable[[], Trace]) -> Wrong | None:
+    """What goes wrong first. A broken property explains more than an error that follows it."""
+    try:
+        trace, error = play(), None
+    except DslabError as stopped:
+        if isinstance(stopped.__cause__, NotImplementedError) or not getattr(stopped, "trace", None):
+            raise
+        trace, error = stopped.trace, stopped
+    verdict = first_violation(trace, trace.always) or (None if error else overdue(trace))
+    return Wrong(trace, verdict, None if verdict else error) if verdict or error else None
+
+
+def play(system: System, scenario: Scenario, seed: int, restart: bool) -> tuple[Case, Wrong | None]:
+    """Steers one run to its end, and judges it. With `restart`, crashed servers come back for the end."""
+    run = Run(system, seed)
+
+    def steered() -> Trace:
+        run.wait(0)
+        with suppress(Missed):
+            scenario.steer(run)
+        with suppress(Missed):
+            run.finish(restart)
+        return run.simulation.trace()
+
+    with run.simulation:
+        wrong = _judged(steered)
+    return run.case(scenario.function.__name__.strip("_").replace("_", "-")), wrong
+
+
+def _shortened(system: System, case: Case, wrong: Wrong, printed: Printed) -> tuple[Case, Wrong]:
+    left, said = SHORTENING_IN_GRADER if is_grading() else SHORTENING, printed.state()
+
+    def cut(whole: Case, found: Wrong) -> Case:
+        return whole._replace(schedule=[one for one in whole.schedule if one["at"] <= found.ms], until=found.ms + 1)
+
+    def same(candidate: Case) -> Wrong | None:
+        nonlocal left, said
+        if left <= 0:
+            return None
+        left -= len(wrong.trace)
+        printed.begin()
+        found = _judged(lambda: simulate(system, seed=case.seed, schedule=candidate.schedule, until=candidate.until,
+                                         budget=MOST_EVENTS))
+        if found is None or found.kind != wrong.kind:
+            return None
+        said = printed.state()
+        return found
+
+    case = cut(case, wrong)
+    if not is_hidden_check() and (wrong.error is None or isinstance(wrong.error, NodeError)):
+        wrong = same(case) or wrong     # without the rest of the run, so that its length tells what an attempt costs
+        case, wrong = shortest(case._replace(until=case.until + 100), wrong, same)
+        printed.restore(said)
+    return cut(case, wrong), wrong
+
+
+def _requests(wrong: Wrong) -> list[str]:
+    """The last requests for the key whose result is wrong."""
+    assert wrong.verdict is not None
+    event, history = wrong.verdict.event, wrong.trace.history
+    last = next((one for one in history if event is not None and one["completed"] == event), None)
+    if last is None:
+        return []
+    before = [one for one in requests_for(history, last["command"]) if one["invoked"] < event and one is not last]
+    return ["  The last requests for this key:", *(
+        f"    {one['client']} sent `{one['command']}` at {one['invoked_us'] // 1000} ms and " + (
+            f"got {one['result']!r} at {one['completed_us'] // 1000} ms."
+            if one["completed"] is not None and one["completed"] <= event else "still waits.")
+        for one in [*before, last][-MOST_REQUESTS:])]
+
+
+def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: Wrong) -> CheckFailed:
+    actions = schedule_lines(case)
+    if len(actions) > MOST_ACTIONS:
+        actions[MOST_ACTIONS // 2:-MOST_ACTIONS // 2] = ["      ... The lab shows more actions here."]
+    schedule = ["", f"The run that we tried: {scenario.function.__doc__}",
+                f"The shortest schedule that we found ({count(case.nodes, 'server')}, seed {case.seed}, "
+                f"{count(len(case.schedule), 'action')}):", *actions]
+    verdict, start = wrong.verdict, max(0, wrong.ms - 20)
+    if verdict is None:
+        assert wrong.error is not None
+        playable = wrong.trace.until_us > 0 and isinstance(wrong.error, NodeError)
+        failed = CheckFailed(folded(*stopped_lines(name, wrong.error), *schedule * playable),
+                             system=system if playable else None, case=case, start=start)
+        failed.answer_line = getattr(wrong.error.__cause__, "answer_line", None)
+        return failed
+    found = verdict.violation
+    assert found is not None
+    facts = [f"  It says: {verdict.sentence}", f"  What happens: At {wrong.ms} ms, {found.text}."]
+    if found.index is not None:
+        facts += [f"    expected: {found.expected}", f"    found:    {found.found}"]
+    return wrong_answer(name, f'the property "{verdict.title}" is broken.', *facts, *_requests(wrong), *schedule,
+                        question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
+                        start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
+
+
+def _try(name: str, answer: Any, scenario: Scenario, seed: int, printed: Printed, restart: bool = False) -> None:
+    system = cluster(answer, scenario.nodes)
+    printed.begin()
+    case, wrong = play(system, scenario, seed, restart)
+    if wrong is not None:
+        raise _failure(name, system, scenario, *_shortened(system, case, wrong, printed))
+
+
+def _step(name: str, answer: Any, step: str, seeds: Iterable[int], printed: Printed) -> int:
+    runs = [(scenario, 100 * seed + number) for seed in seeds for number, scenario in enumerate(STEPS[step])]
+    for scenario, seed in runs:
+        _try(name, answer, scenario, seed, printed, step in WITH_RESTARTS)
+    return len(runs)
+
+
+def _measure(name: str, answer: Any, target: Target, printed: Printed) -> str:
+    measured: list[tuple[float, Case]] = []
+
+    def for_a_target(run: Run) -> None:
+        """A client writes to the leader, and we measure."""
+        value = float("inf")
+        with suppress(Missed):
+            value = target.measure(run)
+        measured.append((value, run.case("target")))
+
+    for seed in target.seeds:
+        _try(name, answer, Scenario(for_a_target, 5), seed, printed)
+    value, case = sorted(measured, key=lambda one: one[0])[len(measured) // 2]
+    if value > target.most:
+        raise wrong_answer(name, "your Raft misses a target.", ("Target", f"at most {target.most} {target.what}"),
+                           ("Your Raft", f"{round(value, 1):g}"), question=target.question,
+                           system=cluster(answer, 5), case=case)
+    return f"{round(value, 1):g} {target.what}"
+
+
+def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
+    for earlier in VISIBLE:
+        if earlier not in _passed.get(answer, ()):
+            try:
+                _step(name, answer, earlier, (1,), printed)
+            except CheckFailed as failed:
+                failed.args = (f'{name}: the targets count only after the step "{earlier}" has passed.\n{failed}',)
+                raise
+            _passed.setdefault(answer, set()).add(earlier)
+    return f"Your Raft needs {'. It needs '.join(_measure(name, answer, one, printed) for one in TARGETS[step])}."
+
+
+def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = (1,)) -> str:
+    """Checks a student's Raft.
+
+    Args:
+        name: the exercise's id.
+        answer: the student's class.
+        steps: keys of `scenarios.STEPS`, or one of `targets.TARGETS`.
+        seeds: each run of a step is played once for each.
+
+    Returns:
+        That the answer is right, or that the exercise is not answered yet.
+
+    Raises:
+        CheckFailed: a run goes wrong, or a target is missed; or there is no answer, while grading.
+    """
+    seeds = tuple(seeds)
+    try:
+        with held_back() as printed:
+            cluster(answer)
+            if steps[0] in TARGETS:
+                return folded(f"{name}: right. {_targets(name, answer, steps[0], printed)}")
+            runs = sum(_step(name, answer, step, seeds, printed) for step in steps)
+    except DslabError as error:
+        if isinstance(error.__cause__, NotImplementedError):
+            return not_answered(name, MINUTES)
+        raise wrong_answer(name, f"{str(error).rstrip('.')}.") from None
+    if 1 in seeds:
+        _passed.setdefault(answer, set()).update(steps)
+    return f"{name}: right. In {count(runs, 'run')}, every property held and every request got its result."
+
+
+judge_step = reporting(check_step)

@@ -1,0 +1,427 @@
+"""The runs of each step. Each aims at a state in which a classic mistake shows, whatever the design.
+
+A step has only the faults that it names, so that a Raft which lacks one thing keeps the other steps. For that reason,
+a client mostly puts values under a key of its own: running such a request twice does no harm.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import NamedTuple
+
+from .progress import GOOD_LINK
+from .steering import Missed, Run
+
+OWN_KEY = {"c1": "x", "c2": "y", "c3": "z", "c4": "w"}
+WRITERS = ["c2", "c3", "c4"]
+
+
+def _put(run: Run, client: str, to: str | None = None) -> str:
+    return run.ask(client, f"{OWN_KEY[client]}=#", to)
+
+
+def _write(run: Run, to: str | None = None) -> None:
+    _put(run, "c1", to)
+    run.answered("c1")
+
+
+def _harmless(run: Run, client: str, to: str | None) -> None:
+    run.ask(client, run.random.choice([f"{OWN_KEY[client]}=#", f"{OWN_KEY[client]}=#", *"xy"]), to)
+
+
+def _any_command(run: Run, client: str, to: str | None) -> None:
+    seats = [one["command"].partition(">")[2] for one in run.simulation.history if one["result"] is True]
+    swap = f"s:{seats[-1] if seats else ''}>#"
+    run.ask(client, run.random.choices(["x+=(#)", "x", "x=(#)", swap, "s"], [8, 5, 1, 4, 1])[0], to)
+
+
+def _begin(run: Run) -> tuple[str, list[str]]:
+    """A leader that has committed a write, and its followers in random order."""
+    _write(run, run.leader())
+    leader = run.leader()
+    run.wait(200, lambda: all(run[one].log == run[leader].log for one in run.servers))
+    return leader, run.random.sample(run.others(leader), len(run.servers) - 1)
+
+
+def _stores(run: Run, server: str, command: str) -> bool:
+    return any(command in entry.writes for entry in run[server].log)
+
+
+def _strand(run: Run, leader: str, *followers: str) -> None:
+    """Cuts off a leader and lets it append writes that it can't commit. Then their clients are cut off from all."""
+    run.split([leader, *followers, *WRITERS])
+    commands = [_put(run, client, leader) for client in WRITERS]
+    run.wait(250, lambda: all(_stores(run, one, command) for one in (leader, *followers) for command in commands))
+    run.wait(2)
+    run.split([leader, *followers], WRITERS)
+
+
+# ---- without faults
+
+
+def each_command(run: Run) -> None:
+    """One client sends each kind of command, to one server after the other."""
+    commands = ["x=a", "x", "y", "x+=b", "y+=c", "x", "s:>ann", "s:>bob", "s:ann>eve", "s", "x=d"]
+    for number, command in enumerate(commands):
+        run.call("c1", command, run.servers[number % len(run.servers)])
+
+
+def many_clients(run: Run) -> None:
+    """Four clients send commands at the same time."""
+    leader, _ = _begin(run)
+    for _round in range(4):
+        for client in run.clients:
+            _any_command(run, client, leader)
+    run.answered(*run.clients)
+
+
+# ---- crashes
+
+
+def leaders_crash(run: Run) -> None:
+    """A leader crashes as soon as it has answered, and a client reads at the new leader at once."""
+    _begin(run)
+    for _ in range(len(run.servers) // 2):
+        _write(run, leader := run.leader())
+        run.do("crash", node=leader)
+        run.call("c2", "x", run.leader())
+
+
+def crash_during_write(run: Run) -> None:
+    """The leader crashes when the first follower has stored a write."""
+    leader, followers = _begin(run)
+    command = _put(run, "c1", leader)
+    run.find(lambda one: _stores(run, one, command), followers)
+    run.do("crash", node=leader)
+
+
+def followers_crash(run: Run) -> None:
+    """Followers crash until only a majority is left."""
+    _, followers = _begin(run)
+    for follower in followers[:len(run.servers) // 2]:
+        run.do("crash", node=follower)
+        _write(run, follower)
+
+
+# ---- partitions
+
+
+def deposed_leader(run: Run, slow: bool = False) -> None:
+    """The leader is cut off with a client, which reads there after the others have committed a write."""
+    leader, followers = _begin(run)
+    run.call("c2", "x", leader)
+    if slow:
+        run.do("skew", node=leader, rate=0.05)
+    run.split([leader, *followers[:0 if slow else len(run.servers) // 2 - 1], "c2"])
+    _write(run, run.leader(leader))
+    run.ask("c2", "x", leader)
+    run.wait(150)
+
+
+def paused_leader(run: Run) -> None:
+    """The leader is paused and replaced. When it goes on, the first thing that it gets is a read."""
+    leader, _ = _begin(run)
+    run.do("pause", node=leader)
+    run.split([leader, "c2"])
+    _write(run, run.leader())
+    run.ask("c2", "x", leader)
+    run.wait(20)
+    run.do("resume", node=leader)
+    run.wait(50)
+
+
+def conflicting_entries(run: Run) -> None:
+    """A leader in the minority appends entries, which a later leader must replace."""
+    leader, followers = _begin(run)
+    _strand(run, leader, *followers[:len(run.servers) // 2 - 1])
+    _write(run, new := run.leader(leader))
+    run.split([new], WRITERS)       # the next leader begins behind the conflict, and must go back
+    last = run.leader(leader, new)
+    run.wait(600, lambda: run[leader].log == run[last].log)
+
+
+def short_log_stands(run: Run) -> None:
+    """A server that has missed writes stands for election."""
+    leader, (behind, *_) = _begin(run)
+    run.split([behind])
+    _write(run)
+    run.split([leader])
+    run.favour(behind, 900)
+
+
+def old_log_stands(run: Run) -> None:
+    """A former leader with a long log of an old term meets the others, and stands for election."""
+    leader, _ = _begin(run)
+    _strand(run, leader)
+    _write(run, new := run.leader(leader))
+    run.split([new], WRITERS)
+    run.favour(leader, 900)
+
+
+def figure_8(run: Run) -> None:
+    """Two leaders each append at the same index alone. Then the first returns, and copies its old entries."""
+    first, _ = _begin(run)
+    _strand(run, first)
+    second = run.leader(first)
+    run.split([first], [second, "c1"], WRITERS)
+    command = _put(run, "c1", second)
+    run.wait(150, lambda: _stores(run, second, command))
+    run.split([second], run.clients)
+    if run.favour(first):
+        run.wait(500, lambda: run[first].commit_index == len(run[first].log))
+
+
+# ---- lost, late and duplicated messages
+
+
+def two_candidates(run: Run, between: str = "") -> None:
+    """Two candidates of one term ask the same servers, one after the other."""
+    with run.catching(lambda source, _: source in run.servers and run[source].role == "candidate", "hold") as held:
+        first = run.find(lambda one: run[one].role == "candidate")
+        run.find(lambda one: run[one].role == "candidate" and run[one].term == run[first].term, run.others(first))
+    early = [number for number in held if run.recorder.messages[number][0] == first]
+    run.release(early)
+    voter = run.find(lambda one: run[one].voted_for == first, run.others(first))
+    if between == "restart":
+        run.reboot(voter)
+    elif between == "heartbeat":
+        run.wait(45)
+    run.release(number for number in held if number not in early)
+    run.wait(50)
+
+
+def doubled_votes(run: Run) -> None:
+    """A candidate reaches one server only, whose messages arrive twice."""
+    candidate = run.find(lambda one: run[one].role == "candidate")
+    voter = run.random.choice(run.others(candidate))
+    run.split([candidate, voter])
+    run.do("link", source=voter, target=candidate, duplicate=1)
+    run.wait(100)
+
+
+def doubled_replies(run: Run) -> None:
+    """A leader reaches one follower only, whose messages arrive twice."""
+    leader, (follower, *_) = _begin(run)
+    run.do("link", source=follower, target=leader, duplicate=1)
+    _strand(run, leader, follower)
+    run.wait(150)
+
+
+def late_votes(run: Run) -> None:
+    """Votes arrive when their candidate stands again in a later term."""
+    with run.catching(run.is_vote, "hold") as held:
+        run.reach(lambda: held)
+        run.wait(30)
+    candidate = run.recorder.messages[held[0]][1]
+    term = run[candidate].term
+    with run.hurrying(candidate), run.catching(run.is_vote, "drop"):
+        run.reach(lambda: run[candidate].role == "candidate" and run[candidate].term > term)
+    run.split([candidate])
+    run.release(held)
+    run.wait(30)
+
+
+def late_entries(run: Run) -> None:
+    """Copies of the leader's messages reach a follower after it has stored later entries."""
+    leader, followers = _begin(run)
+    run.split(followers[:len(run.servers) // 2])
+    with run.catching(lambda source, target: (source, target) == (leader, followers[-1]), "duplicate", "hold") as held:
+        _write(run)
+        run.wait(110)
+    _write(run)
+    _write(run)
+    run.release(reversed(held))
+    run.wait(30)
+
+
+def late_replies(run: Run) -> None:
+    """A follower's replies reach a leader in a later term, in which other entries stand at those indexes."""
+    leader, (follower, helper, *_) = _begin(run)
+    with run.catching(lambda source, target: (source, target) == (follower, leader), "duplicate", "hold") as held:
+        _strand(run, leader, follower)
+    _write(run, new := run.leader(leader, follower))
+    run.split(WRITERS)
+    run.reach(lambda: run[leader].log == run[new].log)
+    run.split([new], WRITERS)
+    if not run.favour(leader):
+        raise Missed
+    run.split([leader, helper, "c1"], WRITERS)
+    command = _put(run, "c1", leader)
+    run.wait(200, lambda: _stores(run, helper, command))
+    run.release(held)
+    run.wait(150)
+
+
+def late_confirmations(run: Run) -> None:
+    """Old replies of its followers reach a deposed leader while a read waits there."""
+    leader, followers = _begin(run)
+    with run.catching(lambda source, target: source in followers and target == leader, "duplicate", "hold") as held:
+        run.call("c2", "x", leader)
+        run.wait(110)
+    run.split([leader, "c2"])
+    _write(run, run.leader(leader))
+    run.ask("c2", "x", leader)
+    run.wait(16)
+    run.release(held)
+    run.wait(50)
+
+
+# ---- retries
+
+
+def lost_results(run: Run, then: str = "") -> None:
+    """Two writes are committed, but their clients hear nothing and try again."""
+    leader, _ = _begin(run)
+    with run.catching(lambda _, target: target in ("c1", "c2"), "drop") as lost:
+        run.ask("c1", "x+=(#)", leader)
+        run.ask("c2", "s:>#", leader)
+        run.reach(lambda: {run.recorder.messages[number][1] for number in lost} == {"c1", "c2"})
+    run.split(["c1", "c2"])
+    run.call("c3", "x+=(#)", leader)
+    if then == "crash":
+        run.do("crash", node=leader)
+    elif then == "restart":
+        run.wait(120)
+        run.reboot(*run.servers)
+
+
+def retry_before_commit(run: Run, crash: bool = False) -> None:
+    """A client tries again while its request is in the logs, but is not committed."""
+    leader, followers = _begin(run)
+    for follower in followers:
+        run.do("cut", source=follower, target=leader)
+    command = run.ask("c1", "x+=(#)", leader)
+    run.reach(lambda: all(_stores(run, one, command) for one in followers))
+    if crash:
+        run.do("crash", node=leader)
+    else:
+        run.wait(360)
+
+
+def late_request(run: Run) -> None:
+    """A copy of a request arrives after its client's next requests."""
+    leader, _ = _begin(run)
+    with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
+        run.call("c1", "x+=(#)", leader)
+    run.call("c1", "x+=(#)")
+    run.release(held)
+    run.wait(150)
+
+
+# ---- restarts
+
+
+def power_cuts(run: Run) -> None:
+    """All servers restart at once, first after a write and then during one."""
+    leader, _ = _begin(run)
+    run.call("c1", "x+=(#)", leader)
+    run.wait(120)
+    run.reboot(*run.servers)
+    run.call("c2", "x", leader := run.leader())
+    command = run.ask("c1", "x+=(#)", leader)
+    run.find(lambda one: _stores(run, one, command), run.others(leader))
+    run.reboot(*run.servers)
+
+
+def follower_returns(run: Run) -> None:
+    """A follower misses writes, restarts, and is then needed for a majority."""
+    leader, (follower, *rest) = _begin(run)
+    run.do("crash", node=follower)
+    for _ in range(3):
+        _write(run, leader)
+    run.do("restart", node=follower)
+    for other in rest[:len(run.servers) // 2]:
+        run.do("crash", node=other)
+    _write(run)
+
+
+# ---- random faults
+
+
+def _fault(run: Run, kind: str) -> None:
+    random, running = run.random, run.others()
+    leaders = [one for one in running if run[one].role == "leader"]
+    victim = random.choice(leaders if leaders and random.random() < 0.6 else run.servers)
+    rest = [one for one in run.servers if one != victim]
+    if kind == "crash" and len(running) > len(run.servers) // 2 + 1:
+        run.do("crash", node=victim)
+    elif kind == "restart":
+        down = [one for one, verb in run.faults.stopped.items() if verb == "crash"]
+        run.reboot(*(down or random.choice([[victim], [victim], run.servers])))
+    elif kind == "partition":
+        run.split([victim, *random.sample(rest, random.randrange(len(rest) // 2)), *random.sample(run.clients, 1)])
+    elif kind == "cut":
+        source, target = random.sample([victim, random.choice(rest)], 2)
+        run.do("cut", source=source, target=target)
+    elif kind == "heal":
+        run.do("heal")
+    elif kind == "pause":
+        paused = [one for one, verb in run.faults.stopped.items() if verb == "pause"]
+        run.do("resume" if paused else "pause", node=paused[0] if paused else victim)
+    elif kind in ("links", "clients"):
+        bad = GOOD_LINK | {"latency": [5, random.choice([40, 150, 400])], "loss": random.choice([0, 0.2, 0.4]),
+                           "duplicate": random.choice([0, 0.3]), "fifo": False}
+        for other in random.sample(rest if kind == "links" else run.clients, 2):
+            run.do("link", source=victim, target=other, **bad)
+            run.do("link", source=other, target=victim, **bad)
+
+
+def random_faults(run: Run, kinds: tuple[str, ...]) -> None:
+    """Clients keep sending while random faults happen, often to the leader and just when it has changed."""
+    send = _any_command if "clients" in kinds else _harmless
+
+    def leaders() -> list[str]:
+        return [one for one in run.servers if run.recorder.shown[one]["role"] == "leader"]
+
+    run.leader()
+    for _ in range(8):
+        for client in run.random.sample(run.clients, 3):
+            if not run.waits(client):
+                send(run, client, run.random.choice([None, *leaders(), run.random.choice(run.servers)]))
+        run.wait(run.random.randint(5, 60))
+        _fault(run, run.random.choice(kinds))
+        run.wait(run.random.randint(20, 450), partial(lambda before: leaders() != before, leaders()))
+
+
+class Scenario(NamedTuple):
+    """A way to steer a run, and the number of servers."""
+
+    steer: Callable[[Run], None]
+    nodes: int = 3
+
+    @property
+    def function(self) -> Callable[..., None]:
+        """Has its name, and its story as docstring."""
+        return getattr(self.steer, "func", self.steer)
+
+
+def _random(*kinds: str, nodes: int = 3) -> Scenario:
+    return Scenario(partial(random_faults, kinds=kinds), nodes)
+
+
+_PARTITIONS = ("partition", "partition", "cut", "heal", "pause")
+_ALL = (*_PARTITIONS, "heal", "crash", "links", "clients")
+
+STEPS: dict[str, list[Scenario]] = {
+    "no faults": [Scenario(each_command), Scenario(many_clients, 5)],
+    "crashes": [Scenario(followers_crash, 5), Scenario(leaders_crash), Scenario(crash_during_write),
+                Scenario(leaders_crash, 5)],
+    "partitions": [Scenario(deposed_leader), Scenario(paused_leader), Scenario(partial(deposed_leader, slow=True)),
+                   Scenario(short_log_stands), Scenario(old_log_stands), Scenario(conflicting_entries, 5),
+                   Scenario(figure_8), _random(*_PARTITIONS)],
+    "messages": [Scenario(two_candidates), Scenario(partial(two_candidates, between="heartbeat")),
+                 Scenario(doubled_votes, 5), Scenario(late_votes), Scenario(late_entries),
+                 Scenario(doubled_replies, 5), Scenario(late_confirmations), Scenario(late_replies, 5),
+                 _random("links")],
+    "retries": [Scenario(lost_results), Scenario(retry_before_commit), Scenario(late_request),
+                Scenario(partial(lost_results, then="crash")), Scenario(partial(retry_before_commit, crash=True)),
+                _random("clients")],
+    "restarts": [Scenario(partial(two_candidates, between="restart")), Scenario(follower_returns),
+                 Scenario(power_cuts), Scenario(partial(lost_results, then="restart")), _random("crash", "restart")],
+    "mixed": [_random(*_ALL), _random(*_ALL, nodes=5)],
+    "mixed with restarts": [_random(*_ALL, "restart", "restart", "restart"),
+                            _random(*_ALL, "restart", "restart", "restart", nodes=5)],
+}
+VISIBLE = tuple(STEPS)[:6]
+WITH_RESTARTS = ("restarts", "mixed with restarts")

@@ -1,0 +1,231 @@
+"""A run whose next action depends on what has happened. It leaves an ordinary schedule, which plays it again.
+
+It looks only at the named attributes, at who sends to whom, and at which client waits. So it knows no message, timer
+or timing of a design. Actions happen at whole milliseconds, which is sooner than any message arrives.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from itertools import count
+from random import Random
+from types import SimpleNamespace
+from typing import Any
+
+from dslab.sim import Simulation, System
+from dslab.sim.case import Case, at
+
+from .progress import BOUND_MS, GOOD_LINK, Faults
+
+MOST_EVENTS = 50_000
+PATIENCE_MS = 3_000     # for a state that a scenario aims at
+FAST = 2.5              # the rate of a clock whose server is to time out first
+
+Choice = Callable[[str, str], object]       # of messages, by source and target
+
+
+class Missed(Exception):
+    """The run has not reached the state that its scenario aims at. That is no fault of the answer."""
+
+
+class Run:
+    """One run in progress.
+
+    Attributes:
+        ms: the time of the next action.
+        random: for the scenario's own choices.
+    """
+
+    def __init__(self, system: System, seed: int) -> None:
+        self.simulation = Simulation(system, seed, budget=MOST_EVENTS)
+        assert self.simulation.recorder is not None
+        self.recorder = self.simulation.recorder
+        self.servers, self.clients = system.servers, system.clients
+        self.random, self.faults, self.ms = Random(f"whole-raft/{seed}"), Faults(), 0
+        self.keys: dict[str, None] = {}
+        self._numbers = count(1)
+        self._offsets: dict[str, float] = {}
+        self._catching: list[tuple[Choice, tuple[str, ...], list[int]]] = []
+        self._seen = 0
+
+    def __getitem__(self, node: str) -> Any:
+        """What a node shows."""
+        return SimpleNamespace(**self.recorder.shown[node])
+
+    def case(self, name: str) -> Case:
+        """The run so far."""
+        schedule = sorted(self.simulation.schedule, key=lambda action: action["at"])
+        until = max(self.ms, self.simulation.now_us // 1000 + 1)
+        return Case(name, "", schedule, until, len(self.servers), len(self.clients), self.simulation.seed)
+
+    # ---- time
+
+    def wait(self, ms: int, until: Callable[[], object] = lambda: False) -> bool:
+        """Runs for so long, or until something is true; whether it is."""
+        reached = False
+
+        def look(_: object = None) -> bool:
+            nonlocal reached
+            self._catch()
+            reached = bool(until())
+            return reached
+
+        self.simulation.run(self.ms)
+        if not look():
+            self.simulation.run(self.ms + ms, look)
+            self.ms = -(-self.simulation.now_us // 1000)
+            self.simulation.run(self.ms, lambda _: self._catch())
+        return reached
+
+    def reach(self, state: Callable[[], object]) -> None:
+        """Waits until something is true, or raises Missed."""
+        if not self.wait(PATIENCE_MS, state):
+            raise Missed
+
+    def find(self, test: Callable[[str], object], among: Iterable[str] = ()) -> str:
+        """Waits for a running server that passes a test, or raises Missed."""
+        names = [name for name in among or self.servers if name not in self.faults.stopped]
+        found: list[str] = []
+
+        def there() -> list[str]:
+            found[:] = filter(test, names)
+            return found
+
+        self.reach(there)
+        return found[0]
+
+    def leads(self, server: str) -> bool:
+        """Whether it leads, and no server that it can hear has a newer term."""
+        shown = self.recorder.shown
+        return shown[server]["role"] == "leader" and all(
+            shown[other]["term"] <= shown[server]["term"] for other in self.others(server)
+            if not self.simulation.link(other, server).cut)
+
+    def leader(self, *but: str) -> str:
+        """Waits for a leader other than these."""
+        return self.find(self.leads, self.others(*but))
+
+    def others(self, *but: str) -> list[str]:
+        """The running servers other than these."""
+        return [name for name in self.servers if name not in but and name not in self.faults.stopped]
+
+    # ---- clients
+
+    def ask(self, client: str, command: str, to: str | None = None) -> str:
+        """Sends a command. Each `#` in it becomes a new number, so that no two writes have the same text."""
+        command = command.replace("#", str(next(self._numbers)))
+        self.keys[command[0]] = None
+        self.do("request", command=command, client=client, **({"to": to} if to else {}))
+        return command
+
+    def waits(self, client: str) -> bool:
+        """Whether a client has an open request."""
+        return self.recorder.shown[client]["command"] is not None
+
+    def answered(self, *clients: str) -> None:
+        """Waits until these clients have all their results, or raises Missed when one of them is overdue."""
+        self.wait(0)
+        for client in clients:
+            while self.waits(client):
+                def moved_on(client: str = client, number: int = self[client].number) -> bool:
+                    return not self.waits(client) or self.recorder.shown[client]["number"] != number
+
+                if not self.wait(BOUND_MS + 1, moved_on):
+                    raise Missed
+
+    def call(self, client: str, command: str, to: str | None = None) -> None:
+        """Sends a command and waits for its result."""
+        self.ask(client, command, to)
+        self.answered(client)
+
+    # ---- faults
+
+    def do(self, verb: str, **arguments: Any) -> None:
+        """Adds an action at the present time."""
+        action = at(self.ms, verb, **arguments)
+        self.faults.note(action)
+        self.simulation.plan(action)
+
+    def split(self, *groups: list[str]) -> None:
+        """Cuts off these groups. All other servers and clients stay together."""
+        rest = [node for node in (*self.servers, *self.clients) if not any(node in group for group in groups)]
+        self.do("partition", groups=[group for group in (*groups, rest) if group])
+
+    def reboot(self, *servers: str) -> None:
+        """Crashes servers, and restarts them at once."""
+        for verb in ("crash", "restart"):
+            for server in servers:
+                self.do(verb, node=server)
+
+    @contextmanager
+    def catching(self, choice: Choice, *verbs: str) -> Iterator[list[int]]:
+        """Applies verbs such as "hold" to the chosen messages that are sent meanwhile; gives their numbers."""
+        self.wait(0)
+        caught: list[int] = []
+        self._catching.append((choice, verbs, caught))
+        try:
+            yield caught
+        finally:
+            self._catching.pop()
+        self.wait(1)        # the last one is caught by then
+
+    def _catch(self) -> bool:
+        messages, soon = self.recorder.messages, self.simulation.now_us // 1000 + 1
+        for number in range(self._seen, len(messages)) if self._catching else ():
+            source, target, copy_of = messages[number][0], messages[number][1], messages[number][9]
+            for choice, verbs, caught in self._catching:
+                if copy_of is None and not self.simulation.link(source, target).cut and choice(source, target):
+                    caught.append(number)
+                    for verb in verbs:
+                        self.simulation.plan(at(soon, verb, message=number))
+                    break
+        self._seen = len(messages)
+        return False
+
+    def release(self, numbers: Iterable[int]) -> None:
+        """Lets held messages fly on."""
+        for number in numbers:
+            self.do("release", message=number)
+
+    def is_vote(self, source: str, target: str) -> bool:
+        """Whether a message goes to a candidate from a server that has voted for it."""
+        voter, candidate = self.recorder.shown[source], self.recorder.shown[target]
+        return (candidate.get("role") == "candidate" and voter.get("voted_for") == target
+                and voter["term"] == candidate["term"])
+
+    @contextmanager
+    def hurrying(self, server: str) -> Iterator[None]:
+        """Lets a server's clock run fast meanwhile. It stays ahead afterwards, because a clock never goes back."""
+        start, offset = self.ms, self._offsets.get(server, 0)
+        self.do("skew", node=server, offset=offset, rate=FAST)
+        try:
+            yield
+        finally:
+            self._offsets[server] = offset + (self.ms - start) * (FAST - 1)
+            self.do("skew", node=server, offset=self._offsets[server])
+
+    def favour(self, server: str, ms: int = PATIENCE_MS) -> bool:
+        """Tries to get a server elected: its clock runs fast, and votes for others are lost. Whether it has won."""
+        def for_another(source: str, target: str) -> bool:
+            return target != server and self.is_vote(source, target)
+
+        term = self[server].term
+        with self.hurrying(server), self.catching(for_another, "drop"):
+            return self.wait(ms, lambda: self.leads(server) and self[server].term > term)
+
+    def finish(self, restart: bool) -> None:
+        """Ends the faults, waits for all results, and reads every key. A slow clock stays, so its server is cut off."""
+        for source, target in list(self.faults.links):
+            self.do("link", source=source, target=target, **GOOD_LINK)
+        for server, verb in list(self.faults.stopped.items()):
+            if verb == "pause" or restart:
+                self.do("resume" if verb == "pause" else "restart", node=server)
+        if self.faults.groups or self.faults.cuts:
+            self.do("heal")
+        if slow := [server for server, rate in self.faults.rates.items() if rate != 1]:
+            self.split(slow)
+        self.answered(*self.clients)
+        for key in list(self.keys):
+            self.ask("c1", key)
+        self.answered("c1")

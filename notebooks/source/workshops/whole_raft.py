@@ -1,0 +1,411 @@
+# %% [markdown] name="whole-raft-title"
+# # Build 1: a whole Raft
+#
+# In this build you will write a replicated key-value store on a bare `Node`. You choose the messages, the timers and
+# the data structures. The checks attack your servers, and judge what the clients are told.
+#
+# Finish the two stages first: [Build your own Raft](build-raft.ipynb), and the first part of
+# [Your own store](your-store.ipynb). Keep Figure 2 of the Raft paper beside you. We estimate ten hours for the code and
+# the two written pages.
+
+# %% name="whole-raft-progress" tags=["explain"]
+from dslab import progress
+
+progress("whole-raft")
+
+# %% [markdown] name="build-why" tags=["why"]
+# <a id="build"></a>
+# ## A store on your own Raft
+#
+# In the stages, a skeleton called your methods at the right moments. It also kept some of Raft's rules for you. Now
+# nothing is given, so every rule that you forget is missing. Most such mistakes stay hidden until a rare order of
+# faults occurs. The checks watch your servers and steer towards those orders.
+
+# %% name="build-setup"
+import dslab.lessons.whole_raft.judge
+from dslab import ClientReply, Lab, Node, Prediction, message
+from dslab.lessons.whole_raft.cluster import cluster
+from dslab.protocols import kv_store
+from dslab.protocols.kv_store import parse
+
+# %% [markdown] name="build-predict-task" tags=["predict"]
+# ### What you will build
+#
+# This lab runs the course's store. Yours must give its clients the same guarantees. Answer the question, and then
+# watch the run.
+
+# %% name="build-predict" tags=["predict"]
+Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700,
+    predict=Prediction(**kv_store.questions.POWER_CUT), title="A power cut")
+
+# %% [markdown] name="whole-raft-statement" tags=["exercise"]
+# ### Exercise: write the whole store (480 minutes)
+#
+# Write the class `MyRaft`, with elections, replication, commitment, recovery and deduplication. Put everything into the
+# one answer cell. You may use ordinary Python, such as helper classes and dataclasses. From the course, use only
+# `Node`, `message`, `ClientReply` and `parse`. An answer that runs the course's Raft or store gets no points.
+#
+# #### Clients
+#
+# A request arrives in `on_client_request(self, sender, m)`, with `m.number` and the text `m.command`.
+#
+# | command | `parse(command)` | effect | result |
+# |---|---|---|---|
+# | `x` | `("get", "x", None, None)` | none | the value, or `None` |
+# | `x=a` | `("put", "x", "a", None)` | stores a | `"ok"` |
+# | `x+=b` | `("append", "x", "b", None)` | adds b at the end, or stores b if x has no value | `"ok"` |
+# | `x:a>b` | `("cas", "x", "b", "a")` | stores b only if x holds a | `True` if it did, else `False` |
+# | `x:>b` | `("cas", "x", "b", None)` | stores b only if x has no value | the same |
+#
+# - Any server may send the result to the client, as `ClientReply(number, True, result)`.
+# - A server that does not lead may forward the request, or reply `ClientReply(number, False, leader=name)`. The client
+#   then asks that server at once. With `leader=None`, it waits.
+# - After 300 ms without a result, the client asks the next server. A retry keeps its number.
+# - Each of the four clients numbers its requests 1, 2, 3 and so on, and has one open at a time. It ignores replies to
+#   earlier requests, and never crashes.
+#
+# #### The node
+#
+# | you write | meaning |
+# |---|---|
+# | `on_start(self)` | It runs at the start and after each restart. Only the attributes in `durable` have survived. |
+# | `durable = {"name": first_value}` | These attributes are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
+# | `@message` above a class with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
+# | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`. Your own name is `self.id`. |
+# | `self.set_timer("beat", after=50)` | It calls `on_beat_timeout(self)` once, and replaces a running timer of that name. `between=(150, 300)` draws the time, and `self.cancel_timer("beat")` stops it. |
+# | `self.now`, `self.random` | They are your clock in ms and your random numbers. The modules `time` and `random` are refused. |
+#
+# Messages, and the attributes in `durable` and `shows`, may hold numbers, texts, `None`, enums, tuples, lists, dicts,
+# sets and dataclasses. A list or dict in a message can't be changed. Servers must not share anything that changes.
+#
+# #### Five named attributes
+#
+# The checks and the lab read these after every event. Each is an attribute or a property, and `shows` must name it.
+#
+# | name | value |
+# |---|---|
+# | `role` | `"follower"`, `"candidate"`, `"leader"` or, if you use pre-vote, `"pre-candidate"`. An enum with these names works too. |
+# | `term` | The current term. It starts at 0. |
+# | `voted_for` | The server that got this server's vote in this term, or `None`. A candidate votes for itself. |
+# | `log` | A list of all entries, without snapshots. The first has index 1. A placeholder of term 0 may stand before it. |
+# | `commit_index` | The index of the last entry that is known to be committed, or 0. |
+#
+# An entry is a dataclass, named tuple, message or dict with a `term`, or a plain tuple that begins with its term. It
+# holds the unchanged text of its command anywhere inside. It may also hold several commands, or none. Every command
+# but a get must go through the log.
+#
+# #### System model
+#
+# - There are three or five servers. A message takes 5 to 15 ms, and each link keeps the order, until a fault occurs.
+# - Any message can be lost, duplicated, reordered or delayed for any time, also to or from a client. Links can be cut,
+#   also in one direction.
+# - Servers can pause, crash and restart, even all at once. Disks lose nothing, and nobody lies.
+# - A clock can run too fast or too slowly, and its timers with it. It never goes back. So a lease is not safe here.
+# - Draw each election timeout at random from a range of at least 100 ms, between 150 and 600 ms. Send heartbeats every
+#   25 to 100 ms. A timer that keeps repeating must wait at least 10 ms.
+# - A run has at most 40 requests. It is stopped after 50,000 events, where a usual one has about 1,000.
+#
+# #### What must hold
+#
+# | property | meaning |
+# |---|---|
+# | Linearizable | The results look as if one server had run each request once, between its start and its reply. |
+# | Results come from the log | A write is answered only after some server's `commit_index` covers it. Each result follows from the committed entries in order. |
+# | Raft's five properties | They are Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety. The last one covers all entries up to `commit_index`, which never exceeds the log. |
+# | Votes | A server votes once in a term, and only for a log at least as up to date as its own. A leader has the votes of a majority in its term. |
+# | Commits | A majority stores each committed entry, and no server that lacks it could win an election. |
+# | Saved state | `term` never falls. `term`, `voted_for` and `log` survive a crash. |
+# | Requests are answered | A client gets its result within 5,000 ms while it and a majority work without faults. Each other server is then working too, or down, or cut off from them all. |
+#
+# Every run ends with such a calm time, so a store that does not answer passes no step. The rest is your choice. For
+# example, you may use a no-op after an election, pre-vote, batches, or reads that a majority confirms without the log.
+#
+# #### Steps and points
+#
+# Each step has its own check below. Work in this order, and run the earlier checks again after each change.
+#
+# | step | what you add | points |
+# |---|---|---|
+# | 1. No faults | Elect a leader. Then replicate, commit, run and answer the commands. | 6 |
+# | 2. Crashes | Go on with a majority, and replace a leader. No server restarts yet. | 4 |
+# | 3. Partitions | Repair logs, and keep the rules for votes, commits and reads. Servers also pause, and clocks go wrong. | 6 |
+# | 4. Messages | Survive lost, late and duplicated messages between servers, also with the faults of step 3. | 5 |
+# | 5. Retries | Run each request once, even after a change of leader. | 4 |
+# | 6. Restarts | Recover from the disk, and still run each request once. | 5 |
+# | hidden | Unseen runs mix the faults of steps 2 to 5. A second check adds restarts. | 5 + 5 |
+# | 7. Few messages | During 20 writes in 2,000 ms, the servers exchange at most 400 messages. These hold at most 160 copies of commands. | 3 |
+# | 8. Low latency | Those writes take at most 50 ms on average. A write that is sent to the leader as it crashes takes at most 700 ms, in the median of five runs. | 3 |
+#
+# Steps 7 and 8 use five servers and one client, which writes to the leader. They count only after steps 1 to 6 pass.
+
+# %% name="whole-raft-exercise" tags=["exercise"] points=46 learned="You have built a replicated store from nothing, and it keeps its guarantees through crashes, partitions and retries."
+### BEGIN SOLUTION
+### STUB # Define your messages here.
+@message
+class Canvass:
+    """{source} asks {target} for its vote in term {term}."""
+    term: int
+    last: tuple
+
+
+@message
+class Ballot:
+    """{source} answers {target} in term {term}: its vote is {given}."""
+    term: int
+    given: bool
+
+
+@message
+class Extend:
+    """{source} sends {target} the entries after index {before}, in term {term}."""
+    term: int
+    before: int
+    before_term: int
+    entries: list
+    committed: int
+
+
+@message
+class Extended:
+    """{source} tells {target} in term {term}: fits is {fits}, at index {upto}."""
+    term: int
+    fits: bool
+    upto: int
+### END SOLUTION
+
+
+class MyRaft(Node):
+    shows = ("role", "term", "voted_for", "log", "commit_index")  # add what else you want to see in the lab
+    ### BEGIN SOLUTION
+    ### STUB durable = {}
+    durable = {"term": 0, "voted_for": None, "log": []}  # an entry is (term, command, client, number)
+    ### END SOLUTION
+
+    def on_start(self):
+        ### BEGIN SOLUTION
+        self.role, self.boss, self.commit_index = "follower", None, 0
+        self.data, self.done = {}, {}  # both come back when the log is run again
+        self.wait_for_leader()
+        ### END SOLUTION
+
+    def on_client_request(self, sender, m):
+        ### BEGIN SOLUTION
+        if self.role != "leader":
+            self.send(sender, ClientReply(m.number, False, leader=self.boss))
+            return
+        self.log.append((self.term, m.command, sender, m.number))
+        self.extend_all()
+
+    def wait_for_leader(self):
+        self.set_timer("silence", between=(150, 300))
+
+    def term_of(self, index):
+        return self.log[index - 1][0] if index else 0
+
+    def last(self):
+        return self.term_of(len(self.log)), len(self.log)
+
+    def is_majority(self, servers):
+        return 2 * servers > len(self.peers) + 1
+
+    def is_current(self, m):
+        """Adopts a newer term, and tells whether the message is of this server's term."""
+        if m.term > self.term:
+            if self.role == "leader":
+                self.wait_for_leader()
+            self.term, self.voted_for, self.role, self.boss = m.term, None, "follower", None
+        return m.term == self.term
+
+    def on_silence_timeout(self):
+        self.term, self.voted_for, self.role, self.boss = self.term + 1, self.id, "candidate", None
+        self.voters = [self.id]
+        self.broadcast(Canvass(self.term, self.last()))
+        self.wait_for_leader()
+
+    def on_canvass(self, sender, m):
+        given = self.is_current(m) and self.voted_for in (None, sender) and m.last >= self.last()
+        if given:
+            self.voted_for = sender
+            self.wait_for_leader()
+        self.send(sender, Ballot(self.term, given))
+
+    def on_ballot(self, sender, m):
+        if self.is_current(m) and self.role == "candidate" and m.given and sender not in self.voters:
+            self.voters.append(sender)
+            if self.is_majority(len(self.voters)):
+                self.role, self.boss = "leader", self.id
+                self.start = dict.fromkeys(self.peers, len(self.log))  # the index after which to send
+                self.stored = dict.fromkeys(self.peers, 0)
+                self.cancel_timer("silence")
+                self.extend_all()
+
+    def on_beat_timeout(self):
+        if self.role == "leader":
+            self.extend_all()
+
+    def extend_all(self):
+        for peer in self.peers:
+            self.extend(peer)
+        self.set_timer("beat", after=60)
+
+    def extend(self, peer):
+        before = self.start[peer]
+        self.send(peer, Extend(self.term, before, self.term_of(before), self.log[before:], self.commit_index))
+
+    def on_extend(self, sender, m):
+        if not self.is_current(m):
+            self.send(sender, Extended(self.term, False, m.before))
+            return
+        self.role, self.boss = "follower", sender
+        self.wait_for_leader()
+        if m.before > len(self.log) or self.term_of(m.before) != m.before_term:
+            self.send(sender, Extended(self.term, False, min(m.before - 1, len(self.log))))
+            return
+        for place, entry in enumerate(m.entries, m.before):
+            if place == len(self.log) or self.log[place][0] != entry[0]:
+                self.log[place:] = [entry]
+        upto = m.before + len(m.entries)
+        self.commit(min(m.committed, upto))
+        self.send(sender, Extended(self.term, True, upto))
+
+    def on_extended(self, sender, m):
+        if not self.is_current(m) or self.role != "leader":
+            return
+        if m.fits:
+            self.start[sender] = self.stored[sender] = max(self.stored[sender], m.upto)
+            copies = 1 + sum(upto >= m.upto for upto in self.stored.values())
+            if self.is_majority(copies) and self.term_of(m.upto) == self.term:
+                self.commit(m.upto)
+        elif self.stored[sender] <= m.upto < self.start[sender]:
+            self.start[sender] = m.upto
+            self.extend(sender)
+
+    def commit(self, index):
+        for _, command, client, number in self.log[self.commit_index:index]:
+            self.commit_index += 1
+            if number > self.done.get(client, (0, None))[0]:
+                self.done[client] = number, self.carry_out(command)
+            if self.role == "leader":
+                newest, result = self.done[client]
+                self.send(client, ClientReply(newest, True, result))
+
+    def carry_out(self, command):
+        do, key, value, expected = parse(command)
+        old = self.data.get(key)
+        if do == "get":
+            return old
+        if do == "cas" and old != expected:
+            return False
+        self.data[key] = (old or "") + value if do == "append" else value
+        return True if do == "cas" else "ok"
+        ### END SOLUTION
+
+# %% [markdown] name="whole-raft-hints" tags=["hints"]
+# 1. Write the election alone first, and watch it in the lab below the checks. Handle the term of every message in one
+#    method, before anything else. When a check fails, step back in its lab to the first change that Figure 2 does not
+#    allow. For each reply, ask what happens if it arrives twice, or a term later.
+# 2. Let a follower's reply say up to which index the logs agree, and delete entries only at a conflict. Send gets
+#    through the log, too. Keep each client's newest number and result, and look at them when you run an entry. A new
+#    leader commits nothing until it has an entry of its own term, so let it append a retry again.
+
+# %% name="whole-raft-mutant-silent" tags=["mutant"] property="Requests are answered"
+class MyRaft(Node):
+    shows = ("role", "term", "voted_for", "log", "commit_index")
+    durable = {"term": 0, "voted_for": None, "log": []}
+
+    def on_start(self):
+        self.role, self.commit_index = "follower", 0
+
+    def on_client_request(self, sender, m):
+        self.send(sender, ClientReply(m.number, False))
+
+# %% name="whole-raft-mutant-one-server" tags=["mutant"] property="Results come from the log"
+class MyRaft(Node):
+    shows = ("role", "term", "voted_for", "log", "commit_index")
+    durable = {"term": 0, "voted_for": None, "log": [], "data": {}}
+
+    def on_start(self):
+        self.role, self.commit_index = "follower", 0
+
+    def on_client_request(self, sender, m):
+        do, key, value, _ = parse(m.command)
+        if self.id != "n1":
+            self.send(sender, ClientReply(m.number, False, leader="n1"))
+        elif do == "get":
+            self.send(sender, ClientReply(m.number, True, self.data.get(key)))
+        else:
+            self.data[key] = value
+            self.send(sender, ClientReply(m.number, True, "ok"))
+
+# %% name="whole-raft-check" tags=["check"] points=6 title="Step 1: works without faults"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "no faults")
+
+# %% name="whole-raft-check-crashes" tags=["check"] points=4 title="Step 2: goes on after crashes"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "crashes")
+
+# %% name="whole-raft-check-partitions" tags=["check"] points=6 title="Step 3: survives partitions"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions")
+
+# %% name="whole-raft-check-messages" tags=["check"] points=5 title="Step 4: survives lost, late and duplicated messages"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "messages")
+
+# %% name="whole-raft-check-retries" tags=["check"] points=4 title="Step 5: runs each request once"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "retries")
+
+# %% name="whole-raft-check-restarts" tags=["check"] points=5 title="Step 6: recovers after restarts"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts")
+
+# %% name="whole-raft-hidden" tags=["hidden"] points=5 title="Unseen runs with mixed faults"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209,))
+
+# %% name="whole-raft-hidden-restarts" tags=["hidden"] points=5 title="Unseen runs with mixed faults and restarts"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed with restarts", seeds=(7103, 7104, 7105, 7106))
+
+# %% name="whole-raft-check-few-messages" tags=["check"] points=3 title="Step 7: sends few messages"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "few messages")
+
+# %% name="whole-raft-check-latency" tags=["check"] points=3 title="Step 8: answers with low latency"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
+
+# %% [markdown] name="build-own-task" tags=["play"]
+# ### Watch your cluster
+#
+# This lab runs your class with the properties of the checks. Use it from your first election on. The tab *Log* also
+# draws `next_index` and `match_index`, if you keep them as dicts and name them in `shows`.
+#
+# 1. Press play until a server leads. Then send `x=1` with *Request*, and watch the tab *Log*.
+# 2. Click the leader and crash it. Check that the next leader still has your write.
+#
+# Note one run in which a check has caught you, with its schedule. You will need it for the written pages.
+
+# %% name="build-own" tags=["play"]
+Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
+
+# %% [markdown] name="build-reading" tags=["reading"]
+# ### Reading
+#
+# - Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), extended version, Figures 2, 3
+#   and 8, and §8.
+# - Ongaro, "Consensus: Bridging Theory and Practice" (2014), §6.4 on reads without the log, and §9.6 on pre-vote.
+# - Gjengset, "Students' Guide to Raft" (2016), on the mistakes that students make most often.
