@@ -88,7 +88,7 @@ WRONG = {
                                                 ('lambda self: self.disk["vote"]', "lambda self: None")]),
     "never shows a leader": wrong("no faults", ticks=("self.state.title()", '"follower"')),
     "commits with too few copies": wrong(
-        "no faults", model=("self.is_majority(copies)", "copies > 1"),
+        "partitions", model=("self.is_majority(copies)", "copies > 1"),
         ticks=("[len(self.peers) // 2]", "[-2]")),
     "one number for all clients": wrong("no faults", model=[("self.done.get(client,", "self.done.get(0,"),
                                                             ("self.done[client]", "self.done[0]")]),
@@ -133,7 +133,9 @@ WRONG = {
         pre_vote=("if self.log[m.prev].term != m.prev_term:", "if False:"),
         ticks=(" or self.term_at(at) != term", "")),
     "commits beyond the matching part": wrong(
-        "partitions", ticks=("min(commit, at + len(entries))", "min(commit, len(self.log))")),
+        "partitions", model=[("min(m.committed, upto)", "min(m.committed, len(self.log))"),
+                             ("            self.extend(peer)", "            self.send(peer, Extend(self.term, 0, 0, [], "
+                              "self.commit_index))\n            self.extend(peer)")]),
     "obeys an old leader": wrong(
         "partitions", model=("if not self.is_current(m):", "if self.is_current(m) is None:"),
         pre_vote=("if m.term < self.term:", "if False:"),

@@ -25,7 +25,8 @@ from .scenarios import STEPS, VISIBLE, WITH_RESTARTS, Scenario
 from .steering import MOST_EVENTS, Missed, Run
 from .targets import TARGETS, Target
 
-MINUTES = 600
+MINUTES = 480
+SEEDS = (1, 2, 3)                                       # of the visible checks
 SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulate for a shorter schedule
 MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists
 QUESTIONS = {
@@ -38,6 +39,7 @@ QUESTIONS = {
     "Leader Completeness": "Why was this entry committed, and why did the voters accept a log without it?",
     "State Machine Safety": "Which part of its log does this server know to be the same as the leader's?",
     "Votes": "What does a server check before it gives a vote, and before it counts one?",
+    "Entries": "Where does this entry come from, and does `role` say what the server really does?",
     "Commits": "What did the leader count before it committed this entry, and may a follower delete it?",
     "Requests are answered": "Is there a leader at the end, is the request in its log, and what does it wait for?",
 }
@@ -198,7 +200,7 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
     for earlier in VISIBLE:
         if earlier not in _passed.get(answer, ()):
             try:
-                _step(name, answer, earlier, (1,), printed)
+                _step(name, answer, earlier, SEEDS, printed)
             except CheckFailed as failed:
                 failed.args = (f'{name}: the targets count only after the step "{earlier}" has passed.\n{failed}',)
                 raise
@@ -206,7 +208,7 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
     return f"Your Raft needs {'. It needs '.join(_measure(name, answer, one, printed) for one in TARGETS[step])}."
 
 
-def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = (1,)) -> str:
+def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = SEEDS) -> str:
     """Checks a student's Raft.
 
     Args:
@@ -232,7 +234,7 @@ def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = (1,))
         if isinstance(error.__cause__, NotImplementedError):
             return not_answered(name, MINUTES)
         raise wrong_answer(name, f"{str(error).rstrip('.')}.") from None
-    if 1 in seeds:
+    if seeds == SEEDS:
         _passed.setdefault(answer, set()).update(steps)
     return f"{name}: right. In {count(runs, 'run')}, every property held and every request got its result."
 

@@ -108,6 +108,19 @@ def votes(world: World) -> Violation | None:
     return None
 
 
+@title("Entries")
+def entries(world: World) -> Violation | None:
+    """Each entry is first appended by the leader of its term."""
+    if (server := _changed(world, "log")) is None:
+        return None
+    for index, entry in enumerate(server.log, start=1):
+        if (index, entry.term) not in world.memory and (server.role, server.term) != ("leader", entry.term):
+            return violation(f"{server.id} is a {server.role} in term {server.term}, and has an entry of term "
+                             f"{entry.term} at index {index} that no leader had", nodes=[server.id])
+        world.memory[index, entry.term] = True
+    return None
+
+
 @title("Commits")
 def commits(world: World) -> Violation | None:
     """A majority stores each committed entry, and no server that lacks it could win an election."""
@@ -223,4 +236,4 @@ def _replayed(writes: list[str]) -> tuple[list[str | None], dict[str, Any]]:
 
 
 ALWAYS = (linearizable, results_come_from_the_log, saved_state, election_safety, leader_append_only, log_matching,
-          leader_completeness, state_machine_safety, votes, commits)
+          leader_completeness, state_machine_safety, votes, entries, commits)

@@ -51,8 +51,11 @@ def _stores(run: Run, server: str, command: str) -> bool:
 def _strand(run: Run, leader: str, *followers: str) -> None:
     """Cuts off a leader and lets it append writes that it can't commit. Then their clients are cut off from all."""
     run.split([leader, *followers, *WRITERS])
-    commands = [_put(run, client, leader) for client in WRITERS]
-    run.wait(250, lambda: all(_stores(run, one, command) for one in (leader, *followers) for command in commands))
+    commands = []
+    for client in WRITERS:      # one after the other, or a batch would make one entry of them
+        commands.append(_put(run, client, leader))
+        run.wait(60, lambda: _stores(run, leader, commands[-1]))
+    run.wait(150, lambda: all(_stores(run, one, command) for one in (leader, *followers) for command in commands))
     run.wait(2)
     run.split([leader, *followers], WRITERS)
 
@@ -129,6 +132,39 @@ def paused_leader(run: Run) -> None:
     run.wait(20)
     run.do("resume", node=leader)
     run.wait(50)
+
+
+def old_leader_writes(run: Run) -> None:
+    """The leader is paused and replaced. When it goes on, it gets a write and reaches a follower of the new leader."""
+    leader, _ = _begin(run)
+    run.do("pause", node=leader)
+    run.split([leader, "c2"])
+    _write(run, new := run.leader())
+    _put(run, "c2", leader)
+    run.wait(20)
+    run.split([new])
+    run.do("resume", node=leader)
+    run.wait(100)
+
+
+def new_leader_reads(run: Run) -> None:
+    """A leader is cut off as soon as it has answered. The next one gets a read at once, and its follower is behind."""
+    leader, (behind, *_) = _begin(run)
+    run.split([behind])
+    _write(run)
+    run.split([leader])
+    run.call("c2", "x", run.leader(leader))
+
+
+def long_tail(run: Run) -> None:
+    """A former leader has several entries where the new leader has only one."""
+    leader, _ = _begin(run)
+    _strand(run, leader)
+    new = run.leader(leader)
+    if all(entry.term < run[new].term for entry in run[new].log):
+        _write(run, new)
+    run.split(WRITERS)
+    run.wait(600, lambda: run[leader].log == run[new].log)
 
 
 def conflicting_entries(run: Run) -> None:
@@ -408,6 +444,7 @@ STEPS: dict[str, list[Scenario]] = {
     "crashes": [Scenario(followers_crash, 5), Scenario(leaders_crash), Scenario(crash_during_write),
                 Scenario(leaders_crash, 5)],
     "partitions": [Scenario(deposed_leader), Scenario(paused_leader), Scenario(partial(deposed_leader, slow=True)),
+                   Scenario(new_leader_reads), Scenario(old_leader_writes), Scenario(long_tail),
                    Scenario(short_log_stands), Scenario(old_log_stands), Scenario(conflicting_entries, 5),
                    Scenario(figure_8), _random(*_PARTITIONS)],
     "messages": [Scenario(two_candidates), Scenario(partial(two_candidates, between="heartbeat")),

@@ -103,7 +103,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # - A clock can run too fast or too slowly, and its timers with it. It never goes back. So a lease is not safe here.
 # - Draw each election timeout at random from a range of at least 100 ms, between 150 and 600 ms. Send heartbeats every
 #   25 to 100 ms. A timer that keeps repeating must wait at least 10 ms.
-# - A run has at most 40 requests. It is stopped after 50,000 events, where a usual one has about 1,000.
+# - A run has at most 40 requests. It is stopped after 50,000 events, where a usual one has a few hundred.
 #
 # #### What must hold
 #
@@ -113,6 +113,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | Results come from the log | A write is answered only after some server's `commit_index` covers it. Each result follows from the committed entries in order. |
 # | Raft's five properties | They are Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety. The last one covers all entries up to `commit_index`, which never exceeds the log. |
 # | Votes | A server votes once in a term, and only for a log at least as up to date as its own. A leader has the votes of a majority in its term. |
+# | Entries | Each entry is first appended by the leader of its term. |
 # | Commits | A majority stores each committed entry, and no server that lacks it could win an election. |
 # | Saved state | `term` never falls. `term`, `voted_for` and `log` survive a crash. |
 # | Requests are answered | A client gets its result within 5,000 ms while it and a majority work without faults. Each other server is then working too, or down, or cut off from them all. |
@@ -370,13 +371,14 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts")
 # %% name="whole-raft-hidden" tags=["hidden"] points=5 title="Unseen runs with mixed faults"
 import dslab.lessons.whole_raft.judge
 
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209,))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419, 4420, 4421, 4422))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209, 5210))
 
 # %% name="whole-raft-hidden-restarts" tags=["hidden"] points=5 title="Unseen runs with mixed faults and restarts"
 import dslab.lessons.whole_raft.judge
 
 dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed with restarts", seeds=(7103, 7104, 7105, 7106))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts", "mixed with restarts", seeds=(8311, 8312))
 
 # %% name="whole-raft-check-few-messages" tags=["check"] points=3 title="Step 7: sends few messages"
 import dslab.lessons.whole_raft.judge
@@ -401,6 +403,37 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 
 # %% name="build-own" tags=["play"]
 Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
+
+# %% [markdown] name="whole-raft-assumptions" tags=["written"] points=13 title="Where your code keeps each assumption"
+# ### First page: your code and the proof
+#
+# The proof in part 2.4 of [Consensus](../02-consensus.ipynb) rests on assumptions that code must keep. For each row,
+# quote the lines of your answer that keep it. Say in one or two sentences why they are enough. Write at most 450 words
+# in the next cell, without the quoted code.
+#
+# | Your page | Points |
+# |---|---|
+# | It shows why a server votes once in a term, and why a candidate counts each vote once and only in that term. | 2 |
+# | It shows that term, vote and log are saved before a message depends on them. | 2 |
+# | It shows the test that a candidate's log is at least as up to date. | 2 |
+# | It shows what a follower checks before it stores entries, and why a late message deletes nothing that must stay. | 2 |
+# | It shows when a leader commits, and why entries of older terms are safe then. | 2 |
+# | It shows why a retry takes effect once, even after a change of leader or a restart. | 2 |
+# | It shows why a deposed leader can't answer a get with a stale value. | 1 |
+
+# %% [markdown] name="whole-raft-counterexample" tags=["written"] points=10 title="One counterexample that you met"
+# ### Second page: one counterexample
+#
+# Explain one run in which a check caught your code. If none did, remove one of Raft's rules from your answer and take
+# that run. Write at most 450 words in the next cell, without the schedule and the quoted code.
+#
+# | Your page | Points |
+# |---|---|
+# | It gives the step, the seed, the schedule and the broken property. | 1 |
+# | It tells the run in order, with the terms and logs of the servers that matter. | 3 |
+# | It quotes the wrong lines, and names the assumption that they broke. | 2 |
+# | It says what a client could have seen because of this mistake, and how. | 2 |
+# | It quotes the repair, and says why this excludes all such runs and not only this one. | 2 |
 
 # %% [markdown] name="build-reading" tags=["reading"]
 # ### Reading
