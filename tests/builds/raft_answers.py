@@ -106,7 +106,8 @@ WRONG = {
                              "machine.values"),
         ticks=reads_alone("self.state == 'leader' and self.term_at(self.applied) == self.term", "table")),
     "reads under a lease": wrong(
-        "partitions", model=[("self.commit(m.upto)", "self.commit(m.upto)\n                self.lease = self.now + 100"),
+        "partitions",
+        model=[("self.commit(m.upto)", "self.commit(m.upto)\n                self.lease = self.now + 100"),
                              reads_alone("self.role == 'leader' and self.now < getattr(self, 'lease', 0)", "data")]),
     "no up-to-date test": wrong("partitions", model=(" and m.last >= self.last()", ""),
                                 pre_vote=(PRE_VOTE_RECENT, "True"), ticks=(TICKS_LAST, "")),
@@ -187,7 +188,8 @@ WRONG = {
     "the term is not saved": wrong("restarts", **forgets("term", "0", "term")),
     "the log is not saved": wrong("restarts", **forgets("log", "[]", "entries")),
     "runs the log again on a saved store": wrong(
-        "restarts", model=[('"log": []}', '"log": [], "data": {}}'), ("self.data, self.done = {}, {}", "self.done = {}")]),
+        "restarts",
+        model=[('"log": []}', '"log": [], "data": {}}'), ("self.data, self.done = {}, {}", "self.done = {}")]),
     "saves the store but not the replies": wrong(
         "restarts", model=[('"log": []}', '"log": [], "data": {}, "commit_index": 0}'),
                            ("self.data, self.done = {}, {}", "self.done = {}"),

@@ -1,0 +1,130 @@
+"""Large counts for the exercise whole-raft. A FILE holds the text of an answer cell.
+
+    python -m tests.builds.raft_counts try FILE                      the visible checks, as a student reads them
+    python -m tests.builds.raft_counts grade [FILES] [--times 5]     the real grader: points by step, CPU seconds
+    python -m tests.builds.raft_counts schedules [FILES] [--count N] 1,000 runs with random faults
+    python -m tests.builds.raft_counts wrong [NAMES] [--own-step]    the visible steps that each wrong Raft loses
+
+Without FILES it takes the model answer and every raft/right_*. The status is 1 if a right answer loses a point for
+correctness or costs more than 30 CPU seconds, or if a wrong one keeps the step of its fault.
+"""
+
+import argparse
+import os
+import resource
+import sys
+from pathlib import Path
+
+import psutil
+
+from dslab import CheckFailed
+from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
+from dslab.check.grading_mode import HIDDEN_CHECK
+from dslab.grading import sandbox, worker
+from dslab.grading.assignment import assignment_of
+from dslab.grading.beside import NOTHING
+from dslab.grading.grade import message_of
+from dslab.grading.intake import hand_in_of
+from dslab.lessons.whole_raft import judge
+from dslab.lessons.whole_raft.cluster import cluster
+from dslab.lessons.whole_raft.scenarios import STEPS, VISIBLE, WITH_RESTARTS
+from dslab.lessons.whole_raft.targets import TARGETS
+from tests.builds.raft_answers import RIGHT, SOURCE, WRONG, load
+
+MOST_CPU_SECONDS = 30
+
+
+def answers(options):
+    return {file.name: file.read_text("utf-8") for file in options.files} or RIGHT
+
+
+def reply(raft, step):
+    try:
+        return True, judge.check_step("whole-raft", raft, step)
+    except CheckFailed as failed:
+        return False, str(failed)
+
+
+def cpu_seconds():
+    ended = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+    return ended + sum(sum(child.cpu_times()[:4]) for child in psutil.Process().children(recursive=True))
+
+
+def try_one(options):
+    raft, good = load(options.file.read_text("utf-8")), True
+    for step in (*VISIBLE, *TARGETS):
+        passed, text = reply(raft, step)
+        print(f"== {step}\n{text}\n")
+        good &= passed
+    return good
+
+
+def grade(options):
+    assignment = assignment_of(hand_in_of(instructor_notebook(read_source(SOURCE))), "whole-raft")
+    checks = [check for check in assignment.checks if not check.by_hand]
+    layers, good = tuple(layer.name for layer in sandbox.probe() if layer.works), True
+    for name, text in answers(options).items():
+        for _ in range(options.times):
+            before = cpu_seconds()
+            worker.place(NOTHING, layers)
+            outcomes = worker.run_answers(assignment, {"whole-raft": text}, seconds=10, layers=layers).outcomes
+            worker.close()
+            seconds = cpu_seconds() - before
+            points = [check.points * (outcomes[check.id].what == "passed") for check in checks]
+            print(f"{name}: {' '.join(map(str, points))} = {sum(points)}, {seconds:.1f} CPU seconds", flush=True)
+            for check, got in zip(checks, points, strict=True):
+                if not got:
+                    print(f"  {check.id}: {message_of(outcomes[check.id])}")
+            good &= all(points[:-len(TARGETS)]) and seconds <= MOST_CPU_SECONDS
+    return good
+
+
+def schedules(options):
+    runs, good = [(step, one) for step in ("mixed", "mixed with restarts") for one in STEPS[step]], True
+    for name, text in answers(options).items():
+        raft, failed = load(text), 0
+        for seed in range(10_000, 10_000 + options.count):
+            step, scenario = runs[seed % len(runs)]
+            if found := judge.play(cluster(raft, scenario.nodes), scenario, seed, step in WITH_RESTARTS)[1]:
+                failed += 1
+                print(f"  seed {seed}:", found.error or found.verdict.violation.text)
+        print(f"{name}: {options.count - failed:,} of {options.count:,} schedules are survived", flush=True)
+        good &= not failed
+    return good
+
+
+def wrong(options):
+    os.environ[HIDDEN_CHECK], good = "1", True      # nobody reads the replies, so no run is shortened
+    for name in options.names or WRONG:
+        one = WRONG[name]
+        for design in one.edits:
+            raft, steps = load(one.text(design)), [one.step] if options.own_step else [*VISIBLE, *TARGETS]
+            lost = [step for step in steps if not reply(raft, step)[0]]
+            kept = "" if one.step in lost else f"KEEPS {one.step}; "
+            print(f"{name} ({design}): {kept}loses {', '.join(lost) or 'nothing'}", flush=True)
+            good &= not kept
+    return good
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    commands, made = parser.add_subparsers(required=True), {}
+    for name, work in {"try": try_one, "grade": grade, "schedules": schedules, "wrong": wrong}.items():
+        made[name] = commands.add_parser(name)
+        made[name].set_defaults(work=work)
+    made["try"].add_argument("file", type=Path)
+    for name in ("grade", "schedules"):
+        made[name].add_argument("files", type=Path, nargs="*")
+    made["grade"].add_argument("--times", type=int, default=5)
+    made["schedules"].add_argument("--count", type=int, default=1_000)
+    made["wrong"].add_argument("names", nargs="*")
+    made["wrong"].add_argument("--own-step", action="store_true", help="try only the step of its fault")
+    options = parser.parse_args()
+    if unknown := set(getattr(options, "names", ())) - set(WRONG):
+        parser.error(f"there is no wrong Raft {min(unknown)!r}; see tests/builds/raft_answers.py")
+    return 0 if options.work(options) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,40 @@
+"""The checks of whole-raft pass other designs and catch the classic mistakes. `raft_counts` has the large counts."""
+
+import pytest
+
+from dslab import CheckFailed, check_trace, simulate
+from dslab.check.grading_mode import HIDDEN_CHECK
+from dslab.lessons.whole_raft.judge import check_step
+from dslab.lessons.whole_raft.scenarios import VISIBLE
+from tests.builds.raft_answers import RIGHT, WRONG, edited, load
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("design", ["pre_vote", "ticks"])
+def test_another_design_passes(design):
+    assert "right" in check_step("whole-raft", load(RIGHT[design]), *VISIBLE, seeds=[1])
+
+
+@pytest.mark.parametrize(("name", "title"), [
+    ("the vote is not saved", "Saved state"), ("commits an old term by counting", "Commits"),
+    ("a deposed leader reads alone", "Linearizable"), ("runs a retry again", "Linearizable"),
+    ("counts a vote twice", "Votes"), ("keeps the tail", "Log Matching"), ("never answers", "Requests are answered")])
+def test_a_classic_mistake_loses_its_step(name, title, monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    with pytest.raises(CheckFailed, match=title):
+        check_step("whole-raft", load(WRONG[name].text("model")), WRONG[name].step)
+
+
+def test_the_shortened_run_breaks_the_same_property():
+    with pytest.raises(CheckFailed) as caught:
+        check_step("whole-raft", load(WRONG["the vote is not saved"].text("model")), "restarts")
+    case = caught.value.case
+    trace = simulate(caught.value.system, seed=case.seed, schedule=case.schedule, until=case.until)
+    assert "Saved state" in [one.title for one in check_trace(trace) if one.status == "violated"]
+
+
+@pytest.mark.parametrize(("edit", "said"), [
+    (('"voted_for", "log"', '"log"'), "does not name 'voted_for'"), (('"follower"', "0"), "`role` must be")])
+def test_a_malformed_attribute_is_named(edit, said):
+    with pytest.raises(CheckFailed, match=said):
+        check_step("whole-raft", load(edited("model", edit)), "no faults")
