@@ -102,9 +102,6 @@ SOLUTIONS: dict[str, tuple[str, ...]] = {
     "history-next": _in("dslab.lessons.histories.own_checker", "possible_next"),
     "history-shortcut": _in("dslab.lessons.histories.own_checker", "_reads_only"),
     "key-value": _protocol("kv_store.protocol", "execute run on_client_request", "ReadyService"),
-    "whole-raft": (_protocol("raft.protocol", "on_start on_election_timeout on_append_entries", "Server")
-                   + _protocol("raft.steps", "Skeleton.on_start")
-                   + _protocol("kv_store.protocol", "execute run", "ReadyService")),
     "move-shards": _protocol("kv_store.shards", "run give take", "ShardServer"),
     # the recorded attacks that break these systems
     "sloppy-break-it": _protocol("quorum.cases", "HOMES_CUT_OFF.schedule"),

@@ -100,9 +100,9 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # - Any message can be lost, duplicated, reordered or delayed for any time, also to or from a client. Links can be cut,
 #   also in one direction.
 # - Servers can pause, crash and restart, even all at once. Disks lose nothing, and nobody lies.
-# - A clock can run too fast or too slowly, and its timers with it. It never goes back. So a lease is not safe here.
-# - Draw each election timeout at random from a range of at least 100 ms, between 150 and 600 ms. Send heartbeats every
-#   25 to 100 ms. A timer that keeps repeating must wait at least 10 ms.
+# - A clock can run too fast or too slowly, and its timers with it. It never goes back. So no read may rely on a clock.
+# - Draw each election timeout at random from a range of at least 100 ms, between 150 and 600 ms. A leader sends
+#   *heartbeats*, which say that it is alive, every 25 to 100 ms. A timer that keeps repeating must wait at least 10 ms.
 # - A run has at most 40 requests. It is stopped after 50,000 events, where a usual one has a few hundred.
 #
 # #### What must hold
