@@ -135,7 +135,8 @@ WRONG = {
         ticks=(" or self.term_at(at) != term", "")),
     "commits beyond the matching part": wrong(
         "partitions", model=[("min(m.committed, upto)", "min(m.committed, len(self.log))"),
-                             ("            self.extend(peer)", "            self.send(peer, Extend(self.term, 0, 0, [], "
+                             ("            self.extend(peer)",
+                              "            self.send(peer, Extend(self.term, 0, 0, [], "
                               "self.commit_index))\n            self.extend(peer)")]),
     "obeys an old leader": wrong(
         "partitions", model=("if not self.is_current(m):", "if self.is_current(m) is None:"),
