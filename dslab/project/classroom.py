@@ -15,6 +15,7 @@ from dslab.grading.results import Entry, Result
 from dslab.live.keeper import ServiceError
 from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
+from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.examiner import Examiner
 from dslab.project.files import Place, project_in
 from dslab.project.files import find_teams as find_teams
@@ -26,14 +27,14 @@ from dslab.sim import DslabError
 
 
 def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
-            marking: int) -> Result:
+            marking: int, briefs: Mapping[str, Brief]) -> Result:
     """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
     design = ""
     try:
         with bounded():
             design, _ = design_of(folder := project_in(place))
-            team = read_team(folder, marking)
-            key = journal.key(name, ascii((team.brief.name, *team[1:])).encode())
+            team = read_team(folder, marking, briefs)
+            key = journal.key(name, ascii((team.brief.name, team.brief.version, *team[1:])).encode())
             if finished := journal.find(file, key):
                 return finished.result
             result = result_of(name, examiner.judge(team))
@@ -49,7 +50,8 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
 
 
 def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: Output, isolation: str, names: bool,
-                on_judged: Callable[[Entry], object], marking: int = NEWEST.number) -> list[str]:
+                on_judged: Callable[[Entry], object], marking: int = NEWEST.number,
+                briefs: Mapping[str, Brief] = BRIEFS) -> list[str]:
     """Writes the reports of any assignment, and class.html. A team that is finished and unchanged is not judged again.
 
     Args:
@@ -69,7 +71,7 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
     check_reports(out, teams, "class.html", f"{FOLDER}/{{}}.json")
     with closing(Journal(out, assignment, (seed, isolation, marking))) as journal:
         for name, place in teams.items():
-            result = _result(name, files[name], place, examiner, seed, journal, marking)
+            result = _result(name, files[name], place, examiner, seed, journal, marking, briefs)
             if "problem" in result["json"]:
                 keep_result(out, files[name], result)
             unmarked += [name] * ("machine" in result)

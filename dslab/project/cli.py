@@ -25,6 +25,7 @@ from dslab.project.judge import is_sound
 from dslab.project.markings import AUTOMATIC, MARKINGS, NEWEST
 from dslab.project.real.processes import as_processes
 from dslab.project.report import NAME, result_of, urgent
+from dslab.project.service_file import services
 from dslab.project.start import new_project
 from dslab.project.team import ProjectError, read_team
 from dslab.services.confined import MachineError
@@ -38,10 +39,12 @@ def _parser() -> Parser:
     parser = Parser(prog="python -m dslab project", description="Runs a design project, and says what broke.")
     parser.add_argument("folder", type=Path, metavar="FOLDER")
     what = parser.add_mutually_exclusive_group()
-    what.add_argument("--new", choices=list(BRIEFS), help="write the skeleton of this service")
+    what.add_argument("--new", metavar="SERVICE", help="write the skeleton of tickets, stock, list, or a --service")
     what.add_argument("--processes", action="store_true", help="run your own code on TCP and disks, without a sandbox")
     what.add_argument("--teams", action="store_true", help="FOLDER has a folder or zip for each; needs --seed, --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: your build-raft.ipynb, to build on")
+    parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
+                        help="the lecturer's own service; its code runs without a sandbox")
     parser.add_argument("--seed", metavar="S", help="draw other faults and bugs than the published ones")
     parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the rules for points (default: "
                         f"{NEWEST.number} with --teams; else what claims.toml says, or 1)")
@@ -68,7 +71,7 @@ def _report(folder: Path) -> Path:
 
 
 def _own(options: argparse.Namespace) -> int:
-    team, isolation = read_team(options.folder, options.marking), _isolation()
+    team, isolation = read_team(options.folder, options.marking, services(options.service)), _isolation()
     path = _report(options.out or options.folder)
     if isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
@@ -90,7 +93,7 @@ def _own(options: argparse.Namespace) -> int:
 
 
 def _as_processes(options: argparse.Namespace) -> int:
-    team = read_team(options.folder, options.marking)
+    team = read_team(options.folder, options.marking, services(options.service))
     if team.platform != "simulator":
         raise ProjectError(f"a service on {team.platform} always runs in real time; leave out --processes")
     if team.program:
@@ -116,7 +119,14 @@ def _class(options: argparse.Namespace) -> int:
     if not (teams := find_teams(options.folder, options.out)):
         raise ProjectError("there is no folder in it: give each team's project a folder or a zip file of its own")
 
+    for file in options.service:
+        if any(file.resolve().is_relative_to(one.path.resolve()) for one in teams.values()):
+            raise ProjectError(f"{file} is a team's file, and would run without a sandbox; give your own copy")
+    briefs, copied = services(options.service), []
+
     def say(one: Entry) -> None:
+        if one.get("service") in BRIEFS and BRIEFS[one["service"]].for_examples and marking > 1:
+            copied.append(one["name"])
         points = f"{points_text(one['points'])} of {AUTOMATIC}"
         first = f"not judged: {visible(one['problem'])}" if "problem" in one else points
         print(f"{one['name']}: {first}", *map(visible, urgent(one)), sep="\n  ", flush=True)
@@ -125,8 +135,11 @@ def _class(options: argparse.Namespace) -> int:
     inputs = [options.folder, *(one.path for one in teams.values())]
     with (reports_folder(options.out, NAME, inputs=inputs) as out,
           Examiner(options.seed, sandbox=True, quiet=True) as examiner):
-        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking)
+        unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking, briefs)
     print(f"marking {marking}; reports: {options.out / 'summary.html'}; for the class: {options.out / 'class.html'}")
+    if copied:
+        print(f"Decide before you publish: {', '.join(copied)} chose a service that worked examples solve.",
+              file=sys.stderr)
     if unmarked:
         print(f"Mend this machine, and the same command judges {', '.join(unmarked)}.", file=sys.stderr)
     return int(bool(unmarked))
@@ -141,7 +154,8 @@ def main(argv: Sequence[str]) -> int:
         if options.language and not options.new:
             raise ProjectError("--language needs --new")
         if options.new:
-            new_project(options.folder, options.new, options.raft, options.language)
+            file = next((one for one in options.service if one.stem == options.new), None)
+            new_project(options.folder, options.new, options.raft, options.language, service_file=file)
             return 0
         return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
     except (DslabError, MachineError, ServiceError) as error:

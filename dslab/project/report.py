@@ -156,6 +156,9 @@ def _how_it_is_marked(judged: Judged) -> Iterator[str]:
 def findings(judged: Judged) -> list[str]:
     """What a person should know at once, a sentence each."""
     said = ["The service blocks: it is silent more than half of the time."] * judge.blocks(judged.trial)
+    if judged.team.brief.for_examples and judged.team.marking != FIRST.number:
+        said.insert(0, f'"{judged.team.brief.name}" is only for worked examples, which solve it. Teams may not choose '
+                       "it, so the lecturer decides whether these points count.")
     said += [f'The form states "{name}", which does not hold.' for name in judged.trial.failures]
     return said + ["The service survives the published faults, but not others of the same kinds."] * judged.tuned
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 from dslab.outputs import replace_file
-from dslab.project.briefs import BRIEFS
 from dslab.project.clients import system_of
 from dslab.project.faults import PUBLISHED, RUSH, THE_END, hidden
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import loaded_here
 from dslab.project.runs import run_system
+from dslab.project.service_file import FromFile, services
 from dslab.project.starters import program_files
 from dslab.project.team import FORM, ProjectError, read_team
 from dslab.protocols.kv_store import own_raft
@@ -19,7 +19,8 @@ from dslab.widgets import Lab
 SKELETON = Path(__file__).parent / "skeleton"
 
 
-def new_project(folder: str | Path, service: str, raft: str | Path | None = None, language: str | None = None) -> None:
+def new_project(folder: str | Path, service: str, raft: str | Path | None = None, language: str | None = None,
+                service_file: str | Path | None = None) -> None:
     """Writes the files that a project begins with. A file that is there already stays as it is.
 
     Args:
@@ -27,14 +28,19 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
         raft: your saved build-raft.ipynb; its code becomes my_raft.py, whose class is `Restarting`.
         language: for a server that is a program: "python", "go", "javascript", "java" or "rust". Without one, it is
             a `Node`.
+        service_file: the file of your lecturer's own service, such as "auction.py".
 
     Raises:
         DslabError: there is no such service or language, or the notebook can't be read.
     """
-    if service not in BRIEFS:
-        raise ProjectError(f"there is no service {service!r}: choose {', '.join(BRIEFS)}")
+    if service not in (briefs := services([service_file] if service_file else [])):
+        raise ProjectError(f"there is no service {service!r}: choose {', '.join(briefs)}, or give its file")
     files = {file.name: file.read_text("utf-8").replace('"tickets"', f'"{service}"')
              for file in sorted(SKELETON.iterdir()) if file.is_file()}
+    if isinstance(own := briefs[service], FromFile):  # the team's server gets a copy; no judge loads that one
+        files[f"{service}.py"] = own.text
+        files["service.py"] = files["service.py"].replace(f'BRIEFS["{service}"]', "Keyed(apply)").replace(
+            "briefs import BRIEFS", f"keyed import Keyed\nfrom {service} import apply")
     if language is not None:
         if raft:
             raise ProjectError("your Raft is a Node, which a program can't use: leave out the Raft or the language")
@@ -51,17 +57,19 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
             print(f"{path} is new.")
 
 
-def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str | int | None = None) -> Lab:
+def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str | int | None = None,
+                  service_file: str | Path | None = None) -> Lab:
     """Runs your service in a lab, and prints which of its guarantees break. The code runs without a sandbox.
 
     Args:
         folder: your project; without one, the skeleton.
         run: "kill", "partition", "power" or "rush"; with a seed, "hidden 1" to "hidden 8"; or one of your tests.
+        service_file: the file of your lecturer's own service, such as "auction.py".
 
     Raises:
         DslabError: the project can't be read or run.
     """
-    team = read_team(Path(folder or SKELETON))
+    team = read_team(Path(folder or SKELETON), briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
         raise ProjectError("a lab can't run a real cluster: use `python -m dslab project`, whose report plays the runs")
     scenarios = {one.name: one for one in (*team.tests, *PUBLISHED, RUSH, *(() if seed is None else hidden(str(seed))))}

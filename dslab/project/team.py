@@ -5,7 +5,7 @@ from __future__ import annotations
 import codecs
 import re
 import tomllib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
@@ -162,7 +162,7 @@ def _source(project: Place, named: object) -> Source:
         raise ProjectError(str(error)) from None
 
 
-def read_team(folder: Path | Place, marking: int | None = None) -> Team:
+def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[str, Brief] = BRIEFS) -> Team:
     """The project in a folder.
 
     Args:
@@ -173,7 +173,10 @@ def read_team(folder: Path | Place, marking: int | None = None) -> Team:
     """
     folder = folder if isinstance(folder, Place) else Place(folder, follow=True)
     form = _table(folder, FORM)
-    brief, platform = BRIEFS[_chosen(form, "service", list(BRIEFS))], _chosen(form, "platform", PLATFORMS)
+    if isinstance(asked_for := form.get("service"), str) and asked_for not in briefs:
+        raise ProjectError(f"in {FORM}, set service to one of {', '.join(briefs)}; if {asked_for[:40]!r} is the "
+                           "lecturer's own, give its file with --service, or to watch_project as service_file")
+    brief, platform = briefs[_chosen(form, "service", list(briefs))], _chosen(form, "platform", PLATFORMS)
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))
     available = AVAILABLE.index(_chosen(form, "available", AVAILABLE)) + 1
     show_name = _chosen(form, "show_name", [False, True])

@@ -204,6 +204,21 @@ def test_a_team_judges_its_own_project(capsys):
     assert f"(strong/marks.md) | {points} |" in PAGES["notebooks/data/projects/README.md"]
 
 
+@pytest.mark.slow
+@needs_sandbox
+def test_a_service_of_the_lecturers_own(capsys):
+    (text,) = [one for one in blocks(PAGES["dslab/project/README.md"], "python") if "def apply" in one]
+    assert text == (ROOT / "notebooks/data/projects/auction.py").read_text("utf-8")
+    write("auction.py", text)
+    dslab("project TEAMS/owls --new auction --service auction.py")
+    dslab("project TEAMS/owls --service auction.py", status=1)
+    assert "no order of the commands" in capsys.readouterr().out
+    assert exit_status(shlex.split("project TEAMS --teams --seed S --out R --service TEAMS/owls/auction.py")) == 2
+    write("TEAMS/owls/auction.py", text + "import os; os._exit(1)")  # would end this process, if a judge loaded it
+    dslab("project TEAMS --teams --seed S --out REPORTS --service auction.py")
+    assert "owls: not judged" in capsys.readouterr().out
+
+
 def small_course():
     """A repository with the whole package, whose commands write into it, and with one small workshop."""
     shutil.copytree(ROOT / "dslab", "dslab")

@@ -72,7 +72,7 @@ def test_each_guarantee_breaks_exactly_if_no_order_keeps_it():
         operations = random_history(dice)
         kept = {"fresh reads": has_an_order(operations, lambda read, earlier: True),
                 "nothing lost": has_an_order(operations, lambda read, earlier: is_last(read)),
-                "session": all(has_an_order(operations, lambda read, earlier: read["client"] == earlier["client"] == c)
+                "session": all(has_an_order(operations, lambda read, one, c=c: read["client"] == one["client"] == c)
                                for c in ("c1", "c2"))} if has_an_order(operations, lambda *_: False) else {
             "true answers": False}
         broken = {name for name, _, _ in keyed_service(swap).unexplained(operations, is_last)}
@@ -102,7 +102,8 @@ def test_tickets_as_one_function_get_the_verdicts_of_the_written_judge(design, e
     tickets, seen = BRIEFS["tickets"], set()
     for scenario in PUBLISHED:
         run = simulated(serving(design, tickets), tickets, scenario)
-        assert (broken := broken_in(run, keyed_service(buy)).keys()) == broken_in(run, tickets).keys()
+        broken = broken_in(run, keyed_service(buy)).keys()
+        assert broken == broken_in(run, tickets).keys()
         seen |= broken
     assert seen - {"cut-off reads", "cut-off writes"} == expected
 
