@@ -122,7 +122,7 @@ def _class(options: argparse.Namespace) -> int:
     for file in options.service:
         if any(file.resolve().is_relative_to(one.path.resolve()) for one in teams.values()):
             raise ProjectError(f"{file} is a team's file, and would run without a sandbox; give your own copy")
-    briefs, copied = services(options.service), []
+    briefs, copied = services(options.service), list[str]()
 
     def say(one: Entry) -> None:
         if one.get("service") in BRIEFS and BRIEFS[one["service"]].for_examples and marking > 1:

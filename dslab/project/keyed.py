@@ -86,7 +86,7 @@ class Keyed(Brief):
             searches["nothing lost"] = [self._stuck(
                 [new if is_last(history[new.line or 0]) else one for new, one in zip(part, old)], applied)]
             for name, found in searches.items():
-                for one in filter(None, found):
+                for one in (each for each in found if each):
                     who = one.process if name == "session" else "a client"
                     yield name, history[one.line or 0], (
                         f"has {one.result[:100]} for {key}, which is older than what {who} had been told"
