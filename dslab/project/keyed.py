@@ -81,12 +81,12 @@ class Keyed(Brief):
                 yield "true answers", history[one.line or 0], (
                     f"{what}, which no order of the commands for {key} explains together with the other answers")
                 continue
-            searches = {"fresh reads": [stale], "session": [
+            searches: dict[str, list[checked.Operation | None]] = {"fresh reads": [stale], "session": [
                 self._stuck(_in_turn(old, client), applied) for client in dict.fromkeys(one.process for one in part)]}
             searches["nothing lost"] = [self._stuck(
                 [new if is_last(history[new.line or 0]) else one for new, one in zip(part, old)], applied)]
             for name, found in searches.items():
-                for one in (each for each in found if each):
+                for one in filter(None, found):
                     who = one.process if name == "session" else "a client"
                     yield name, history[one.line or 0], (
                         f"has {one.result[:100]} for {key}, which is older than what {who} had been told"
