@@ -17,7 +17,8 @@
 # | `stock` | Each product has two pieces. `"take p7"` returns `True`, or `False` if both are gone. | the pieces sold: `{"p7": 2}` | At most two takes get `True`. `False` is true only if two other takes have begun that never get `False`. A read counts only such takes, and at most two. |
 # | `list` | `"add i17"` and `"remove i17"` return `"ok"`. No item is added twice. | the items, in any order: `["i17"]` | A read has no item twice, and only items that a client has asked to add. |
 #
-# A fourth service, `poll`, is only for the worked examples.
+# The services `poll` and `numbers` are only for examples. If your lecturer gives you the file of another service, add
+# `--service FILE` to each command below, and `service_file="FILE"` to each call.
 
 # %% [markdown] name="design-clients" tags=["explain"]
 # ### The servers and their clients
@@ -81,6 +82,7 @@
 # | | `"cut-off reads"` | During a partition, the viewer that is cut off gets answers. |
 # | | `"cut-off writes"` | The customer that is cut off gets answers, also to writes. |
 # | `show_name` | `true`, `false` | whether the page of the class may name your team |
+# | `marking` | `2` | Your own runs give points by the rules below. For the class, your lecturer chooses. |
 #
 # Suppose that a fault lasts from 1,000 to 2,500 ms. Then "get answers" means at least one answer between 1,500 and
 # 2,500 ms. If these clients begin writes between 1,000 and 2,000 ms, one of those must be answered by 2,500 ms.
@@ -204,6 +206,20 @@ dslab.watch_project()
 # `service.py`, write `from my_raft import Restarting`, and let `Server` inherit from it. Delete all that `Server` had
 # before. Then write `execute(self, entry)`, which runs one command on `self.store` and returns its result.
 #
+# **Another language.** Add `--language go` to the command with `--new`; `python`, `javascript`, `java` and `rust` work
+# too. Your server is then a program, and `program` in the form names its folder. The workshop
+# [any-language](workshops/any-language.ipynb) shows how to write one. To get points for it, you need Linux on x86-64,
+# and the platform `"simulator"`. Ask your lecturer which languages are accepted.
+#
+# | subject | how it works for a program |
+# |---|---|
+# | start | `init` comes at each start. Answer it within two seconds. |
+# | requests | A body is `{"type": "request", "msg_id": 7, "command": "buy s1"}`. A retry has the same `msg_id`. |
+# | answers | Send `{"type": "request_ok", "in_reply_to": 7, "result": "c1"}`. To redirect, send `{"type": "error", "in_reply_to": 7, "leader": "n2"}`. |
+# | disk | A crash leaves each file of the working folder as at its last `fsync`. Messages printed before an `fsync` don't wait for the disk. |
+# | errors | *No errors* breaks if the program ends, prints a line that is no message, or sends a flood of messages. |
+# | libraries | The build has no network, so hand them in. The program can't import `dslab`. |
+#
 # **ZooKeeper or Kafka.** Run `python -m dslab fetch zookeeper kafka`, and set `platform` in the form. Import these
 # messages from `dslab.project.real.messages`. A reply carries the `tag` that you gave its request.
 #
@@ -227,23 +243,25 @@ dslab.watch_project()
 #
 # | for | points | how you earn them |
 # |---|---|---|
-# | the three guarantees | 15 | no errors 3, true answers 6, nothing lost 6 |
-# | reads | 10 | session 4, and fresh reads 6 more |
+# | the three guarantees | 12 | no errors 2, true answers 5, nothing lost 5 |
+# | reads | 6 | session 2, and fresh reads 4 more |
 # | clients that are cut off | 3 | reads 1.5, and writes 1.5 more |
-# | availability | 7 | share of half-seconds with an answer 5, time to recover 2 |
-# | speed | 10 | operations a second in `rush` 4, p99 in `rush` 3, p99 with faults 3 |
-# | cost of an operation | 5 | messages 2, bytes 1.5, disk writes 1.5; messages to and from clients are free |
-# | your tests | 10 | 2 for each bug that they find |
+# | availability | 5 | share of half-seconds with an answer 3, time to recover 2 |
+# | speed | 12 | operations a second in `rush` 4, p99 in `rush` 4, p99 with faults 4 |
+# | cost of an operation | 12 | messages 5, bytes 4, disk writes 3; messages to and from clients are free |
+# | your tests | 10 | 1 for each of ten drawn bugs that they find |
 #
 # A guarantee counts if you state it and it holds in every run. No design can earn all of them.
 #
 # Your figures are compared with the reference design under the same faults. *p99* is the time within which 99% of
-# requests are answered. For availability, equal figures earn all points, and worse ones earn their share. For speed and
-# cost, equal figures earn half. Twice as good earns all, and twice as bad earns nothing.
+# requests are answered. For availability, equal figures earn all points. A share of half-seconds that is a fifth lower
+# earns nothing, and twice the time to recover earns half. For speed and cost, equal figures earn a quarter, and twice
+# as bad earns nothing. You earn all if you are 1.5 times as fast, and need a third of the cost.
 #
-# Three rules limit your points:
+# Four rules limit your points:
 #
-# - If any stated guarantee breaks, you get at most 30 of the 60 points.
+# - Unless you state and keep fresh reads, only half of your points for speed and cost count.
+# - If any stated guarantee breaks, you get at most 20 points, and those for your tests.
 # - If one of the three guarantees of every service breaks, only your tests earn points.
 # - The same holds if your service *blocks*: clients that are not cut off get an answer in fewer than half of their
 #   half-seconds.
@@ -251,18 +269,17 @@ dslab.watch_project()
 # %% [markdown] name="defend-tests" tags=["explain"]
 # ### Write tests
 #
-# Your tests run against five copies of the reference design, with one bug each:
+# Your tests run against 15 copies of the reference design, with one bug each. One keeps its vote only in memory, for
+# example. Your report lists all 15, and says which of them your tests find. It also has five easier bugs for practice,
+# which earn no points.
 #
-# 1. The log is only in memory.
-# 2. A voter does not compare logs.
-# 3. A leader that has heard no follower for two seconds commits by itself.
-# 4. A server that has lost eight elections in a row takes over without votes.
-# 5. The leader answers reads alone for 100 ms after a follower's reply, by a clock that can be set back.
+# After the hand-in, your lecturer's seed draws the ten bugs that earn points. So try to find all 15. A rare bug may
+# need the same schedule with several seeds.
 #
 # A test finds a bug if that copy breaks one of the three guarantees, session or fresh reads. The correct reference
 # design must keep them in the same test.
 #
-# `tests.toml` holds up to six tests, and the skeleton shows their form. Each has a `seed` and a `schedule` of 1 to 12
+# `tests.toml` holds up to 15 tests, and the skeleton shows their form. Each has a `seed` and a `schedule` of 1 to 16
 # actions within 6,000 ms. An action looks like `{at = 1000, do = "crash", node = "n1"}`.
 #
 # | `do` | arguments |
@@ -276,6 +293,7 @@ dslab.watch_project()
 # | `heal` | none; it ends partitions and cuts |
 #
 # A client in no group reaches every server. After your last action, stopped servers run again and the network heals.
+# Delays and clocks are as usual again, too.
 
 # %% [markdown] name="defend-rubric" tags=["explain"]
 # ### The written half
@@ -309,7 +327,7 @@ dslab.watch_project()
 #
 # ### What to hand in
 #
-# Hand in one zip file with `service.py`, your helper files, `claims.toml`, `tests.toml` and `design.md`. Before that,
+# Hand in one zip file with your code, `claims.toml`, `tests.toml` and `design.md`. Before that,
 # try several new seeds. If a guarantee still breaks, repair your design or state less.
 #
 # You get a report that plays a failing run for each broken guarantee. With your lecturer's seed, you can repeat the

@@ -103,6 +103,7 @@ def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS) -> System:
     Raises:
         NodeError: it is neither, or this machine runs no programs.
     """
+    client: type[Node]
     if is_program(store):
         server, client, name, code = program(store), JsonCaller, store.source.name, store.code
     elif is_class(store):

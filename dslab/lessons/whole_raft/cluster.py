@@ -43,7 +43,8 @@ def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS) -> Sy
         raise NodeError("the answer must be a class that inherits from Node")
     if missing := [name for name in NAMED if name not in (server.shows or ())]:
         raise NodeError(f"`shows` does not name {missing[0]!r}: write `shows = {NAMED}` in your class")
-    return System(_adapted(server), nodes, clients=clients, network=Network(latency=LATENCY, fifo=True), always=ALWAYS,
+    checked: Any = server
+    return System(_adapted(checked), nodes, clients=clients, network=Network(latency=LATENCY, fifo=True), always=ALWAYS,
                   code=f"cluster({server.__name__}, {nodes}, clients={clients})",
                   imports=f"from {__name__} import cluster")
 
