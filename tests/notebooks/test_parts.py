@@ -33,7 +33,8 @@ def strict_nbval(forks, tmp_path, monkeypatch):
     def run(read, parts):
         notebook = nbformat.read(NOTEBOOKS / notebook_place(read.path), as_version=4)
         cells = {cell.id: cell for cell in notebook.cells}
-        assert cells.keys() <= {cell.name for part in read.parts for cell in part}
+        pages = {f"{cell.name}-page" for cell in read.cells if "written" in cell.tags}  # the build adds these
+        assert cells.keys() - pages <= {cell.name for part in read.parts for cell in part}
         copy_beside(read, tmp_path)
         for part in parts:
             notebook.cells = [cells[cell.name] for cell in part if cell.name in cells]
