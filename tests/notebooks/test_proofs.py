@@ -155,8 +155,9 @@ def test_as_a_handed_in_file_the_reference_has_all_points_and_a_mutant_those_tha
         return grade_notebook(assignment, hand_in, "student", seconds=SECONDS, layers=(), run=already_run)["json"]
 
     result = marked(*reference)
-    assert (result["points"], result["flags"]) == (assignment.total, [])
-    assert {check["status"] for check in result["checks"]} == {"passed"}
+    by_hand = {check.id: check.points for check in assignment.checks if check.by_hand}
+    assert (result["points"], result["flags"]) == (assignment.total - sum(by_hand.values()), [])
+    assert {check["status"] for check in result["checks"] if check["id"] not in by_hand} == {"passed"}
     for run, ran in mutants:
         own = [check for check in marked(run, ran)["checks"] if check["exercise"] in run.exercises]
         assert [check["points"] for check in own] == [
