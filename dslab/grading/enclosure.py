@@ -35,6 +35,7 @@ _PAUSE = 0.04  # seconds between two looks of the warden
 _PRIVATE_BYTES = 4000 * MB  # that one process may map for writing; it is a backstop, since stacks count in full
 _HELD = re.compile(rb"^(?:RssAnon|RssShmem|VmPTE|VmSwap):\s+(\d+) kB", re.MULTILINE)
 _DUMPABLE = 4
+_NO_EXEC_YET = 0x40  # PF_FORKNOEXEC, among the flags of a process
 
 
 class Profile(NamedTuple):
@@ -229,20 +230,22 @@ def _watch(program: int, profile: Profile, tell: socket.socket) -> int:
                 return os.waitstatus_to_exitcode(status)
             if pid == 0:
                 break
-        if exceeded := _exceeded(profile, monotonic() - begun):
+        if exceeded := _exceeded(profile, monotonic() - begun, program):
             tell.send(exceeded.encode())
             return -signal.SIGKILL
 
 
-def _exceeded(profile: Profile, seconds: float) -> str:
+def _exceeded(profile: Profile, seconds: float, program: int) -> str:
     processes = [entry for entry in Path("/proc").iterdir() if entry.name.isdigit() and entry.name != "1"]
     if len(processes) > profile.processes:
         return f"started more than {profile.processes} processes"
     memory, ticks, own = 0, 0, os.times()
     for process in processes:
         with contextlib.suppress(OSError):  # it has just ended
-            memory += _memory(process)
-            ticks += sum(map(int, (process / "stat").read_bytes().rpartition(b")")[2].split()[11:15]))
+            stat = (process / "stat").read_bytes().rpartition(b")")[2].split()
+            if process.name != str(program) or not int(stat[6]) & _NO_EXEC_YET:  # else it is the caller's
+                memory += _memory(process)
+            ticks += sum(map(int, stat[11:15]))
     if memory > profile.memory_bytes:
         return f"used more than {profile.memory_bytes // MB} MB of memory"
     if ticks / os.sysconf("SC_CLK_TCK") + own.children_user + own.children_system > profile.cpu_seconds:
