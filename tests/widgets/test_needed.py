@@ -62,7 +62,8 @@ def test_every_lab_of_the_course_finds_what_it_needs(path):
     cells = [cell for cell in json.loads(path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     sources = ["".join(cell["source"]) for cell in cells]
     labs = [i for i, cell in enumerate(cells) if '"plays": true' in json.dumps(cell["outputs"])]
-    assert labs or not any("Lab(" in source for source in sources)
+    skipped = [any("skip" in tag for tag in cell["metadata"].get("tags", ())) for cell in cells]  # by the build
+    assert labs or not any("Lab(" in source for source, skip in zip(sources, skipped) if not skip)
     for i in labs:
         given = set().union(*(Cell(source).names()[0] for source in ran(*sources[: i + 1])))
         given |= {"display"}  # IPython has it
