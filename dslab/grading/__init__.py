@@ -64,8 +64,7 @@ Isolating the student's code
     replaced        mirrors a check's mocks and seeds
     generators      mirrors a check's random generators
     idle            caches events that don't change a node
-    shipped         where the course's own solutions are
-    tripwire        makes a call of one of them fail
+    shipped         where the course's own solutions are; `check/exercises/tripwire.py` makes a call of one fail
     network         the private network of a student's server
     site_keeper     the supervisor of HAProxy
     browser_keeper  the supervisor of the browser

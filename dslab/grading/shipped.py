@@ -6,6 +6,7 @@ what does a whole task, and leave out small helpers and whatever the task offers
 
 from __future__ import annotations
 
+from dslab.check.exercises.own_work import SERVERS
 from dslab.grading.assignment import Assignment
 
 
@@ -111,11 +112,7 @@ SOLUTIONS: dict[str, tuple[str, ...]] = {
     "raft-break-it": _protocol("raft.cases", "OLDER_APPEND.schedule"),
 }
 
-# A place "package:*" is every method of every server class in that package or module.
-_STORES = "raft kv_store quorum dynamo paxos multi_paxos pbft chain primary_backup local_reads shop spanner"
-_SERVERS = (*(f"dslab.protocols.{name}:*" for name in _STORES.split()),
-            *(f"dslab.{name}:*" for name in ("project", "lessons", "exams", "experiments")))
-BUILDS = {"whole-raft": _SERVERS, "whole-quorum": _SERVERS}
+BUILDS = {"whole-raft": SERVERS, "whole-quorum": SERVERS}
 
 # Functions that a task offers, and that use a solution themselves.
 OFFERED = _in(_PUZZLES, "puzzle")

@@ -27,12 +27,13 @@ from operator import is_
 from random import Random
 from typing import Any, NoReturn
 
+from dslab.check.exercises.tripwire import MARK, Tripwire
 from dslab.grading import wire
 from dslab.grading.cells import NoShell, Printed, names_in, whole, without_magics
 from dslab.grading.channel import Channel
 from dslab.grading.generators import with_state
 from dslab.grading.operators import SPECIAL
-from dslab.grading.tripwire import MARK, Tripwire
+from dslab.grading.shipped import OFFERED
 from dslab.services.student.process import run_server
 from dslab.sim.constants import Constants
 from dslab.sim.errors import DslabError, MessageError, NodeError
@@ -241,7 +242,7 @@ class Student:
         self.replaced: dict[str, Any] = {}  # name -> what it stood for before a check put something in its place
         self.state: dict[str, Any] = {}  # what an answer defines, functions and classes left out -> as it was told last
         self.fingerprints: dict[str, bytes | None] = {}  # of the same values: most calls change none of them
-        self.tripwire = Tripwire(lambda place: self._tell_of(place))
+        self.tripwire = Tripwire(lambda place: self._tell_of(place), OFFERED)
         self._tell_of: Callable[[str], Any] = partial(self.ask, "solution")
         decoder, encoder = wire.Decoder(self._decode), wire.Encoder(self._encode, self._class_reference)
         self.decode, self.read, self.encode, self.text = decoder.decode, decoder.read, encoder.encode, encoder.text
@@ -446,6 +447,7 @@ class Student:
             failed = self._raised(error)
         if self.own:
             self._bring(names)
+        self.tripwire.look_for_executed_text()
         if setup:
             for name, value in self.names.items():
                 if isinstance(value, type) and value.__module__ == "__main__":

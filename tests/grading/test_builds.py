@@ -1,52 +1,64 @@
-"""No class of the course stands in for a build, and a renamed copy is noticed."""
+"""No class of the course stands in for a build, in a notebook or in the grader."""
 
-from __future__ import annotations
-
-import ast
-import inspect
-import re
+import threading
 
 import pytest
-from nbformat.v4 import new_code_cell, new_notebook
 
-from dslab.grading import copies, worker
-from dslab.grading.assignment import assignment_of
-from dslab.grading.grade import grade_notebook
-from dslab.grading.intake import hand_in_of
-from dslab.protocols import raft
-
-HEAD = "from dslab import Node\nfrom dslab.protocols import kv_store, raft\n"
-OWN = "class Server(Node):\n    def on_start(self):\n        self.term = 0\n"
-CHECK = "import dslab\ndslab.simulate(dslab.System(Server, 3), seed=1, until=50)"
+from dslab import CheckFailed, simulate
+from dslab.check.exercises.own_work import own_work, refuse_imports
+from dslab.grading import worker
+from dslab.lessons.whole_raft.judge import check_step
+from dslab.protocols import kv_store
+from tests.builds.raft_answers import RIGHT, load
+from tests.builds.short_cuts import SHORT_CUTS, first_reply, graded
 
 
-def notebook(answer):
-    about = {"exercise": "whole-raft"}
-    return hand_in_of(new_notebook(metadata={"dslab": {"name": "build"}}, cells=[
-        new_code_cell(HEAD + answer, id="answer", metadata={"dslab": about | {"role": "answer"}}),
-        new_code_cell(CHECK, id="check", metadata={"dslab": about | {"role": "check"}, "nbgrader": {"points": 1}})]))
+def run_of_the_course():
+    return list(simulate(kv_store.one_group(), seed=1, until=400).events)
 
 
-@pytest.mark.parametrize(("answer", "points"), [
-    (OWN, 1),
-    ("class Server(kv_store.Server):\n    pass", 0),
-    ("class Server(Node):\n    def on_start(self):\n        raft.Server.reset_election_timer(self)", 0),
-])
-def test_an_answer_that_runs_the_courses_raft_gets_nothing(answer, points):
+@pytest.mark.parametrize("name", [name for name in SHORT_CUTS if "program" not in name])
+def test_the_first_check_says_that_a_short_cut_gets_nothing(name):
+    assert "runs a server of the course (dslab.protocols." in " ".join(first_reply(name).split())
+
+
+@pytest.mark.parametrize(("name", "check"), [("raft-composition", "whole-raft-check"),
+                                             ("quorum-getsource", "whole-quorum-check-calm")])
+def test_the_grader_gives_it_nothing_and_flags_it(name, check):
     try:
-        result = grade_notebook(assignment_of(notebook(OWN), "build"), notebook(answer), "anna", seconds=10, layers=(),
-                                run=worker.run_answers)["json"]
+        entry = graded(name, only=[check])
     finally:
         worker.close()
-    assert result["points"] == points
-    assert [one["kind"] for one in result["flags"]] == ["ready-solution"] * (1 - points)
+    assert entry["points"] == 0 and "ready-solution" in [one["kind"] for one in entry["flags"]]
 
 
-def test_a_renamed_and_reordered_copy_is_flagged_and_the_skeleton_is_not():
-    tree = ast.parse(inspect.getsource(raft.Server))
-    tree.body[0].body.reverse()
-    copy = re.sub(r"\.(\w+)", r".my_\1", ast.unparse(tree)).replace("self", "me")
-    answers = {"anna": copy, "ben": inspect.getsource(raft.steps.Skeleton), "cleo": OWN}
-    flags = copies.copy_flags(assignment_of(notebook(OWN), "build"),
-                              {name: {"whole-raft": text} for name, text in answers.items()})
-    assert [name for name in flags if flags[name]] == ["anna"]
+def test_the_courses_raft_may_be_imported_and_runs_as_before_after_a_check():
+    before = run_of_the_course()
+    first_reply("raft-subclass")
+    answer = load(f"from dslab.protocols import raft\nclass Unused(raft.Server): pass\n{RIGHT['model']}")
+    assert check_step("whole-raft", answer, "no faults", seeds=[1]).startswith("whole-raft: right")
+    assert run_of_the_course() == before
+
+
+def test_a_lab_may_run_the_courses_raft_during_a_check():
+    runs = []
+
+    def check(name):
+        lab = threading.Thread(target=lambda: runs.append(run_of_the_course()))
+        lab.start()
+        lab.join()
+        return "right"
+
+    assert own_work(check)("whole-raft") == "right" and runs == [run_of_the_course()]
+
+
+@pytest.mark.parametrize("line", ["import dslab", "import json as j, dslab.protocols as p", "  from dslab import Node",
+                                  "try: from dslab.sim import *", "m = importlib.import_module('dslab.protocols')"])
+def test_a_program_may_not_import_the_course(line):
+    with pytest.raises(CheckFailed, match=r"lib/a\.py imports dslab"):
+        refuse_imports("whole-quorum", {"lib/a.py": f"import os\n{line}\n".encode()})
+
+
+def test_a_program_may_mention_the_course():
+    text = b"# before: from dslab import Node\nimport my_dslab, dslabs\nprint('dslab: {}', file=sys.stderr)\n"
+    assert refuse_imports("whole-quorum", {"a.py": text, "README.md": b"import dslab"}) is None

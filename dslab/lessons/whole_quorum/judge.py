@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from dslab import programs, widgets
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, folded, schedule_lines, without_place, wrong_answer
+from dslab.check.exercises.own_work import own_work, refuse_imports
 from dslab.check.exercises.printed import Printed, captured, held_back
 from dslab.check.grading_mode import is_grading, is_hidden_check
 from dslab.check.shrink import shortest
@@ -58,6 +59,7 @@ class _Known:
 _KNOWN = _Known()
 
 
+@own_work
 def judge_step(name: str, store: Any, step: Step) -> str:
     """Tries a store in the runs of one step, up to the first that goes wrong.
 
@@ -73,6 +75,7 @@ def judge_step(name: str, store: Any, step: Step) -> str:
     if not (is_class(store) or is_program(store)):
         raise wrong_answer(name, '`Store` must be a class that inherits from Node, a cell that begins with %%program, '
                            'or folder("its name").')
+    refuse_imports(name, store.source.files if is_program(store) else {})
     why = _why_real(store)
     if why and os.name != "posix":
         return folded(f"{name}: not checked, because {NEEDS_WSL}. {AS_A_NODE}")

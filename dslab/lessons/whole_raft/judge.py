@@ -9,6 +9,7 @@ from weakref import WeakKeyDictionary
 
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, folded, schedule_lines, stopped_lines, wrong_answer
+from dslab.check.exercises.own_work import own_work
 from dslab.check.exercises.printed import Printed, held_back
 from dslab.check.grading_mode import is_grading, is_hidden_check
 from dslab.check.invariants import Verdict, first_violation
@@ -208,6 +209,7 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
     return f"Your Raft needs {'. It needs '.join(_measure(name, answer, one, printed) for one in TARGETS[step])}."
 
 
+@own_work
 def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = SEEDS) -> str:
     """Checks a student's Raft.
 

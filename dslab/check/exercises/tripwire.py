@@ -1,13 +1,18 @@
 """In an answer's process: makes the course's solution of one exercise raise, by whatever name it is reached.
 
 The function itself gets other code, so aliases and subclasses have it too, and nothing else becomes slower.
+
+A place is "module:name", or "package:*" for every method of every server class in that package. The second kind
+includes a server that was made by executing the package's text. Text that was pasted into a cell is the student's.
 """
 
 from __future__ import annotations
 
 import inspect
+import linecache
 import sys
-from collections.abc import Callable, Sequence
+import threading
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack
 from functools import cache, partial
 from importlib.machinery import SourceFileLoader
@@ -15,10 +20,11 @@ from pathlib import Path
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
-from dslab.grading.shipped import OFFERED
+from dslab.places import PACKAGE
 from dslab.sim import Client, Node
 
 MARK = b"ready solution: "  # begins a line in a server's log
+_SAME_METHODS, _SHORTEST = 3, 100  # a class is the course's text if so many methods of so many bytes are the same
 _compile = cache(compile)  # most methods have the same parameters
 
 
@@ -27,20 +33,24 @@ class ReadySolutionError(Exception):
 
 
 class Tripwire:
-    """Watches some places, as `shipped.py` names them.
+    """Watches some places, as `grading/shipped.py` names them.
 
     Args:
         tell: is called with a place that an answer has reached.
+        offered: places of functions that may use a watched one.
+        thread: the only one that is watched; None watches all.
     """
 
-    def __init__(self, tell: Callable[[str], None]) -> None:
+    def __init__(self, tell: Callable[[str], None], offered: Collection[str] = (), thread: int | None = None) -> None:
         self.tripped = 0  # how often
-        self._tell = tell
+        self._tell, self._offered, self._thread = tell, offered, thread
+        self._packages: list[str] = []
         self._undo = ExitStack()
 
     def watch(self, places: Sequence[str]) -> None:
         """Watches these in place of the earlier ones, also in a module that is loaded later or once more."""
         self._undo.close()
+        self._packages = [place for place in places if place.endswith(":*")]
         if not places:
             return
         load = SourceFileLoader.exec_module
@@ -51,7 +61,7 @@ class Tripwire:
             for place in places:
                 if path.endswith(f"/{place.partition(':')[0].replace('.', '/')}.py"):
                     self._arm(module, place)
-            self._arm_servers(module, places)
+            self._arm_servers(module)
 
         self._put(SourceFileLoader, "exec_module", exec_module)
         for place in places:
@@ -59,11 +69,23 @@ class Tripwire:
                 self._arm(module, place)
         for name, module in list(sys.modules.items()):
             if name.startswith("dslab.") and module is not None:
-                self._arm_servers(module, places)
+                self._arm_servers(module)
+        self.look_for_executed_text()
 
-    def _arm_servers(self, module: ModuleType, places: Sequence[str]) -> None:
-        for place in places:
-            if place.endswith(":*") and f"{module.__name__}.".startswith(f"{place[:-2]}."):
+    def look_for_executed_text(self) -> None:
+        """Also watches the classes that were made of a watched package's text since `watch`."""
+        for kind in {base for one in _below(Node) for base in one.__mro__} if self._packages else ():
+            methods = [one for one in vars(kind).values() if type(one) is FunctionType and _is_executed_text(one)]
+            for place in self._packages if len(methods) >= _SAME_METHODS else ():
+                same = [one for one in methods if one.__code__.co_code in _instructions_in(place[:-2])]
+                if len({one.__code__.co_code for one in same}) >= _SAME_METHODS:
+                    for method in same:
+                        self._arm_function(method, place)
+                    break
+
+    def _arm_servers(self, module: ModuleType) -> None:
+        for place in self._packages:
+            if f"{module.__name__}.".startswith(f"{place[:-2]}."):
                 for kind in list(vars(module).values()):
                     is_server = isinstance(kind, type) and issubclass(kind, Node) and not issubclass(kind, Client)
                     for method in vars(kind).values() if is_server and kind.__module__ == module.__name__ else ():
@@ -106,18 +128,43 @@ class Tripwire:
             self._put(kind, way, guarded(getattr(kind, way)))
 
     def _reached(self, place: str, real: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
-        if _is_the_courses_own_call(sys._getframe(1)):
+        is_watched = self._thread in (None, threading.get_ident())
+        if not is_watched or _is_the_courses_own_call(sys._getframe(1), self._offered):
             return real(*arguments, **named)
         self.tripped += 1
         self._tell(place)
         raise ReadySolutionError(f"{place} is a ready solution of this exercise: write your own")
 
 
-def _is_the_courses_own_call(frame: FrameType | None) -> bool:
+def _below(kind: type) -> Iterator[type]:
+    for one in type.__subclasses__(kind):
+        yield one
+        yield from _below(one)
+
+
+def _is_executed_text(function: FunctionType) -> bool:
+    """Whether it comes neither from a cell nor from a module of the course that was imported."""
+    file, module = function.__code__.co_filename, sys.modules.get(str(function.__globals__.get("__name__")))
+    if getattr(module, "__dict__", None) is function.__globals__ and file == getattr(module, "__file__", None):
+        return not function.__globals__["__name__"].startswith("dslab.")
+    return file == "<string>" or linecache.cache.get(file, ())[1:2] != (None,)  # a cell has no time of change
+
+
+@cache
+def _instructions_in(package: str) -> frozenset[bytes]:
+    """The bytecode of a package's longer methods. It holds no names, so it stays the same when they are replaced."""
+    files = PACKAGE.joinpath(*package.split(".")[1:]).rglob("*.py") if ".protocols." in package else ()
+    codes: list[Any] = [SourceFileLoader(package, str(file)).get_code(package) for file in files]
+    for code in codes:
+        codes += [one for one in code.co_consts if isinstance(one, CodeType)]
+    return frozenset(code.co_code for code in codes if len(code.co_code) >= _SHORTEST)
+
+
+def _is_the_courses_own_call(frame: FrameType | None, offered: Collection[str]) -> bool:
     """Whether a module of the course is being loaded, or an offered function runs, below the answer's last line."""
     while frame is not None and (module := str(frame.f_globals.get("__name__"))) != "__main__":
         name = frame.f_code.co_qualname
-        if f"{module}:{name}" in OFFERED or (name == "<module>" and module.startswith("dslab.")):
+        if f"{module}:{name}" in offered or (name == "<module>" and module.startswith("dslab.")):
             return True
         frame = frame.f_back
     return False
