@@ -91,6 +91,7 @@ Writing reports and gradebooks
     reports         JSON, tables and pages
     pages           the HTML pages
     reports_folder  the folder that holds them
+    whole_answer    a build with its other cells and files, as one text
     copies          builds that are like the course's code, or like each other
     written         the rubric and the text of a written page
     by_hand         reads a person's marks

@@ -18,9 +18,12 @@ from dslab.grading.names import defined_names
 from dslab.grading.outcome import NbvalError, Outcome, Ran
 from dslab.grading.outcome import culprit as culprit  # released under this module's name too
 from dslab.grading.outcome import read_feedback as read_feedback
+from dslab.grading.program_answers import Folders
 from dslab.grading.results import Check, Entry, Flag, Result, result_for
 from dslab.grading.runner import run_answers
+from dslab.grading.shipped import BUILDS
 from dslab.grading.steps import built_on, in_place_of, with_their_helpers
+from dslab.grading.whole_answer import whole_answer
 
 _ANSI = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
 # Control characters, and those that turn the direction of the text that follows them.
@@ -239,6 +242,7 @@ def grade_notebook(
     seconds: float,
     layers: tuple[str, ...],
     run: Callable[..., Ran] = run_answers,
+    folders: Folders | None = None,
 ) -> Result:
     """The graded hand-in.
 
@@ -248,6 +252,7 @@ def grade_notebook(
         seconds: that the student's code may use in one cell.
         layers: of the sandbox.
         run: runs the merged notebook; a caller that wants to see each run wraps `run_answers`.
+        folders: of programs, whose sources the reports show.
     """
     merged = merge(assignment, hand_in)
     if not merged.answers:
@@ -286,7 +291,14 @@ def grade_notebook(
     flags = [*merged.flags, *_refused(assignment, ran), *_odd_credit(assignment, ran)]
     flags += _solution_flags(assignment, ran, verdicts)
     result = _result(assignment, name, checks, flags)
-    return result | {"answers": merged.answers, "runs": pages, "junit": ran.junit}
+    return result | {"answers": _to_read(assignment, merged, folders or {}), "runs": pages, "junit": ran.junit}
+
+
+def _to_read(assignment: Assignment, merged: Merged, folders: Folders) -> dict[str, str]:
+    """The answers by exercise. That to a build is read by a person and compared, so it comes with all its code."""
+    builds = [cell for cell in assignment.answers if cell.exercise in BUILDS and cell.exercise in merged.answers]
+    return merged.answers | {cell.exercise: whole_answer(merged.answers[cell.exercise], cell.text, cell.program,
+                                                         merged.own, folders) for cell in builds}
 
 
 def _verdicts(assignment: Assignment, merged: Merged, ran: Ran) -> dict[str, Verdict]:

@@ -65,7 +65,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
 
     try:
         result = grade.grade_notebook(
-            task.assignment, hand_in, task.name, seconds=task.timeout, layers=task.layers, run=run
+            task.assignment, hand_in, task.name, seconds=task.timeout, layers=task.layers, run=run, folders=task.folders
         )
     except MachineError as error:
         return {"machine": grade.plain(str(error)).rstrip(".")}
