@@ -52,6 +52,13 @@ WRONG = {
     "one-coordinator-twice": wrong(PLAIN, CONCURRENT, _VERSION, "(version[0] + 1, self.id)"),
     "one-coordinator-twice-last-wins": wrong(PLAIN, CONCURRENT, _VERSION, "(version[0] + 1, self.id)",
                                              "version > self", "version >= self"),
+    "one-coordinator-twice-last-heard": wrong(PLAIN, CONCURRENT, _VERSION, "(version[0] + 1, self.id)",
+                                              "version > self", "version >= self",
+                                              'job["told"].values()', 'reversed(job["told"].values())'),
+    "one-coordinator-twice-batching-last-wins": wrong(BATCHING, CONCURRENT, "+ 1, self.random.getrandbits(60)",
+                                                      "+ 1, int(self.id[1:])", "entry[:2] > self", "entry[:2] >= self"),
+    "no-tie-break-last-wins": wrong(PLAIN, CONCURRENT, "+ 1, self.id)", '+ 1, "")',
+                                    "version > self", "version >= self"),
     "one-coordinator-twice-batching": wrong(BATCHING, CONCURRENT, "+ 1, self.random.getrandbits(60)",
                                             "+ 1, int(self.id[1:])"),
     "one-coordinator-twice-threads": wrong(LOG, CONCURRENT, "with turns[key]:", "if True:"),
@@ -77,6 +84,10 @@ WRONG = {
                                  f"self.second_round(name, self.jobs[name]) if value else {_ASK}"),
     "write-without-query-threads": wrong(LOG, PARTITIONS, _FIND, 'version = data.get(key, ([0, ""], None))[0]'),
     "stuck-behind-a-lost-write": wrong(LOG, PARTITIONS, "// 2, 0.3)", "// 2)"),
+    "stuck-behind-a-lost-second-round": wrong(LOG, PARTITIONS, "// 2, 0.3)",
+                                              '// 2, 0.3 if body["type"] == "get" else None)'),
+    "queue-with-growing-waits": wrong(LOG, PARTITIONS, "// 2, 0.3)", "// 2, pause := 2 * pause)",
+                                      "heard = answers[tag]", "pause = 0.05\n        heard = answers[tag]"),
 
     "duplicate-acks-count": wrong(PLAIN, MESSAGES, 'len(set(job["acks"]))', 'len(job["acks"])'),
     "duplicate-answers-count": wrong(PLAIN, MESSAGES, 'job["told"][sender]', 'job["told"][len(job["told"])]'),
@@ -87,6 +98,14 @@ WRONG = {
         "self.begin(Round(one.client, one.number, one.key, None, "
                                            "newest))", "self.begin(Round(one.client, one.number, one.key, None, "
                                            "(newest[0] + 2 * (one.write is None), *newest[1:])))"),
+    "read-joins-an-earlier-read": wrong(
+        PLAIN, MESSAGES, "        self.count += 1\n",
+        "        for job in self.jobs.values():\n"
+        "            if not value and (job['key'], job['new']) == (key, None):\n"
+        "                job.setdefault('more', []).append((sender, m.number))\n"
+        "        self.count += 1\n",
+        "job = self.jobs.pop(name)", "job = self.jobs.pop(name)\n        for client, number in job.get('more', ()):\n"
+        "            self.send(client, ClientReply(number, True, job['value']))"),
     "rounds-named-by-key": wrong(PLAIN, MESSAGES, "name = (self.starts, self.count)",
                                  "name = (key, sum(job['key'] == key for job in self.jobs.values()))"),
     "late-answer-counts-as-ack": wrong(PLAIN, MESSAGES,
@@ -104,6 +123,9 @@ WRONG = {
                                  "        if not self.batch:",
                                  "        self.send(sender, Back(m.tag, None))\n        if not self.batch:"),
     "ids-reused-after-restart": wrong(PLAIN, POWER, "self.starts += 1", "pass"),
+    "lives-named-by-the-clock": wrong(PLAIN, POWER, "self.starts += 1", "self.starts = round(self.now)"),
+    "lives-named-by-the-clock-threads": wrong(LOG, POWER, "os.urandom(8).hex()",
+                                              "__import__('time').time_ns() // 10**6"),
     "version-reused-after-restart": wrong(
         PLAIN, POWER,
         "+ 1, self.id)", "+ 1, self.id, self.twice(job, version))", 'self.keep(job["key"], version, value)',
@@ -114,6 +136,7 @@ WRONG = {
     "no-fsync": wrong(LOG, POWER, "os.fsync(log.fileno())", "pass"),
     "fsync-without-flush": wrong(LOG, POWER, "log.flush()", "pass"),
     "log-emptied-at-start": wrong(LOG, POWER, 'open("log", "a")', 'open("log", "w")'),
+    "log-emptied-at-start-js": wrong(PROMISES, POWER, "\nconst send =", "fs.ftruncateSync(log);\nconst send ="),
     "versions-not-loaded": wrong(LOG, POWER, "data[key] = (version, value)", 'data[key] = ([0, "old"], value)'),
     "write-back-not-synced": wrong(LOG, POWER, "os.fsync(log.fileno())", '"back" in body or os.fsync(log.fileno())',
                                    "version=version, value=value", "version=version, value=value, back=1"),

@@ -11,10 +11,10 @@ from functools import partial
 from dslab.sim.wording import listed
 
 from .director import Director
-from .system import CLIENTS, LATENCY_MS
+from .system import CLIENT_MS, CLIENTS, LATENCY_MS
 
 Scene = Callable[[Director], None]
-SLOW_MS, FAST_MS = 2 * LATENCY_MS, 0.1
+SLOW_MS, FAST_MS, MINUTE_MS = 2 * LATENCY_MS, 0.1, 60_000
 
 
 def _names(servers: Sequence[str]) -> str:
@@ -92,22 +92,35 @@ def many_keys(d: Director) -> None:
 # ---- concurrent writes
 
 
-def two_writers(d: Director) -> None:
-    """Finds ties between two servers."""
+def _read_for_a_tie(d: Director, key: str, order: Sequence[str], from_outside: bool) -> None:
+    """Reads within the first majority of this order, within the last, and within the first again.
+
+    What leaves or enters a majority is held, or else the first write-back could make all servers agree.
+    """
+    first, last = order[:d.majority], order[-d.majority:]
+    for group in (first, last[::-1] if from_outside else last, first):
+        others = set(order) - set(group)
+        d.hold([*d.links(group, others), *d.links(others, group)])
+        d.wait(d.read(group[0], key))
+
+
+def two_writers(turn: int, from_outside: bool, d: Director) -> None:
+    """Finds ties between two servers. `turn` chooses the servers that the first read leaves out."""
     a, b = d.servers[:2]
-    d.tell(f"Two clients write one key at the same moment, through {a} and {b}. Then it is read at every server.",
-           "Which versions do the two writes get? Do all servers agree which of them is newer?")
+    d.tell(f"Two clients write one key at the same moment, through {a} and {b}. Then it is read three times, while "
+           "some messages are held up.", "Which versions do the two writes get? Do all servers agree which is newer?")
     key = d.key()
     d.wait(d.write(a, key), d.write(b, key))
     d.sleep(d.pace)
-    _read_from_all_sides(d, key)
+    _read_for_a_tie(d, key, [*d.servers[turn:], *d.servers[:turn]], from_outside)
 
 
-def one_coordinator(d: Director) -> None:
+def one_coordinator(from_outside: bool, d: Director) -> None:
     """Finds one version for two writes through one server."""
     a, late = d.servers[0], d.servers[d.majority:]
     d.tell(f"Two clients write one key through {a} at the same moment. Its messages reach {_names(late)} late, and in "
-           "reverse order. Then the key is read at every server.", f"Which versions does {a} give to the two writes?")
+           "reverse order. Then the key is read three times, while some messages are held up.",
+           f"Which versions does {a} give to the two writes?")
     key = d.key()
     d.hold(d.links([a], late))
     writes = d.write(a, key), d.write(a, key)
@@ -117,7 +130,11 @@ def one_coordinator(d: Director) -> None:
         d.sleep(FAST_MS)
     d.wait(*writes)
     d.sleep(d.pace)
-    _read_from_all_sides(d, key)
+    _read_for_a_tie(d, key, d.servers, from_outside)
+
+
+TWO_WRITERS: list[Scene] = [partial(two_writers, turn, outside) for turn in range(3) for outside in (True, False)]
+ONE_COORDINATOR: list[Scene] = [partial(one_coordinator, outside) for outside in (True, False)]
 
 
 def many_writers(d: Director) -> None:
@@ -199,6 +216,24 @@ def half_written(share: float, d: Director) -> None:
 HALF_WRITTEN: list[Scene] = [partial(half_written, share) for share in (0.15, 0.3, 0.45, 0.6, 0.75, 0.9)]
 
 
+def stuck_requests(share: float, outage_ms: int, d: Director) -> None:
+    """Finds requests that wait behind one whose messages were lost, after this share of a write's usual time."""
+    a = d.servers[0]
+    d.tell(f"{a} is cut off for {outage_ms:,} ms, while it carries out a write and a read. When it is back, it gets "
+           "two more requests for that key.", "What does a server do with a request while another is under way?")
+    key = d.key()
+    d.write(a, key)
+    d.read(a, key)
+    d.sleep(round(share * d.pace))
+    d.split([a])
+    d.sleep(outage_ms)
+    d.heal()
+    d.wait(d.write(a, key), d.read(a, key))
+
+
+STUCK: list[Scene] = [partial(stuck_requests, *how) for how in ((0.1, 100), (0.4, 100), (0.7, 100), (0.1, 3_500))]
+
+
 def slow_read(share: float, d: Director) -> None:
     """The reader's messages are held after this share of a write's usual time."""
     a, b, rest = d.servers[0], d.servers[1], d.servers[1:]
@@ -223,6 +258,29 @@ def slow_read(share: float, d: Director) -> None:
 # ---- late and repeated messages
 
 SLOW_READS: list[Scene] = [partial(slow_read, share) for share in (0.1, 0.4)]
+
+
+def second_read(share: float, d: Director) -> None:
+    """Finds a read that takes its result from an earlier one, which is held after this share of a write's time."""
+    a, b = d.servers[:2]
+    d.tell(f"While {a} carries out a read, the messages to it begin to be held up. Then {b} finishes a write, and {a} "
+           "gets a second read.", "May a read use answers that were given before it began?")
+    key = d.key()
+    d.wait(d.write(b, key))
+    first = d.read(a, key)
+    d.sleep(round(share * d.pace))
+    d.hold(d.links(None, [a]))
+    d.sleep(d.pace)
+    d.wait(d.write(b, key))
+    second = d.read(a, key)
+    d.sleep(2 * CLIENT_MS)
+    for one in d.take_held():                              # in their order, so the old answers come first
+        d.act("release", message=one.number)
+        d.sleep(FAST_MS)
+    d.wait(first, second)
+
+
+SECOND_READS: list[Scene] = [partial(second_read, share) for share in (0.1, 0.6)]
 
 
 def late_write(d: Director) -> None:
@@ -272,15 +330,25 @@ def doubled_acks(share: float, d: Director) -> None:
 DOUBLED_ACKS: list[Scene] = [partial(doubled_acks, share) for share in (0.3, 0.55, 0.8)]
 
 
-def _replay(d: Director, restarts: bool) -> None:
-    """A server gets the same two requests twice. The second time, it hears only copies of the first time's messages."""
+def old_answers(d: Director, *, restarts: bool = False) -> None:
+    """Finds answers that count for another request; with restarts, names of rounds that two lives share."""
     a, b = d.servers[:2]
+    again = " Before each pair, it restarts with the same time on its clock." if restarts else ""
+    d.tell(f"{a} carries out a read and a write, and later gets two such requests again.{again} The second time, its "
+           "own messages are lost, but late copies of the earlier answers arrive.",
+           f"How can {a} tell an answer to its new request from one that was meant for "
+           f"{'it before the restart' if restarts else 'an earlier request or round'}?")
+
+    def new_life() -> None:
+        if restarts:
+            d.crash(a)
+            d.act("skew", node=a, offset=round(10 * MINUTE_MS - d.now, 3))
+            d.restart(a)
+
     one, two = d.key(), d.key()
     d.wait(d.write(b, one), d.write(b, two))
     d.sleep(d.pace)
-    if restarts:                                           # so that both lives count from the same number
-        d.crash(a)
-        d.restart(a)
+    new_life()                                             # so that both lives count from the same number
     d.change(d.links(None, [a]), duplicate=1)
     rounds = []
     for ask, key in ((d.read, one), (d.write, two)):
@@ -292,9 +360,7 @@ def _replay(d: Director, restarts: bool) -> None:
     d.change(d.links(None, [a]), duplicate=0)
     d.split([a])
     d.wait(d.write(b, one))
-    if restarts:
-        d.crash(a)
-        d.restart(a)
+    new_life()
     d.heal()
     d.cut(d.links([a]))
     for ask, key, copies in rounds:
@@ -304,15 +370,6 @@ def _replay(d: Director, restarts: bool) -> None:
             d.act("release", message=number)
         d.wait_a_little(request)
     d.wait(d.read(b, two))
-
-
-def old_answers(d: Director) -> None:
-    """Finds answers that count for another request."""
-    a = d.servers[0]
-    d.tell(f"{a} carries out a read and a write, and later gets two such requests again. Now its own messages are "
-           "lost, but late copies of the earlier answers arrive.",
-           f"How can {a} tell to which request, and to which round of it, an answer belongs?")
-    _replay(d, restarts=False)
 
 
 def late_round(d: Director) -> None:
@@ -341,7 +398,7 @@ def wrong_clocks(d: Director) -> None:
     d.tell(f"The clock of {a} is a minute ahead. Clients write through {a}, and then through {b}. Then the clock is "
            f"put right, and {a} gets another write.", "Does a later write always get a higher version?")
     key = d.key()
-    for offset, writers in ((60_000, (a, b)), (0, (a,))):
+    for offset, writers in ((MINUTE_MS, (a, b)), (0, (a,))):
         d.act("skew", node=a, offset=offset)
         for writer in writers:
             d.wait(d.write(writer, key))
@@ -355,7 +412,7 @@ def blackouts(d: Director) -> None:
     """Finds what is acknowledged but not on the disk."""
     most, few = d.servers[:d.majority], d.servers[d.majority:]
     d.tell(f"Messages are fast, and none reach {_names(few)}. All servers lose power just as some writes are "
-           "acknowledged. They restart, get one more write, and lose power again.",
+           "acknowledged. They restart, get more writes, and lose power again.",
            "What is on a server's disk at the moment when it acknowledges a value? What does it load at a restart?")
     one, two, three, four = (d.key() for _ in range(4))
     d.change([*d.links(most, most), *[(most[0], client) for client in d.sim.system.clients]], latency=FAST_MS)
@@ -370,6 +427,9 @@ def blackouts(d: Director) -> None:
         d.split(side)
         d.wait(d.read(few[0], key))
     d.wait(d.write(few[0], three))
+    d.heal()
+    d.wait(d.write(few[0], one))                           # so that every server saves something in this life
+    d.sleep(d.pace)
     d.crash(*d.servers)
     d.restart(*d.servers)
     _read_everywhere(d, three, four)
@@ -418,13 +478,7 @@ def interrupted_writes(d: Director) -> None:
     _read_everywhere(d, *keys)
 
 
-def answers_to_an_earlier_life(d: Director) -> None:
-    """Finds names of rounds that are used again after a restart."""
-    a = d.servers[0]
-    d.tell(f"{a} restarts, and carries out a read and a write. It restarts again, and gets two such requests. Now its "
-           "own messages are lost, but late copies of the earlier answers arrive.",
-           f"How can {a} tell an answer to its new request from one that was meant for it before the restart?")
-    _replay(d, restarts=True)
+answers_to_an_earlier_life: Scene = partial(old_answers, restarts=True)
 
 
 # ---- random faults
@@ -468,7 +522,7 @@ def _random_fault(d: Director, with_clocks: bool) -> None:
     elif kind in (6, 7):
         d.change(links, latency=[1, SLOW_MS], loss=0)
     elif kind == 8 and with_clocks:
-        d.act("skew", node=dice.choice(d.servers), offset=dice.choice((0, 300, 60_000)))
+        d.act("skew", node=dice.choice(d.servers), offset=dice.choice((0, 300, MINUTE_MS)))
 
 
 storm_with_crashes: Scene = partial(storm, crashes=4)

@@ -302,10 +302,10 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.targets.LOW_LATENCY)
 
 # %% name="whole-quorum-hidden-network" tags=["hidden"] points=3 title="Other faults of the network"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other faults of the network", [
-    dslab_lesson.Run(4, 731, [dslab_lesson.scenes.in_turns, dslab_lesson.scenes.two_writers,
+    dslab_lesson.Run(4, 731, [dslab_lesson.scenes.in_turns, *dslab_lesson.scenes.TWO_WRITERS[:2],
                               dslab_lesson.scenes.two_sides, dslab_lesson.scenes.missed_writes,
                               *dslab_lesson.scenes.DOUBLED_ACKS, dslab_lesson.scenes.old_answers]),
-    dslab_lesson.Run(5, 732, [dslab_lesson.scenes.one_coordinator, dslab_lesson.scenes.one_coordinator,
+    dslab_lesson.Run(5, 732, [*dslab_lesson.scenes.ONE_COORDINATOR, *dslab_lesson.scenes.STUCK[:2],
                               *dslab_lesson.scenes.HALF_WRITTEN, *dslab_lesson.scenes.SLOW_READS,
                               dslab_lesson.scenes.late_write, dslab_lesson.scenes.doubled_answers,
                               dslab_lesson.scenes.late_round, dslab_lesson.scenes.storm]),
