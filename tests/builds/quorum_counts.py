@@ -6,29 +6,23 @@
     python -m tests.builds.quorum_counts wrong [NAMES] [--own-step]    the steps that each wrong store loses
 
 Without FILES it takes every quorum/right_*. The status is 1 if a right answer fails or costs more than 30 CPU seconds,
-or if a wrong one keeps the step of its fault.
+or if a wrong one keeps the step of its fault, or merely stops there with an exception.
 """
 
-import argparse
-import resource
 import sys
-from pathlib import Path
-
-import psutil
 
 from dslab.lessons.whole_quorum import Run, judge, scenes
+from dslab.lessons.whole_quorum.findings import VERDICTS
 from dslab.lessons.whole_quorum.system import is_program
+from tests.builds.counting import cpu_seconds, main, show_grading, show_losses, show_schedules
 from tests.builds.quorum_answers import VISIBLE, graded, hidden_steps, loaded, reply_to
 from tests.builds.wrong_stores import FOLDER, WRONG
 
-MOST_CPU_SECONDS = 30
 CHECKS = ("whole-quorum-check", "whole-quorum-hidden")
 
 
-def cpu_seconds():
-    """Of this process and all below it, ended or not. The grader must have been closed, or its sandbox is missing."""
-    ended = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-    return ended + sum(sum(child.cpu_times()[:4]) for child in psutil.Process().children(recursive=True))
+def answers(options):
+    return options.files or sorted(FOLDER.glob("right_*"))
 
 
 def try_one(options):
@@ -41,24 +35,23 @@ def try_one(options):
 
 def grade(options):
     good = True
-    for file in options.files:
+    for file in answers(options):
         for _ in range(options.times):
             before = cpu_seconds()
             entry = graded(file.read_text("utf-8"))
             seconds = cpu_seconds() - before
             checks = [one for one in entry["checks"] if one["id"].startswith(CHECKS)]
-            print(f"{file.name}: {' '.join(str(one['points']) for one in checks)} = "
-                  f"{sum(one['points'] for one in checks)}, {seconds:.1f} CPU seconds", flush=True)
+            good &= show_grading(file.name, [one["points"] for one in checks], seconds)
             lost = [one for one in checks if one["status"] != "passed"]
             for one in lost:
                 print(f"  {one['title']}: {one['status']} {one.get('message', '')}")
-            good &= not lost and seconds <= MOST_CPU_SECONDS
+            good &= not lost
     return good
 
 
 def schedules(options):
     good = True
-    for file in options.files:
+    for file in answers(options):
         store, failed = loaded(file.read_text("utf-8")), 0
         count = options.count or (100 if is_program(store) else 1_000)
         for seed in range(10_000, 10_000 + count):
@@ -66,8 +59,7 @@ def schedules(options):
             if finding := judge.play(store, run).finding:
                 failed += 1
                 print(f"  seed {seed}:", finding.what, *finding.lines)
-        print(f"{file.name}: {count - failed:,} of {count:,} schedules are survived", flush=True)
-        good &= not failed
+        good &= show_schedules(file.name, count, failed)
     return good
 
 
@@ -76,32 +68,13 @@ def wrong(options):
     for name in options.names or WRONG:
         one = WRONG[name]
         store, steps = loaded(one.text), [one.loses] if options.own_step else [*VISIBLE, *hidden_steps()]
-        lost = [step.name for step in steps if not reply_to(store, step, hidden=True)[0]]
-        kept = "" if one.loses.name in lost else f"KEEPS {one.loses.name}; "
-        print(f"{name}: {kept}loses {', '.join(lost) or 'nothing'}", flush=True)
-        good &= not kept
+        replies = {step.name: reply_to(store, step, hidden=True) for step in steps}
+        good &= show_losses(name, one.loses.name, [step for step, (passed, _) in replies.items() if not passed])
+        if VERDICTS["keeps running"] in (said := replies[one.loses.name][1]):
+            good = False
+            print(said)
     return good
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    commands = parser.add_subparsers(required=True)
-    made = {}
-    for name, work in {"try": try_one, "grade": grade, "schedules": schedules, "wrong": wrong}.items():
-        made[name] = commands.add_parser(name)
-        made[name].set_defaults(work=work)
-    made["try"].add_argument("file", type=Path)
-    for name in ("grade", "schedules"):
-        made[name].add_argument("files", type=Path, nargs="*", default=sorted(FOLDER.glob("right_*")))
-    made["grade"].add_argument("--times", type=int, default=5)
-    made["schedules"].add_argument("--count", type=int)
-    made["wrong"].add_argument("names", nargs="*")
-    made["wrong"].add_argument("--own-step", action="store_true", help="try only the step of its fault")
-    options = parser.parse_args()
-    if unknown := set(getattr(options, "names", ())) - set(WRONG):
-        parser.error(f"there is no wrong store {min(unknown)}; see tests/builds/wrong_stores.py")
-    return 0 if options.work(options) else 1
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__, WRONG, try_one, grade, schedules, wrong))

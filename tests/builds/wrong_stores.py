@@ -10,6 +10,7 @@ from dslab.lessons.whole_quorum.targets import FEW_MESSAGES, LOW_LATENCY
 FOLDER = Path(__file__).parent / "quorum"
 PLAIN, BATCHING = "right_plain.py", "right_batching.py"
 LOG, RENAME, PROMISES = "right_log.py", "right_rename.go", "right_promises.js"
+PHASES, CHANNELS, FILES = "right_phases.py", "right_channels.go", "right_files.rb"
 
 
 class Wrong(NamedTuple):
@@ -73,6 +74,8 @@ WRONG = {
     "write-back-unless-it-has-it": wrong(BATCHING, PARTITIONS, "len(set(one.heard.values())) == 1",
                                          "self.saved.get(one.key, EMPTY) == newest"),
     "no-write-back-js": wrong(PROMISES, PARTITIONS, "found.some((other) => newer(entry, other))", 'type === "write"'),
+    "no-write-back-phases": wrong(PHASES, PARTITIONS, "yield Update(self.fresh(), key, newest.tag, newest.value)", ""),
+    "no-write-back-ruby": wrong(FILES, PARTITIONS, "if records.all?(newest)", "if true"),
     "half-is-enough": wrong(PLAIN, PARTITIONS, _COUNTED, "self.enough = (self.size + 1) // 2"),
     "two-are-enough": wrong(PLAIN, PARTITIONS, _COUNTED, "self.enough = 2"),
     "two-answers-are-enough": wrong(PLAIN, PARTITIONS, 'len(job["told"]) >= self.enough', 'len(job["told"]) >= 2'),
@@ -119,6 +122,8 @@ WRONG = {
     "nothing-durable": wrong(PLAIN, POWER, '"data": {}, ', "", "self.starts += 1", "self.starts += 1; self.data = {}"),
     "own-copy-not-stored": wrong(PLAIN, PARTITIONS, 'self.keep(job["key"], version, value)', "pass",
                                  "+ 1, self.id)", "+ 1, self.id, name)"),
+    "nothing-durable-phases": wrong(PHASES, POWER, 'durable = {"registers": {}}', "",
+                                    "self.phases = {}", "self.phases, self.registers = {}, {}"),
     "ack-before-the-disk": wrong(BATCHING, POWER, "            self.send(sender, Back(tag, None))\n", "",
                                  "        if not self.batch:",
                                  "        self.send(sender, Back(m.tag, None))\n        if not self.batch:"),
@@ -134,7 +139,11 @@ WRONG = {
         "    def twice(self, job, version):\n        self.used = [*getattr(self, 'used', []), job['key']]\n"
         "        return self.used.count(job['key'])\n\n    def held("),
     "no-fsync": wrong(LOG, POWER, "os.fsync(log.fileno())", "pass"),
+    "no-fsync-ruby": wrong(FILES, POWER, "      file.fsync\n", ""),
     "fsync-without-flush": wrong(LOG, POWER, "log.flush()", "pass"),
+    "fsync-after-the-answer": wrong(LOG, POWER, "        os.fsync(log.fileno())\n", "", "{me: serve(body)}",
+                                    "{me: serve(body)}; os.fsync(log.fileno())", "result=serve(body))",
+                                    "result=serve(body)); os.fsync(log.fileno())"),
     "log-emptied-at-start": wrong(LOG, POWER, 'open("log", "a")', 'open("log", "w")'),
     "log-emptied-at-start-js": wrong(PROMISES, POWER, "\nconst send =", "fs.ftruncateSync(log);\nconst send ="),
     "versions-not-loaded": wrong(LOG, POWER, "data[key] = (version, value)", 'data[key] = ([0, "old"], value)'),

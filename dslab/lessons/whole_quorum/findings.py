@@ -16,16 +16,20 @@ from .director import Pair
 
 TIMELY_MS = 20                               # a link on which a message may take longer counts as broken
 MOST_LISTED = 8                              # requests
+VERDICTS = {"linearizable": "the history is not linearizable.", "answers": "a request that needs a result gets none.",
+            "keeps running": "a server does not keep running.", "events": "a run has too many events.",
+            "messages": "your store misses a target.", "latency": "your store misses a target."}
 
 
 class Finding(NamedTuple):
-    """One broken rule. Without a question of its own, that of the scene is asked."""
+    """One broken rule. Without a question of its own, that of the scene is asked. Its lab opens at `since_ms`."""
 
     rule: str
     ms: float
     what: str
     lines: tuple[str, ...] = ()
     question: str = ""
+    since_ms: float | None = None
 
 
 def finding_in(trace: Trace) -> Finding | None:
@@ -62,8 +66,9 @@ def _wrong(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
             part = [entries[i] for i in verdict.smallest] or entries
             stuck = entries[verdict.stuck] if verdict.stuck is not None else part[-1]
             found.append(Finding("linearizable", stuck["completed_us"] / 1000,
-                                 "The history is not linearizable. No order of the requests explains these results:",
-                                 tuple(told(trace, entry) for entry in part[-MOST_LISTED:])))
+                                 "No order of the requests explains these results:",
+                                 tuple(told(trace, entry) for entry in part[-MOST_LISTED:]),
+                                 since_ms=min(entry["invoked_us"] for entry in part[-MOST_LISTED:]) / 1000))
     return min(found, key=lambda one: one.ms, default=None)
 
 
@@ -146,8 +151,9 @@ def _unanswered(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
     lacking = {entry["invoked"]: entry for entry in history
                if entry["result"] == NO_ANSWER and ended_by(entry) != "request"}
     for entry, group in _owed(trace, lacking) if lacking else ():
-        how = "The server replies with an error" if ended_by(entry) == "deliver" else "The client waits for a second"
+        how, question = (("The server replies with an error", "Why is it refused?") if ended_by(entry) == "deliver" else
+                         ("The client waits for a second", f"For what is {server_of(trace, entry)} still waiting?"))
         return Finding("answers", entry["completed_us"] / 1000, told(trace, entry),
                        (f"{how}, although {listed(list(group))} run and reach each other all that time.",),
-                       f"Follow this request in the lab. For what is {server_of(trace, entry)} still waiting?")
+                       f"Follow this request in the lab. {question}", entry["invoked_us"] / 1000)
     return None

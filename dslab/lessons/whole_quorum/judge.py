@@ -18,11 +18,11 @@ from dslab.programs.support import NEEDS_WSL
 from dslab.sim import DslabError, Simulation, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError
-from dslab.sim.wording import count
+from dslab.sim.wording import count, listed
 from dslab.widgets.shell import show_after_cell
 
 from .director import START_MS, Director, Story
-from .findings import Finding, finding_in
+from .findings import VERDICTS, Finding, finding_in
 from .scenes import first_write
 from .steps import CORRECTNESS, Run, Step
 from .system import CLIENTS, cluster, is_class, is_program
@@ -121,8 +121,9 @@ def _try(name: str, store: Any, step: Step, printed: Printed) -> str:
             said = measured
         if played.finding:
             known[step.name] = False
-            short = played if is_hidden_check() or _why_real(store) else _shortened(store, run, played, printed)
-            raise _failure(name, store, step, short)
+            if not (is_hidden_check() or _why_real(store) or step.measure):
+                played = _shortened(store, run, played, printed)
+            raise _failure(name, store, step, played)
         requests += len(played.trace.history)
     known[step.name] = True
     return said or (f"In {count(len(step.runs), 'run')} with {requests} requests, the history was linearizable, and "
@@ -180,7 +181,10 @@ def _case(played: Played) -> Case:
 
 
 def _shortened(store: Any, run: Run, played: Played, printed: Printed) -> Played:
-    """The failing scene alone, if it fails alone. A random scene has no story to keep true, so it loses actions."""
+    """The failing scene alone and with three servers, if it still fails.
+
+    A random scene has no story to keep true, so it also loses actions.
+    """
     assert played.finding is not None
     rule, said = played.finding.rule, printed.state()
     if rule == "events":
@@ -195,12 +199,16 @@ def _shortened(store: Any, run: Run, played: Played, printed: Printed) -> Played
         said = printed.state()
         return played._replace(trace=trace, finding=finding)
 
-    if played.scene > 0:
+    for nodes in sorted({3, run.nodes}):
+        if nodes == run.nodes and played.scene <= 0:
+            break
         printed.begin()
-        if (alone := play(store, run, [played.scene])).finding and alone.finding.rule == rule:
+        alone = play(store, run._replace(nodes=nodes), [played.scene] if played.scene >= 0 else [])
+        if alone.finding and alone.finding.rule == rule:
             played, said = alone, printed.state()
+            break
     if not played.story.shows:
-        system = cluster(store, run.nodes)
+        system = cluster(store, len(played.trace.servers))
         attempts = ATTEMPTS_FOR_PROGRAM if is_program(store) else ATTEMPTS_FOR_CLASS
         played = shortest(_case(played), played, same, attempts=attempts)[1]
     printed.restore(said)
@@ -215,18 +223,30 @@ def _repeated(system: System, case: Case) -> tuple[Trace, Finding | None]:
     return trace, finding_in(trace)
 
 
+def _power_failures(case: Case) -> list[tuple[str, str]]:
+    """A row that says who loses power when, if anybody does."""
+    moments: dict[float, list[str]] = {}
+    for action in case.schedule:
+        if action["do"] == "crash":
+            moments.setdefault(action["at"], []).append(action["node"])
+    said = "; ".join(f"{listed(servers)} at {ms:g} ms" for ms, servers in moments.items())
+    return [("Power fails", said)] if said else []
+
+
 def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
     finding, case = played.finding, _case(played)._replace(name=step.name)
     assert finding is not None
     system, question = cluster(store, case.nodes), finding.question or played.story.question
     story = case.shows or "Clients read and write while the faults change at random."
-    facts: list[Any] = [("What happens", finding.what), *[f"    {line}" for line in finding.lines]]
+    facts: list[Any] = [("The run", f"{story} There are {case.nodes} servers."), *_power_failures(case),
+                        ("What happens", finding.what), *[f"    {line}" for line in finding.lines]]
     if not case.shows and len(case.schedule) <= MOST_LISTED:
         facts += ["  The shortest schedule that was found:", *schedule_lines(case)]
     if not _why_real(store):
-        start = max(played.story.begins_ms if case.shows else 0, case.until - 300)
-        return wrong_answer(name, story, *facts, question=question, system=system, case=case, start=start)
+        start = max(0, case.until - 100) if finding.since_ms is None else finding.since_ms
+        return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
+                            start=start)
     title = f"{step.name}: a recording in real time"
     show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title))
-    return wrong_answer(name, story, *facts, "  This run took place in real time, and cannot be repeated.",
-                        question=question)
+    return wrong_answer(name, VERDICTS[finding.rule], *facts,
+                        "  This run took place in real time, and cannot be repeated.", question=question)

@@ -411,14 +411,17 @@ def wrong_clocks(d: Director) -> None:
 def blackouts(d: Director) -> None:
     """Finds what is acknowledged but not on the disk."""
     most, few = d.servers[:d.majority], d.servers[d.majority:]
-    d.tell(f"Messages are fast, and none reach {_names(few)}. All servers lose power just as some writes are "
-           "acknowledged. They restart, get more writes, and lose power again.",
+    d.tell(f"At first, messages are fast, and {_names(few)} {'is' if len(few) == 1 else 'are'} cut off. All servers "
+           "lose power just as some writes are acknowledged. They restart and get more writes. Then a majority loses "
+           "power again.",
            "What is on a server's disk at the moment when it acknowledges a value? What does it load at a restart?")
     one, two, three, four = (d.key() for _ in range(4))
-    d.change([*d.links(most, most), *[(most[0], client) for client in d.sim.system.clients]], latency=FAST_MS)
+    d.change(d.links(most[:1], most), latency=3)           # so that the first server has saved before the others begin
+    d.change([*d.links(most[1:], most), *[(most[0], client) for client in d.sim.system.clients]], latency=FAST_MS)
     d.split(most)
     for _ in range(3):
         d.wait(d.write(most[0], three), d.write(most[0], four))
+    d.sleep(int(d.pace + d.now) - d.now)                   # a program's fsync ends at the next whole ms
     d.wait(d.write(most[0], one), d.write(most[0], two))
     d.crash(*d.servers)
     d.restart(*d.servers)
@@ -430,8 +433,8 @@ def blackouts(d: Director) -> None:
     d.heal()
     d.wait(d.write(few[0], one))                           # so that every server saves something in this life
     d.sleep(d.pace)
-    d.crash(*d.servers)
-    d.restart(*d.servers)
+    d.crash(*most)
+    d.restart(*most)
     _read_everywhere(d, three, four)
 
 

@@ -39,12 +39,11 @@ CALM = Step("No faults", [Run(3, 1, [scenes.new_key, scenes.in_turns, scenes.man
 CONCURRENT = Step("Concurrent writes", [
     Run(3, 2, [*scenes.TWO_WRITERS, *scenes.ONE_COORDINATOR * 3, scenes.many_writers])])
 PARTITIONS = Step("Partitions", [
-    Run(3, 3, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN, *scenes.STUCK]),
-    Run(4, 4, [scenes.two_sides]),
+    Run(4, 4, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN, *scenes.STUCK]),
     Run(5, 5, [scenes.two_sides, scenes.missed_writes, *scenes.HALF_WRITTEN])])
 MESSAGES = Step("Late and repeated messages", [
-    Run(3, 6, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers, *scenes.SECOND_READS]),
-    Run(5, 7, [scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm])])
+    Run(5, 7, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers, *scenes.SECOND_READS,
+               scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm])])
 CLOCKS = Step("Wrong clocks", [Run(3, 8, [scenes.wrong_clocks])], virtual=True)
 POWER = Step("Power failures", [
     Run(3, 9, [scenes.blackouts, scenes.written_back, scenes.interrupted_writes, scenes.answers_to_an_earlier_life])],

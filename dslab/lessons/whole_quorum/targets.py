@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from dslab.sim import Trace
 
 from .director import Director
-from .findings import Finding, told
+from .findings import MOST_LISTED, Finding, told
 from .steps import Run, Step
 
 MESSAGES_EACH, IDLE_MS = 20, 2_000
@@ -18,16 +20,18 @@ def _one_by_one(d: Director) -> None:
     for turn in range(19):                                 # the run has begun with a write
         d.wait((d.write if turn % 2 else d.read)(d.servers[turn % 5], key))
         d.sleep(7)
-    d.sleep(IDLE_MS)
+    d.sleep(IDLE_MS - 7 - 2 * d.pace)                      # every scene is followed by a pause
 
 
 def _count_messages(trace: Trace) -> str | Finding:
-    sent = sum(m.source != m.target and m.source in trace.servers and m.target in trace.servers for m in trace.messages)
+    kinds = Counter(m.type for m in trace.messages if m.source != m.target and {m.source, m.target} <= {*trace.servers})
+    sent = kinds.total()
     said = f"The servers send each other {sent:,} messages, which is {sent / len(trace.history):g} for each request."
     if sent <= MESSAGES_EACH * len(trace.history):
         return said
     return Finding("messages", trace.until_us / 1000, f"{said} The target is {MESSAGES_EACH}.",
-                   question="Which messages tell their receiver nothing new? When does a server repeat one?")
+                   tuple(f"{kind}: {number:,}" for kind, number in kinds.most_common(MOST_LISTED)),
+                   "Which messages tell their receiver nothing new? When does a server repeat one?", 0)
 
 
 def _one_is_far(d: Director) -> None:
@@ -48,7 +52,8 @@ def _time_requests(trace: Trace) -> str | Finding:
     if ms <= SLOWEST_MS:
         return said
     return Finding("latency", slowest["completed_us"] / 1000, f"{said} The target is {SLOWEST_MS} ms.",
-                   (told(trace, slowest),), "For what does this request wait, beside two rounds with a majority?")
+                   (told(trace, slowest),), "For what does this request wait, beside two rounds with a majority?",
+                   slowest["invoked_us"] / 1000)
 
 
 FEW_MESSAGES = Step("Few messages", [Run(5, 10, [_one_by_one])], virtual=True, measure=_count_messages)

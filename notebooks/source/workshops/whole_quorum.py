@@ -72,9 +72,8 @@ from dslab.programs import folder  # noqa: F401
 # | `"k3=7"` | Write `"7"` to the key `"k3"`. | `ClientReply(m.number, ok=True)` |
 # | `"k3"` | Read that key. | `ClientReply(m.number, ok=True, result="7")`, or `result=None` if it has no value |
 #
-# `self.id` is the server's name, and `self.peers` has the names of the others. A server may also send to itself. The
-# attributes in `durable` reach the disk when a handler returns, before its messages leave.
-# `on_start` runs at each start.
+# `self.id` is the server's name, and `self.peers` has the names of the others. The attributes in `durable` reach the
+# disk when a handler returns, before its messages leave. `on_start` runs at each start.
 #
 # You may write ordinary Python, with helper functions, classes and dataclasses. Messages and durable attributes hold
 # data, such as numbers, text, tuples, lists, dicts, sets and dataclasses. Keep all state in `self`, and use `self.now`,
@@ -83,7 +82,7 @@ from dslab.programs import folder  # noqa: F401
 # ### Requests to a program
 #
 # A program speaks the workload `lin-kv` of [the protocol](../../dslab/programs/README.md), without `cas` and without
-# the services. It gets `init` at each start. Keys and values are whole numbers, and labs write the key 3 as `k3`.
+# the services. It gets `init` at each start. Keys are whole numbers up to a million, and labs write 3 as `k3`.
 #
 # | the request's body | the reply's body |
 # |---|---|
@@ -91,8 +90,8 @@ from dslab.programs import folder  # noqa: F401
 # | `{"type": "read", "msg_id": 6, "key": 3}` | `{"type": "read_ok", "in_reply_to": 6, "value": 7}` |
 # | a read of a key without a value | `{"type": "error", "in_reply_to": 6, "code": 20}`, or the `value` `null` |
 #
-# A power failure leaves each file of the working folder as it was at its last `fsync`. A file without one is gone.
-# Renaming and removing last at once. A real disk ensures that only after an `fsync` of the folder.
+# A power failure leaves each file of the working folder as it was at its last finished `fsync`. A file without one is
+# gone. It never undoes a rename or a removal. A real disk ensures that only after an `fsync` of the folder.
 #
 # | language | how to force a file to the disk |
 # |---|---|
@@ -101,9 +100,15 @@ from dslab.programs import folder  # noqa: F401
 # | JavaScript | `fs.fsyncSync(descriptor)` |
 # | Java | `stream.getFD().sync()` |
 # | Rust | `file.sync_all()` |
+# | Ruby | `file.fsync` |
+# | C, C++ | `fflush(file)`, and then `fsync(fileno(file))` |
+#
+# Take random numbers from a generator that the operating system seeds, such as Java's `SecureRandom`. Java's
+# `new Random()` starts from the clock, so servers that start together draw the same numbers.
 #
 # For a start, run `starter("go", "Store")` in a new cell, or name `"python"`, `"javascript"`, `"java"` or `"rust"`. It
-# prints a server that answers `init` and has a timer. Replace the whole answer cell with that text.
+# prints a server that answers `init` and has a timer. Replace the whole answer cell with that text. For Ruby, C and
+# C++ there is no starter; name your file `Store.rb`, `Store.c` or `Store.cpp`.
 
 # %% [markdown] name="whole-quorum-statement" tags=["exercise"]
 # ### Exercise: the whole store (360 minutes)
@@ -114,14 +119,16 @@ from dslab.programs import folder  # noqa: F401
 # **The system**
 #
 # - There are three, four or five servers, called n0, n1 and so on. A majority is more than half of them.
-# - At first, no key has a value. Values are whole numbers from 0 on, and the same value may be written again.
+# - At first, no key has a value. Values are whole numbers from 0 to a million, and one may be written again.
 # - Several clients may ask one server at the same time, also for one key. A client never repeats a request, and never
-#   uses its number twice. Messages from and to clients take at most 1 ms, and the network loses none of them.
-# - Messages between servers usually take 10 ms. They may be lost, arrive twice, overtake each other, or come any time
-#   later, even after a restart. A link may fail in one direction only. No message is changed or forged.
+#   uses its number twice. It may give a request up and send its next one. Messages from and to clients take at most
+#   1 ms, and the network loses none of them.
+# - Messages between servers usually take 10 ms. They may be faster, be lost, arrive twice, overtake each other, or come
+#   any time later, even after a restart. A link may fail in one direction only. No message is changed or forged.
+# - A server may send to itself. That takes no time, the network has no part in it, and step 7 does not count it.
 # - Any servers may lose power at any time, also all at once. They restart with their disks and nothing else.
-# - Clocks may differ by minutes, and jump in both directions. Timers run at the right speed. Computing and saving take
-#   no time.
+# - Clocks may differ by minutes, and jump in both directions. Timers run at the right speed.
+# - Computing takes no time. Saving takes none in a class, and each `fsync` of a program takes up to 1 ms.
 # - You may rely on random numbers of 60 or more bits never to repeat.
 #
 # **Safety.** The clients' history must be linearizable. You may reply with an error, such as `ok=False`. A write
@@ -132,19 +139,22 @@ from dslab.programs import folder  # noqa: F401
 # result within one second, and no error. That holds even if earlier requests are stuck.
 #
 # Other requests need no reply, so you don't have to repeat lost messages. A server must never stop with an exception or
-# end by itself. A run is stopped after 50,000 events, so let no timer run out more often than every 10 ms.
+# end by itself.
+#
+# A run has up to 250 requests, and usually lasts less than ten seconds. It fails after 50,000 events, so let no timer
+# run out more often than every 10 ms. The grader normally gives a class ten seconds of processor time for each step.
 #
 # **The steps.** Each step demands safety and progress, and gives all its points or none.
 #
 # | step | what it tries | points |
 # |---|---|---|
 # | 1. No faults | Clients read and write, but never write one key at the same time. | 3 |
-# | 2. Concurrent writes | They write one key at once, through any servers. Messages overtake each other. | 3 |
-# | 3. Partitions | Links fail, also in the middle of a request. | 4 |
+# | 2. Concurrent writes | They write one key at once, through any servers. Late messages get overtaken. | 3 |
+# | 3. Partitions | Links fail, also for seconds and in the middle of a request. | 4 |
 # | 4. Late and repeated messages | All faults of the network occur. | 3 |
 # | 5. Wrong clocks | A clock is ahead, and is then put right. | 2 |
-# | 6. Power failures | Servers crash and restart, while the network has faults too. | 5 |
-# | 7. Few messages | The servers may send each other 20 messages for each request. | 2 |
+# | 6. Power failures | Servers crash and restart, while the network and the clocks have faults too. | 5 |
+# | 7. Few messages | The servers may send each other 20 messages for each request, on average. | 2 |
 # | 8. Low latency | Each request may take 80 ms. | 2 |
 # | hidden | Other runs have the faults of steps 1 to 4. | 3 |
 # | hidden | Other runs have the faults of steps 1 to 6. | 3 |
@@ -153,7 +163,7 @@ from dslab.programs import folder  # noqa: F401
 # messages count too. In step 8, messages to and from one of three servers take 200 ms. Four clients at once use
 # different keys through one of the others.
 #
-# Steps 7 and 8 count only if steps 1 to 6 pass. A check that fails opens a short run with the mistake.
+# Steps 7 and 8 count only if steps 1 to 6 pass. When a run goes wrong, its check opens a short run with the mistake.
 #
 # <details><summary>In which order should I work?</summary>
 #
@@ -304,18 +314,18 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.targets.LOW_LATENCY)
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other faults of the network", [
     dslab_lesson.Run(4, 731, [dslab_lesson.scenes.in_turns, *dslab_lesson.scenes.TWO_WRITERS[:2],
                               dslab_lesson.scenes.two_sides, dslab_lesson.scenes.missed_writes,
-                              *dslab_lesson.scenes.DOUBLED_ACKS, dslab_lesson.scenes.old_answers]),
+                              *dslab_lesson.scenes.DOUBLED_ACKS, dslab_lesson.scenes.old_answers,
+                              dslab_lesson.scenes.storm, dslab_lesson.scenes.storm]),
     dslab_lesson.Run(5, 732, [*dslab_lesson.scenes.ONE_COORDINATOR, *dslab_lesson.scenes.STUCK[:2],
                               *dslab_lesson.scenes.HALF_WRITTEN, *dslab_lesson.scenes.SLOW_READS,
                               dslab_lesson.scenes.late_write, dslab_lesson.scenes.doubled_answers,
-                              dslab_lesson.scenes.late_round, dslab_lesson.scenes.storm]),
-    dslab_lesson.Run(3, 733, [dslab_lesson.scenes.storm] * 3)]))
+                              dslab_lesson.scenes.late_round, dslab_lesson.scenes.storm])]))
 
 # %% name="whole-quorum-hidden-power" tags=["hidden"] points=3 title="Other power failures"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power failures", [
-    dslab_lesson.Run(5, 741, [dslab_lesson.scenes.interrupted_writes, dslab_lesson.scenes.blackouts,
+    dslab_lesson.Run(3, 741, [dslab_lesson.scenes.interrupted_writes, dslab_lesson.scenes.blackouts,
                               dslab_lesson.scenes.written_back, dslab_lesson.scenes.answers_to_an_earlier_life]),
-    dslab_lesson.Run(3, 742, [dslab_lesson.scenes.storm_with_crashes] * 2)]))
+    dslab_lesson.Run(4, 742, [dslab_lesson.scenes.storm_with_crashes])]))
 
 # %% [markdown] name="whole-quorum-own-task" tags=["experiment"]
 # ### Your store at work
@@ -351,12 +361,15 @@ Lab(cluster(Store, nodes=3, clients=2), until=900, title="Your store", schedule=
 # Its faults are not aimed, so it can miss mistakes that the steps find. It also trusts an error code which says that
 # nothing has happened. So if you give a request up, reply with the code 0, which leaves that open.
 #
-# No test here can cut the power between two lines that run without a wait between them. A program that acknowledges a
-# value and calls `fsync` in its next line passes, but it is wrong. Check that order by reading your code.
+# In all these tests, the power fails only while a program waits, for example for an `fsync`. A file is never left half
+# written. So a program that overwrites its only copy in place can pass, although a real disk may lose that copy.
 
 # %% [markdown] name="whole-quorum-assumptions" tags=["written"] points=9 title="The lines that keep the assumptions"
-# Your store is linearizable only if the assumptions in the table hold. For each, quote the line of your code that keeps
-# it, and say why it does. Write at most 500 words in the next cell.
+# ### First page: your code and the proof
+#
+# The proof that a quorum store is linearizable rests on the assumptions in the table. For each, quote the line of your
+# code that keeps it, and say why it does. If your design does without one, say what takes its place. Write at most 500
+# words in the next cell.
 #
 # | Your page names the line, and explains why | Points |
 # |---|---|
@@ -367,6 +380,8 @@ Lab(cluster(Store, nodes=3, clients=2), until=900, title="Your store", schedule=
 # | An answer counts only for its own round, also after a restart. | 1 |
 
 # %% [markdown] name="whole-quorum-counterexample" tags=["written"] points=6 title="A counterexample that you met"
+# ### Second page: one counterexample
+#
 # Explain one run in which an earlier form of your store was not linearizable. If you met none, remove one of the lines
 # that you have quoted, and run the checks. Write at most 400 words in the next cell.
 #
