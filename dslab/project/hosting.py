@@ -26,13 +26,14 @@ from dslab.sim import DslabError, Node
 
 SECONDS = 30.0  # that a team's code may use in one run
 _IMPORTS = ("import dslab.project.modules", "import dslab.project.real.messages", "import dslab.protocols.raft")
+_LOADING = "globals().update(load("  # our own line in the sandbox, which means nothing to a team
 
 
 def _stopped(error: BaseException) -> ProjectError:
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.endswith(".py>")]
     line = getattr(error, "answer_line", None) or ((frames[-1].lineno, frames[-1].line) if frames else None)
     return ProjectError(f"the code stops with {getattr(error, 'answer_name', type(error).__name__)}: {error}"
-                        + (f" (line {line[0]}: {line[1]})" if line else ""))
+                        + (f" (line {line[0]}: {line[1]})" if line and not str(line[1]).startswith(_LOADING) else ""))
 
 
 def loaded_here(team: Team) -> type[Node]:
@@ -101,7 +102,7 @@ def sandboxed(team: Team, runner: Runner, quiet: bool) -> Iterator[tuple[type[No
         session.names = session.replaced.names = {}
         session.process_for_each_start = True
         with redirect_stdout(io.StringIO()) if quiet else nullcontext():
-            text = f"from dslab.project.modules import load\nglobals().update(load({team.modules!r}))"
+            text = f"from dslab.project.modules import load\n{_LOADING}{team.modules!r}))"
             try:
                 session.answer("service", text, names=["Server"])
             except Exception as error:

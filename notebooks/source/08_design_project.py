@@ -310,11 +310,12 @@ dslab.watch_project()
 # | Running the service | **0** Nothing specific. | **1** One of upgrading, observing and securing is covered. | **3** All three are covered. | **4** The steps fit your protocol and its limits. |
 # | The defence | **0** You can't explain your run. | **3** You say what happens. | **5** Every member explains why. | **8** You also predict a changed run correctly. |
 #
-# Three [worked examples](data/projects/README.md) show how this is marked:
+# Three [worked examples](data/projects/README.md) show how this is marked. They build the service `numbers`:
 #
 # - The [strong project](data/projects/strong/design.md) has its own protocol. Read [its
 #   marks](data/projects/strong/marks.md).
-# - The [fair project](data/projects/fair/design.md) is correct but thin. Read [its marks](data/projects/fair/marks.md).
+# - The [fair project](data/projects/fair/design.md) passes its runs, but does not say why. Read [its
+#   marks](data/projects/fair/marks.md).
 # - The [weak project](data/projects/weak/design.md) states more than it keeps. Read [its
 #   marks](data/projects/weak/marks.md).
 

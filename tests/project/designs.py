@@ -1,6 +1,11 @@
-"""Designs of every kind that a marking has to put in order. Each is a service, what its form states, and its code."""
+"""Designs of every kind that a marking has to put in order. Each is a service, what its form states, and its code.
+
+The "adapted example" is the worked example of commit 38b0abc, turned into a `list`.
+"""
 
 from pathlib import Path
+
+from tests.project.teams import WORKED
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "projects"
 ADAPTED, OWN = ((INPUTS / name / "service.py").read_text("utf-8") for name in ("adapted-example", "own-design"))
@@ -125,6 +130,49 @@ class Server(Anywhere):
             return self.send(sender, ClientReply(m.number, False, leader=home))
         super().on_client_request(sender, m)
 '''
+
+
+def edited(example, changes):
+    """The code of a worked example after a search and replace."""
+    code = (WORKED / example / "service.py").read_text("utf-8")
+    for old, new in changes.items():
+        assert old in code, old
+        code = code.replace(old, new)
+    return code
+
+
+def with_other_answers(example):
+    """What a lazy team tries first: the example's messages stay, and its own service gives the answers."""
+    return edited(example, {"class Server": "class Example"}) + '''
+from dslab.project.briefs import BRIEFS
+
+SERVICE = BRIEFS["{service}"]
+
+class Server(Example):
+    durable = {**Example.durable, "state": {}}
+
+    def on_client_request(self, sender, m):
+        self.send(sender, ClientReply(m.number, True, SERVICE.run(self.state, sender, m.command)))
+        super().on_client_request(sender, type(m)(m.number, m.command if m.command == "read" else "draw"))
+'''
+
+
+# What it tries next: a set of commands for the number, and union for `max`. Only `list` can merge so.
+ITEMS = {"\nclass Server": '''
+def items(commands):
+    return [one[4:] for one in sorted(commands) if one[0] == "a" and "remove" + one[3:] not in commands]
+
+class Server'''}
+STRONG_WITH_SETS = edited("strong", ITEMS | {
+    '"bound": 0': '"bound": set()', "end: int": "end: set", "bound: int": "bound: set",
+    "True, self.bound)": "True, items(self.bound))", " and self.leased": "", "self.left.pop(0)": '"ok"',
+    'm.command == "draw" and self.left:': 'm.command != "read":\n            self.bound.add(m.command)',
+    "self.bound = max(self.bound, self.end)": "", "Renew(self.round, self.end)": "Renew(self.round, self.bound)",
+    "max(self.bound, m.end)": "self.bound | m.end", "max(self.bound, m.bound)": "self.bound | m.bound"})
+FAIR_WITH_SETS = edited("fair", ITEMS | {
+    '"highest": 0': '"highest": set()', "number: int": "number: set", "5, 100": "1, 100", "True, number": 'True, "ok"',
+    "self.highest + MARGIN": "items(self.highest)", "max(self.highest, number)": "self.highest | {m.command}",
+    "Reached(number)": "Reached(self.highest)", "max(self.highest, m.number)": "self.highest | m.number"})
 FRESH, ANY = ("fresh reads", "majority"), ("any", "cut-off writes")
 DESIGNS = {
     "own design": ("list", *FRESH, OWN),
@@ -138,6 +186,9 @@ DESIGNS = {
     "adapted example": ("list", *ANY, ADAPTED),
     "adapted example that sends once a second": ("list", *ANY, ADAPTED.replace("BATCH_MS = 150", "BATCH_MS = 1000")),
     "adapted example that states fresh reads": ("list", *FRESH, ADAPTED),
+    "strong example with sets": ("list", *ANY, STRONG_WITH_SETS),
+    "strong example with sets that states fresh reads": ("list", *FRESH, STRONG_WITH_SETS),
+    "fair example with sets": ("list", *ANY, FAIR_WITH_SETS),
     "fast, but silent in long faults": ("list", "any", "majority", UNAVAILABLE),
     "fast, but tied to one server": ("list", "session", "majority", STICKY),
 }

@@ -3,6 +3,7 @@
     python -m tests.project.markings [designs | bugs | chaos]
 """
 
+import shutil
 import sys
 import tempfile
 import tomllib
@@ -65,8 +66,12 @@ if __name__ == "__main__":
     parts = sys.argv[1:] or ["designs", "bugs", "chaos"]
     for seed in "123" * ("designs" in parts):
         with tempfile.TemporaryDirectory() as home, Examiner(seed, sandbox=False) as examiner:
-            print(f"seed {seed}:", {name: points(examiner, write_design(name, Path(home, name))) for name in DESIGNS},
-                  flush=True)
+            folders = {name: write_design(name, Path(home, name)) for name in DESIGNS}
+            for name, tests in {"adapted example": INPUTS / "adapted-example",
+                                "strong example with sets": WORKED / "strong"}.items():
+                folders[f"{name} and its tests"] = copy = shutil.copytree(folders[name], Path(home, f"{name} 2"))
+                shutil.copy(tests / "tests.toml", copy)
+            print(f"seed {seed}:", {name: points(examiner, folder) for name, folder in folders.items()}, flush=True)
     for service in OFFERED * ("bugs" in parts):
         assert all(is_witnessed(bug, service) for bug in GRADED) and not found(given_tests(), service)
         print(f"{service}: each of {len(GRADED)} bugs has a witness, and the given tests find none", flush=True)

@@ -27,7 +27,7 @@ TUNED = '''
 from dslab import ClientReply, Node
 from dslab.project.briefs import BRIEFS
 
-SERVICE = BRIEFS["poll"]
+SERVICE = BRIEFS["numbers"]
 
 class Server(Node):
     durable = {"state": {}, "done": {}}
@@ -39,6 +39,22 @@ class Server(Node):
             self.done[sender] = [m.number, SERVICE.run(self.state, sender, m.command)]
         self.send(sender, ClientReply(self.done[sender][0], True, self.done[sender][1]))
 '''
+# Its form states fresh reads, but a read returns the bound of four rounds ago.
+MISSTATES = (WORKED / "strong" / "service.py").read_text("utf-8").replace("class Server", "class Strong") + '''
+class Server(Strong):
+    def on_start(self):
+        self.bounds = [0] * 4
+        super().on_start()
+
+    def on_lease_timeout(self):
+        self.bounds = [*self.bounds[1:], self.bound]
+        super().on_lease_timeout()
+
+    def on_client_request(self, sender, m):
+        if m.command == "read":
+            return self.send(sender, ClientReply(m.number, True, self.bounds[0]))
+        super().on_client_request(sender, m)
+'''
 
 
 def write_class(folder):
@@ -48,8 +64,7 @@ def write_class(folder):
     (folder / "blocks" / "service.py").rename(folder / "blocks" / "fair.py")
     (folder / "blocks" / "service.py").write_text(BLOCKS)
     (folder / "tuned" / "service.py").write_text(TUNED)
-    form = folder / "misstates" / "claims.toml"
-    form.write_text(form.read_text().replace('"any"', '"fresh reads"'))
+    (folder / "misstates" / "service.py").write_text(MISSTATES)
 
 
 def judged(home, seed, *more):

@@ -147,7 +147,7 @@ SMUGGLES = teams.TUNED.replace('''    durable = {"state": {}, "done": {}}
 ''', '''    shows = ()
     def on_start(self, kept=({}, {})):
         self.state, self.done = kept
-''')
+''').replace('"numbers"', '"poll"')
 
 
 @pytest.mark.slow
@@ -157,11 +157,13 @@ def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
         shutil.copytree(teams.WORKED / ("weak" if code else name), folder := tmp_path / "teams" / name / "project")
         if code:
             (folder / "service.py").write_text(code)
+            (form := folder / "claims.toml").write_text(form.read_text().replace('"numbers"', '"poll"'))
     results = teams.judged(tmp_path, "a seed", "--names")
     with Examiner("a seed", sandbox=False) as examiner:
         here = result_of("strong", examiner.judge(read_team(teams.WORKED / "strong", 2)))["json"]
     assert results["strong"]["checks"] == here["checks"] and '"nothing lost"' in str(results["smuggles"]["findings"])
     assert all("problem" in results[name] for name in ("ends", "empty", "writes"))
+    assert results["empty"]["problem"].endswith("needs a class `Server` that inherits from Node")
     assert "line 1" in results["writes"]["problem"] and not (tmp_path / "escaped").exists()
     out = tmp_path / "out"
     assert "Play the failing run" in (out / "students" / "smuggles.html").read_text("utf-8")

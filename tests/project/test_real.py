@@ -17,7 +17,7 @@ from dslab.project.reference import serving
 from dslab.project.team import read_team
 from dslab.services.kafka import kafka
 from dslab.services.zookeeper import standin, zookeeper
-from tests.project.teams import WORKED
+from tests.project.designs import write_design
 
 
 def check(run, brief):
@@ -50,6 +50,6 @@ def test_the_reference_stays_right_when_the_real_leader_is_killed(start, backend
 
 
 @pytest.mark.thorough
-def test_a_project_runs_as_processes():
-    team = read_team(WORKED / "fair")
+def test_a_project_runs_as_processes(tmp_path):
+    team = read_team(write_design("inherited Raft, list", tmp_path / "team"))
     check(as_processes(loaded_here(team), team.brief, PUBLISHED[0]), team.brief)

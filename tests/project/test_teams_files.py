@@ -129,6 +129,19 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("marking", [1, 2])
+def test_the_summary_names_the_marking_and_the_new_one_warns_of_an_examples_service(judged, capsys, marking):
+    for service in ("poll", "numbers", "list"):
+        new_project(Path("T", f"on-{service}"), service)
+    for _ in range(2):  # the second time, from the journal
+        assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--marking", str(marking)]) == 0
+        said = capsys.readouterr()
+        assert ("Decide before you publish: on-numbers, on-poll chose" in said.err) == (marking == 2)
+        assert said.out.count("is only for worked examples") == 2 * (marking == 2) and len(judged) == 3
+    assert f"by marking {marking}." in Path("R/summary.html").read_text("utf-8")
+
+
+@pytest.mark.slow
 def test_a_teams_own_report_stays(judged):
     new_project("mine", "tickets")
     for _ in range(2):

@@ -1,65 +1,73 @@
-"""A poll that every server answers alone. Each server numbers the votes that it takes, and sends them on in batches."""
+"""Order numbers from blocks. A server reserves a block long before it uses it, and tells nobody of a draw."""
 
 from dslab import ClientReply, Node, message
 
-BATCH_MS = 150
+BLOCK, LOW = 30, 20  # with fewer than LOW numbers left, a server reserves its next block
+LEASE_MS, WAIT_MS, RETRY_MS = 250, 310, 40
 
 
 @message
-class Votes:
-    """{source} sends its votes from place {start}."""
+class Renew:
+    """{source} wants a lease, and may use numbers up to {end}."""
 
-    start: int
-    votes: list
+    round: int
+    end: int
 
 
 @message
-class Have:
-    """{source} has {many} votes of {target}."""
+class Granted:
+    """{source} knows of no block above {bound}."""
 
-    many: int
+    round: int
+    bound: int
 
 
 class Server(Node):
-    # For each server, the votes that it has taken, in its order: [client, number, colour].
-    durable = {"taken": {"n1": [], "n2": [], "n3": []}}
-    shows = ("counts",)
+    durable = {"blocks": 0, "bound": 0}  # how many blocks it has reserved; the highest end of a block that it knows
+    shows = ("bound", "leased", "left")
 
     def on_start(self):
-        self.known, self.counts = set(), {}
-        for votes in self.taken.values():
-            self.count(votes)
-        self.confirmed = dict.fromkeys(self.peers, 0)  # a guess that is too low costs only bytes
-        self.set_timer("batch", after=BATCH_MS)
+        self.left = []  # what was left before a crash is skipped
+        self.block = "none"  # its newest block is "asked" for, and then "waiting", before its numbers are in `left`
+        self.on_lease_timeout()
 
-    def count(self, votes):
-        """A retry may have reached two servers, so a vote is known by its client and number."""
-        for client, number, colour in votes:
-            if (client, number) not in self.known:
-                self.known.add((client, number))
-                self.counts[colour] = self.counts.get(colour, 0) + 1
+    @property
+    def end(self):
+        """Of its newest block: n1 owns 1 to 30, 91 to 120, and so on."""
+        return BLOCK * (3 * self.blocks - 3 + int(self.id[1:]))
 
     def on_client_request(self, sender, m):
-        if m.command == "read":
-            return self.send(sender, ClientReply(m.number, True, self.counts))
-        if (sender, m.number) not in self.known:
-            vote = [sender, m.number, m.command.split()[1]]
-            self.taken[self.id].append(vote)
-            self.count([vote])
-        self.send(sender, ClientReply(m.number, True, "ok"))  # leaves when the vote is on the disk
+        if m.command == "read" and self.leased:
+            self.send(sender, ClientReply(m.number, True, self.bound))
+        elif m.command == "draw" and self.left:
+            self.send(sender, ClientReply(m.number, True, self.left.pop(0)))
+        else:
+            self.send(sender, ClientReply(m.number, False, leader=self.random.choice(self.peers)))
 
-    def on_batch_timeout(self):
-        for peer, start in self.confirmed.items():
-            if votes := self.taken[self.id][start:]:
-                self.send(peer, Votes(start, votes))
-        self.set_timer("batch", after=BATCH_MS)
+    def on_lease_timeout(self):
+        if self.block == "none" and len(self.left) < LOW:
+            self.block, self.blocks = "asked", self.blocks + 1
+            self.bound = max(self.bound, self.end)
+        self.leased, self.round = False, self.random.getrandbits(48)
+        self.set_timer("lease", after=LEASE_MS)  # the lease counts from the question, not from the answer
+        self.on_retry_timeout()
 
-    def on_votes(self, sender, m):
-        theirs = self.taken[sender]
-        new = [list(vote) for vote in m.votes[len(theirs) - m.start :]]
-        theirs += new
-        self.count(new)
-        self.send(sender, Have(len(theirs)))
+    def on_retry_timeout(self):
+        if not self.leased:
+            self.broadcast(Renew(self.round, self.end))
+            self.set_timer("retry", after=RETRY_MS)
 
-    def on_have(self, sender, m):
-        self.confirmed[sender] = max(self.confirmed[sender], m.many)
+    def on_renew(self, sender, m):
+        self.bound = max(self.bound, m.end)
+        self.send(sender, Granted(m.round, self.bound))  # leaves when the bound is on the disk
+
+    def on_granted(self, sender, m):
+        if m.round == self.round:
+            self.leased, self.bound = True, max(self.bound, m.bound)
+            if self.block == "asked":
+                self.block = "waiting"
+                self.set_timer("wait", after=WAIT_MS)  # until every lease that may not know this block is over
+
+    def on_wait_timeout(self):
+        self.block = "none"
+        self.left += range(self.end - BLOCK + 1, self.end + 1)

@@ -1,25 +1,23 @@
-"""A poll in which a server tells the others about each vote, once."""
+"""Order numbers from a counter. A server tells the others about each draw, once."""
 
 from dslab import ClientReply, Node, message
 
 
 @message
-class Voted:
-    """{source} has a vote for {colour}."""
-
-    colour: str
+class Drawn:
+    """{source} has handed out a number."""
 
 
 class Server(Node):
-    durable = {"counts": {}}
+    def on_start(self):
+        self.draws = 0
 
     def on_client_request(self, sender, m):
         if m.command == "read":
-            return self.send(sender, ClientReply(m.number, True, self.counts))
-        colour = m.command.split()[1]
-        self.on_voted(self.id, Voted(colour))
-        self.broadcast(Voted(colour))
-        self.send(sender, ClientReply(m.number, True, "ok"))
+            return self.send(sender, ClientReply(m.number, True, 3 * self.draws))
+        self.send(sender, ClientReply(m.number, True, 3 * self.draws + int(self.id[1:])))
+        self.draws += 1
+        self.broadcast(Drawn())
 
-    def on_voted(self, sender, m):
-        self.counts[m.colour] = self.counts.get(m.colour, 0) + 1
+    def on_drawn(self, sender, m):
+        self.draws += 1

@@ -1,0 +1,41 @@
+"""The worked examples are as their texts say, and are no short way to a service that teams choose."""
+
+import pytest
+
+from dslab.project.briefs import BRIEFS
+from dslab.project.faults import PUBLISHED, Fault, Scenario
+from dslab.project.guarantees import FLOOR, broken_in
+from dslab.project.hosting import loaded_here
+from dslab.project.runs import simulated
+from dslab.project.team import read_team
+from tests.project.designs import STRONG_WITH_SETS, edited, with_other_answers
+from tests.project.markings import OFFERED
+from tests.project.teams import WORKED
+
+
+def broken(code, service, scenario):
+    team = read_team(WORKED / "weak")._replace(modules={"service": code.replace('"{service}"', f'"{service}"')})
+    return broken_in(simulated(loaded_here(team), BRIEFS[service], scenario), BRIEFS[service])
+
+
+@pytest.mark.parametrize("service", OFFERED)
+@pytest.mark.parametrize("example", ["strong", "fair", "weak"])
+def test_an_example_with_the_answers_of_another_service_earns_nothing(example, service):
+    assert read_team(WORKED / example).brief.for_examples
+    assert broken(with_other_answers(example), service, PUBLISHED[0]).keys() & set(FLOOR) in (
+        {"true answers"}, {"nothing lost"})
+
+
+def test_the_strong_example_with_sets_has_stale_reads():
+    assert "fresh reads" in broken(STRONG_WITH_SETS, "list", PUBLISHED[0])
+
+
+def test_the_strong_examples_test_breaks_its_first_version_as_told():
+    test = read_team(WORKED / "strong").tests[-1]
+    assert not broken(edited("strong", {}), "numbers", test)
+    assert broken(edited("strong", {"250, 310": "250, 0"}), "numbers", test)["fresh reads"].why.startswith(
+        """The answer to c5's "read" at 1103 ms is 90, but c1's "draw" at 1054 ms had got 91""")
+
+
+def test_the_fair_examples_margin_is_too_small_for_a_long_crash():
+    assert "nothing lost" in broken(edited("fair", {}), "numbers", Scenario("", 2, [Fault("crash", "n3", 1000, 9000)]))
