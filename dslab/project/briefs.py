@@ -63,6 +63,9 @@ class Brief:
         """What a read lacks of that which the answers to earlier operations have shown."""
         raise NotImplementedError
 
+    def raise_own(self, error: str) -> None:
+        """If the error that ended a run arose in the service's own code, and so is no team's, raises it."""
+
 
 class Tickets(Brief):
     """"buy s12" returns the client that owns the seat then. "read" returns {seat: owner}."""
@@ -233,3 +236,8 @@ class Numbers(Brief):
 
 
 BRIEFS: dict[str, Brief] = {brief.name: brief for brief in (Tickets(), Stock(), ShoppingList(), Numbers(), Poll())}
+
+
+def offered(briefs: Mapping[str, Brief]) -> str:
+    """The names of those that a team may choose."""
+    return ", ".join(name for name, brief in briefs.items() if not brief.for_examples)

@@ -25,7 +25,7 @@ from dslab.project.judge import is_sound
 from dslab.project.markings import AUTOMATIC, MARKINGS, NEWEST
 from dslab.project.real.processes import as_processes
 from dslab.project.report import NAME, result_of, urgent
-from dslab.project.service_file import services
+from dslab.project.service_file import ServiceFileError, services
 from dslab.project.start import new_project
 from dslab.project.team import ProjectError, read_team
 from dslab.services.confined import MachineError
@@ -158,6 +158,8 @@ def main(argv: Sequence[str]) -> int:
             new_project(options.folder, options.new, options.raft, options.language, service_file=file)
             return 0
         return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
+    except ServiceFileError as error:
+        print(visible(str(error)), file=sys.stderr)
     except (DslabError, MachineError, ServiceError) as error:
         print(f"{options.folder}: {visible(str(error))}", file=sys.stderr)
     except OutputError as error:

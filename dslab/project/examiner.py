@@ -71,7 +71,7 @@ class Examiner(ExitStack):
         """All that the runs tell about a project.
 
         Raises:
-            ProjectError: its code can't be run.
+            ProjectError: its code can't be run, or that of the lecturer's service fails.
             MachineError, ServiceError: its cluster, or what its program needs, is not installed or has failed.
         """
         (runner, design), brief = self._platform(team.platform), team.brief
@@ -84,4 +84,6 @@ class Examiner(ExitStack):
             tuned = bool(repeatable and self._seed is not None and trial.failures) and not any(
                 broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in faults.PUBLISHED)
         tested = try_tests(team.tests, brief, MARKINGS[team.marking].bugs)
+        for why in tested.unfair.values():
+            brief.raise_own(why)
         return Judged(team, trial, self._usual[key], tested, tuned, self._seed)

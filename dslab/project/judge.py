@@ -47,6 +47,9 @@ def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], run
     """
     rush, *faulty = runs = [runner(server, brief, one) for one in (RUSH if repeatable else LONG_RUSH, *scenarios)]
     broken = {run.scenario.name: broken_in(run, brief) for run in runs}
+    for run in runs:
+        if "true answers" not in broken[run.scenario.name]:  # a false answer may have misled the client
+            brief.raise_own(run.error)
     failures = {}
     for name in stated:
         if failed := [run for run in (*faulty, rush) if name in broken[run.scenario.name]]:

@@ -6,6 +6,7 @@ import hashlib
 import inspect
 import json
 import keyword
+import re
 import sys
 import traceback
 from collections.abc import Callable, Iterable
@@ -21,7 +22,7 @@ from dslab.project.guarantees import FLOOR, OPTIONAL, broken_in
 from dslab.project.keyed import Keyed
 from dslab.project.reference import Reference, serving
 from dslab.project.runs import simulated
-from dslab.sim import ClientReply, ClientRequest, Node
+from dslab.sim import ClientReply, ClientRequest, DeterminismError, Node
 
 _OFFERED = ("client", "number", "now", "random", "seen")  # to `command`, which takes those that it names
 
@@ -45,8 +46,10 @@ class FromFile(Keyed):
             raise self.error(f"a service or a module is called {self.name} already; rename the file")
         try:
             self.text = path.read_text("utf-8-sig")
-        except (OSError, UnicodeDecodeError) as error:
-            raise self.error(f"it can't be read as UTF-8 text ({getattr(error, 'strerror', 'wrong bytes')})") from None
+        except OSError as error:
+            raise self.error(f"it can't be read ({error.strerror}); give the path of the service's file") from None
+        except UnicodeDecodeError:
+            raise self.error("it can't be read; save it as UTF-8 text") from None
         self.version = hashlib.sha256(self.text.encode()).hexdigest()
         module = sys.modules[f"service_{self.name}"] = ModuleType(f"service_{self.name}")  # dataclasses look there
         self._call("loading it", lambda: exec(compile(self.text, self._file, "exec", dont_inherit=True), vars(module)))
@@ -54,6 +57,10 @@ class FromFile(Keyed):
         self._wanted = tuple(inspect.signature(self._command).parameters)
         if unknown := [name for name in self._wanted if name not in _OFFERED]:
             raise self.error(f"`command` can't get {unknown[0]}; it may take any of {', '.join(_OFFERED)}", "command")
+        try:
+            inspect.signature(self._their_apply).bind(None, "", "")
+        except TypeError:
+            raise self.error("`apply` must take three arguments: value, client and command", "apply") from None
         super().__init__(self._checked_apply)
 
     def _function(self, module: ModuleType, name: str) -> Callable[..., Any]:
@@ -66,33 +73,41 @@ class FromFile(Keyed):
         """About the file, one of its two functions, or a line."""
         if function:
             line = (self._command if function == "command" else self._their_apply).__code__.co_firstlineno
-        return ServiceFileError(f"{self._file}{f', line {line}' if line else ''}: {why}")
+        return ServiceFileError(f"{self._file}{f', line {line}' if line else ''}: {' '.join(why.splitlines())}")
+
+    def raise_own(self, error: str) -> None:
+        if own := re.search(rf"{re.escape(self._file)}(, line \d+)?: (`command`|apply\().*", error):
+            raise ServiceFileError(own[0])
 
     def _call(self, what: str, function: Callable[[], Any]) -> Any:
         try:
             return function()
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             lines = [line for frame, line in traceback.walk_tb(error.__traceback__)
                      if frame.f_code.co_filename == self._file]
             line = lines[-1] if lines else getattr(error, "lineno", None)
-            raise self.error(f"{what} stops with {type(error).__name__}: {error}", line=line) from None
+            if isinstance(error, DeterminismError):  # its own advice is for a Node
+                raise self.error(f"{what} must depend only on its arguments; `command` can take `random` and `now`",
+                                 line=line) from None
+            why = error.msg if isinstance(error, SyntaxError) else error
+            raise self.error(f"{what} stops with {type(error).__name__}: {why}", line=line) from None
 
     def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
         offered = dict(zip(_OFFERED, (client, number, now, random, seen if isinstance(seen, dict) else {})))
         command = self._call("`command`", lambda: self._command(**{name: offered[name] for name in self._wanted}))
         if not isinstance(command, str) or len(command.split()) < 2 or command.split()[0] == READ:
-            raise self.error(f'`command` returns {command!r}; return a verb other than "read", a key and any more '
-                             'words, as in "bid lot3 40"', "command")
+            raise self.error(f'`command` returns {command!r:.100}; return a verb other than "read", a key and any '
+                             'more words, as in "bid lot3 40"', "command")
         return command
 
     def _checked_apply(self, value: Any, client: str, command: str) -> tuple[Any, Any]:
-        call = f"apply({value!r}, {client!r}, {command!r})"
+        call = f"apply({value!r:.100}, {client!r}, {command!r})"
         pair = self._call(call, lambda: self._their_apply(value, client, command))
         if not (isinstance(pair, tuple) and len(pair) == 2):
-            raise self.error(f"{call} returns {pair!r}; return the key's next value and the answer", "apply")
+            raise self.error(f"{call} returns {pair!r:.100}; return the key's next value and the answer", "apply")
         if not _is_plain(list(pair)):
-            raise self.error(f"{call} returns {pair!r}; use only None, True, False, numbers, text, lists, and dicts "
-                             "whose keys are text", "apply")
+            raise self.error(f"{call} returns {pair!r:.100}; use only None, True, False, numbers, text, lists, and "
+                             "dicts whose keys are text", "apply")
         return pair
 
 
@@ -123,7 +138,8 @@ def _try(service: FromFile) -> None:
         client, now = f"c{number % 3 + 1}", 100.0 * number
         service.run(state, client, service.command(client, number, now, random, service.run(state, client, READ)))
     for scenario in (*PUBLISHED, RUSH):
-        broken = broken_in(simulated(serving(Reference, service), service, scenario), service)
+        service.raise_own((run := simulated(serving(Reference, service), service, scenario)).error)
+        broken = broken_in(run, service)
         for name in (one for one in (*FLOOR, *OPTIONAL) if one in broken):
             raise service.error(f'the reference design breaks "{name}" in the run "{scenario.name}". Both functions '
                                 f"must depend only on their arguments. {broken[name].why}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from dslab.outputs import replace_file
+from dslab.project.briefs import offered
 from dslab.project.clients import system_of
 from dslab.project.faults import PUBLISHED, RUSH, THE_END, hidden
 from dslab.project.guarantees import broken_in
@@ -24,7 +25,7 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
     """Writes the files that a project begins with. A file that is there already stays as it is.
 
     Args:
-        service: "tickets", "stock" or "list".
+        service: "tickets", "stock" or "list", or the name of `service_file` without ".py".
         raft: your saved build-raft.ipynb; its code becomes my_raft.py, whose class is `Restarting`.
         language: for a server that is a program: "python", "go", "javascript", "java" or "rust". Without one, it is
             a `Node`.
@@ -34,7 +35,7 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
         DslabError: there is no such service or language, or the notebook can't be read.
     """
     if service not in (briefs := services([service_file] if service_file else [])):
-        raise ProjectError(f"there is no service {service!r}: choose {', '.join(briefs)}, or give its file")
+        raise ProjectError(f"there is no service {service!r}: choose {offered(briefs)}, or give its file")
     files = {file.name: file.read_text("utf-8").replace('"tickets"', f'"{service}"')
              for file in sorted(SKELETON.iterdir()) if file.is_file()}
     if isinstance(own := briefs[service], FromFile):  # the team's server gets a copy; no judge loads that one
@@ -78,6 +79,7 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     scenario = scenarios[run]
     system = system_of(loaded_here(team), team.brief, scenario)
     ran = run_system(system, scenario)
+    team.brief.raise_own(ran.error)
     found = broken_in(ran, team.brief)
     broken = {name: one for name, one in found.items() if name in team.stated}
     print("\n".join(f'"{name}" breaks. {one.why}' for name, one in broken.items()) or "All that you have stated holds.")

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from dslab.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
 from dslab.programs.source import MOST_BYTES, BuildError, Source, is_source
 from dslab.programs.source import MOST_FILES as MOST_SOURCES
-from dslab.project.briefs import BRIEFS, Brief
+from dslab.project.briefs import BRIEFS, Brief, offered
 from dslab.project.faults import Scenario
 from dslab.project.files import FORM as FORM
 from dslab.project.files import Place
@@ -174,7 +174,7 @@ def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[
     folder = folder if isinstance(folder, Place) else Place(folder, follow=True)
     form = _table(folder, FORM)
     if isinstance(asked_for := form.get("service"), str) and asked_for not in briefs:
-        raise ProjectError(f"in {FORM}, set service to one of {', '.join(briefs)}; if {asked_for[:40]!r} is the "
+        raise ProjectError(f"in {FORM}, set service to one of {offered(briefs)}; if {asked_for[:40]!r} is the "
                            "lecturer's own, give its file with --service, or to watch_project as service_file")
     brief, platform = briefs[_chosen(form, "service", list(briefs))], _chosen(form, "platform", PLATFORMS)
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))

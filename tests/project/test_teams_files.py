@@ -11,12 +11,13 @@ import pytest
 
 from dslab import new_project
 from dslab.commands.main import main
-from dslab.project import bounds, cli
+from dslab.project import bounds, cli, service_file
 from dslab.project.examiner import Examiner
 from dslab.project.files import ProjectError, find_teams, project_in
 from dslab.project.start import SKELETON
 from dslab.project.team import read_team
 from dslab.services.confined import MachineError
+from tests.project.teams import WORKED
 
 FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}
 
@@ -139,6 +140,19 @@ def test_the_summary_names_the_marking_and_the_new_one_warns_of_an_examples_serv
         assert ("Decide before you publish: on-numbers, on-poll chose" in said.err) == (marking == 2)
         assert said.out.count("is only for worked examples") == 2 * (marking == 2) and len(judged) == 3
     assert f"by marking {marking}." in Path("R/summary.html").read_text("utf-8")
+
+
+@pytest.mark.slow
+def test_a_change_of_the_lecturers_service_judges_only_its_teams_again(judged, monkeypatch):
+    monkeypatch.setattr(service_file, "_try", lambda service: None)
+    file = shutil.copy(WORKED / "auction.py", "auction.py")
+    for name in ("auction", "list"):
+        new_project(Path("T", name), name, service_file=file)
+        Path("T", name, "design.md").write_text(name)
+    for more in ("", "", "# changed"):
+        Path(file).write_text(Path(file).read_text() + more)
+        assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--service", file]) == 0
+    assert judged == ["auction", "list", "auction"]
 
 
 @pytest.mark.slow
