@@ -2,7 +2,7 @@
 # # The design project
 #
 # In four weeks, your team of two or three builds a service that runs on three servers. You state what it guarantees,
-# and the course tries to break it. A program gives up to 60 points, and your lecturer gives up to 40.
+# and the course tries to break it. Those runs earn up to 60 points, and your lecturer gives up to 40 more.
 
 # %% [markdown] name="design-services" tags=["explain"]
 # ## Design
@@ -17,13 +17,14 @@
 # | `stock` | Each product has two pieces. `"take p7"` returns `True`, or `False` if both are gone. | the pieces sold: `{"p7": 2}` | At most two takes get `True`. `False` is true only if two other takes have begun that never get `False`. A read counts only such takes, and at most two. |
 # | `list` | `"add i17"` and `"remove i17"` return `"ok"`. No item is added twice. | the items, in any order: `["i17"]` | A read has no item twice, and only items that a client has asked to add. |
 #
-# The services `poll` and `numbers` are only for examples. If your lecturer gives you the file of another service, add
-# `--service FILE` to each command below, and `service_file="FILE"` to each call.
+# The services `poll` and `numbers` are only for examples. Your lecturer may give you another service as a file, such as
+# `auction.py` for the service `auction`. Then add `--service auction.py` to each command below, and
+# `service_file="auction.py"` to each call.
 
 # %% [markdown] name="design-clients" tags=["explain"]
 # ### The servers and their clients
 #
-# Your class runs as n1, n2 and n3. The *customers* c1, c2 and c3 read and write. The *viewers* c4, c5 and c6 only read.
+# Your code runs as n1, n2 and n3. The *customers* c1, c2 and c3 read and write. The *viewers* c4, c5 and c6 only read.
 # The clients c1 and c4 live with n1 and ask it first. Likewise, c2 and c5 live with n2, and c3 and c6 with n3.
 #
 # - A client has one open request at a time, and numbers its requests 1, 2, 3 and so on.
@@ -73,7 +74,7 @@
 #
 # | field | value | meaning |
 # |---|---|---|
-# | `service` | `"tickets"`, `"stock"`, `"list"` | your service |
+# | `service` | `"tickets"`, `"stock"`, `"list"`, or your lecturer's | your service |
 # | `platform` | `"simulator"`, `"zookeeper"`, `"kafka"` | what it runs on |
 # | `reads` | `"any"` | A read may be stale. |
 # | | `"session"` | A read shows all that this client has been told before, by any server. |
@@ -186,8 +187,11 @@ dslab.watch_project()
 #
 # </details>
 #
-# You have now rebuilt the *reference design*, which sends every command through Raft's log. Your own design starts
-# here. Does every read need the log? Could one message carry several commands? Does your service need a leader at all?
+# You have now rebuilt the *reference design*, which sends every command through Raft's log. It is not yet a
+# project: with fresh reads, it earns 29 of the 60 automatic points, and the rubric gives nothing for its protocol.
+#
+# Your own design starts here. Does every read need the log? Could one message carry several commands? Does your service
+# need a leader at all?
 
 # %% [markdown] name="build-more" tags=["explain"]
 # ### Try harder runs
@@ -208,8 +212,9 @@ dslab.watch_project()
 #
 # **Another language.** Add `--language go` to the command with `--new`; `python`, `javascript`, `java` and `rust` work
 # too. Your server is then a program, and `program` in the form names its folder. The workshop
-# [any-language](workshops/any-language.ipynb) shows how to write one. To get points for it, you need Linux on x86-64,
-# and the platform `"simulator"`. Ask your lecturer which languages are accepted.
+# [any-language](workshops/any-language.ipynb) shows how to write one. Its platform must be `"simulator"`.
+# `python -m dslab project` judges a program only on Linux on x86-64; on Windows, use WSL. On macOS, `watch_project` runs
+# it in real time, without points. Ask your lecturer which languages are accepted.
 #
 # | subject | how it works for a program |
 # |---|---|
@@ -248,7 +253,7 @@ dslab.watch_project()
 # | clients that are cut off | 3 | reads 1.5, and writes 1.5 more |
 # | availability | 5 | share of half-seconds with an answer 3, time to recover 2 |
 # | speed | 12 | operations a second in `rush` 4, p99 in `rush` 4, p99 with faults 4 |
-# | cost of an operation | 12 | messages 5, bytes 4, disk writes 3; messages to and from clients are free |
+# | cost of an operation, in the runs with faults | 12 | messages 5, bytes 4, disk writes 3; messages to and from clients are free |
 # | your tests | 10 | 1 for each of ten drawn bugs that they find |
 #
 # A guarantee counts if you state it and it holds in every run. No design can earn all of them.
@@ -256,7 +261,7 @@ dslab.watch_project()
 # Your figures are compared with the reference design under the same faults. *p99* is the time within which 99% of
 # requests are answered. For availability, equal figures earn all points. A share of half-seconds that is a fifth lower
 # earns nothing, and twice the time to recover earns half. For speed and cost, equal figures earn a quarter, and twice
-# as bad earns nothing. You earn all if you are 1.5 times as fast, and need a third of the cost.
+# as bad earns nothing. A figure earns all if it is 1.5 times as fast, or a third of the cost.
 #
 # Four rules limit your points:
 #
@@ -328,8 +333,8 @@ dslab.watch_project()
 #
 # ### What to hand in
 #
-# Hand in one zip file with your code, `claims.toml`, `tests.toml` and `design.md`. Before that,
-# try several new seeds. If a guarantee still breaks, repair your design or state less.
+# Hand in one zip file with your code, `claims.toml`, `tests.toml` and `design.md`. Before that, try several new seeds.
+# If a guarantee still breaks, repair your design or state less.
 #
 # You get a report that plays a failing run for each broken guarantee. With your lecturer's seed, you can repeat the
 # runs.
