@@ -179,6 +179,8 @@ def _said(graded: Graded, out: Path, count: int, again: bool, archives: Sequence
             print(f"  {one['name']}: from {points_text(graded.before[one['name']])} to {points_text(one['points'])}")
     if (moodle := out / "moodle-feedback.zip") in archives:
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
+    if any("page" in check for one in results for check in one["checks"]):
+        print(f"written pages, which these points leave out: {out / 'by-hand.html'}")
     print(f"reports: {out / 'summary.html'}")
     if graded.stopped:
         print(f"{graded.stopped}: {len(graded.results)} of {count} hand-ins are in the reports", file=sys.stderr)

@@ -160,7 +160,8 @@ def _for_question(hand_in: Data, mark: Mark, checks: list[Data]) -> tuple[Data, 
     else:
         hand_in = _with_entry(hand_in, {"points": change, "remark": mark.remark, "checks": ids, "title": _title(checks),
                                         "before": before, "now": now})
-    return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(_title(checks), 80)}: "
+    title = checks[0]["id"] if "page" in checks[0] else _title(checks)  # a rubric's row is a whole sentence
+    return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(title, 80)}: "
                      f"{points_text(now)} in place of {points_text(before)})")
 
 

@@ -15,7 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from markupsafe import Markup
 
+from dslab.grading import written
 from dslab.grading.assignment import AUTOMATIC_ID
 from dslab.grading.platforms.origins import origins
 from dslab.grading.results import Check, Entry, Flag, Result
@@ -155,6 +157,11 @@ def by_hand(check: Mapping[str, Any]) -> bool:
     return bool(check["status"] == "not run" and check.get("message") == "marked by hand")
 
 
+def _is_unmarked(check: Check) -> bool:
+    """Whether a row of a written page still waits for its marker. A mark always brings a remark, perhaps empty."""
+    return "page" in check and by_hand(check) and "remark" not in check
+
+
 def partly(check: Check) -> bool:
     """Whether an answer gets a part of the points."""
     return bool(check["status"] != "passed" and check["points"] > 0)
@@ -173,7 +180,7 @@ def shown(check: Check) -> Data:
         seen = {"sign": sign, "words": words} if passed or partly(check) else {"sign": "✗", "words": "not passed"}
         return keep | seen | {"bad": not passed, "hidden": True, "todo": "" if passed else _HIDDEN}
     if by_hand(check):
-        words, bad, todo = "marked by hand", False, ""
+        words, bad, todo = "not marked yet" if _is_unmarked(check) else "marked by hand", False, ""
         sign = "✓" if "remark" in check and check["points"] == check["max_points"] else sign
     view: Data = {**check, "sign": sign, "words": words, "bad": bad, "todo": todo}
     if "schedule" in view:
@@ -308,9 +315,9 @@ def _listing(answer: str, checks: Sequence[Check]) -> Data | None:
     return {"rows": rows, "skipped": begin, "left": max(0, len(lines) - begin - MOST_LINES)}
 
 
-def _paragraphs(page: str) -> list[str]:
-    """A written page in pieces that a template shows whole."""
-    return [one[at : at + LONGEST] for one in page[:LONGEST_PAGE].split("\n\n") for at in range(0, len(one), LONGEST)]
+def _written(page: str) -> Markup:
+    """A written page as the student saw it."""
+    return Markup(written.html_of(visible(page, LONGEST_PAGE)))
 
 
 def exercises(result: Entry, answers: Mapping[str, str]) -> list[Data]:
@@ -329,7 +336,8 @@ def exercises(result: Entry, answers: Mapping[str, str]) -> list[Data]:
             "points": sum(check["points"] for check in checks),
             "max_points": sum(check["max_points"] for check in checks),
             "listing": None if "page" in checks[0] else _listing(answers.get(name, ""), checks),
-            "paragraphs": _paragraphs(answers.get(name, "")) if "page" in checks[0] else [],
+            "written": _written(answers.get(name, "")) if "page" in checks[0] else "",
+            "unmarked": any(map(_is_unmarked, checks)),
             "by_hand": all(map(by_hand, checks)),
         }
         for name, checks in groups.items()
@@ -382,7 +390,7 @@ def student_page(assignment: str, result: Result) -> str:
         adjustments=adjustments(data),
         first=first_thing(data),
         exercises=exercises(data, result["answers"]),
-        flags=_flags(data),
+        flags=[one for one in _flags(data) if one["kind"] != "ready-solution"],  # its checks say that
         runs=runs,
         runs_json=_escaped_json({"mark": _MARK, "player": player, "pages": pages}),
         loader=loader,
@@ -401,7 +409,8 @@ def marking_page(assignment: str, results: Sequence[Result], files: Mapping[str,
         for name, checks in rows.items():
             if text := result["answers"].get(name):
                 found[checks[0]["page"]].append({"student": result["json"]["name"], "rows": checks,
-                                                 "words": len(text.split()), "paragraphs": _paragraphs(text)})
+                                                 "words": written.words_in(text[:LONGEST_PAGE]),
+                                                 "written": _written(text)})
     return _render("by-hand.html", [], assignment=assignment, pages=found, files=files)
 
 
@@ -452,6 +461,7 @@ def summary_page(
     shown_ones = [
         {**one, "checks": [shown(check) | {"status": check["status"]} for check in one["checks"]]} for one in hand_ins
     ]
+    rubric = {check["id"] for one in hand_ins for check in one["checks"] if "page" in check}
     problems: dict[str, list[str]] = {}
     for one in hand_ins:
         if one.get("problem"):
@@ -468,7 +478,8 @@ def summary_page(
         graded=len(graded),
         problems=problems,
         few=FEW,
-        rates=pass_rates(hand_ins, checks),
+        rates=pass_rates(hand_ins, [check for check in checks if check["id"] not in rubric]),
+        rubric=rubric,
         odd=[{**one, "flags": flags} for one in hand_ins if (flags := _flags(one))],
         slowest=slow[:SLOWEST],
     )

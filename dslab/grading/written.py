@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
+from functools import cache
 from itertools import takewhile
+from typing import Any
 
 from dslab.grading import regions
 from dslab.grading.intake import HandInCell
@@ -34,7 +36,30 @@ def text_of(page: str, task: str, cells: Sequence[HandInCell], ours: Collection[
     def is_theirs(cell: HandInCell) -> bool:
         return is_page(cell) or not (cell.dslab or cell.id in ours or regions.fingerprint(cell.source) in ours)
 
+    def is_code(cell: HandInCell) -> bool:
+        return cell.kind == "code" and bool(cell.source.strip()) and not is_page(cell)
+
     starts = {at + 1 for at, cell in enumerate(cells) if regions.fingerprint(cell.source) == task}
     starts |= {at for at, cell in enumerate(cells) if is_page(cell)}
-    found = {id(cell): cell.source for at in sorted(starts) for cell in takewhile(is_theirs, cells[at:])}
+    found = {id(cell): f"````\n{cell.source}\n````" if is_code(cell) else cell.source
+             for at in sorted(starts) for cell in takewhile(is_theirs, cells[at:])}
     return "\n\n".join(filter(None, (text.replace(STUB, "").strip() for text in found.values())))
+
+
+@cache
+def _markdown() -> Any:
+    """It takes HTML, links, pictures and entities as plain text, so a page can neither load nor hide anything."""
+    from markdown_it import MarkdownIt  # few assignments have written pages
+
+    return MarkdownIt("js-default", {"breaks": True}).disable(["link", "image", "autolink", "reference", "entity"])
+
+
+def html_of(page: str) -> str:
+    """A page's Markdown as HTML. Its headings rank below those of a report."""
+    return re.sub(r"<(/?)h[1-6]>", r"<\1h4>", _markdown().render(page))
+
+
+def words_in(page: str) -> int:
+    """How many words a page has outside its blocks of code."""
+    texts = [one.content for one in _markdown().parse(page) if one.type == "inline"]
+    return sum(any(map(str.isalnum, word)) for text in texts for word in text.split())

@@ -109,6 +109,8 @@ def test_marks_for_the_rows_reach_the_gradebook(text, tmp_path, monkeypatch, cap
     assert rows[0]["answer"] == f"'{long}"
     page = Path("out/by-hand.html").read_text("utf-8")
     assert "&lt;script&gt;" in page and "word end" in page and "It gives an example." in page
+    assert "not marked yet" in Path("out/students/anna.html").read_text("utf-8")
+    assert "not written" in Path("out/students/ben.html").read_text("utf-8")
 
     with Path("marks.csv").open("w", encoding="utf-8", newline="") as file:
         sheet = csv.DictWriter(file, list(rows[0]))
@@ -118,3 +120,12 @@ def test_marks_for_the_rows_reach_the_gradebook(text, tmp_path, monkeypatch, cap
     assert gradebook.main(["out", "book.csv", "--column", "Build", "--out", "filled.csv", "--marks", "marks.csv"]) == 0
     assert Path("filled.csv").read_text("utf-8").split() == ["student,Build", "anna,7.5", "ben,5"]
     assert "Half an example." in Path("out/students/anna.html").read_text("utf-8")
+    assert "not marked yet" not in Path("out/students/anna.html").read_text("utf-8")
+
+
+def test_a_page_is_shown_as_markdown_that_loads_and_hides_nothing():
+    page = "# Why\n\n```\nif a < b:\n\n    return\n```\n\n![a](b.png) [c](javascript:d) <i>e</i> &#x202e; - `f`"
+    assert written.html_of(page) == (
+        "<h4>Why</h4>\n<pre><code>if a &lt; b:\n\n    return\n</code></pre>\n"
+        "<p>![a](b.png) [c](javascript:d) &lt;i&gt;e&lt;/i&gt; &amp;#x202e; - <code>f</code></p>\n")
+    assert written.words_in(page) == 6
