@@ -6,8 +6,9 @@ from dslab.programs import why_not_virtual
 from tests.builds.quorum_answers import VISIBLE, graded, hidden_steps, loaded, reply_to
 from tests.builds.wrong_stores import BATCHING, FOLDER, LOG, WRONG
 
-CLASSIC = ["silent", "no-tie-break", "one-coordinator-twice", "no-write-back", "half-is-enough", "write-without-query",
-           "duplicate-acks-count", "wall-clock", "ack-before-the-disk", "ids-reused-after-restart"]
+CLASSIC = ["silent", "no-tie-break", "one-coordinator-twice-last-wins", "no-write-back", "half-is-enough",
+           "write-without-query", "duplicate-acks-count", "wall-clock", "ack-before-the-disk",
+           "ids-reused-after-restart"]
 
 
 @pytest.mark.slow

@@ -17,7 +17,7 @@ from .director import Pair
 TIMELY_MS = 20                               # a link on which a message may take longer counts as broken
 MOST_LISTED = 8                              # requests
 VERDICTS = {"linearizable": "the history is not linearizable.", "answers": "a request that needs a result gets none.",
-            "keeps running": "a server does not keep running.", "events": "a run has too many events.",
+            "keeps running": "a server stops, or breaks the protocol.", "events": "a run has too many events.",
             "messages": "your store misses a target.", "latency": "your store misses a target."}
 
 

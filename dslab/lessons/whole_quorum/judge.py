@@ -18,6 +18,7 @@ from dslab.programs.support import NEEDS_WSL
 from dslab.sim import DslabError, Simulation, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError
+from dslab.sim.feedback import Verbatim
 from dslab.sim.wording import count, listed
 from dslab.widgets.shell import show_after_cell
 
@@ -30,6 +31,7 @@ from .system import CLIENTS, cluster, is_class, is_program
 MINUTES, MOST_EVENTS = 360, 50_000
 REAL_START_MS = 2_000
 ATTEMPTS_FOR_CLASS, ATTEMPTS_FOR_PROGRAM = 120, 12         # runs in which a random schedule is shortened
+MOST_SHOWN = 3_000                                         # events of a run that has too many
 MOST_LISTED = 20                                           # actions of a shortened schedule
 AS_A_NODE = "A Node class gets every check on any system."
 
@@ -166,7 +168,8 @@ def _stopped(error: DslabError) -> tuple[Trace, Finding]:
         return trace, Finding("events", ms, f"The run is stopped after {MOST_EVENTS:,} events, at {ms:,.0f} ms.",
                               question="How often do your servers send? Does each answer cause more messages?")
     what, *lines = without_place(error).splitlines()
-    stop = Finding("keeps running", ms, f"At {ms:g} ms, the run stops: {what}", tuple(lines),
+    where = f", in a step of {trace.events[-1].node}" if len(trace) and trace.events[-1].node else ""
+    stop = Finding("keeps running", ms, f"The run stops at {ms:g} ms{where}.", (what, *lines),
                    "What was this server given last, and what did it do then?")
     return trace, finding_in(trace) or stop
 
@@ -175,7 +178,7 @@ def _case(played: Played) -> Case:
     """The run up to its finding."""
     trace, finding = played.trace, played.finding
     assert finding is not None
-    end = min(finding.ms, 200) if finding.rule == "events" else finding.ms
+    end = trace.events[MOST_SHOWN].time_us / 1000 if finding.rule == "events" else finding.ms
     return Case("store", played.story.shows, [action for action in trace.schedule if action["at"] <= end],
                 int(end) + 1, len(trace.servers), CLIENTS, trace.seed)
 
@@ -239,7 +242,7 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
     system, question = cluster(store, case.nodes), finding.question or played.story.question
     story = case.shows or "Clients read and write while the faults change at random."
     facts: list[Any] = [("The run", f"{story} There are {case.nodes} servers."), *_power_failures(case),
-                        ("What happens", finding.what), *[f"    {line}" for line in finding.lines]]
+                        ("What happens", finding.what), *[Verbatim(f"    {line}") for line in finding.lines]]
     if not case.shows and len(case.schedule) <= MOST_LISTED:
         facts += ["  The shortest schedule that was found:", *schedule_lines(case)]
     if not _why_real(store):

@@ -219,19 +219,33 @@ HALF_WRITTEN: list[Scene] = [partial(half_written, share) for share in (0.15, 0.
 def stuck_requests(share: float, outage_ms: int, d: Director) -> None:
     """Finds requests that wait behind one whose messages were lost, after this share of a write's usual time."""
     a = d.servers[0]
-    d.tell(f"{a} is cut off for {outage_ms:,} ms, while it carries out a write and a read. When it is back, it gets "
-           "two more requests for that key.", "What does a server do with a request while another is under way?")
+    d.tell(f"{a} is cut off for over {outage_ms:,} ms in the middle of a write and a read, and misses another write. "
+           "When it is back, it gets two more requests for that key.",
+           "What does a server do with a request while another is under way?")
     key = d.key()
     d.write(a, key)
     d.read(a, key)
     d.sleep(round(share * d.pace))
     d.split([a])
+    d.wait(d.write(d.servers[1], key))
     d.sleep(outage_ms)
     d.heal()
-    d.wait(d.write(a, key), d.read(a, key))
+    d.wait(d.read(a, key), d.write(a, key))
 
 
 STUCK: list[Scene] = [partial(stuck_requests, *how) for how in ((0.1, 100), (0.4, 100), (0.7, 100), (0.1, 3_500))]
+
+
+def alone_for_long(d: Director) -> None:
+    """Finds a server that does without a majority when it has waited long enough."""
+    a, b = d.servers[:2]
+    d.tell(f"{a} is cut off for a long time, and misses a write. It gets a read and a write, whose clients wait for up "
+           f"to a second. Then a client reads through {b}.", "What does a server reply when it has found no majority?")
+    one, two = d.key(), d.key()
+    d.split([a])
+    d.wait(d.write(b, one))
+    d.wait(d.read(a, one), d.write(a, two))
+    d.wait(d.read(b, two))
 
 
 def slow_read(share: float, d: Director) -> None:

@@ -40,7 +40,7 @@ CONCURRENT = Step("Concurrent writes", [
     Run(3, 2, [*scenes.TWO_WRITERS, *scenes.ONE_COORDINATOR * 3, scenes.many_writers])])
 PARTITIONS = Step("Partitions", [
     Run(4, 4, [scenes.two_sides, scenes.missed_writes, scenes.missed_writes, *scenes.HALF_WRITTEN, *scenes.STUCK]),
-    Run(5, 5, [scenes.two_sides, scenes.missed_writes, *scenes.HALF_WRITTEN])])
+    Run(5, 5, [scenes.two_sides, scenes.missed_writes, *scenes.HALF_WRITTEN, scenes.alone_for_long])])
 MESSAGES = Step("Late and repeated messages", [
     Run(5, 7, [scenes.late_write, *scenes.SLOW_READS, scenes.late_round, scenes.old_answers, *scenes.SECOND_READS,
                scenes.doubled_answers, *scenes.DOUBLED_ACKS, scenes.storm])])

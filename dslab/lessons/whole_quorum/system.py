@@ -106,6 +106,7 @@ def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS) -> System:
     client: type[Node]
     if is_program(store):
         server, client, name, code = program(store), JsonCaller, store.source.name, store.code
+        server.source_folder = f"{store.folder}/"
     elif is_class(store):
         server, client, name, code = store, Caller, store.__name__, store.__name__
     else:

@@ -15,7 +15,7 @@ SLOWEST_MS, FAR_MS = 80, 200
 
 
 def _one_by_one(d: Director) -> None:
-    d.tell("Five servers get ten writes and ten reads, one after the other. Then they have two seconds of rest.", "")
+    d.tell("The servers get ten writes and ten reads, one after the other. Then they have two seconds of rest.", "")
     key = d.key()
     for turn in range(19):                                 # the run has begun with a write
         d.wait((d.write if turn % 2 else d.read)(d.servers[turn % 5], key))
@@ -46,7 +46,7 @@ def _one_is_far(d: Director) -> None:
 
 
 def _time_requests(trace: Trace) -> str | Finding:
-    slowest = max(trace.history, key=lambda entry: entry["completed_us"] - entry["invoked_us"])
+    slowest = max(trace.history[1:], key=lambda entry: entry["completed_us"] - entry["invoked_us"])
     ms = (slowest["completed_us"] - slowest["invoked_us"]) / 1000
     said = f"The slowest request takes {ms:g} ms."
     if ms <= SLOWEST_MS:

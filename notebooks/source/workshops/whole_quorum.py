@@ -286,28 +286,28 @@ class Store(Node):
     def on_client_request(self, sender, m):
         self.send(sender, ClientReply(m.number, False, "no majority"))
 
-# %% name="whole-quorum-check-calm" tags=["check"] points=3 title="1. No faults"
+# %% name="whole-quorum-check-calm" tags=["check"] points=3 title="No faults"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.CALM)
 
-# %% name="whole-quorum-check-concurrent" tags=["check"] points=3 title="2. Concurrent writes"
+# %% name="whole-quorum-check-concurrent" tags=["check"] points=3 title="Concurrent writes"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.CONCURRENT)
 
-# %% name="whole-quorum-check-partitions" tags=["check"] points=4 title="3. Partitions"
+# %% name="whole-quorum-check-partitions" tags=["check"] points=4 title="Partitions"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.PARTITIONS)
 
-# %% name="whole-quorum-check-messages" tags=["check"] points=3 title="4. Late and repeated messages"
+# %% name="whole-quorum-check-messages" tags=["check"] points=3 title="Late and repeated messages"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.MESSAGES)
 
-# %% name="whole-quorum-check-clocks" tags=["check"] points=2 title="5. Wrong clocks"
+# %% name="whole-quorum-check-clocks" tags=["check"] points=2 title="Wrong clocks"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.CLOCKS)
 
-# %% name="whole-quorum-check-power" tags=["check"] points=5 title="6. Power failures"
+# %% name="whole-quorum-check-power" tags=["check"] points=5 title="Power failures"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.steps.POWER)
 
-# %% name="whole-quorum-check-cost" tags=["check"] points=2 title="7. Few messages"
+# %% name="whole-quorum-check-cost" tags=["check"] points=2 title="Few messages"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.targets.FEW_MESSAGES)
 
-# %% name="whole-quorum-check-latency" tags=["check"] points=2 title="8. Low latency"
+# %% name="whole-quorum-check-latency" tags=["check"] points=2 title="Low latency"
 dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.targets.LOW_LATENCY)
 
 # %% name="whole-quorum-hidden-network" tags=["hidden"] points=3 title="Other faults of the network"
@@ -333,7 +333,7 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # Run the cell when your store answers its first request. It plays a class or a program. A class shows the attributes in
 # its `shows`. A program shows what it logs in a line such as `dslab: {"version": 3}`.
 #
-# 1. Press play, and open the tab *Operations*. Which rounds does each request need?
+# 1. Press play, and follow the messages. Which rounds does each request need?
 # 2. Go back to the write of `k1=8`. Click a message of its second round, choose *Drop*, and press play.
 # 3. Click a server, choose *Crash*, and restart it later. What does it still know?
 
@@ -363,6 +363,7 @@ Lab(cluster(Store, nodes=3, clients=2), until=900, title="Your store", schedule=
 #
 # In all these tests, the power fails only while a program waits, for example for an `fsync`. A file is never left half
 # written. So a program that overwrites its only copy in place can pass, although a real disk may lose that copy.
+# Threads also switch only where they wait, so most races between the threads of one server stay hidden.
 
 # %% [markdown] name="whole-quorum-assumptions" tags=["written"] points=9 title="The lines that keep the assumptions"
 # ### First page: your code and the proof
