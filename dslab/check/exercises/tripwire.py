@@ -136,8 +136,8 @@ class Tripwire:
         raise ReadySolutionError(f"{place} is a ready solution of this exercise: write your own")
 
 
-def _below(kind: type) -> Iterator[type]:
-    for one in type.__subclasses__(kind):
+def _below(kind: type[Node]) -> Iterator[type]:
+    for one in kind.__subclasses__():
         yield one
         yield from _below(one)
 
