@@ -2,6 +2,9 @@
 
 import pytest
 
+from dslab import CheckFailed, simulate
+from dslab.lessons.whole_quorum import Run, Step, judge, scenes, steps
+from dslab.lessons.whole_quorum.findings import finding_in
 from dslab.programs import why_not_virtual
 from tests.builds.quorum_answers import VISIBLE, graded, hidden_steps, loaded, reply_to
 from tests.builds.wrong_stores import BATCHING, FOLDER, LOG, WRONG
@@ -22,6 +25,18 @@ def test_another_design_passes_every_step():
 def test_a_wrong_store_loses_the_step_of_its_fault(name):
     passed, text = reply_to(loaded(WRONG[name].text), WRONG[name].loses)
     assert not passed and ("gets no result" if name == "silent" else "not linearizable") in " ".join(text.split())
+
+
+@pytest.mark.parametrize(("name", "step", "nodes"), [
+    ("last-message-wins", steps.MESSAGES, 3), ("two-answers-are-enough", steps.PARTITIONS, 5),
+    ("only-errors", steps.CALM, 3), ("write-without-query", Step("Storm", [Run(3, 3, [scenes.storm])]), 3)])
+def test_a_failure_brings_a_short_run_that_fails_too(name, step, nodes):
+    with pytest.raises(CheckFailed) as caught:
+        judge.judge_step("whole-quorum", loaded(WRONG[name].text), step)
+    case = caught.value.case
+    trace = simulate(caught.value.system, seed=case.seed, schedule=case.schedule, until=case.until)
+    assert finding_in(trace).what in " ".join(str(caught.value).split())
+    assert len(trace.servers) == nodes and len(trace.history) < 20
 
 
 @pytest.mark.slow

@@ -147,7 +147,7 @@ def play(store: Any, run: Run, only: Sequence[int] | None = None) -> Played:
                 run.scenes[place](d) if place >= 0 else first_write(d)
                 d.calm()
                 d.sleep(2 * d.pace)
-                if not d.has_result(0):
+                if not d.has_result(0) or (_why_real(store) and finding_in(sim.trace())):
                     break
             trace, finding = sim.trace(), finding_in(sim.trace())
         except DslabError as error:
@@ -245,11 +245,13 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
                         ("What happens", finding.what), *[Verbatim(f"    {line}") for line in finding.lines]]
     if not case.shows and len(case.schedule) <= MOST_LISTED:
         facts += ["  The shortest schedule that was found:", *schedule_lines(case)]
+    start = max(0, case.until - 100) if finding.since_ms is None else finding.since_ms
     if not _why_real(store):
-        start = max(0, case.until - 100) if finding.since_ms is None else finding.since_ms
         return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
                             start=start)
     title = f"{step.name}: a recording in real time"
-    show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title))
-    return wrong_answer(name, VERDICTS[finding.rule], *facts,
-                        "  This run took place in real time, and cannot be repeated.", question=question)
+    show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title, start=start))
+    facts.append("  This run took place in real time, and cannot be repeated.")
+    if finding.rule == "answers":
+        facts.append("  A busy machine can make a right store late, so check once more.")
+    return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question)
