@@ -5,6 +5,6 @@
     progress     when a request must be answered
     steering     a run whose next fault depends on what the servers show
     scenarios    the runs of each step
-    targets      messages and latency
+    targets      timers, messages and latency
     judge        the checks, and what they say
 """

@@ -70,7 +70,8 @@ def _as_shown(node: Any) -> dict[str, Any]:
     shown["role"], shown["log"] = _role(shown["role"]), _log(node, shown["log"])
     if shown["log"] and shown["log"][-1].term > shown["term"]:
         raise NodeError(f"`log` ends with an entry of term {shown['log'][-1].term} while `term` is {shown['term']}: "
-                        "adopt a newer term before you store its entries, and begin a plain tuple with its term")
+                        "adopt a newer term before you store its entries, keep `term` over a restart, and begin a "
+                        "plain tuple with its term")
     return shown
 
 

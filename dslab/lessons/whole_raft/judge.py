@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from math import inf, isfinite
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -14,7 +15,7 @@ from dslab.check.exercises.printed import Printed, held_back
 from dslab.check.grading_mode import is_grading, is_hidden_check
 from dslab.check.invariants import Verdict, first_violation
 from dslab.check.shrink import shortest
-from dslab.sim import DslabError, NodeError, System, Trace, simulate
+from dslab.sim import BudgetError, DslabError, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.wording import count
 from dslab.widgets.report import reporting
@@ -24,14 +25,15 @@ from .progress import BOUND_MS, overdue
 from .properties import requests_for
 from .scenarios import STEPS, VISIBLE, WITH_RESTARTS, Scenario
 from .steering import MOST_EVENTS, Missed, Run
-from .targets import TARGETS, Target
+from .targets import TARGETS, TIMERS, Target
 
 MINUTES = 480
 SEEDS = (1, 2, 3)                                       # of the visible checks
 SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulate for a shorter schedule
+ENDLESS_EVENTS = 3_000                                  # that the lab shows of a run without an end
 MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists
 QUESTIONS = {
-    "Linearizable": "Which server gave this result, and how did it know that the result was right?",
+    "Linearizable": "Was the store of the replying server up to date, and has each request run exactly once there?",
     "Results come from the log": "When does your server reply, and which entries has it run by then?",
     "Saved state": "Which attributes does `durable` name, and where does your code give them a new value?",
     "Election Safety": "Which votes did each of the two leaders count?",
@@ -45,7 +47,7 @@ QUESTIONS = {
     "Requests are answered": "Is there a leader at the end, is the request in its log, and what does it wait for?",
 }
 
-_passed: WeakKeyDictionary[type, set[str]] = WeakKeyDictionary()    # visible steps, which the targets need first
+_passed: WeakKeyDictionary[type, set[str]] = WeakKeyDictionary()    # "timers" and visible steps, which others need
 
 
 class Wrong(NamedTuple):
@@ -85,7 +87,10 @@ def play(system: System, scenario: Scenario, seed: int, restart: bool) -> tuple[
     def steered() -> Trace:
         run.wait(0)
         with suppress(Missed):
-            scenario.steer(run)
+            try:
+                scenario.steer(run)
+            except Missed:
+                run.expect_service()    # or a store could avoid the faults by doing nothing
         with suppress(Missed):
             run.finish(restart)
         return run.simulation.trace()
@@ -115,7 +120,9 @@ def _shortened(system: System, case: Case, wrong: Wrong, printed: Printed) -> tu
         return found
 
     case = cut(case, wrong)
-    if not is_hidden_check() and (wrong.error is None or isinstance(wrong.error, NodeError)):
+    if isinstance(wrong.error, BudgetError):    # each attempt would take as long, and so would the lab
+        return case._replace(until=(wrong.trace.events[:ENDLESS_EVENTS][-1].time_us - 1) // 1000), wrong
+    if not is_hidden_check():
         wrong = same(case) or wrong     # without the rest of the run, so that its length tells what an attempt costs
         case, wrong = shortest(case._replace(until=case.until + 100), wrong, same)
         printed.restore(said)
@@ -139,15 +146,20 @@ def _requests(wrong: Wrong) -> list[str]:
 
 def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: Wrong) -> CheckFailed:
     actions = schedule_lines(case)
+    for place, action in enumerate(sorted(case.schedule, key=lambda one: one["at"])):
+        if action.get("message", inf) < len(wrong.trace.messages):
+            m = wrong.trace.messages[action["message"]]
+            actions[place] += f"  # {m.type} from {m.source} to {m.target}"
     if len(actions) > MOST_ACTIONS:
         actions[MOST_ACTIONS // 2:-MOST_ACTIONS // 2] = ["      ... The lab shows more actions here."]
-    schedule = ["", f"The run that we tried: {scenario.function.__doc__}",
-                f"The shortest schedule that we found ({count(case.nodes, 'server')}, seed {case.seed}, "
-                f"{count(len(case.schedule), 'action')}):", *actions]
-    verdict, start = wrong.verdict, max(0, wrong.ms - 20)
+    heading = "Its schedule" if isinstance(wrong.error, BudgetError) else "The shortest schedule that we found"
+    schedule = ["", f"The run that we began with: {scenario.function.__doc__}",
+                f"{heading} ({count(case.nodes, 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}):",
+                *actions]
+    verdict, start = wrong.verdict, max(0, min(wrong.ms, case.until) - 20)
     if verdict is None:
         assert wrong.error is not None
-        playable = wrong.trace.until_us > 0 and isinstance(wrong.error, NodeError)
+        playable = wrong.trace.until_us > 0 and case.until > 0
         failed = CheckFailed(folded(*stopped_lines(name, wrong.error), *schedule * playable),
                              system=system if playable else None, case=case, start=start)
         failed.answer_line = getattr(wrong.error.__cause__, "answer_line", None)
@@ -170,40 +182,51 @@ def _try(name: str, answer: Any, scenario: Scenario, seed: int, printed: Printed
         raise _failure(name, system, scenario, *_shortened(system, case, wrong, printed))
 
 
+def _timers(name: str, answer: Any, printed: Printed) -> None:
+    if "timers" not in _passed.get(answer, ()):
+        for limit in TIMERS:
+            _measure(name, answer, limit, printed)
+        _passed.setdefault(answer, set()).add("timers")
+
+
 def _step(name: str, answer: Any, step: str, seeds: Iterable[int], printed: Printed) -> int:
     runs = [(scenario, 100 * seed + number) for seed in seeds for number, scenario in enumerate(STEPS[step])]
     for scenario, seed in runs:
         _try(name, answer, scenario, seed, printed, step in WITH_RESTARTS)
+    _timers(name, answer, printed)
     return len(runs)
 
 
 def _measure(name: str, answer: Any, target: Target, printed: Printed) -> str:
-    measured: list[tuple[float, Case]] = []
+    measured: list[tuple[float, Case, str]] = []
 
     def for_a_target(run: Run) -> None:
         """A client writes to the leader, and we measure."""
-        value = float("inf")
+        value, details = inf, ""
         with suppress(Missed):
-            value = target.measure(run)
-        measured.append((value, run.case("target")))
+            value, details = target.measure(run), target.details(run)
+        measured.append((value, run.case("measurement"), details))
 
     for seed in target.seeds:
         _try(name, answer, Scenario(for_a_target, 5), seed, printed)
-    value, case = sorted(measured, key=lambda one: one[0])[len(measured) // 2]
+    value, case, details = sorted(measured, key=lambda one: one[0])[len(measured) // 2]
     if value > target.most:
-        raise wrong_answer(name, "your Raft misses a target.", ("Target", f"at most {target.most} {target.what}"),
-                           ("Your Raft", f"{round(value, 1):g}"), question=target.question,
-                           system=cluster(answer, 5), case=case)
+        story = "your timers are slower than the task allows." if target in TIMERS else "your Raft misses a target."
+        found = f"{round(value, 1):g}" if isfinite(value) else f"we gave up waiting at {case.until:,} ms"
+        raise wrong_answer(name, story, ("Allowed", f"at most {target.most} {target.what}"), ("Your Raft", found),
+                           *[("Most sent", details)] * bool(details),
+                           question=target.question, system=cluster(answer, 5), case=case,
+                           start=case.schedule[:2][-1]["at"] if case.schedule else 0)
     return f"{round(value, 1):g} {target.what}"
 
 
 def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
-    for earlier in VISIBLE:
+    for number, earlier in enumerate(VISIBLE, start=1):
         if earlier not in _passed.get(answer, ()):
             try:
                 _step(name, answer, earlier, SEEDS, printed)
             except CheckFailed as failed:
-                failed.args = (f'{name}: the targets count only after the step "{earlier}" has passed.\n{failed}',)
+                failed.args = (f"{name}: the targets count only after step {number} has passed. Its check says why.",)
                 raise
             _passed.setdefault(answer, set()).add(earlier)
     return f"Your Raft needs {'. It needs '.join(_measure(name, answer, one, printed) for one in TARGETS[step])}."

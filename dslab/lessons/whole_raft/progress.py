@@ -13,8 +13,8 @@ from .cluster import LATENCY
 
 BOUND_MS = 5_000
 GOOD_LINK = {"latency": list(LATENCY), "loss": 0, "duplicate": 0, "fifo": True}
-SENTENCE = (f"A client gets its result within {BOUND_MS} ms while it and a majority of the servers work without "
-            "faults, and each other server works too, or is down or cut off.")
+SENTENCE = (f"A client gets its result within {BOUND_MS:,} ms while it and a majority of the servers work without "
+            "faults, and each other server works too, or is down, paused or cut off.")
 
 
 class Faults:

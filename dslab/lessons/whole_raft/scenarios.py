@@ -1,7 +1,8 @@
 """The runs of each step. Each aims at a state in which a classic mistake shows, whatever the design.
 
 A step has only the faults that it names, so that a Raft which lacks one thing keeps the other steps. For that reason,
-a client mostly puts values under a key of its own: running such a request twice does no harm.
+a client mostly puts values under a key of its own, and under a new one where a retry may come late. Running such a
+request twice does no harm.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from functools import partial
 from typing import NamedTuple
 
 from .progress import GOOD_LINK
-from .steering import Missed, Run
+from .steering import NEW_KEY, Missed, Run
 
 OWN_KEY = {"c1": "x", "c2": "y", "c3": "z", "c4": "w"}
 WRITERS = ["c2", "c3", "c4"]
@@ -27,7 +28,7 @@ def _write(run: Run, to: str | None = None) -> None:
 
 
 def _harmless(run: Run, client: str, to: str | None) -> None:
-    run.ask(client, run.random.choice([f"{OWN_KEY[client]}=#", f"{OWN_KEY[client]}=#", *"xy"]), to)
+    run.ask(client, run.random.choice([NEW_KEY, NEW_KEY, *list(run.keys)[-3:]]), to)
 
 
 def _any_command(run: Run, client: str, to: str | None) -> None:
@@ -418,6 +419,7 @@ def random_faults(run: Run, kinds: tuple[str, ...]) -> None:
         run.wait(run.random.randint(5, 60))
         _fault(run, run.random.choice(kinds))
         run.wait(run.random.randint(20, 450), partial(lambda before: leaders() != before, leaders()))
+    run.expect_service()
 
 
 class Scenario(NamedTuple):

@@ -13,6 +13,7 @@ from random import Random
 from types import SimpleNamespace
 from typing import Any
 
+from dslab.protocols.kv_store import parse
 from dslab.sim import Simulation, System
 from dslab.sim.case import Case, at
 
@@ -21,12 +22,13 @@ from .progress import BOUND_MS, GOOD_LINK, Faults
 MOST_EVENTS = 50_000
 PATIENCE_MS = 3_000     # for a state that a scenario aims at
 FAST = 2.5              # the rate of a clock whose server is to time out first
+NEW_KEY = "k#=#"        # a write that does no harm if it runs twice, however late
 
 Choice = Callable[[str, str], object]       # of messages, by source and target
 
 
 class Missed(Exception):
-    """The run has not reached the state that its scenario aims at. That is no fault of the answer."""
+    """The run has not reached the state that its scenario aims at. That alone is no fault of the answer."""
 
 
 class Run:
@@ -115,7 +117,7 @@ class Run:
     def ask(self, client: str, command: str, to: str | None = None) -> str:
         """Sends a command. Each `#` in it becomes a new number, so that no two writes have the same text."""
         command = command.replace("#", str(next(self._numbers)))
-        self.keys[command[0]] = None
+        self.keys[parse(command).key] = None
         self.do("request", command=command, client=client, **({"to": to} if to else {}))
         return command
 
@@ -138,6 +140,12 @@ class Run:
         """Sends a command and waits for its result."""
         self.ask(client, command, to)
         self.answered(client)
+
+    def expect_service(self) -> None:
+        """Lets a client write that no fault excuses from getting a result, if there is one."""
+        self.wait(2)        # until the last caught message is dealt with
+        if free := [client for client in self.clients if not self.faults.excuse(client, self.servers)]:
+            self.call(free[0], NEW_KEY)
 
     # ---- faults
 
@@ -215,7 +223,7 @@ class Run:
             return self.wait(ms, lambda: self.leads(server) and self[server].term > term)
 
     def finish(self, restart: bool) -> None:
-        """Ends the faults, waits for all results, and reads every key. A slow clock stays, so its server is cut off."""
+        """Ends the faults, waits for all results, and reads the last keys. A server with a slow clock is cut off."""
         for source, target in list(self.faults.links):
             self.do("link", source=source, target=target, **GOOD_LINK)
         for server, verb in list(self.faults.stopped.items()):
@@ -225,7 +233,9 @@ class Run:
             self.do("heal")
         if slow := [server for server, rate in self.faults.rates.items() if rate != 1]:
             self.split(slow)
+        if not self.keys:
+            self.ask("c1", NEW_KEY)
         self.answered(*self.clients)
-        for key in list(self.keys):
+        for key in list(self.keys)[-4:]:
             self.ask("c1", key)
         self.answered("c1")

@@ -1,8 +1,10 @@
-"""Measures messages and latency on five servers, in runs whose only fault is the crash that a target names."""
+"""Measures timers, messages and latency on five servers, in runs whose only fault is the one that a target names."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
+from itertools import pairwise
 from typing import NamedTuple
 
 from .cluster import texts_in
@@ -19,29 +21,69 @@ class Target(NamedTuple):
     measure: Callable[[Run], float]
     seeds: tuple[int, ...]
     question: str
+    details: Callable[[Run], str] = lambda _: ""
 
 
-def _steady(run: Run) -> list[object]:
-    """A client writes to the leader at a steady pace; the messages between servers in that time."""
+def _settled(run: Run) -> str:
+    """The leader, some time after a first write."""
     run.call("c1", "x=#", run.leader())
     run.wait(200)
-    first = len(run.recorder.messages)
+    return run.leader()
+
+
+def _silence_ms(run: Run) -> float:
+    followers = {*run.others(_settled(run))}
+    run.split(*([server] for server in run.servers))
+    start = run.ms
+    run.wait(20)        # for replies to what was on its way
+    messages, first = run.recorder.messages, len(run.recorder.messages)
+    run.reach(lambda: followers <= {one[0] for one in messages[first:]})
+    return run.ms - start
+
+
+def _heartbeat_ms(run: Run) -> float:
+    leader = _settled(run)
+    start, first = run.ms, len(run.recorder.messages)
+    run.wait(400)
+    sent = {follower: [one[4] / 1000 for one in run.recorder.messages[first:] if one[:2] == [leader, follower]]
+            for follower in run.others(leader)}
+    return max(after - before for times in sent.values() for before, after in pairwise([start, *times, run.ms]))
+
+
+def _steady(run: Run) -> None:
+    """A client writes to the leader at a steady pace."""
+    _settled(run)
     for _ in range(WRITES):
         run.ask("c1", "x=#", run.leader())
         run.wait(EVERY_MS)
-    sent = [m for source, target, m, *_ in run.recorder.messages[first:] if {source, target} <= {*run.servers}]
     run.answered("c1")
-    return sent
+
+
+def _sent(run: Run) -> list[object]:
+    """The messages between servers during the steady writes."""
+    start = run.simulation.history[1]["invoked_us"]
+    return [m for source, target, m, _, sent_us, *_ in run.recorder.messages
+            if {source, target} <= {*run.servers} and 0 <= sent_us - start < 1000 * WRITES * EVERY_MS]
+
+
+def _most_sent(run: Run) -> str:
+    """By class, and by the field that tells kinds apart if there is one."""
+    def kind(m: object) -> str:
+        field = getattr(m, "kind", getattr(m, "type", ""))
+        return f"{type(m).__name__} {getattr(field, 'name', field)}".strip()
+
+    return ", ".join(f"{number} {name}" for name, number in Counter(map(kind, _sent(run))).most_common(4))
 
 
 def _messages(run: Run) -> float:
-    return len(_steady(run))
+    _steady(run)
+    return len(_sent(run))
 
 
 def _copies(run: Run) -> float:
-    sent = _steady(run)
+    _steady(run)
     commands = {one["command"] for one in run.simulation.history}
-    return sum(text in commands for m in sent for text in texts_in(m))
+    return sum(text in commands for m in _sent(run) for text in texts_in(m))
 
 
 def _write_ms(run: Run) -> float:
@@ -50,19 +92,23 @@ def _write_ms(run: Run) -> float:
 
 
 def _failover_ms(run: Run) -> float:
-    run.call("c1", "x=#", run.leader())
-    run.wait(200)
-    run.do("crash", node=(leader := run.leader()))
+    run.do("crash", node=(leader := _settled(run)))
     start = run.ms
     run.call("c1", "x=#", leader)
     return run.ms - start
 
 
-_STEADY = f"during {WRITES} writes in {WRITES * EVERY_MS} ms"
+# The scenarios wait for elections and heartbeats only so long, so slower timers would slip past their faults.
+TIMERS = (
+    Target("ms until every follower that hears nothing asks for votes", 750, _silence_ms, (1,),
+           "Is your election timeout at most 600 ms, and does its timer always run at a follower?"),
+    Target("ms between two messages of an idle leader to a follower", 150, _heartbeat_ms, (1,),
+           "Does your leader send a heartbeat at least every 100 ms?"))
+_STEADY = f"during {WRITES} writes in {WRITES * EVERY_MS:,} ms"
 TARGETS = {
     "few messages": (
         Target(f"messages between servers {_STEADY}", 400, _messages, (1,),
-               "Which of these messages tell their receiver nothing new?"),
+               "Which of these messages tell their receiver nothing new?", _most_sent),
         Target(f"copies of commands in messages between servers {_STEADY}", 160, _copies, (1,),
                "Which entries does a follower get although it has them already?")),
     "low latency": (

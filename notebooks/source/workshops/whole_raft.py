@@ -47,7 +47,8 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 #
 # #### Clients
 #
-# A request arrives in `on_client_request(self, sender, m)`, with `m.number` and the text `m.command`.
+# A request arrives in `on_client_request(self, sender, m)`, with `m.number` and the text `m.command`. The
+# client's name `sender` never changes. Keys and values are short texts.
 #
 # | command | `parse(command)` | effect | result |
 # |---|---|---|---|
@@ -59,8 +60,8 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 #
 # - Any server may send the result to the client, as `ClientReply(number, True, result)`.
 # - A server that does not lead may forward the request, or reply `ClientReply(number, False, leader=name)`. The client
-#   then asks that server at once. With `leader=None`, it waits.
-# - After 300 ms without a result, the client asks the next server. A retry keeps its number.
+#   then asks that server at once. It ignores such a reply with `leader=None`.
+# - If the client has no result 300 ms after it last asked, it asks the next server. A retry keeps its number.
 # - Each of the four clients numbers its requests 1, 2, 3 and so on, and has one open at a time. It ignores replies to
 #   earlier requests, and never crashes.
 #
@@ -69,8 +70,8 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | you write | meaning |
 # |---|---|
 # | `on_start(self)` | It runs at the start and after each restart. Only the attributes in `durable` have survived. |
-# | `durable = {"name": first_value}` | These attributes are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
-# | `@message` above a class with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
+# | `durable = {"name": first_value}` | Each server gets its own copy of these attributes. They are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
+# | `@message` above a class or dataclass with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
 # | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`. Your own name is `self.id`. |
 # | `self.set_timer("beat", after=50)` | It calls `on_beat_timeout(self)` once, and replaces a running timer of that name. `between=(150, 300)` draws the time, and `self.cancel_timer("beat")` stops it. |
 # | `self.now`, `self.random` | They are your clock in ms and your random numbers. The modules `time` and `random` are refused. |
@@ -85,7 +86,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | name | value |
 # |---|---|
 # | `role` | `"follower"`, `"candidate"`, `"leader"` or, if you use pre-vote, `"pre-candidate"`. An enum with these names works too. |
-# | `term` | The current term. It starts at 0. |
+# | `term` | The current term, which is 0 before the first election. No entry of `log` has a higher one. |
 # | `voted_for` | The server that got this server's vote in this term, or `None`. A candidate votes for itself. |
 # | `log` | A list of all entries, without snapshots. The first has index 1. A placeholder of term 0 may stand before it. |
 # | `commit_index` | The index of the last entry that is known to be committed, or 0. |
@@ -101,25 +102,34 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 #   also in one direction.
 # - Servers can pause, crash and restart, even all at once. Disks lose nothing, and nobody lies.
 # - A clock can run too fast or too slowly, and its timers with it. It never goes back. So no read may rely on a clock.
-# - Draw each election timeout at random from a range of at least 100 ms, between 150 and 600 ms. A leader sends
-#   *heartbeats*, which say that it is alive, every 25 to 100 ms. A timer that keeps repeating must wait at least 10 ms.
-# - A run has at most 40 requests. It is stopped after 50,000 events, where a usual one has a few hundred.
+# - A run has at most 40 requests. It fails after 50,000 events, where a usual one has a few hundred.
+#
+# #### Timers
+#
+# An election timeout lasts at most 600 ms. A leader sends *heartbeats*, which say that it is alive, at least every
+# 100 ms. Steps 1 to 6 check both limits, with some tolerance.
+#
+# The following is advice, and is not checked. Draw each election timeout at random from a range that is at least 100 ms
+# wide and begins at 150 ms or later. Leave 25 ms between heartbeats, and 10 ms between the ticks of any timer.
+# Otherwise your elections or your runs may take too long.
 #
 # #### What must hold
 #
 # | property | meaning |
 # |---|---|
 # | Linearizable | The results look as if one server had run each request once, between its start and its reply. |
-# | Results come from the log | A write is answered only after some server's `commit_index` covers it. Each result follows from the committed entries in order. |
+# | Results come from the log | A write is any command but a get. It is answered only after some server's `commit_index` covers it. Each result follows from the committed entries in order. |
 # | Raft's five properties | They are Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety. The last one covers all entries up to `commit_index`, which never exceeds the log. |
 # | Votes | A server votes once in a term, and only for a log at least as up to date as its own. A leader has the votes of a majority in its term. |
 # | Entries | Each entry is first appended by the leader of its term. |
 # | Commits | A majority stores each committed entry, and no server that lacks it could win an election. |
 # | Saved state | `term` never falls. `term`, `voted_for` and `log` survive a crash. |
-# | Requests are answered | A client gets its result within 5,000 ms while it and a majority work without faults. Each other server is then working too, or down, or cut off from them all. |
+# | Requests are answered | A client gets its result within 5,000 ms while it and a majority work without faults. Each other server is then working too, or is down, paused or cut off from them all. |
 #
 # Every run ends with such a calm time, so a store that does not answer passes no step. The rest is your choice. For
 # example, you may use a no-op after an election, pre-vote, batches, or reads that a majority confirms without the log.
+# But a new leader commits older entries only together with one of its own term. So without a no-op, it must append a
+# retry again, even if the request is in its log.
 #
 # #### Steps and points
 #
@@ -306,8 +316,7 @@ class MyRaft(Node):
 #    method, before anything else. When a check fails, step back in its lab to the first change that Figure 2 does not
 #    allow. For each reply, ask what happens if it arrives twice, or a term later.
 # 2. Let a follower's reply say up to which index the logs agree, and delete entries only at a conflict. Send gets
-#    through the log, too. Keep each client's newest number and result, and look at them when you run an entry. A new
-#    leader commits nothing until it has an entry of its own term, so let it append a retry again.
+#    through the log, too. Keep each client's newest number and result, and look at them when you run an entry.
 
 # %% name="whole-raft-mutant-silent" tags=["mutant"] property="Requests are answered"
 class MyRaft(Node):
@@ -407,8 +416,8 @@ Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 # %% [markdown] name="whole-raft-assumptions" tags=["written"] points=13 title="Where your code keeps each assumption"
 # ### First page: your code and the proof
 #
-# The proof in part 2.4 of [Consensus](../02-consensus.ipynb) rests on assumptions that code must keep. For each row,
-# quote the lines of your answer that keep it. Say in one or two sentences why they are enough. Write at most 450 words
+# The proofs in parts 2.3 and 2.4 of [Consensus](../02-consensus.ipynb) rest on assumptions that code must keep. For each
+# row, quote the lines of your answer that keep it. Say in one or two sentences why they are enough. Write at most 450 words
 # in the next cell, without the quoted code.
 #
 # | Your page | Points |
