@@ -58,10 +58,13 @@ def forgets(name, value, ticks):
             "ticks": ("def on_start(self):", f"def on_start(self):\n        self.disk[{ticks!r}] = {value}")}
 
 
+def first(method, *lines):
+    """An edit that puts lines at the beginning of a method."""
+    return f"def {method}:", "\n        ".join([f"def {method}:", *lines])
+
+
 def request_first(lines):
-    """An edit that puts lines at the beginning of `on_client_request`."""
-    head = "def on_client_request(self, sender, m):"
-    return head, "\n        ".join([head, *lines])
+    return first("on_client_request(self, sender, m)", *lines)
 
 
 def reads_alone(condition, store):
@@ -75,11 +78,19 @@ MODEL_COUNTS = 'if self.is_current(m) and self.role == "candidate" and m.given'
 TICKS_CURRENT = "if m.term == self.term:"
 TICKS_LAST = " and last >= [self.term_at(len(self.log)), len(self.log)]"
 PRE_VOTE_RECENT = "(m.last_term, m.last_index) >= (self.log[-1].term, len(self.log) - 1)"
+ROLES_IN_BATCHES = [("s.log[prev:]", "s.log[prev:prev + 8]"),
+                    ("progress.next = len(s.log) + 1", "progress.next = min(prev + 8, len(s.log)) + 1")]
 
 WRONG = {
     "never answers": wrong(
         "no faults", model=("self.send(client, ClientReply(newest, True, result))", "pass"),
         ticks=("self.batch.append([sender, m.number, m.command])", "pass")),
+    "never stands for election": wrong("partitions", model=('self.set_timer("silence", between=(150, 300))', "pass")),
+    "only the first election is held": wrong(
+        "partitions", model=first("on_silence_timeout(self)", "if self.log:", "    return")),
+    "outwaits the faults": wrong("partitions", model=[("(150, 300)", "(3100, 3400)"),
+                                                      (" and m.last >= self.last()", "")]),
+    "beats too seldom": wrong("no faults", figure_two=("HEARTBEAT = 100", "HEARTBEAT = 250")),
     "shows a log that it does not use": wrong(
         "no faults", ticks=[("self.log", 'self.disk["entries"]'),
                             ('log = property(lambda self: self.disk["entries"])', "log = property(lambda self: [])"),
@@ -104,7 +115,11 @@ WRONG = {
         model=reads_alone("self.role == 'leader' and self.term_of(self.commit_index) == self.term", "data"),
         pre_vote=reads_alone("self.role is Role.LEADER and self.log[self.commit_index].term == self.term",
                              "machine.values"),
-        ticks=reads_alone("self.state == 'leader' and self.term_at(self.applied) == self.term", "table")),
+        ticks=reads_alone("self.state == 'leader' and self.term_at(self.applied) == self.term", "table"),
+        figure_two=reads_alone("self.role == LEADER and self.log[self.commit_index].term == self.term", "data"),
+        roles=reads_alone("self.role == 'leader' and self.term_at(self.commit_index) == self.term", "machine.data"),
+        pipeline=[("self.beat()\n        elif", "self.release_reads()\n        elif"),
+                  ("if n <= confirmed", "")]),
     "reads under a lease": wrong(
         "partitions",
         model=[("self.commit(m.upto)", "self.commit(m.upto)\n                self.lease = self.now + 100"),
@@ -124,7 +139,11 @@ WRONG = {
         ticks=("if self.term_at(stored) == self.term:", "if True:"),
         pre_vote=[("if self.log[index].term == self.term:", "if True:"),       # harmless if the no-op travels along
                   ("self.log[prev + 1:]", "self.log[prev + 1:prev + 3]"),
-                  ("self.next_index[peer] = len(self.log)", "self.next_index[peer] = min(prev + 3, len(self.log))")]),
+                  ("self.next_index[peer] = len(self.log)", "self.next_index[peer] = min(prev + 3, len(self.log))")],
+        figure_two=("self.log[n].term == self.term and ", ""),
+        roles=[('s.term_at(stored := self.reached("match")) == s.term', 'stored := self.reached("match")'),
+               *ROLES_IN_BATCHES],
+        pipeline=(" and self.entries[stored].term == self.term", "")),
     "keeps the tail": wrong(
         "partitions", model=("self.log[place:] = [entry]", "self.log[place:place + 1] = [entry]"),
         pre_vote=[("del self.log[index:]", "self.log[index] = slot"), ("del self.log[m.prev:]", "pass")],
@@ -137,7 +156,9 @@ WRONG = {
         "partitions", model=[("min(m.committed, upto)", "min(m.committed, len(self.log))"),
                              ("            self.extend(peer)",
                               "            self.send(peer, Extend(self.term, 0, 0, [], "
-                              "self.commit_index))\n            self.extend(peer)")]),
+                              "self.commit_index))\n            self.extend(peer)")],
+        pipeline=[("commit=min(p.match, self.commit)", "commit=self.commit"),
+                  ("max(self.commit, m.commit)", "max(self.commit, min(m.commit, self.last.index))")]),
     "obeys an old leader": wrong(
         "partitions", model=("if not self.is_current(m):", "if self.is_current(m) is None:"),
         pre_vote=("if m.term < self.term:", "if False:"),
@@ -168,7 +189,12 @@ WRONG = {
         ticks=(" and self.log[at:at + 1] != entries", "")),
     "runs a retry again": wrong(
         "retries", model=(MODEL_DEDUPLICATES, "if True:"), pre_vote=("if request.number <= number:", "if False:"),
-        ticks=("if (client, number) not in self.seen:", "if True:")),
+        ticks=("if (client, number) not in self.seen:", "if True:"),
+        figure_two=("if number > self.last_reply.get(client, (0, None))[0]:", "if True:"),
+        roles=[(" and request.number > self.session(request.client).number", ""),      # both look only at arrival
+               ("elif all(entry.request != request for entry in s.log[s.commit_index:]):", "else:")],
+        pipeline=[(" and not machine.done(request)", ""),
+                  ("elif not any(e.request == request for e in self.entries[self.commit + 1:]):", "else:")]),
     "knows only the newest request": wrong(
         "retries", model=(MODEL_DEDUPLICATES, MODEL_DEDUPLICATES.replace(">", "!=")),
         pre_vote=("request.number <= number", "request.number == number")),
@@ -185,7 +211,10 @@ WRONG = {
         "retries", model=("self.log.append((self.term, m.command, sender, m.number))",
                           "if (sender, m.number) not in [one[2:] for one in self.log[self.commit_index:]]:\n"
                           "            self.log.append((self.term, m.command, sender, m.number))")),
-    "the vote is not saved": wrong("restarts", **forgets("voted_for", "None", "vote")),
+    "the vote is not saved": wrong(
+        "restarts", **forgets("voted_for", "None", "vote"), pipeline=(" vote=core.vote,", ""),
+        **dict.fromkeys(("figure_two", "roles"), [('"voted_for": None, ', ""), first("on_start(self)",
+                                                                                     "self.voted_for = None")])),
     "the term is not saved": wrong("restarts", **forgets("term", "0", "term")),
     "the log is not saved": wrong("restarts", **forgets("log", "[]", "entries")),
     "runs the log again on a saved store": wrong(

@@ -10,9 +10,8 @@ from tests.builds.raft_answers import RIGHT, WRONG, edited, load
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("design", ["pre_vote", "ticks"])
-def test_another_design_passes(design):
-    assert "right" in check_step("whole-raft", load(RIGHT[design]), *VISIBLE, seeds=[1])
+def test_another_design_passes():
+    assert "right" in check_step("whole-raft", load(RIGHT["pipeline"]), *VISIBLE, seeds=[1])
 
 
 @pytest.mark.parametrize(("name", "title"), [
@@ -23,6 +22,19 @@ def test_a_classic_mistake_loses_its_step(name, title, monkeypatch):
     monkeypatch.setenv(HIDDEN_CHECK, "1")
     with pytest.raises(CheckFailed, match=title):
         check_step("whole-raft", load(WRONG[name].text("model")), WRONG[name].step)
+
+
+@pytest.mark.parametrize("step", VISIBLE)
+def test_a_store_without_a_leader_passes_no_step(step, monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    with pytest.raises(CheckFailed, match="Requests are answered"):
+        check_step("whole-raft", load(WRONG["never stands for election"].text("model")), step)
+
+
+def test_slow_timers_do_not_slip_past_the_faults():
+    with pytest.raises(CheckFailed, match="timers are slower") as caught:
+        check_step("whole-raft", load(WRONG["beats too seldom"].text("figure_two")), "retries", seeds=[])
+    assert caught.value.case is not None
 
 
 def test_the_shortened_run_breaks_the_same_property():

@@ -17,6 +17,7 @@ from dslab.check.invariants import Verdict, first_violation
 from dslab.check.shrink import shortest
 from dslab.sim import BudgetError, DslabError, System, Trace, simulate
 from dslab.sim.case import Case
+from dslab.sim.feedback import Verbatim
 from dslab.sim.wording import count
 from dslab.widgets.report import reporting
 
@@ -144,6 +145,15 @@ def _requests(wrong: Wrong) -> list[str]:
         for one in [*before, last][-MOST_REQUESTS:])]
 
 
+def _servers(trace: Trace) -> list[str]:
+    """Where each server has got to."""
+    end = trace.state_at(len(trace) - 1)
+    return ["  The lab does not mark this property. These are the servers at the end of the run:", *(
+        f"    {name} is {end[name]['status']}." if end[name]["status"] != "up" else
+        f"    {name} is a {end[name]['role']} in term {end[name]['term']}, with log length {len(end[name]['log'])} "
+        f"and commit index {end[name]['commit_index']}." for name in trace.servers)]
+
+
 def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: Wrong) -> CheckFailed:
     actions = schedule_lines(case)
     for place, action in enumerate(sorted(case.schedule, key=lambda one: one["at"])):
@@ -160,7 +170,8 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
     if verdict is None:
         assert wrong.error is not None
         playable = wrong.trace.until_us > 0 and case.until > 0
-        failed = CheckFailed(folded(*stopped_lines(name, wrong.error), *schedule * playable),
+        what, when = stopped_lines(name, wrong.error)
+        failed = CheckFailed(folded(Verbatim(what), when, *schedule * playable),
                              system=system if playable else None, case=case, start=start)
         failed.answer_line = getattr(wrong.error.__cause__, "answer_line", None)
         return failed
@@ -169,7 +180,8 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
     facts = [f"  It says: {verdict.sentence}", f"  What happens: At {wrong.ms} ms, {found.text}."]
     if found.index is not None:
         facts += [f"    expected: {found.expected}", f"    found:    {found.found}"]
-    return wrong_answer(name, f'the property "{verdict.title}" is broken.', *facts, *_requests(wrong), *schedule,
+    facts += _requests(wrong) if verdict.kind == "always" else _servers(wrong.trace)
+    return wrong_answer(name, f'the property "{verdict.title}" is broken.', *facts, *schedule,
                         question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
                         start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
 

@@ -196,9 +196,13 @@ def old_log_stands(run: Run) -> None:
     run.favour(leader, 900)
 
 
-def figure_8(run: Run) -> None:
+def figure_8(run: Run, missed: int = 0) -> None:
     """Two leaders each append at the same index alone. Then the first returns, and copies its old entries."""
-    first, _ = _begin(run)
+    first, followers = _begin(run)
+    if missed:      # so that a message with a limited number of entries ends before the no-op of the later term
+        run.split(followers[:1])
+        for _ in range(missed):
+            _write(run, first)
     _strand(run, first)
     second = run.leader(first)
     run.split([first], [second, "c1"], WRITERS)
@@ -448,7 +452,7 @@ STEPS: dict[str, list[Scenario]] = {
     "partitions": [Scenario(deposed_leader), Scenario(paused_leader), Scenario(partial(deposed_leader, slow=True)),
                    Scenario(new_leader_reads), Scenario(old_leader_writes), Scenario(long_tail),
                    Scenario(short_log_stands), Scenario(old_log_stands), Scenario(conflicting_entries, 5),
-                   Scenario(figure_8), _random(*_PARTITIONS)],
+                   *(Scenario(partial(figure_8, missed=missed)) for missed in (0, 3, 7)), _random(*_PARTITIONS)],
     "messages": [Scenario(two_candidates), Scenario(partial(two_candidates, between="heartbeat")),
                  Scenario(doubled_votes, 5), Scenario(late_votes), Scenario(late_entries),
                  Scenario(doubled_replies, 5), Scenario(late_confirmations), Scenario(late_replies, 5),
