@@ -209,8 +209,17 @@ def figure_8(run: Run, missed: int = 0) -> None:
     command = _put(run, "c1", second)
     run.wait(150, lambda: _stores(run, second, command))
     run.split([second], run.clients)
-    if run.favour(first):
-        run.wait(500, lambda: run[first].commit_index == len(run[first].log))
+    if not run.favour(first):
+        return
+    third, = run.others(first, second)
+    with run.catching(lambda source, target: (source, target) == (first, third), "hold") as held:
+        for place in range(30):     # one at a time, so that each reply is in before the next entries arrive
+            if run[third].log == run[first].log or not run.wait(150, partial(lambda n: len(held) > n, place)):
+                break
+            run.wait(1)
+            run.release([held[place]])
+            run.wait(31)
+    run.wait(50)
 
 
 # ---- lost, late and duplicated messages
