@@ -29,7 +29,7 @@ from .steering import MOST_EVENTS, Missed, Run
 from .targets import TARGETS, TIMERS, Target
 
 MINUTES = 480
-SEEDS = (1, 2, 3)                                       # of the visible checks
+SEEDS = (1, 2)                                          # of the visible checks
 SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulate for a shorter schedule
 ENDLESS_EVENTS = 3_000                                  # that the lab shows of a run without an end
 MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists

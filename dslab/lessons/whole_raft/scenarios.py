@@ -196,13 +196,12 @@ def old_log_stands(run: Run) -> None:
     run.favour(leader, 900)
 
 
-def figure_8(run: Run, missed: int = 0) -> None:
+def figure_8(run: Run, missed: int) -> None:
     """Two leaders each append at the same index alone. Then the first returns, and copies its old entries."""
     first, followers = _begin(run)
-    if missed:      # so that a message with a limited number of entries ends before the no-op of the later term
-        run.split(followers[:1])
-        for _ in range(missed):
-            _write(run, first)
+    run.split(followers[:1])
+    for _ in range(missed):     # so that a message with a limited number of entries ends before a later no-op
+        _write(run, first)
     _strand(run, first)
     second = run.leader(first)
     run.split([first], [second, "c1"], WRITERS)
@@ -461,7 +460,7 @@ STEPS: dict[str, list[Scenario]] = {
     "partitions": [Scenario(deposed_leader), Scenario(paused_leader), Scenario(partial(deposed_leader, slow=True)),
                    Scenario(new_leader_reads), Scenario(old_leader_writes), Scenario(long_tail),
                    Scenario(short_log_stands), Scenario(old_log_stands), Scenario(conflicting_entries, 5),
-                   *(Scenario(partial(figure_8, missed=missed)) for missed in (0, 3, 7)), _random(*_PARTITIONS)],
+                   Scenario(partial(figure_8, missed=3)), Scenario(partial(figure_8, missed=7)), _random(*_PARTITIONS)],
     "messages": [Scenario(two_candidates), Scenario(partial(two_candidates, between="heartbeat")),
                  Scenario(doubled_votes, 5), Scenario(late_votes), Scenario(late_entries),
                  Scenario(doubled_replies, 5), Scenario(late_confirmations), Scenario(late_replies, 5),

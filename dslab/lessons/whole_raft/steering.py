@@ -31,6 +31,17 @@ class Missed(Exception):
     """The run has not reached the state that its scenario aims at. That alone is no fault of the answer."""
 
 
+class _Steered(Simulation):
+    """It is stopped hundreds of times. So it looks for shared objects only when its events have doubled."""
+
+    _looked = 0
+
+    def _check_sharing(self, until_us: int) -> None:
+        if self.events_done > 2 * self._looked:
+            self._looked = self.events_done
+            super()._check_sharing(until_us)
+
+
 class Run:
     """One run in progress.
 
@@ -40,7 +51,7 @@ class Run:
     """
 
     def __init__(self, system: System, seed: int) -> None:
-        self.simulation = Simulation(system, seed, budget=MOST_EVENTS)
+        self.simulation = _Steered(system, seed, budget=MOST_EVENTS)
         assert self.simulation.recorder is not None
         self.recorder = self.simulation.recorder
         self.servers, self.clients = system.servers, system.clients

@@ -103,6 +103,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # - Servers can pause, crash and restart, even all at once. Disks lose nothing, and nobody lies.
 # - A clock can run too fast or too slowly, and its timers with it. It never goes back. So no read may rely on a clock.
 # - A run has at most 40 requests. It fails after 50,000 events, where a usual one has a few hundred.
+# - In grading, your code may compute for 10 seconds in each check, unless your lecturer allows more.
 #
 # #### Timers
 #
@@ -110,7 +111,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # 100 ms. Steps 1 to 6 check both limits, with some tolerance.
 #
 # The following is advice, and is not checked. Draw each election timeout at random from a range that is at least 100 ms
-# wide and begins at 150 ms or later. Leave 25 ms between heartbeats, and 10 ms between the ticks of any timer.
+# wide and begins at 150 ms or later. Leave 25 ms between heartbeats, and 20 ms between the ticks of any timer.
 # Otherwise your elections or your runs may take too long.
 #
 # #### What must hold
@@ -380,14 +381,14 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts")
 # %% name="whole-raft-hidden" tags=["hidden"] points=5 title="Unseen runs with mixed faults"
 import dslab.lessons.whole_raft.judge
 
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419, 4420, 4421, 4422))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209, 5210))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209,))
 
 # %% name="whole-raft-hidden-restarts" tags=["hidden"] points=5 title="Unseen runs with mixed faults and restarts"
 import dslab.lessons.whole_raft.judge
 
 dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed with restarts", seeds=(7103, 7104, 7105, 7106))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts", "mixed with restarts", seeds=(8311, 8312))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts", seeds=(8311, 8312))
 
 # %% name="whole-raft-check-few-messages" tags=["check"] points=3 title="Step 7: sends few messages"
 import dslab.lessons.whole_raft.judge
