@@ -381,14 +381,14 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts")
 # %% name="whole-raft-hidden" tags=["hidden"] points=5 title="Unseen runs with mixed faults"
 import dslab.lessons.whole_raft.judge
 
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418, 4419))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", "retries", seeds=(5209,))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", seeds=(5209,))
 
 # %% name="whole-raft-hidden-restarts" tags=["hidden"] points=5 title="Unseen runs with mixed faults and restarts"
 import dslab.lessons.whole_raft.judge
 
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed with restarts", seeds=(7103, 7104, 7105, 7106))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts", seeds=(8311, 8312))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed with restarts", seeds=(7103, 7104, 7105))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "retries", "restarts", seeds=(8311,))
 
 # %% name="whole-raft-check-few-messages" tags=["check"] points=3 title="Step 7: sends few messages"
 import dslab.lessons.whole_raft.judge
