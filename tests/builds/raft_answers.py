@@ -78,6 +78,7 @@ MODEL_COUNTS = 'if self.is_current(m) and self.role == "candidate" and m.given'
 TICKS_CURRENT = "if m.term == self.term:"
 TICKS_LAST = " and last >= [self.term_at(len(self.log)), len(self.log)]"
 PRE_VOTE_RECENT = "(m.last_term, m.last_index) >= (self.log[-1].term, len(self.log) - 1)"
+VOTE_IN_MEMORY = [('"voted_for": None, ', ""), first("on_start(self)", "self.voted_for = None")]
 ROLES_IN_BATCHES = [("s.log[prev:]", "s.log[prev:prev + 8]"),
                     ("progress.next = len(s.log) + 1", "progress.next = min(prev + 8, len(s.log)) + 1")]
 
@@ -213,8 +214,7 @@ WRONG = {
                           "            self.log.append((self.term, m.command, sender, m.number))")),
     "the vote is not saved": wrong(
         "restarts", **forgets("voted_for", "None", "vote"), pipeline=(" vote=core.vote,", ""),
-        **dict.fromkeys(("figure_two", "roles"), [('"voted_for": None, ', ""), first("on_start(self)",
-                                                                                     "self.voted_for = None")])),
+        figure_two=VOTE_IN_MEMORY, roles=VOTE_IN_MEMORY),
     "the term is not saved": wrong("restarts", **forgets("term", "0", "term")),
     "the log is not saved": wrong("restarts", **forgets("log", "[]", "entries")),
     "runs the log again on a saved store": wrong(
