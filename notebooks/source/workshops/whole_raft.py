@@ -70,7 +70,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | you write | meaning |
 # |---|---|
 # | `on_start(self)` | It runs at the start and after each restart. Only the attributes in `durable` have survived. |
-# | `durable = {"name": first_value}` | Each server gets its own copy of these attributes. They are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
+# | `durable = {"name": first_value}` | Each server has its own values of these attributes. They are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
 # | `@message` above a class or dataclass with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
 # | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`. Your own name is `self.id`. |
 # | `self.set_timer("beat", after=50)` | It calls `on_beat_timeout(self)` once, and replaces a running timer of that name. `between=(150, 300)` draws the time, and `self.cancel_timer("beat")` stops it. |
