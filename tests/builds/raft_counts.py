@@ -9,13 +9,8 @@ Without FILES it takes the model answer and every raft/right_*. The status is 1 
 correctness or costs more than 30 CPU seconds, or if a wrong one keeps the step of its fault.
 """
 
-import argparse
 import os
-import resource
 import sys
-from pathlib import Path
-
-import psutil
 
 from dslab import CheckFailed
 from dslab.authoring.notebooks import instructor_notebook
@@ -30,9 +25,8 @@ from dslab.lessons.whole_raft import judge
 from dslab.lessons.whole_raft.cluster import cluster
 from dslab.lessons.whole_raft.scenarios import STEPS, VISIBLE, WITH_RESTARTS
 from dslab.lessons.whole_raft.targets import TARGETS
+from tests.builds.counting import cpu_seconds, main, show_grading, show_losses, show_schedules
 from tests.builds.raft_answers import RIGHT, SOURCE, WRONG, load
-
-MOST_CPU_SECONDS = 30
 
 
 def answers(options):
@@ -44,11 +38,6 @@ def reply(raft, step):
         return True, judge.check_step("whole-raft", raft, step)
     except CheckFailed as failed:
         return False, str(failed)
-
-
-def cpu_seconds():
-    ended = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-    return ended + sum(sum(child.cpu_times()[:4]) for child in psutil.Process().children(recursive=True))
 
 
 def try_one(options):
@@ -72,11 +61,11 @@ def grade(options):
             worker.close()
             seconds = cpu_seconds() - before
             points = [check.points * (outcomes[check.id].what == "passed") for check in checks]
-            print(f"{name}: {' '.join(map(str, points))} = {sum(points)}, {seconds:.1f} CPU seconds", flush=True)
+            good &= show_grading(name, points, seconds)
             for check, got in zip(checks, points, strict=True):
                 if not got:
                     print(f"  {check.id}: {message_of(outcomes[check.id])}")
-            good &= all(points[:-len(TARGETS)]) and seconds <= MOST_CPU_SECONDS
+            good &= all(points[:-len(TARGETS)])
     return good
 
 
@@ -89,8 +78,7 @@ def schedules(options):
             if found := judge.play(cluster(raft, scenario.nodes), scenario, seed, step in WITH_RESTARTS)[1]:
                 failed += 1
                 print(f"  seed {seed}:", found.error or found.verdict.violation.text)
-        print(f"{name}: {options.count - failed:,} of {options.count:,} schedules are survived", flush=True)
-        good &= not failed
+        good &= show_schedules(name, options.count, failed)
     return good
 
 
@@ -101,30 +89,9 @@ def wrong(options):
         for design in one.edits:
             raft, steps = load(one.text(design)), [one.step] if options.own_step else [*VISIBLE, *TARGETS]
             lost = [step for step in steps if not reply(raft, step)[0]]
-            kept = "" if one.step in lost else f"KEEPS {one.step}; "
-            print(f"{name} ({design}): {kept}loses {', '.join(lost) or 'nothing'}", flush=True)
-            good &= not kept
+            good &= show_losses(f"{name} ({design})", one.step, lost)
     return good
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    commands, made = parser.add_subparsers(required=True), {}
-    for name, work in {"try": try_one, "grade": grade, "schedules": schedules, "wrong": wrong}.items():
-        made[name] = commands.add_parser(name)
-        made[name].set_defaults(work=work)
-    made["try"].add_argument("file", type=Path)
-    for name in ("grade", "schedules"):
-        made[name].add_argument("files", type=Path, nargs="*")
-    made["grade"].add_argument("--times", type=int, default=5)
-    made["schedules"].add_argument("--count", type=int, default=1_000)
-    made["wrong"].add_argument("names", nargs="*")
-    made["wrong"].add_argument("--own-step", action="store_true", help="try only the step of its fault")
-    options = parser.parse_args()
-    if unknown := set(getattr(options, "names", ())) - set(WRONG):
-        parser.error(f"there is no wrong Raft {min(unknown)!r}; see tests/builds/raft_answers.py")
-    return 0 if options.work(options) else 1
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__, WRONG, try_one, grade, schedules, wrong, count=1_000))
