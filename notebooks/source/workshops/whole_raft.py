@@ -144,7 +144,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | 4. Messages | Survive lost, late and duplicated messages between servers, also with the faults of step 3. | 5 |
 # | 5. Retries | Run each request once, even after a change of leader. | 4 |
 # | 6. Restarts | Recover from the disk, and still run each request once. | 5 |
-# | hidden | Unseen runs mix the faults of steps 2 to 5. A second check adds restarts. | 5 + 5 |
+# | hidden | Unseen runs have the faults of step 3, then a mix of steps 2 to 5, and then restarts too. | 2 + 3 + 5 |
 # | 7. Few messages | During 20 writes in 2,000 ms, the servers exchange at most 400 messages. These hold at most 160 copies of commands. | 3 |
 # | 8. Low latency | Those writes take at most 50 ms on average. A write that is sent to the leader as it crashes takes at most 700 ms, in the median of five runs. | 3 |
 #
@@ -378,11 +378,16 @@ import dslab.lessons.whole_raft.judge
 
 dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "restarts")
 
-# %% name="whole-raft-hidden" tags=["hidden"] points=5 title="Unseen runs with mixed faults"
+# %% name="whole-raft-hidden" tags=["hidden"] points=3 title="Unseen runs with mixed faults"
 import dslab.lessons.whole_raft.judge
 
 dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "mixed", seeds=(4417, 4418))
-dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", "messages", seeds=(5209,))
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "messages", seeds=(5209,))
+
+# %% name="whole-raft-hidden-partitions" tags=["hidden"] points=2 title="Unseen runs with partitions"
+import dslab.lessons.whole_raft.judge
+
+dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "partitions", seeds=(6301,))
 
 # %% name="whole-raft-hidden-restarts" tags=["hidden"] points=5 title="Unseen runs with mixed faults and restarts"
 import dslab.lessons.whole_raft.judge
