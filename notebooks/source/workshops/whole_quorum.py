@@ -114,7 +114,7 @@ from dslab.programs import folder  # noqa: F401
 # ### Exercise: the whole store (360 minutes)
 #
 # Write the server of a store in which every server takes reads and writes of every key. You may not use a class or a
-# function of the course's protocols.
+# function of the course's protocols, and a program may not import `dslab`.
 #
 # **The system**
 #
