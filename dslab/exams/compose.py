@@ -1,7 +1,7 @@
-"""Which topics an exam has, and one student's exam.
+"""Which topics an exam has, one student's exam, and the versions of a common paper.
 
-The seed draws the topics of a sitting. Every student gets these, each from one of its templates. Each misconception
-costs the same in all of them, so the marks depend on what a student believes and not on what was drawn.
+The lecturer chooses the topics of a sitting, or the seed draws them. Every student gets these, each from one of its
+templates. Each misconception costs the same points in all of them.
 """
 
 from __future__ import annotations
@@ -9,9 +9,10 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import cache
 from random import Random
+from string import ascii_uppercase
 from typing import Any, NamedTuple
 
 from dslab.exams.audit import fingerprint
@@ -81,6 +82,23 @@ def _secret(seed: str) -> bytes:
     return hashlib.pbkdf2_hmac("sha256", seed.encode("utf-8", "replace"), b"dslab exam", _ROUNDS)
 
 
+def topics_for(kind: str, seed: str, without: Collection[str] = ()) -> list[str]:
+    """The topics that a seed draws. For one of `without`, its section gives another, of that skill if it has one."""
+    drawn = draw_topics(kind, random := Random(_secret(seed) + kind.encode()))
+    for _, names in PLANS[kind].sections.values():
+        for topic in [one for one in names if one in drawn and one in without]:
+            free = [one for one in names if one not in drawn and one not in without]
+            alike = [one for one in free if topic_of(one).skill == topic_of(topic).skill]
+            drawn += [random.choice(alike or free)] if free else []
+    return [topic for topic in topics_in(kind) if topic in drawn and topic not in without]
+
+
+def minutes_for(kind: str, count: int) -> int:
+    """The plan's minutes in proportion to the number of questions, rounded up to five."""
+    usual = sum(count for count, _ in PLANS[kind].sections.values())
+    return 5 * -(-PLANS[kind].minutes * count // (5 * usual))
+
+
 def digest(*data: Any) -> str:
     """Twelve digits that stand for plain data."""
     return hashlib.sha256(json.dumps(data, sort_keys=True).encode()).hexdigest()[:12]
@@ -89,6 +107,10 @@ def digest(*data: Any) -> str:
 def _question(topic: str, random: Random, taken: set[str], seen: Sequence[str] = ()) -> Data:
     names = list(templates_of(topic))
     name = random.choice([one for one in names if one not in seen] or [max(names, key=seen[::-1].index)])
+    return _unlike(name, random, taken)
+
+
+def _unlike(name: str, random: Random, taken: set[str]) -> Data:
     for _ in range(_TRIES):
         question = variant(name, random)
         if (mark := digest(fingerprint(question))) not in taken:
@@ -114,13 +136,34 @@ def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None
         name: is written on the exam.
         taken: digests of the variants that other students have; this student's are added.
         seen: the templates that this student has had, from the earliest. If a topic has no other, the earliest returns.
-        asked: the topics of the sitting, if others have their exams already. Otherwise the seed draws them.
+        asked: the topics of the sitting, if they were chosen or others have their exams. Otherwise the seed draws them.
     """
     plan, taken = PLANS[kind], set() if taken is None else taken
-    asked = asked or draw_topics(kind, Random(_secret(seed) + kind.encode()))
+    asked = asked or topics_for(kind, seed)
     questions = [_question(topic, Random(_secret(seed) + json.dumps([kind, login, topic]).encode()), taken, seen)
                  for topic in asked]
-    return _exam(kind, plan.title, plan.minutes, name, questions)
+    return _exam(kind, plan.title, minutes_for(kind, len(asked)), name, questions)
+
+
+def versions_for(kind: str, seed: str, count: int, asked: Sequence[str], seen: Mapping[str, int]) -> list[Data]:
+    """The versions of a common paper, as exams for nobody. They share their templates, and differ in the parameters.
+
+    Args:
+        seen: how many students have had each template. Of a topic's, the one that the fewest have had is taken.
+    """
+    def random(*purpose: str) -> Random:
+        return Random(_secret(seed) + json.dumps([kind, "versions", *purpose]).encode())
+
+    choices = [random(topic).sample(list(templates_of(topic)), len(templates_of(topic))) for topic in asked]
+    names, taken = [min(ones, key=lambda name: seen.get(name, 0)) for ones in choices], set[str]()
+    return [_exam(kind, PLANS[kind].title, minutes_for(kind, len(asked)), "",
+                  [_unlike(name, random(name, letter), taken) for name in names]) | {"version": letter}
+            for letter in ascii_uppercase[:count]]
+
+
+def copy_for(version: Data, login: str, name: str) -> Data:
+    """A student's copy of a version. Its code is theirs alone, also if a namesake has the same version."""
+    return version | {"student": name, "code": digest(login, version["code"])}
 
 
 def practice_exam(kind: str, seed: object) -> Data:

@@ -1,4 +1,4 @@
-"""Draws a variant of a template that is as hard as all the others, and turns it into plain data.
+"""Draws a variant of a template that has the usual size and cost of mistakes, and turns it into plain data.
 
 The data holds the question and, under "solution", all that marks and explains it. So an exam is graded as it was
 written, whatever has become of its templates since.
