@@ -12,7 +12,7 @@ from random import Random
 
 from tqdm import tqdm
 
-from dslab.exams import pages
+from dslab.exams import pages, written
 from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, practice_exam
 from dslab.exams.folder import Data, ExamError, Folder, exams_folder
@@ -20,12 +20,20 @@ from dslab.exams.midterms import Midterms
 from dslab.exams.students import read_class
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
+from dslab.exams.written_sources import ProblemError
 from dslab.grading.arguments import Parser, whole
 from dslab.grading.platforms.tables import GradebookError
 from dslab.outputs import OutputError, marked, write_file
 
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
 _whole = partial(whole, most=100_000)
+
+
+def _percent(text: str) -> int:
+    if not (digits := text.removesuffix("%")).isdecimal() or not 10 <= int(digits) <= 90:
+        raise argparse.ArgumentTypeError(f"{text!r} is no share from 10 to 90 per cent; name parts and files with "
+                                         "--problems")
+    return int(digits)
 
 
 def _parser() -> Parser:
@@ -37,10 +45,17 @@ def _parser() -> Parser:
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the exams go")
         exam.add_argument("--minutes", type=_whole, metavar="N", help=f"of the sitting (default: {plan.minutes})")
+        exam.add_argument("--written", type=_percent, nargs="?", const=50, metavar="PERCENT",
+                          help="let the seed draw written problems for this share of the points (default: 50)")
+        exam.add_argument("--problems", nargs="+", action="extend", default=[], metavar="PART_OR_FILE",
+                          help="ask these written problems: of parts such as 2.4, and of files of your own")
         if kind == "final":
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
                               help="the --out of the midterm, so that no template repeats; once for each sitting")
         exam.set_defaults(run=_write, midterm=[])
+    problems = kinds.add_parser("problems", help="list the written problems that the notes reserve, or show some")
+    problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
+    problems.set_defaults(run=_list_problems)
     practice = kinds.add_parser("practice", help="a page that explains each answer at once")
     practice.add_argument("on", nargs="?", default="midterm", metavar="ON", help="midterm, final, workshops or a topic")
     practice.add_argument("--seed", metavar="S", help="gives the same questions again (default: new ones)")
@@ -63,10 +78,14 @@ def _midterm(path: Path) -> list[Data]:
 def _write(options: argparse.Namespace) -> int:
     students, how_read = read_class(options.students)
     print(*how_read, sep="\n")
-    with exams_folder(options.out, [options.students, *options.midterm]) as out:
+    inputs = [options.students, *options.midterm, *written.files_among(options.problems)]
+    with exams_folder(options.out, inputs) as out:
         folder = Folder(options.out)
         folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
         seed = options.seed or folder.seed or secrets.token_urlsafe(16)
+        if options.written or options.problems:
+            used = [one["id"] for path in options.midterm for one in Folder(path).written]
+            folder.ask(written.problems_for(options.kind, seed, options.problems, options.written, used))
         with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
             added = folder.write(out, options.kind, seed, students, options.minutes, bar.update)
     if len(added) < len(folder.entries):
@@ -79,6 +98,8 @@ def _write(options: argparse.Namespace) -> int:
               file=sys.stderr)
     print(f"exams in {options.out}: {len(folder.entries)}")
     print(f"topics: {', '.join(folder.topics())}")
+    if folder.written:
+        print(*written.summary(options.kind, folder.written, len(folder.topics())), sep="\n")
     if options.kind == "final":
         print(*Midterms(folder.midterms).notes(folder.templates()), sep="\n")
     print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}.")
@@ -86,6 +107,11 @@ def _write(options: argparse.Namespace) -> int:
     if (options.out / "moodle-exams.zip").exists():
         print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: "
               "Moodle shows students these files at once.")
+    return 0
+
+
+def _list_problems(options: argparse.Namespace) -> int:
+    print(*written.listing(options.names), sep="\n")
     return 0
 
 
@@ -123,7 +149,7 @@ def main(argv: Sequence[str]) -> int:
     options = _parser().parse_args(argv)
     try:
         return int(options.run(options))
-    except (ExamError, GradebookError, OutputError, TemplateError) as error:
+    except (ExamError, GradebookError, OutputError, ProblemError, TemplateError) as error:
         print(error, file=sys.stderr)
     except OSError as error:
         print(f"{options.out}: nothing can be written there ({error.strerror}); give another place", file=sys.stderr)

@@ -99,6 +99,11 @@ def minutes_for(kind: str, count: int) -> int:
     return 5 * -(-PLANS[kind].minutes * count // (5 * usual))
 
 
+def sitting_random(kind: str, seed: str, purpose: str = "") -> Random:
+    """Random numbers for a choice that all students of a sitting share."""
+    return Random(_secret(seed) + (kind + purpose).encode())
+
+
 def digest(*data: Any) -> str:
     """Twelve digits that stand for plain data."""
     return hashlib.sha256(json.dumps(data, sort_keys=True).encode()).hexdigest()[:12]

@@ -13,10 +13,12 @@ from typing import Any
 
 from dslab.exams import pages
 from dslab.exams.audit import fingerprint
-from dslab.exams.compose import SCHEMA, digest, exam_for
+from dslab.exams.compose import PLANS, SCHEMA, digest, exam_for
 from dslab.exams.midterms import Midterms
 from dslab.exams.notebook import label, notebook_of
 from dslab.exams.students import Student, roster_of
+from dslab.exams.written import topics_beside
+from dslab.exams.written_sources import SHOWN, Problem
 from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import moodle_name
 from dslab.grading.platforms.roster import Roster, key
@@ -42,6 +44,7 @@ class Folder:
     Attributes:
         entries: for each student: "student", the name of the "file", the exam's "code", and its "minutes".
         midterms: of a final, `templates()` of each sitting of the midterm.
+        written: the written problems, which all students share.
 
     Raises:
         ExamError: what is there can't be read.
@@ -55,6 +58,7 @@ class Folder:
         self.seed: str = about["seed"]
         self.entries: list[Data] = [one | {"student": Student(*one["student"])} for one in about["entries"]]
         self.midterms: list[list[Data]] = about.get("midterms", [])
+        self.written: list[Problem] = about.get("written", [])
 
     def _read(self, file: Path) -> Data:
         try:
@@ -66,8 +70,20 @@ class Folder:
         return dict(data)
 
     def exam(self, entry: Data) -> Data:
-        """A student's exam, with its solutions."""
-        return self._read(self.path / "keys" / "exams" / f"{entry['file']}.json") | {"minutes": entry["minutes"]}
+        """A student's exam, with its solutions. It has "written" only if it has written problems."""
+        exam = self._read(self.path / "keys" / "exams" / f"{entry['file']}.json") | {"minutes": entry["minutes"]}
+        return exam | ({"written": self.written} if self.written else {})
+
+    def ask(self, problems: list[Problem]) -> None:
+        """Sets the written problems. Once there are exams, only what students do not see can change.
+
+        Raises:
+            ExamError: the exams here have other ones.
+        """
+        if self.entries and _shown(problems) != _shown(self.written):
+            raise ExamError(f"{self.path}: its exams have other written problems, and only a marking scheme can "
+                            "change now; leave out --written and --problems, or give another folder")
+        self.written = problems
 
     def templates(self) -> list[Data]:
         """Each "student" with the "templates" of their questions."""
@@ -151,12 +167,14 @@ class Folder:
 
     def _save(self, out: Output) -> None:
         about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
-                 "midterms": self.midterms}
+                 "midterms": self.midterms} | ({"written": self.written} if self.written else {})
         out.write("keys/class.json", json.dumps(about))
 
     def _add(self, out: Output, student: Student, file: str, taken: set[str], seen: Sequence[str]) -> Data:
         exam = exam_for(self.kind, self.seed, key(student.called), student.name or student.called, taken, seen,
-                        self.topics())
+                        self.topics() or (topics_beside(self.kind, self.seed, self.written) if self.written else ()))
+        if self.written:
+            exam |= {"code": digest(exam["code"], _shown(self.written)), "minutes": PLANS[self.kind].minutes}
         entry = {"student": student, "file": file, "code": exam["code"], "minutes": exam["minutes"]}
         out.write(f"keys/exams/{file}.json", json.dumps(exam))
         self.entries.append(entry)
@@ -182,6 +200,10 @@ class Folder:
                 for folder, ending in (("pages", ".html"), ("notebooks", ".ipynb")):
                     data = (self.path / folder / f"{entry['file']}{ending}").read_bytes()
                     archive.writestr(zipfile.ZipInfo(stem + ending), data, zipfile.ZIP_DEFLATED)
+
+
+def _shown(problems: Sequence[Problem]) -> list[Data]:
+    return [{name: value for name, value in one.items() if name in SHOWN} for one in problems]
 
 
 def _given(file: str) -> tuple[str, str]:

@@ -17,7 +17,8 @@ def items_csv(hand_ins: Sequence[Data]) -> str:
     answered: dict[str, list[tuple[Data, float]]] = defaultdict(list)  # a question, and the points in all others
     for one in hand_ins:
         for check in one["checks"] if "problem" not in one else ():
-            answered[check["template"]].append((check, one["points"] - check["points"]))
+            if "template" in check:
+                answered[check["template"]].append((check, one["points"] - check["points"]))
     out = io.StringIO()
     table = csv.writer(out, lineterminator="\n")
     table.writerow(["template", "students", "share of points", "predicted", "correlation", "misconceptions"])

@@ -18,7 +18,7 @@ from dslab.exams import pages
 from dslab.exams.compose import digest
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.items import items_csv
-from dslab.exams.notebook import code_in, label, stray_line, written_in
+from dslab.exams.notebook import code_in, label, problems_of, stray_line, texts_in, written_in
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer, share
 from dslab.exams.students import roster_of
@@ -28,10 +28,11 @@ from dslab.grading.assignment import Assignment, Cell, Points, number, total
 from dslab.grading.grade import unreadable
 from dslab.grading.handins import Found, file_names, find_hand_ins
 from dslab.grading.intake import HandIn, HandInError, flag, notebook_of
-from dslab.grading.pages import POINTS_HERE, points_text, visible
+from dslab.grading.pages import LONGEST_PAGE, POINTS_HERE, points_text, visible
 from dslab.grading.platforms.feedback import MOODLE_ORDER
 from dslab.grading.platforms.origins import origins
 from dslab.grading.platforms.side_files import described
+from dslab.grading.regions import fingerprint
 from dslab.grading.reports import check_reports, write_reports
 from dslab.grading.reports_folder import reports_folder
 from dslab.grading.results import Check, Entry, Flag, Result, result_for
@@ -63,7 +64,7 @@ def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
         if "" in [part["answer"] for part in parts] and (line := stray_line(hand_in, count, question)):
             flags.append(flag("unreadable-answer", f'question {count} lacks an answer, but has the line "{line[:60]}"'))
         questions.append({"points": _rounded(points_of(question, [part["answer"] for part in parts])), "parts": parts})
-    return questions, flags
+    return questions + [{"text": visible(text, LONGEST_PAGE)} for text in texts_in(hand_in, exam).values()], flags
 
 
 def _check(cell: Cell, count: int, question: Data, given: Data) -> Check:
@@ -78,6 +79,13 @@ def _check(cell: Cell, count: int, question: Data, given: Data) -> Check:
             "points": given["points"], "max_points": POINTS, "message": "\n".join(lines),
             "parts": [[part["points"], part["most"]] for part in given["parts"]],
             "template": question["template"], "predicted": question["difficulty"], "misconceptions": sorted(set(shown))}
+
+
+def _to_mark(cell: Cell, text: str) -> Check:
+    """A written problem in results.json. Also without a text it waits for a mark, since it may be on paper."""
+    return {"id": cell.id, "exercise": cell.exercise, "title": cell.title, "status": "not run", "hidden": False,
+            "points": 0, "max_points": cell.points, "message": "marked by hand", "page": cell.page, "written": True,
+            "version": f"v{fingerprint(text)[:8]}"}
 
 
 class Marking:
@@ -96,7 +104,11 @@ class Marking:
         self.origins = origins([{"name": name, **about} for name, about in self.about.items()])
         cells = tuple(Cell(f"question-{count}", "check", "", f"question-{count}", question["title"], POINTS)
                       for count, question in enumerate(folder.exam(folder.entries[0])["questions"], 1))
-        self.assignment = Assignment(folder.kind, cells, {}, {}, POINTS * len(cells), ())
+        self.written = tuple(Cell(f"question-{count}", "check", "", f"question-{count}", one["title"], one["points"],
+                                  by_hand=True, page=f"Question {count}: {one['title']}")
+                             for count, one in enumerate(folder.written, len(cells) + 1))
+        cells += self.written
+        self.assignment = Assignment(folder.kind, cells, {}, {}, total(cell.points for cell in cells), ())
 
     def _owner(self, name: str, entry: Data) -> str:
         """What a hand-in is called in the reports: by its student, if its own name does not tell who that is.
@@ -121,24 +133,46 @@ class Marking:
             name = self._owner(found.name, entry)
         except HandInError as error:
             return {**unreadable(self.assignment, found.name, str(error))["json"], **self.about[found.name]}, ""
+        data, answers = self._graded(name, entry, hand_in)
+        return data | self.about[found.name], answers  # type: ignore[operator]
+
+    def on_paper(self, hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
+        """Like `mark`, for each student whose exam is not among these. It counts once a question has a mark."""
+        back, names = {one.get("exam") for one in hand_ins}, {one["name"] for one in hand_ins}
+        for entry in self.folder.entries if self.written else ():
+            if entry["code"] not in back:
+                name = entry["student"].called
+                data, answers = self._graded(f"{name}/paper" if name in names else name, entry, HandIn((), {}, ()))
+                yield data | {"problem": "no notebook was handed in, and no answer on paper has a mark",
+                              "on_paper": True}, answers
+
+    def _graded(self, name: str, entry: Data, hand_in: HandIn) -> tuple[Entry, str]:
         exam = self.folder.exam(entry)
         given, flags = marked(exam, hand_in)
         checks = [_check(cell, count, *one) for count, (cell, *one)
-                  in enumerate(zip(self.assignment.checks, exam["questions"], given, strict=True), 1)]
+                  in enumerate(zip(self.assignment.checks, exam["questions"], given, strict=False), 1)]
+        checks += [_to_mark(cell, one["text"]) for cell, one in zip(self.written, given[len(checks):], strict=True)]
         data: Entry = {"name": name, "points": total(check["points"] for check in checks),
                        "max_points": self.assignment.total, "checks": checks, "flags": [*hand_in.flags, *flags],
-                       "exam": entry["code"], "written_for": entry["student"].known_as, **self.about[found.name]}
+                       "exam": entry["code"], "written_for": entry["student"].known_as}
         return data, json.dumps(given)
 
     def result(self, data: Entry, answers: str) -> tuple[Result, str]:
-        """From what `mark` gave: the result in the form that the reports take, and the page for an appeal."""
+        """From what `mark` gave: the result in the form that the reports take, and the page for an appeal.
+
+        With written problems, that page is in the result, so that it gets their marks.
+        """
         result = result_for(data)
         if not answers:
             return result, ""
         exam, given = self.folder.exam(self.entries[data["exam"]]), json.loads(answers)
-        appeal = pages.review_page(exam, given, f"<p>Before marks and lateness: {data['points']} points.</p>",
-                                   appeal=True)
-        return result | {"page": pages.review_page(exam, given, POINTS_HERE)}, appeal
+        before = f"<p>Before marks and lateness: {data['points']} points.</p>"
+        appeal = pages.review_page(exam, given, POINTS_HERE * bool(self.written) + before, appeal=True)
+        result["page"] = pages.review_page(exam, given, POINTS_HERE)
+        if not self.written:
+            return result, appeal
+        texts = {f"question-{count}": given[count - 1]["text"] for count, _ in problems_of(exam)}
+        return result | {"answers": texts, "appeal": appeal}, ""
 
 
 def _flag_shared(hand_ins: Sequence[Entry]) -> None:
@@ -173,13 +207,15 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
     read = [folder.path, *inputs, *(one.path for one in found if not one.problem)]
     with reports_folder(out, folder.kind, key=digest("reports", folder.seed), inputs=read) as reports:
-        graded = sorted(map(marking.mark, found), key=lambda one: one[0]["name"])
+        graded = list(map(marking.mark, found))
+        graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
         files = file_names([one["name"] for one in hand_ins], reports.path)
         check_reports(reports, files, "questions.csv", "appeals/{}.html", "finished/{}.json")
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
-                      hand_ins=hand_ins)
+                      hand_ins=hand_ins,
+                      schemes={cell.page: one for cell, one in zip(marking.written, folder.written, strict=True)})
         reports.write("questions.csv", items_csv(hand_ins))
     return hand_ins
 
@@ -199,9 +235,9 @@ def main(argv: Sequence[str]) -> int:
         for path in options.hand_ins:
             if not path.exists():
                 raise ExamError(f"{path}: there is no such file or folder; check the path")
-        if not (found := find_hand_ins(options.hand_ins)):
+        found, folder = find_hand_ins(options.hand_ins), Folder(options.assignment)
+        if not found and not folder.written:
             raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder")
-        folder = Folder(options.assignment)
         hand_ins = grade_exams(folder, found, options.out, options.hand_ins)
     except (ExamError, OutputError) as error:
         print(error, file=sys.stderr)
@@ -209,6 +245,7 @@ def main(argv: Sequence[str]) -> int:
     except OSError as error:
         print(f"{options.out}: no reports can be written there ({error.strerror}); give another one", file=sys.stderr)
         return 2
+    hand_ins = [one for one in hand_ins if "on_paper" not in one]
     for one in hand_ins:
         points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
         print(f"{one['name']}: " + (f"not graded: {one['problem']}" if "problem" in one else points))
@@ -218,5 +255,7 @@ def main(argv: Sequence[str]) -> int:
             print(f"{entry['student'].called}: exam {entry['code']} has not come back")
     if (moodle := options.out / "moodle-feedback.zip").exists():
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
+    if folder.written:
+        print(f"written answers, which these points leave out: {options.out / 'by-hand.html'}")
     print(f"reports: {options.out / 'summary.html'}")
     return 0

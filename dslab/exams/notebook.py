@@ -10,6 +10,8 @@ from typing import Any
 
 from dslab.exams.question import POINTS
 from dslab.grading.intake import HandIn
+from dslab.grading.regions import fingerprint
+from dslab.grading.written import text_of
 
 Data = Mapping[str, Any]
 HOW = {  # to answer a part, by its form
@@ -19,11 +21,13 @@ HOW = {  # to answer a part, by its form
     "order": "Write the letters in order, with blanks between them.",
     "subset": "Choose as few options as you can.",
 }
-RULES = (
-    f"Each question is worth {POINTS} points, and its parts share them equally. A wrong answer costs no more than a "
+_SCORING = (
+    f"is worth {POINTS} points, and its parts share them equally. A wrong answer costs no more than a "
     "missing one, with one exception. Where you choose all options that are right, each wrong option cancels a right "
     "one. Some parts ask for a smallest set or a shortest row. There, an answer that works but is too long gets 70%."
 )
+RULES = f"Each question {_SCORING}"
+STUB = "*Double-click this cell, and write your answer in place of this line.*"
 _EXAMPLES = {"number": "a whole number", "one": "one letter", "several": "letters", "order": "letters, in order",
              "subset": "letters"}
 _ANSWER = re.compile(r"^[ \t]*answer_?(\d{1,2}[a-z])[ \t]*[=:](.*)$", re.IGNORECASE)
@@ -33,6 +37,22 @@ _CODE = re.compile(r"exam code is `?([0-9a-f]{12})\b")
 def label(number: int, place: int) -> str:
     """What a part is called: "3a" is the first one of question 3."""
     return f"{number}{ascii_lowercase[place]}"
+
+
+def problems_of(exam: Data) -> list[tuple[int, Data]]:
+    """The written problems with their numbers, which follow those of the short questions."""
+    return list(enumerate(exam.get("written", ()), len(exam["questions"]) + 1))
+
+
+def rules(exam: Data) -> str:
+    """How the exam is marked."""
+    if not (problems := problems_of(exam)):
+        return RULES
+    first, points = problems[0][0], sum(one["points"] for _, one in problems)
+    which = f"Question {first} asks" if len(problems) == 1 else f"The questions from {first} on ask"
+    return (f"The exam has {points + POINTS * (first - 1):g} points. {which} for written answers, which a person "
+            f"marks, for {points:g} points in all. Give your reasons there. Plain text such as x^2 <= y will do for "
+            f"formulas. Each other question {_SCORING}")
 
 
 def how(part: Data) -> str:
@@ -86,12 +106,23 @@ def _cells(exam: Data) -> Iterator[dict[str, Any]]:
     student = _plain(" ".join(exam["student"].replace("`", "'").split()))
     yield _cell("markdown", "exam-title", (
         f"# {exam['title']}\n\nThis exam is for **{student}**, and its exam code is `{exam['code']}`. It has "
-        f"{len(exam['questions'])} questions, and you have {exam['minutes']} minutes.\n\n"
+        f"{len(exam['questions']) + len(problems_of(exam))} questions, and you have {exam['minutes']} minutes.\n\n"
         'Below each question is a cell for your answers. Write each answer between the quotes, as in `"B"`, `"A C"` or '
-        f'`"12"`. You need not run any cell. At the end, save this notebook and hand it in.\n\n{RULES}'))
+        f'`"12"`. You need not run any cell. At the end, save this notebook and hand it in.\n\n{_plain(rules(exam))}'))
     for number, question in enumerate(exam["questions"], 1):
         yield _cell("markdown", f"question-{number}", markdown(number, question))
         yield _cell("code", f"answers-{number}", "\n".join(_empty_lines(number, question)))
+    for number, problem in problems_of(exam):
+        yield _cell("markdown", f"question-{number}", _task(number, problem))
+        yield _cell("markdown", f"written-{number}", STUB) | {
+            "metadata": {"deletable": False, "dslab": {"exercise": f"written-{number}"}}}
+
+
+def _task(number: int, problem: Data) -> str:
+    """Its HTML is one line, in which Jupyter finds neither Markdown nor a formula."""
+    shown = problem["html"].replace("\n", "&#10;").replace("$", "<span>&#36;</span>").replace("\\", "&#92;")
+    return (f"## Question {number}: {_plain(problem['title'])} ({problem['points']:g} points, {problem['minutes']} "
+            f"minutes)\n\n<div>{shown}</div>")
 
 
 def notebook_of(exam: Data) -> dict[str, Any]:
@@ -119,10 +150,20 @@ def _answer_in(line: str) -> tuple[str, str]:
 def written_in(hand_in: HandIn) -> dict[str, Sequence[str]]:
     """For each part, what the student has written: once for each line with an answer."""
     written: dict[str, list[str]] = {}
-    for name, text in (_answer_in(line) for cell in hand_in.cells for line in cell.source.splitlines()):
+    for name, text in (_answer_in(line) for cell in hand_in.cells for line in cell.source.splitlines()
+                       if not str(cell.dslab.get("exercise") or cell.id).startswith("written-")):
         if text:
             written.setdefault(name, []).append(text)
     return dict(written)
+
+
+def texts_in(hand_in: HandIn, exam: Data) -> dict[int, str]:
+    """By number, the answer to each written problem: its cell, and those that the student has added around it."""
+    tasks = {number: fingerprint(_task(number, problem)) for number, problem in problems_of(exam)}
+    ours = {*tasks.values(), *(f"{name}-{number}" for name in ("question", "answers", "written")
+                               for number in range(1, max(tasks, default=0) + 1))}
+    return {number: text_of(f"written-{number}", task, hand_in.cells, ours).replace(STUB, "").strip()
+            for number, task in tasks.items()}
 
 
 def stray_line(hand_in: HandIn, number: int, question: Data) -> str:

@@ -18,6 +18,8 @@ from markupsafe import Markup, escape
 from dslab.exams import notebook
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import share
+from dslab.exams.written_sources import SHOWN
+from dslab.grading.pages import LONGEST_PAGE, MARK_HERE, REMARK_HERE
 from dslab.limits import SAVED_EXAM_BYTES
 from dslab.view.colours import css_for_pictures, css_variables
 
@@ -67,8 +69,9 @@ def _environment() -> Environment:
     environment = Environment(loader=FileSystemLoader(STATIC), autoescape=True, undefined=StrictUndefined,
                               trim_blocks=True, lstrip_blocks=True)
     environment.filters |= {"inline": _inline, "json": _json}
-    environment.globals |= {"how": notebook.how, "RULES": notebook.RULES, "LETTERS": ascii_uppercase, "POINTS": POINTS,
-                            "label": notebook.label, "mistakes": mistakes}
+    environment.globals |= {"how": notebook.how, "rules": notebook.rules, "LETTERS": ascii_uppercase, "POINTS": POINTS,
+                            "label": notebook.label, "mistakes": mistakes, "problems_of": notebook.problems_of,
+                            "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE}
     return environment
 
 
@@ -88,7 +91,8 @@ def _page(title: str, body: str, *, is_sat: bool = False) -> str:
 def _body(mode: str, exam: Data, **more: Any) -> str:
     if mode in ("exam", "print"):  # so that no mistake in a page's markup can give a key away
         exam = {**exam, "questions": [{name: one[name] for name in ("title", "minutes", "story", "parts")}
-                                      for one in exam["questions"]]}
+                                      for one in exam["questions"]],
+                "written": [{name: one[name] for name in SHOWN} for one in exam.get("written", ())]}
     return _environment().get_template("exam.html").render(mode=mode, exam=exam, **more)
 
 
@@ -126,6 +130,7 @@ def review_page(exam: Data, marked: Sequence[Data], points: str, *, appeal: bool
 
     Args:
         marked: for each question, its "points" and its "parts", each with "written", "answer" and "points".
+            For a written problem, the student's "text".
         points: HTML that tells the result.
         appeal: also show how each key was proved.
     """

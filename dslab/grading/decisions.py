@@ -28,6 +28,15 @@ def _checks(hand_in: Data, question: str) -> list[Data]:
     return []
 
 
+def is_for_written(hand_in: Data, mark: Mark) -> bool:
+    """Whether a mark is for a written question of an exam. Such marks come before anything is struck out."""
+    return bool(mark.question) and any("written" in check for check in _checks(hand_in, mark.question))
+
+
+def _can_be_struck(check: Data) -> bool:
+    return not by_hand(check) or "written" in check
+
+
 def _title(checks: Sequence[Data], part: str = "") -> str:
     if re.fullmatch(r"question-\d+", checks[0]["id"]):
         return f"Question {checks[0]['id'].removeprefix('question-')}{part}"
@@ -44,7 +53,7 @@ def sum_text(before: float, change: float, after: float) -> str:
 def _struck_in(hand_in: Data, name: str) -> list[tuple[Data, str]]:
     """The checks that a name strikes out, each with the letter of its part or ""."""
     if found := _checks(hand_in, name):
-        return [(check, "") for check in found if not by_hand(check)]
+        return [(check, "") for check in found if _can_be_struck(check)]
     part = _PART.fullmatch(key(name))
     checks = [check for check in _checks(hand_in, part[1]) if "template" in check] if part else []
     if checks and "parts" not in checks[0]:
@@ -58,7 +67,7 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str]) -> list[str]:
     Raises:
         GradebookError: nobody has one of these questions.
     """
-    graded, notes = [one for one in hand_ins if not one.get("problem")], []
+    graded, notes = [one for one in hand_ins if not one.get("problem") or "on_paper" in one], []
     for name in names:
         had = [found for one in graded if (found := _struck_in(one, name))]
         if not had:
@@ -84,7 +93,8 @@ def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Da
               for (name, part), check in sorted(chosen.items()) if not part or (name, "") not in chosen]
     if not pieces:
         return hand_in, []
-    rest = sum(check["max_points"] for check in hand_in["checks"] if not by_hand(check)) - sum(one[3] for one in pieces)
+    rest = sum(check["max_points"] for check in hand_in["checks"] if _can_be_struck(check))
+    rest -= sum(one[3] for one in pieces)
     share = min(1, (hand_in["points"] - sum(one[2] for one in pieces)) / rest) if average and rest > 0.01 else 1
     now: dict[str, float] = {}
     points, struck, said = hand_in["points"], [], []
@@ -118,10 +128,12 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
         if not checks or (by_hand(checks[0]) and len(checks) > 1):
             known = some(visible(check["id"], 40) for check in hand_in.get("checks", ())) or "none, so leave it out"
             raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; it has {known}')
+        if "on_paper" in hand_in:  # so the student has sat the exam
+            hand_in = {name: value for name, value in hand_in.items() if name != "problem"}
         return _for_question(hand_in, mark, checks)
     before, most = hand_in["points"], hand_in.get("max_points", math.inf)
     if mark.kind in ("points", "grade"):
-        if len(unread) == 1 and "remark" not in unread[0] and mark.points <= unread[0]["max_points"]:
+        if len(unread) == 1 and not {"remark", "written"} & {*unread[0]} and mark.points <= unread[0]["max_points"]:
             return _for_question(hand_in, mark, unread)
         if before and (mark.kind == "grade" or (before + mark.points > most and mark.points > most / 4)):
             raise GradebookError(f"{mark.where}: this may mean {sum_text(before, mark.points, before + mark.points)} "

@@ -20,7 +20,7 @@ from typing import Any
 
 from dslab.grading.filling import filled
 from dslab.grading.lateness import Deadline
-from dslab.grading.pages import points_text, visible
+from dslab.grading.pages import points_text, unmarked, visible
 from dslab.grading.platforms.headings import cell_of, key, number_of, some
 from dslab.grading.platforms.origins import origins
 from dslab.grading.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in, text_in
@@ -218,6 +218,7 @@ def _students(settled: Settled) -> list[Data]:
         students.append(dict(zip(("id", "login", "mail", "name"), settled.roster.person(row), strict=False)) | {
             "points": points.get(row), "excused": row in settled.excused, "hand_in": one.get("name") or None,
             "days_late": one.get("late", {}).get("days", 0), "late_penalty": one.get("late", {}).get("penalty", 0),
+            "unmarked": unmarked(one),
             "remarks": [mark["remark"] for mark in one.get("added", ()) if mark["remark"]]})
     return students
 

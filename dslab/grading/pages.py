@@ -36,6 +36,7 @@ _IN_SCRIPT = re.compile(r"[<>&\u2028\u2029]")
 _PLAYER = re.compile(r'<script type="module">(.*?)</script>', re.DOTALL)
 _MARK = "<the player>"  # with a sign that no text in the page keeps
 POINTS_HERE = "<!-- the points -->"
+MARK_HERE, REMARK_HERE = "<!-- the mark of %s -->", "<!-- the remark on %s -->"  # a written question of an exam
 
 LONGEST = 4000  # characters of one text
 LONGEST_PAGE = 30_000  # of an answer that somebody reads; a cell of a spreadsheet holds little more
@@ -148,6 +149,7 @@ def _render(template: str, scripts: Sequence[str], **values: Any) -> str:
         policy += f"script-src {' '.join(map(_hash, scripts))}; style-src 'unsafe-inline'"
     else:
         policy += f"style-src {_hash(style)}"
+    policy += "; img-src data:" * bool(values.get("schemes"))
     page = _environment().get_template(template)
     return page.render(policy=policy, style=style, **values)
 
@@ -160,6 +162,12 @@ def by_hand(check: Mapping[str, Any]) -> bool:
 def _is_unmarked(check: Check) -> bool:
     """Whether a row of a written page still waits for its marker. A mark always brings a remark, perhaps empty."""
     return "page" in check and by_hand(check) and "remark" not in check
+
+
+def unmarked(hand_in: Mapping[str, Any]) -> list[str]:
+    """The ids of the checks that wait for a person's mark. A struck-out one does not, nor any after a new total."""
+    return [check["id"] for check in hand_in.get("checks", ()) if by_hand(check) and "remark" not in check
+            and check["id"] not in hand_in.get("struck_points", ()) and not hand_in.get("total_by_hand")]
 
 
 def partly(check: Check) -> bool:
@@ -258,6 +266,10 @@ def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
 def adjustments(result: Entry) -> list[str]:
     """Sentences on what makes the points differ from those of the checks."""
     lines = list(result.get("findings", ()))
+    if waiting := [one for one in result.get("checks", ()) if "written" in one and one["id"] in unmarked(result)]:
+        numbers = ", ".join(one["id"].removeprefix("question-") for one in waiting)
+        lines.append(f"Not marked yet: question{'s' * (len(waiting) > 1)} {numbers}. So up to "
+                     f"{points_text(sum(one['max_points'] for one in waiting))} points are still to come.")
     lines += [f"{one['title']} is struck out. You get {points_text(one['points'])} of {points_text(one['most'])} "
               f"points for it, in place of {points_text(one['before'])}." for one in result.get("struck", ())]
     lines += [f"{_by_a_person(one)} {one['remark']}".strip() for one in result.get("added", ())]
@@ -354,6 +366,14 @@ def with_points(page: str, data: Entry) -> str:
     """A page with a hand-in's points, marks and lateness in the place of POINTS_HERE."""
     lines = "".join(f"<p>{html.escape(visible(line))}</p>" for line in adjustments(data))
     points = f"{points_text(data['points'])} of {points_text(data['max_points'])} points"
+    for check in (one for one in data["checks"] if "written" in one):
+        got, most = data.get("struck_points", {}).get(check["id"], check["points"]), points_text(check["max_points"])
+        is_struck = check["id"] in data.get("struck_points", ())
+        mark = (f"{points_text(got)} of {most} points" + ", struck out" * is_struck if is_struck or "remark" in check
+                else f"not marked{' yet' * (check['id'] in unmarked(data))}, {most} points")
+        remark = html.escape(visible(check.get("remark", "")))
+        page = page.replace(MARK_HERE % check["id"], mark).replace(
+            REMARK_HERE % check["id"], remark and f'<p class="remark"><b>The marker says:</b> {remark}</p>')
     return page.replace(POINTS_HERE, f'<p class="big">{points}</p>{lines}', 1)
 
 
@@ -397,8 +417,13 @@ def student_page(assignment: str, result: Result) -> str:
     )
 
 
-def marking_page(assignment: str, results: Sequence[Result], files: Mapping[str, str]) -> str:
-    """All written pages, each beside the rows of its rubric, in the order of by-hand.csv."""
+def marking_page(assignment: str, results: Sequence[Result], files: Mapping[str, str],
+                 schemes: Mapping[str, Any] | None = None) -> str:
+    """All written pages, each beside the rows of its rubric, in the order of by-hand.csv.
+
+    Args:
+        schemes: of an exam, its written problems by their "page". Their answers are shown as they were typed.
+    """
     found: dict[str, list[Data]] = {}
     for result in results:
         rows: dict[str, list[Check]] = {}
@@ -407,11 +432,16 @@ def marking_page(assignment: str, results: Sequence[Result], files: Mapping[str,
                 found.setdefault(check["page"], [])
                 rows.setdefault(check["exercise"], []).append(check)
         for name, checks in rows.items():
-            if text := result["answers"].get(name):
+            text = result["answers"].get(name, "")
+            if schemes:
+                found[checks[0]["page"]].append({"student": result["json"]["name"], "rows": checks, "written": text,
+                                                 "on_paper": "on_paper" in result["json"]})
+            elif text:
                 found[checks[0]["page"]].append({"student": result["json"]["name"], "rows": checks,
                                                  "words": written.words_in(text[:LONGEST_PAGE]),
                                                  "written": _written(text)})
-    return _render("by-hand.html", [], assignment=assignment, pages=found, files=files)
+    return _render("by-hand-exam.html" if schemes else "by-hand.html", [], assignment=assignment, pages=found,
+                   files=files, schemes=schemes)
 
 
 def table_page(title: str, about: str, head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:

@@ -210,6 +210,8 @@ def write_for_students(assignment: str, results: Iterable[Result], out: Path | O
         for result in results:
             name = files[result["json"]["name"]]
             folder.write(f"students/{name}.html", pages.student_page(assignment, result))
+            if "appeal" in result and not result["json"].get("problem"):
+                folder.write(f"appeals/{name}.html", pages.with_points(result["appeal"], result["json"]))
             folder.write(f"gradescope/{name}.json", gradescope_json(result))
         folder.write("grades.csv", grades_table(assignment, hand_ins, apart))
 
@@ -245,6 +247,7 @@ def write_reports(
     isolation: str,
     seconds: Mapping[str, float] | None = None,
     hand_ins: Sequence[Entry] | None = None,
+    schemes: Mapping[str, Any] | None = None,
 ) -> list[Path]:
     """Writes every report into the folder `out`; a student's own files have only that student.
 
@@ -255,6 +258,7 @@ def write_reports(
         isolation: "full", or "reduced: " and what is missing.
         seconds: how long each hand-in took; shown in summary.html and nowhere else.
         hand_ins: as for `write_for_students`.
+        schemes: as `pages.marking_page` takes them.
 
     Returns:
         The zip file, if the hand-ins come from a platform that takes one.
@@ -289,7 +293,7 @@ def write_reports(
         folder.write("integrity.csv", integrity_csv(flagged))
         _write_sheet(folder, without_pages)
         if any(check.page for check in assignment.checks):
-            folder.write("by-hand.html", pages.marking_page(assignment.name, without_pages, files))
+            folder.write("by-hand.html", pages.marking_page(assignment.name, without_pages, files, schemes))
         with folder.writing("results.json") as file:
             file.writelines(piece.encode("utf-8", "replace") for piece in _results_json(assignment.name, hand_ins))
         folder.write("summary.html", pages.summary_page(assignment.name, assignment.total, checks, hand_ins, files,

@@ -49,6 +49,7 @@ class Check(_Check, total=False):
     template: str
     predicted: float
     misconceptions: list[str]
+    written: bool               # it is marked by hand, and has none of these four
 
 
 class Submission(TypedDict, total=False):
@@ -74,6 +75,7 @@ class Entry(_Entry, Submission, total=False):
     # An exam:
     exam: str
     written_for: list[str]
+    on_paper: bool              # it stands for a student without a notebook, and has a "problem" until it gets a mark
     # A project:
     findings: list[str]
     marking: int
@@ -85,6 +87,8 @@ class Entry(_Entry, Submission, total=False):
     show_name: bool
     # What `settle` adds for the student's page. This never goes into results.json.
     struck: list[dict[str, Any]]
+    struck_points: dict[str, float]
+    total_by_hand: bool
     added: list[dict[str, Any]]
     late: dict[str, float]
     excused: bool
@@ -101,6 +105,7 @@ class Result(TypedDict):
     runs: dict[str, str]        # by check, the page that plays its failing run
     junit: str                  # XML
     page: NotRequired[str]      # an exam brings its own
+    appeal: NotRequired[str]    # and with written problems, the page for an appeal
     why: NotRequired[str]       # of the instructor's own answers: why points are missing, or ""
     machine: NotRequired[bool]  # of a project: its "problem" is this machine's fault
 

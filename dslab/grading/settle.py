@@ -10,9 +10,9 @@ from datetime import datetime
 from typing import Any, cast
 
 from dslab.grading.by_hand import Mark, read_marks
-from dslab.grading.decisions import Ledger, strike_notes, sum_text, with_mark, with_strikes
+from dslab.grading.decisions import Ledger, is_for_written, strike_notes, sum_text, with_mark, with_strikes
 from dslab.grading.lateness import Deadline, days_late, extended, with_penalty
-from dslab.grading.pages import by_hand, points_text, visible
+from dslab.grading.pages import points_text, unmarked, visible
 from dslab.grading.platforms.headings import some
 from dslab.grading.platforms.lists import Scope, Target
 from dslab.grading.platforms.origins import origins
@@ -83,10 +83,12 @@ class Settled:
         self.lines: list[str] = []
         self.notes = strike_notes(list(self.hand_ins.values()), rules.strike)
         self._scope, self._ledger = Scope(self._find, rules.names, rules.rows_for), Ledger()
+        marks = self._read_marks()
+        self._give_marks(marks, written=True)
         for name, one in self.hand_ins.items():
             self.hand_ins[name], sums = with_strikes(one, rules.strike, rules.average)
             self.lines += [f"{self._called(name)}: {said}" for said in sums]
-        own = self._give_marks()
+        own = self._give_marks(marks, written=False)
         self._note_unmatched()
         on_time = dict(self.hand_ins)
         if rules.deadline:
@@ -131,7 +133,7 @@ class Settled:
     def _check_owner(self, name: str, owners: list[int]) -> None:
         """An exam counts only for the student for whom it was written, and tells two students of one name apart."""
         match = self.matches[name]
-        if len(owners) == 1 and owners[0] in match.rows and not match.clear:
+        if len(owners) == 1 and not match.clear and (owners[0] in match.rows or "on_paper" in self.hand_ins[name]):
             self.matches[name] = match._replace(rows=owners, clear=True)
         elif owners and match.rows and not set(owners) & set(match.rows):
             self.hand_ins[name] = self.hand_ins[name] | {"points": 0, "problem": ANOTHERS_EXAM}
@@ -148,18 +150,25 @@ class Settled:
         theirs = tuple(dict.fromkeys(name for row in members for name in self._claims.get(row, ())))
         return Target(theirs) if theirs else None
 
-    def _give_marks(self) -> dict[int, list[tuple[int, Mark]]]:
-        """Gives the marks for whole hand-ins; returns the others by row, each with the number of its table."""
-        own = defaultdict(list)
+    def _read_marks(self) -> list[tuple[int, Mark]]:
+        """All marks, each with the number of its table."""
+        found = []
         for table, (called, rows) in enumerate(self._rules.marks):
             marks, lines, notes = read_marks(called, rows, self._scope)
             self.lines += lines
             self.notes += notes
-            for mark in marks:
-                if mark.target.row is not None:
-                    own[mark.target.row].append((table, mark))
-                    continue
-                for name in _meant(mark, self.hand_ins):
+            found += [(table, mark) for mark in marks]
+        return found
+
+    def _give_marks(self, marks: list[tuple[int, Mark]], written: bool) -> dict[int, list[tuple[int, Mark]]]:
+        """Gives the marks for an exam's written questions, or the rest; returns by row those for no whole hand-in."""
+        own = defaultdict(list)
+        for table, mark in marks:
+            if mark.target.row is not None:
+                own[mark.target.row].append((table, mark))
+                continue
+            for name in _meant(mark, self.hand_ins):
+                if is_for_written(self.hand_ins[name], mark) == written:
                     size = len(self.matches[name].rows) if self.matches[name].clear else 1
                     about = f", for all {size} members" * (size > 1) + f", in {visible(name, 120)}" * (
                         len(mark.target.hand_ins) > 1)
@@ -289,10 +298,10 @@ class Settled:
 
     def _note_the_rest(self) -> None:
         def is_unread(one: Data) -> bool:
-            questions = filter(by_hand, one.get("checks", ()))
-            if any(mark["points"] >= 0 and "checks" not in mark for mark in one.get("added", ())):
-                return False
-            return any("remark" not in check for check in questions)
+            if "exam" in one:
+                return _has_points(one) and "excused" not in one and bool(unmarked(one))
+            return bool(unmarked(one)) and not any(mark["points"] >= 0 and "checks" not in mark
+                                                   for mark in one.get("added", ()))
 
         counted = [one for one in self.hand_ins.values() if "replaced_by" not in one]
         concerns: dict[str, Callable[[Data], object]] = {
@@ -302,6 +311,8 @@ class Settled:
             "a mark was not used, because the answer has changed since it was given":
                 lambda one: one.get("outdated_marks") and is_unread(one),
             "an answer that is marked by hand has no mark yet; fill in by-hand.csv and give it as --marks": is_unread,
+            "only marks for answers on paper count, since there is no notebook; enter the short questions too":
+                lambda one: "on_paper" in one and not one.get("problem") and "added" not in one,
             "with the marks, there are more points than the assignment has":
                 lambda one: one["points"] > one.get("max_points", math.inf),
         }
@@ -325,7 +336,8 @@ def _some(names: Sequence[str]) -> str:
 
 def _meant(mark: Mark, hand_ins: Mapping[str, Data]) -> Sequence[str]:
     """Of a student's files, a mark is for those that could be graded, if there are any."""
-    return [name for name in mark.target.hand_ins if not hand_ins[name].get("problem")] or mark.target.hand_ins
+    return [name for name in mark.target.hand_ins
+            if not hand_ins[name].get("problem") or "on_paper" in hand_ins[name]] or mark.target.hand_ins
 
 
 def _has_points(hand_in: Data) -> bool:

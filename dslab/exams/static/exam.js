@@ -7,6 +7,7 @@ const NOT_THE_SHORTEST = 0.7;
 
 /** What a student wrote, in the form of the key; null if it can't be understood. */
 export function readAnswer(form, options, written) {
+  if (form === "text") return written.trim();
   const text = written.normalize("NFKC").replaceAll("\u2212", "-").trim();
   if (form === "number") {
     const found = NUMBER.exec(text.toLowerCase());
@@ -36,12 +37,12 @@ export const timeIn = (value) => (Number.isFinite(value) && value > 0 && value <
 export const answerOf = (part) => readAnswer(part.dataset.form, Number(part.dataset.options), writtenIn(part));
 
 export function writtenIn(part) {
-  return all(part, "input").filter((one) => one.type === "text" || one.checked).map((one) => one.value).join(" ");
+  return all(part, "input, textarea").filter((one) => one.type.startsWith("text") || one.checked).map((one) => one.value).join(" ");
 }
 
 function write(part, text) {
-  for (const input of all(part, "input")) {
-    if (input.type === "text") input.value = text;
+  for (const input of all(part, "input, textarea")) {
+    if (input.type.startsWith("text")) input.value = text;
     else input.checked = text.split(" ").includes(input.value);
   }
 }

@@ -1,16 +1,19 @@
 // What the page of a real exam adds to exam.js: the clock, and saving and loading the notebook.
-// `answersIn` and `codeIn` follow ../notebook.py. Time that is up locks nothing: the platform's time counts.
+// `answersIn`, `textsIn` and `codeIn` follow ../notebook.py. Time that is up locks nothing: the platform's time counts.
 
 import { all, answerOf, attempt, onAnswer, readAnswer, storeOf, timeIn, writtenIn } from "./exam.js";
 
 const WARN_MS = 5 * 60_000;
 const ROOM = 12_000; // characters taken in the browser's storage at once, so that it can't run out during the exam
+const TEXT_ROOM = 6000; // the same for each written answer
 const LONGEST = 60; // characters of an answer
 const ANSWER = /^[ \t]*answer_?(\d{1,2}[a-z])[ \t]*[=:]([^#]*)/i;
 
 const twoDigits = (number) => String(number).padStart(2, "0");
 const counted = (number, thing) => `${number} ${thing}${number === 1 ? "" : "s"}`;
 const sourceOf = (cell) => [cell?.source].flat().filter((one) => typeof one === "string").join("");
+/** The number of the written problem that a cell is for, if any. */
+const problemOf = (cell) => /^written-(\d+)$/.exec(cell?.metadata?.dslab?.exercise ?? cell?.id)?.[1];
 
 function timeOf(ms, between = ":") {
   const date = new Date(ms);
@@ -32,7 +35,8 @@ function download(root, file, answers, times) {
   const notebook = JSON.parse(root.dataset.notebook);
   Object.assign(notebook.metadata.dslab, times);
   for (const cell of notebook.cells) {
-    cell.source = cell.source.replace(/^answer_(\w+) = ""/gm, (_, name) => `answer_${name} = "${answers.get(name)}"`);
+    if (problemOf(cell)) cell.source = answers.get(problemOf(cell)) || cell.source;
+    else cell.source = cell.source.replace(/^answer_(\w+) = ""/gm, (_, name) => `answer_${name} = "${answers.get(name)}"`);
   }
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([JSON.stringify(notebook, null, 1)], { type: "application/octet-stream" }));
@@ -47,10 +51,27 @@ function codeIn(notebook) {
 /** By part, the last answer that is written for it. */
 function answersIn(notebook) {
   const found = new Map();
-  for (const line of notebook.cells.flatMap((cell) => sourceOf(cell).split(/\r\n?|\n/))) {
+  for (const line of notebook.cells.filter((cell) => !problemOf(cell)).flatMap((cell) => sourceOf(cell).split(/\r\n?|\n/))) {
     const [, name, written = ""] = ANSWER.exec(line) ?? [];
     const text = written.replace(/["'“”„‘’]/g, "").trim().slice(0, LONGEST + 1).replace(/^[\s;]+|[\s;]+$/g, "");
     if (text) found.set(name.toLowerCase(), text);
+  }
+  return found;
+}
+
+/** By written problem, the text of its cell and of those that the student has added around it. */
+function textsIn(notebook, blank) {
+  const found = new Map(), stub = blank.cells.find(problemOf)?.source;
+  let number;
+  for (const cell of notebook.cells) {
+    const source = sourceOf(cell), own = blank.cells.findIndex((one) => one.id === cell?.id || one.source === source);
+    if (problemOf(cell)) number = problemOf(cell);
+    else if (own >= 0 && source !== stub) {
+      number = problemOf(blank.cells[own + 1]);
+      continue;
+    }
+    const text = source.replace(stub, "").replace(/\r\n?/g, "\n").trim();
+    if (number && text) found.set(number, [found.get(number), text].filter(Boolean).join("\n\n"));
   }
   return found;
 }
@@ -61,11 +82,12 @@ async function opened(root, file) {
   const notebook = await file.text().then(JSON.parse).catch(() => null);
   if (!Array.isArray(notebook?.cells)) return { refused: "is damaged or is not a notebook" };
   if (codeIn(notebook) !== root.dataset.code) return { refused: "is not a notebook of your exam" };
-  const about = notebook.metadata?.dslab, written = answersIn(notebook), answers = new Map(), unread = [];
+  const about = notebook.metadata?.dslab, answers = new Map(), unread = [];
+  const written = new Map([...answersIn(notebook), ...textsIn(notebook, JSON.parse(root.dataset.notebook))]);
   for (const part of all(root, "fieldset").filter((one) => written.has(one.dataset.part))) {
     const { part: name, form, options } = part.dataset, text = written.get(name);
     const fits = part.querySelector('[type="text"]') || readAnswer(form, Number(options), text) !== null;
-    if (fits && text.length <= LONGEST) answers.set(name, inNotebook(part, text));
+    if (form === "text" || (fits && text.length <= LONGEST)) answers.set(name, inNotebook(part, text));
     else unread.push(name);
   }
   const started = Math.min(timeIn(about?.started), Date.now());
@@ -90,7 +112,8 @@ function ask(dialog, times, rows) {
 
 /** Brings the page of a real exam to life. */
 export function sit(root) {
-  const parts = all(root, "fieldset"), store = storeOf(root, ROOM), chooser = root.querySelector('[type="file"]');
+  const parts = all(root, "fieldset"), chooser = root.querySelector('[type="file"]');
+  const store = storeOf(root, ROOM + TEXT_ROOM * all(root, "textarea").length);
   const answers = () => new Map(parts.map((part) => [part.dataset.part, inNotebook(part, writtenIn(part))]));
   const listed = (some) => JSON.stringify(parts.map((part) => some.get(part.dataset.part) ?? ""));
   const isSaved = () => listed(answers()) === (store.kept.saved?.answers ?? listed(new Map()));

@@ -1,0 +1,139 @@
+"""The written half of a sitting: which problems it has, and which short questions make room for them."""
+
+from __future__ import annotations
+
+import html
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+from random import Random
+
+from dslab.exams.compose import PLANS, draw_topics, sitting_random
+from dslab.exams.question import POINTS
+from dslab.exams.templates import topic_of
+from dslab.exams.written_sources import Problem, ProblemError, read_problems, reserved_problems
+
+_PART = re.compile(r"[0-9]{1,2}\.[0-9]{1,2}")
+_TRIES = 100
+_NEAR = 3  # points by which a draw may miss the share that was asked for
+
+
+def _questions(kind: str) -> int:
+    return sum(count for count, _ in PLANS[kind].sections.values())
+
+
+def _points(problems: Sequence[Problem]) -> float:
+    return sum(one["points"] for one in problems)
+
+
+def _split(names: Sequence[str]) -> list[str]:
+    """Parts may have commas between them."""
+    return [one for name in names for one in (
+        re.findall(r"[^, ]+", name) if re.fullmatch(r"[0-9., ]+", name) else [name])]
+
+
+def files_among(names: Sequence[str]) -> list[Path]:
+    """Those of `named` that are no parts."""
+    return [Path(name) for name in _split(names) if not _PART.fullmatch(name)]
+
+
+def named(names: Sequence[str]) -> list[Problem]:
+    """The problems of these parts and files, in this order.
+
+    Raises:
+        ProblemError: there is no such part, a file has a mistake, or a problem comes twice.
+    """
+    names, problems = _split(names), []
+    sections = sorted({int(name.partition(".")[0]) for name in names if _PART.fullmatch(name)})
+    reserved = reserved_problems(sections) if sections else {}
+    for name in names:
+        if _PART.fullmatch(name) and name not in reserved:
+            raise ProblemError(f"no problem is reserved in a part {name}; `python -m dslab exam problems` lists them")
+        for one in [reserved[name]] if name in reserved else read_problems(Path(name)):
+            if one["html"] in [other["html"] for other in problems]:
+                raise ProblemError(f'{name}: the problem "{one["title"]}" would be asked twice; give it once')
+            problems.append(one)
+    return problems
+
+
+def _drawn(kind: str, given: list[Problem], pool: list[Problem], wanted: float, random: Random) -> list[Problem]:
+    """Problems that bring the given ones near the points wanted. No section gets a second before all have one."""
+    drawn: list[Problem] = []
+    while left := [one for one in pool if one not in drawn]:
+        had = Counter(one["section"] for one in given + drawn)
+        fewest = min(had[one["section"]] for one in left)
+        sections = sorted({one["section"] for one in left if had[one["section"]] == fewest})
+        [section] = random.choices(sections, [PLANS[kind].sections[one][0] for one in sections])
+        problem = random.choice([one for one in left if one["section"] == section])
+        if given + drawn and _points(given + drawn) + problem["points"] / 2 > wanted:
+            break
+        drawn.append(problem)
+    return sorted(drawn, key=pool.index)
+
+
+def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None,
+                 used: Collection[str] = ()) -> list[Problem]:
+    """The problems of a sitting, each with its minutes.
+
+    Args:
+        names: parts and files, whose problems are all asked.
+        percent: of the exam's usual points. The seed draws reserved problems until the written ones have about that.
+        used: the ids of problems that are not drawn.
+    """
+    problems, usual = named(names), POINTS * _questions(kind)
+    if percent and _points(problems) < (wanted := usual * percent / 100) - _NEAR:
+        taken, random = {*used, *(one["id"] for one in problems)}, sitting_random(kind, seed, "problems")
+        pool = [one for one in reserved_problems(list(PLANS[kind].sections)).values() if one["id"] not in taken]
+        draws = [problems + _drawn(kind, problems, pool, wanted, random) for _ in range(_TRIES)]
+        problems = min(draws, key=lambda some: max(_NEAR, abs(_points(some) - wanted)))
+    return [one | {"minutes": one["minutes"] or max(1, round(one["points"] * PLANS[kind].minutes / usual))}
+            for one in problems]
+
+
+def topics_beside(kind: str, seed: str, problems: Sequence[Problem]) -> list[str]:
+    """As many of the sitting's usual topics as leave the problems their time, with a like mix of sections and skills."""
+    plan, usual = PLANS[kind], draw_topics(kind, sitting_random(kind, seed))
+    count = max(1, round(len(usual) * (1 - sum(one["minutes"] for one in problems) / plan.minutes)))
+    section_of = {topic: section for section, (_, topics) in plan.sections.items() for topic in topics}
+
+    def mix(topics: Sequence[str]) -> Counter[object]:
+        return Counter([*(section_of[topic] for topic in topics), *(topic_of(topic).skill for topic in topics)])
+
+    def unlike(topics: Sequence[str]) -> tuple[bool, float]:
+        own = mix(topics)
+        return (bool(plan.one_of) and set(topics).isdisjoint(plan.one_of),
+                sum((own[what] * len(usual) - times * count) ** 2 for what, times in mix(usual).items()))
+
+    random = sitting_random(kind, seed, "fewer")
+    return sorted(min((random.sample(usual, count) for _ in range(_TRIES)), key=unlike), key=usual.index)
+
+
+def summary(kind: str, problems: Sequence[Problem], questions: int) -> Iterator[str]:
+    """Lines that tell the instructor what the written half is, beside so many short questions."""
+    for count, one in enumerate(problems, questions + 1):
+        yield f"question {count}: {one['id']}, {one['title']} ({one['points']:g} points, {one['minutes']} minutes)"
+    points = _points(problems) + POINTS * questions
+    minutes = round(sum(one["minutes"] for one in problems) + PLANS[kind].minutes * questions / _questions(kind))
+    yield (f"written: {_points(problems):g} of {points:g} points ({_points(problems) / points:.0%}). The whole exam "
+           f"takes an estimated {minutes} minutes."
+           + " Give it more time with --minutes, or ask less." * (minutes > 1.1 * PLANS[kind].minutes))
+
+
+def _text(shown: str) -> str:
+    shown = re.sub(r"<su([bp])>(.*?)</su\1>", lambda found: f"{'_^'[found[1] == 'p']}({found[2]})", shown)
+    return html.unescape(re.sub(r"<.*?>", "", re.sub("<img ", "[a picture]<", shown).replace("<li>", "- ")))
+
+
+def listing(names: Sequence[str]) -> Iterator[str]:
+    """A line for each reserved problem of an exam, or of the course; or the problems of parts and files in full."""
+    if len(names) < 2 and (kind := "".join(names) or "final") in PLANS:
+        for one in reserved_problems(list(PLANS[kind].sections)).values():
+            first = re.split(r"(?<=[.?]) ", " ".join(_text(one["html"]).split()))[0]
+            yield f"{one['id']}  {one['points']:2g} points  {one['title']} | {first}"
+        return
+    for one in named(names):
+        yield f"{one['id']}: {one['title']} ({one['points']:g} points)\n\nStudents read:\n{_text(one['html'])}\n"
+        yield "Marking scheme:"
+        yield from (f"{row['points']:4g}  {' '.join(_text(row['html']).split())}" for row in one["scheme"])
+        yield f"{_text(one['solution'])}\n" if one["solution"] else ""

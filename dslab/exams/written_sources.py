@@ -1,0 +1,233 @@
+"""Reads written problems: those in a lecturer's file, and those that the notes reserve. README.md has the format."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import TypedDict
+
+from dslab.exams.outcomes import OUTCOMES, outcome_of_part
+from dslab.exams.written_text import TextError, html_of
+from dslab.grading.assignment import number, total
+from dslab.grading.platforms.tables import GradebookError, read_bytes, text_in
+from dslab.places import ROOT
+
+SOURCES = ROOT / "notebooks" / "source"
+POINTS_A_MARK = 2  # of the notes, so that a point takes about a minute here too
+Line = tuple[int, str]
+
+_AMOUNT, _UNIT = r"(\d{1,3}(?:[.,]\d\d?)?)", r" ?(?:points?|marks?|pts?|p)\.?"
+_AT_THE_END = re.compile(rf"(?:^|\s)\**[(\[]{_AMOUNT}(?:{_UNIT})?[)\]]\**\.?\s*$", re.IGNORECASE)
+_IN_FRONT = re.compile(rf"^\**[(\[]?{_AMOUNT}{_UNIT}[)\]]?\**:?\**\s", re.IGNORECASE)
+_WITHIN = re.compile(rf"(?im)\*\*\({_AMOUNT}\)\*\*|[(\[]{_AMOUNT}{_UNIT}[)\]]|\s\({_AMOUNT}\)$")
+_HEADING = re.compile(r"#{1,6}[ \t]*([^#\s].*?)[ \t#]*")
+_ITEM = re.compile(r"(?:[-*+•]|\d+[.)])\s+")
+_FIELD = re.compile(r"(minutes|section|outcomes?)\s*:\s*(.*)", re.IGNORECASE)
+_SECRET = re.compile(r"[#*_ ]*(?:(marking scheme|mark scheme|scheme|marking|marks|rubric)|(?:model |sample )?"
+                     r"(?:solution|answer)s?)[*_ ]*(?:[:.][*_ ]*(.*))?", re.IGNORECASE)
+_RESERVED = re.compile(r"\*\*Problem \d+ \((\d+) marks\)\.\*\* (.*)<details><summary>.*?</summary>(.*)</details>\s*",
+                       re.DOTALL)
+
+
+class ProblemError(Exception):
+    """Written problems can't be read or chosen as asked; the text is one sentence."""
+
+
+class Row(TypedDict):
+    """One statement of a marking scheme."""
+
+    html: str
+    points: float
+
+
+class Problem(TypedDict):
+    """A written problem, as keys/class.json has it. Students may see only the fields in `SHOWN` before grading."""
+
+    id: str                 # a part, such as "2.4"; or the file and the place in it, such as "mine.md:2"
+    title: str
+    html: str
+    points: float
+    minutes: int            # 0 until an exam has estimated them
+    section: int            # 0 if it is not known
+    outcomes: list[int]     # from 1; empty if they are not known
+    scheme: list[Row]
+    solution: str           # HTML: what the scheme's rows do not say
+
+
+SHOWN = ("title", "html", "points", "minutes")
+
+
+def _error(path: Path, line: int, words: str) -> ProblemError:
+    return ProblemError(f"{path}, line {line}: {words}")
+
+
+def _html(path: Path, lines: Sequence[Line]) -> str:
+    try:
+        return html_of("\n".join(text for _, text in lines), path.parent)
+    except TextError as error:
+        words, piece = error.args
+        at = next((at for at, text in lines if piece.strip().partition("\n")[0] in text), lines[0][0])
+        raise _error(path, at, words) from None
+    except RecursionError:
+        raise _error(path, lines[0][0], "a formula here has too many braces; write it more simply") from None
+
+
+def _row(path: Path, lines: Sequence[Line], factor: int) -> Row:
+    text, at = "\n".join(text.strip() for _, text in lines), lines[0][0]
+    found = _IN_FRONT.search(text) or _AT_THE_END.search(text)
+    if not found or not (points := float(found[1].replace(",", "."))):
+        raise _error(path, at, 'this row of the marking scheme has no points; end it with them, as in "(2)"')
+    if _WITHIN.search(text := text[:found.start()] + text[found.end():]):
+        raise _error(path, at, 'this row has points in two places; begin a row with "- " for each')
+    shown = _html(path, list(enumerate(text.split("\n"), at)))
+    return {"html": re.sub(r"\A<p>((?:(?!<p>).)*)</p>\Z", r"\1", shown, flags=re.DOTALL),
+            "points": number(points * factor)}
+
+
+def _scheme(path: Path, lines: Sequence[Line], factor: int = 1) -> tuple[list[Row], list[Line]]:
+    """The items of a list, and the lines around it."""
+    items: list[list[Line]] = []
+    rest: list[Line] = []
+    is_open = False
+    for (at, text), (_, before) in zip(lines, [(0, ""), *lines], strict=False):
+        if item := _ITEM.match(text.lstrip() if not is_open else text.removeprefix(" ")):
+            items.append([(at, text.lstrip()[item.end():])])
+            is_open = True
+        elif is_open and text.strip() and (text[0].isspace() or (
+                before.strip() and not _AT_THE_END.search(before))):
+            items[-1].append((at, text))
+        else:
+            is_open &= not text.strip()
+            rest.append((at, text))
+    if stray := next((at for at, text in rest if _AT_THE_END.search(text) or _IN_FRONT.search(text)), 0):
+        raise _error(path, stray, 'this line has points, but is no row of the marking scheme; begin it with "- "')
+    return [_row(path, item, factor) for item in items], rest
+
+
+def _numbers(path: Path, at: int, name: str, text: str) -> list[int]:
+    most = {"minutes": 600, "section": 7, "outcomes": len(OUTCOMES)}[name]
+    words = re.findall(r"[^\s,;]+", text)
+    if not words or (len(words) > 1 and name != "outcomes") or not all(
+            re.fullmatch("[0-9]{1,3}", word) and 1 <= int(word) <= most for word in words):
+        raise _error(path, at, f'after "{name.title()}:", write {"numbers" if name == "outcomes" else "one number"} '
+                               f"from 1 to {most}")
+    return sorted(set(map(int, words)))
+
+
+def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]]) -> Problem:
+    (start, title), task, fields = heading, pieces["task"], {}
+    while task and ((field := _FIELD.fullmatch(task[0][1].strip())) or not task[0][1].strip()):
+        at, _ = task.pop(0)
+        if field:
+            name = field[1].lower().replace("outcomes", "outcome").replace("outcome", "outcomes")
+            fields[name] = _numbers(path, at, name, field[2])
+    scheme, remarks = _scheme(path, pieces["scheme"])
+    if not task:
+        raise _error(path, start, f'"{title}" has no text for the students; write it below this heading')
+    if not scheme:
+        raise _error(path, start, f'"{title}" has no marking scheme; add a line "## Marking scheme", and below it rows '
+                                  'such as "- Names both rules. (2)"')
+    points = total(row["points"] for row in scheme)
+    if stated := _AT_THE_END.search(title):
+        title = title[:stated.start()]
+        if float(stated[1].replace(",", ".")) != points:
+            raise _error(path, start, f"the heading says {stated[1]} points, but the marking scheme has {points:g}; "
+                                      "correct one of them")
+    title = re.sub(r"(?i)^(?:problem|question) \d+[.:]?\s*", "", title).strip() or "Written problem"
+    return {"id": f"{path.name}:{place}", "title": title, "html": _html(path, task), "points": points,
+            "minutes": fields.get("minutes", [0])[0], "section": fields.get("section", [0])[0],
+            "outcomes": fields.get("outcomes", []), "scheme": scheme,
+            "solution": _html(path, [*remarks, (start, ""), *pieces["solution"]])}
+
+
+def _lines(path: Path) -> Iterator[tuple[int, str, bool]]:
+    """Each line without comments, with its number and whether it belongs to a block of code."""
+    if not path.is_file():
+        raise ProblemError(f"{path}: there is no such file; give a file of problems, or a part such as 2.4")
+    try:
+        text = text_in(read_bytes(path), str(path))[0]
+    except GradebookError:
+        raise ProblemError(f"{path}: this is no file of plain text; save it as text in UTF-8") from None
+    text = re.sub(r"\r\n?", "\n", text.lstrip("\ufeff"))
+    text = re.sub(r"(?s)<!--.*?-->", lambda found: "\n" * found[0].count("\n"), text)
+    fence, opened = "", 0
+    for at, line in enumerate(text.split("\n"), 1):
+        mark = re.match(r"\s*(`{3,}(?!.*`)|~{3,})", line)
+        if not fence and (hiding := re.search("<!--|<details", line)):
+            raise _error(path, at, f'"{hiding[0]}" would hide nothing from students; move it below "## Solution"')
+        yield at, line.rstrip(), bool(fence or mark)
+        if mark and not fence:
+            fence, opened = mark[1], at
+        elif mark and mark[1].startswith(fence):
+            fence = ""
+    if fence:
+        raise _error(path, opened, f"this block of code has no end; close it with {fence}")
+
+
+def read_problems(path: Path) -> list[Problem]:
+    """The problems in a lecturer's file. What looks like the beginning of a solution is never part of a task.
+
+    Raises:
+        ProblemError: the first mistake, with file and line.
+    """
+    found: list[tuple[Line, dict[str, list[Line]]]] = []
+    piece = "task"
+    for at, line, is_code in _lines(path):
+        if not is_code and found and (secret := _SECRET.fullmatch(line)):
+            if piece == "task" and not line.startswith("#") and "answer" in line.partition(":")[0].lower():
+                raise _error(path, at, 'this may begin a solution; write "## Solution" above it, or use other words')
+            piece = "scheme" if secret[1] else "solution"
+            found[-1][1][piece] += [(at, ""), (at, secret[2] or "")]
+        elif not is_code and (heading := _HEADING.fullmatch(line)):
+            found.append(((at, heading[1]), {"task": [], "scheme": [], "solution": []}))
+            piece = "task"
+        elif found:
+            found[-1][1][piece].append((at, line))
+        elif line.strip():
+            raise _error(path, at, 'this text belongs to no problem; begin each with a line such as "# Its title"')
+    if len(found) > 1 and not any(text for lines in found[0][1].values() for _, text in lines):
+        del found[0]  # the title of the file
+    if not found:
+        raise _error(path, 1, 'there is no problem; begin each with a line such as "# Its title"')
+    return [_problem(path, place, *one) for place, one in enumerate(found, 1)]
+
+
+def _reserved(path: Path, line: int, part: str, title: str, text: str) -> Problem:
+    if not (found := _RESERVED.fullmatch(text)):
+        raise _error(path, line, 'a reserved problem is "**Problem 4 (5 marks).**", its text, and a folded solution')
+
+    def lines(group: int) -> list[Line]:
+        return list(enumerate(found[group].split("\n"), line + 1 + text.count("\n", 0, found.start(group))))
+
+    scheme, remarks = _scheme(path, lines(3), POINTS_A_MARK)
+    if (points := total(row["points"] for row in scheme)) != POINTS_A_MARK * int(found[1]):
+        raise _error(path, line, f"the marks of this solution do not add up to {found[1]}; correct them")
+    return {"id": part, "title": title, "html": _html(path, lines(2)), "points": points, "minutes": 0,
+            "section": int(part.partition(".")[0]), "outcomes": list(filter(None, [outcome_of_part(part)])),
+            "scheme": scheme, "solution": _html(path, remarks)}
+
+
+def reserved_problems(sections: Sequence[int]) -> dict[str, Problem]:
+    """By part, the problem that its notes keep for exams.
+
+    Raises:
+        ProblemError: this installation has no sources, or one has a mistake.
+    """
+    from dslab.authoring.cells import BuildError
+    from dslab.authoring.source import read_source
+
+    if not any(SOURCES.glob("0[1-7]_*.py")):
+        raise ProblemError("the reserved problems are in notebooks/source, which this installation lacks; run the "
+                           "command in the course's full repository, or give only a file of your own with --problems")
+    found = {}
+    for path in (path for section in sections for path in SOURCES.glob(f"{section:02}_*.py")):
+        try:
+            parts = read_source(path).numbered
+        except BuildError as error:
+            raise ProblemError(str(error)) from None
+        for count, cells in parts.items():
+            part, title = f"{int(path.name[:2])}.{count}", re.findall("(?m)^## (.*)", cells[0].text)[0]
+            if cell := next((one for one in cells if {"problem", "solution"} <= set(one.tags)), None):
+                found[part] = _reserved(path, cell.line, part, title, cell.text)
+    return found
