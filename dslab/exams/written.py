@@ -92,7 +92,7 @@ def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None
 
 
 def topics_beside(kind: str, seed: str, problems: Sequence[Problem]) -> list[str]:
-    """As many of the sitting's usual topics as leave the problems their time, with a like mix of sections and skills."""
+    """As many of the usual topics as leave the problems their time, with a like mix of sections and skills."""
     plan, usual = PLANS[kind], draw_topics(kind, sitting_random(kind, seed))
     count = max(1, round(len(usual) * (1 - sum(one["minutes"] for one in problems) / plan.minutes)))
     section_of = {topic: section for section, (_, topics) in plan.sections.items() for topic in topics}
