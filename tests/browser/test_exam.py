@@ -101,3 +101,28 @@ def test_the_notebooks_show_their_questions_in_jupyterlab(page, write_notebook, 
     assert picture.evaluate("async (image) => { await image.decode(); return image.naturalWidth }") > 300
     page.get_by_text("Check my answers").first.click()
     expect(page.locator(".dslab-exam .result").first).to_have_text("0 of 6 points")
+
+
+def test_written_answers_outlast_a_reload_and_go_to_the_notebook_and_back(page, tmp_path, exam, axe):
+    problem = {"title": "Why", "html": "<p>Why?</p>", "points": 10, "minutes": 10}
+    exam = exam | {"questions": exam["questions"][:1], "written": [problem, problem | {"title": "How"}]}
+    text = 'Since "a" < b # $& \\n ü\n\n    answer_1a = "B"'
+    opened(page, tmp_path, pages.exam_page(exam, "final-anna.ipynb"))
+    page.get_by_text("Start the exam").click()
+    page.get_by_label("Your answer to question 2").fill(text)
+    page.once("dialog", lambda dialog: dialog.accept())
+    page.reload()
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Save the notebook").first.click()
+    given, flags = marked(exam, read_notebook(download.value.path()))
+    assert given[1:] == [{"text": text}, {"text": ""}] and given[0]["parts"][0]["answer"] == "" and not flags
+    saved = nbformat.read(download.value.path(), 4)
+    saved.cells.append(nbformat.v4.new_markdown_cell("In a cell of my own."))
+    nbformat.write(saved, tmp_path / "saved.ipynb")
+    page.get_by_label("Your answer to question 2").fill("Something else.")
+    page.locator('[type="file"]').set_input_files(tmp_path / "saved.ipynb")
+    page.get_by_text("Use those in the file").click()
+    expect(page.get_by_label("Your answer to question 2")).to_have_value(text)
+    expect(page.get_by_label("Your answer to question 3")).to_have_value("In a cell of my own.")
+    expect(page.locator(".count")).to_contain_text("2 of")
+    assert not faults(page, axe)
