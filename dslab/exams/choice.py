@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from dslab.exams.compose import PLANS, topics_in
 from dslab.exams.outcomes import OUTCOMES, outcome_of_topic
@@ -57,3 +57,17 @@ def topics_named(texts: Sequence[str], option: str) -> list[str]:
     if texts and not chosen:
         raise ValueError(f"{option}: it names no topic; `python -m dslab exam topics` lists them")
     return list(dict.fromkeys(chosen))
+
+
+def parts_left_out(allowed: Collection[str]) -> list[str]:
+    """The parts whose written problems are not drawn if only these topics may be asked.
+
+    A part without a topic is left out unless all topics of its section are allowed.
+    """
+    def is_allowed(part: str) -> bool:
+        own = [topic for topic in topics() if topic_of(topic).part == part]
+        section = [topic for topic in topics() if topic_of(topic).part.partition(".")[0] == part.partition(".")[0]]
+        return any(topic in allowed for topic in own) if own else all(topic in allowed for topic in section)
+
+    return [part for section in PLANS["final"].sections for count in range(10)
+            if not is_allowed(part := f"{section}.{count}")]

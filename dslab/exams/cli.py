@@ -12,20 +12,24 @@ from random import Random
 
 from tqdm import tqdm
 
-from dslab.exams import pages, written
+from dslab.exams import choice, pages, paper, written
 from dslab.exams.audit import audit, transcript
-from dslab.exams.compose import PLANS, practice_exam
-from dslab.exams.folder import Data, ExamError, Folder, exams_folder
+from dslab.exams.compose import PLANS, practice_exam, topics_in
+from dslab.exams.cover import FIELDS, cover
+from dslab.exams.folder import Data, ExamError, Folder, Wishes, exams_folder
 from dslab.exams.midterms import Midterms
-from dslab.exams.students import read_class
+from dslab.exams.students import Student, read_class
 from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
-from dslab.exams.written_sources import ProblemError
+from dslab.exams.written_sources import Problem, ProblemError
 from dslab.grading.arguments import Parser, whole
+from dslab.grading.pages import SPELLING, visible
+from dslab.grading.platforms.headings import some
 from dslab.grading.platforms.tables import GradebookError
 from dslab.outputs import OutputError, marked, write_file
 
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
+_LONGEST_LINE = 300  # characters of a text on the cover
 _whole = partial(whole, most=100_000)
 
 
@@ -36,12 +40,28 @@ def _percent(text: str) -> int:
     return int(digits)
 
 
+def _line(text: str) -> str:
+    if len(text) > _LONGEST_LINE:
+        raise argparse.ArgumentTypeError(f"it has more than {_LONGEST_LINE} characters; shorten it")
+    return visible(" ".join(text.split()), _LONGEST_LINE, keep=SPELLING)
+
+
+def _add_wishes(exam: argparse.ArgumentParser) -> None:
+    for option, words in (("--topics", "ask these: names, parts such as 2.3, or sections (default: the seed draws)"),
+                          ("--without", "do not ask these")):
+        exam.add_argument(option, nargs="+", action="extend", default=[], metavar="TOPIC", help=words)
+    exam.add_argument("--versions", type=partial(whole, most=26), default=0, metavar="N",
+                      help="1 for a common paper, or a few (default: other questions for each student)")
+    for field, name in FIELDS.items():
+        exam.add_argument(f"--{field}", type=_line, metavar="TEXT", help=f"on the cover: {name.lower()}")
+
+
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab exam", description="Exams in which every student has other questions.")
+    parser = Parser(prog="python -m dslab exam", description="Exams for each student, or a common paper.")
     kinds = parser.add_subparsers(dest="kind", required=True, metavar="KIND")
     for kind, plan in PLANS.items():
-        exam = kinds.add_parser(kind, help=f"for each student, on sections 1 to {max(plan.sections)}")
-        exam.add_argument("--students", required=True, type=Path, metavar="CLASS.csv", help="from the platform")
+        exam = kinds.add_parser(kind, help=f"on sections 1 to {max(plan.sections)}")
+        exam.add_argument("--students", type=Path, metavar="CLASS.csv", help="from the platform; --versions needs none")
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the exams go")
         exam.add_argument("--minutes", type=_whole, metavar="N", help=f"of the sitting (default: {plan.minutes})")
@@ -49,10 +69,12 @@ def _parser() -> Parser:
                           help="let the seed draw written problems for this share of the points (default: 50)")
         exam.add_argument("--problems", nargs="+", action="extend", default=[], metavar="PART_OR_FILE",
                           help="ask these written problems: of parts such as 2.4, and of files of your own")
+        _add_wishes(exam)
         if kind == "final":
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
                               help="the --out of the midterm, so that no template repeats; once for each sitting")
         exam.set_defaults(run=_write, midterm=[])
+    kinds.add_parser("topics", help="list the topics with their learning outcomes").set_defaults(run=_list_topics)
     problems = kinds.add_parser("problems", help="list the written problems that the notes reserve, or show some")
     problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
     problems.set_defaults(run=_list_problems)
@@ -70,43 +92,83 @@ def _parser() -> Parser:
 
 
 def _midterm(path: Path) -> list[Data]:
-    if (folder := Folder(path)).kind != "midterm" or not folder.entries:
+    if (folder := Folder(path)).kind != "midterm" or not folder.usual():
         raise ExamError(f"{path}: it holds no midterm; give the folder that `python -m dslab exam midterm` wrote")
     return folder.templates()
 
 
+def _wishes(options: argparse.Namespace) -> Wishes:
+    try:
+        chosen, without = (choice.topics_named(getattr(options, name), f"--{name}") for name in ("topics", "without"))
+    except ValueError as error:
+        raise ExamError(str(error)) from None
+    if set(chosen or topics_in(options.kind)) <= set(without):
+        raise ExamError("--without: no topic is left; leave out fewer")
+    cover = {field: text for field in FIELDS if (text := getattr(options, field)) is not None}
+    return Wishes([one for one in chosen if one not in without], without, options.versions, cover)
+
+
+def _problems(options: argparse.Namespace, seed: str, wishes: Wishes) -> list[Problem]:
+    """The seed draws none that the midterm had, and none from a part whose topic is not to be asked."""
+    used = [one["id"] for path in options.midterm for one in Folder(path).written]
+    used += choice.parts_left_out(wishes.topics or set(topics()) - set(wishes.without))
+    return written.problems_for(options.kind, seed, options.problems, options.written, used, len(wishes.topics))
+
+
 def _write(options: argparse.Namespace) -> int:
-    students, how_read = read_class(options.students)
-    print(*how_read, sep="\n")
-    inputs = [options.students, *options.midterm, *written.files_among(options.problems)]
+    wishes, students = _wishes(options), list[Student]()
+    if options.students:
+        students, how_read = read_class(options.students)
+        print(*how_read, sep="\n")
+    inputs = [*filter(None, [options.students]), *options.midterm, *written.files_among(options.problems)]
     with exams_folder(options.out, inputs) as out:
         folder = Folder(options.out)
+        if not (students or wishes.versions or folder.usual()):
+            raise ExamError("give the class with --students, or write a common paper first with --versions")
         folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
         seed = options.seed or folder.seed or secrets.token_urlsafe(16)
         if options.written or options.problems:
-            used = [one["id"] for path in options.midterm for one in Folder(path).written]
-            folder.ask(written.problems_for(options.kind, seed, options.problems, options.written, used))
+            folder.ask(_problems(options, seed, wishes))
         with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
-            added = folder.write(out, options.kind, seed, students, options.minutes, bar.update)
-    if len(added) < len(folder.entries):
-        print(f"{len(students) - len(added)} had an exam and keep its questions. New: {', '.join(added) or 'nobody'}.")
+            added = folder.write(out, options.kind, seed, students, options.minutes, bar.update, wishes)
+        if added and paper.is_typed_into(out):
+            print(f"{options.out / paper.TABLE} has been typed into, and stays as it is; for paper, add a row for "
+                  f"{some(added)}.", file=sys.stderr)
+    _tell(options, folder, len(students), added)
+    return 0
+
+
+def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str]) -> None:
+    if listed and len(added) < len(folder.entries):
+        print(f"{listed - len(added)} had an exam and keep its questions. New: {', '.join(added) or 'nobody'}.")
         if added and options.minutes:
             print(f"The {options.minutes} minutes went to a new exam for {', '.join(added)}. If you meant a student "
                   "who had one, correct the list and run this again.", file=sys.stderr)
-    if len(seed) < SHORTEST_SEED:
+    if len(folder.seed) < SHORTEST_SEED:
         print("A student could guess so short a seed, and compute all keys; for marks, write the exams without --seed.",
               file=sys.stderr)
+    usual = folder.usual()
     print(f"exams in {options.out}: {len(folder.entries)}")
     print(f"topics: {', '.join(folder.topics())}")
     if folder.written:
-        print(*written.summary(options.kind, folder.written, len(folder.topics())), sep="\n")
+        print(*written.summary(options.kind, folder.written, len(folder.topics()), usual["minutes"]), sep="\n")
+    print("; ".join(f"{name.lower()}: {text}" for name, text in cover(usual)))
+    if folder.versions:
+        print("to print without names:", ", ".join(str(options.out / f"print-{one}.html") for one in folder.versions))
+    print(f"for a second examiner, with the solutions: {options.out / 'keys' / 'examiner.html'}")
     if options.kind == "final":
         print(*Midterms(folder.midterms).notes(folder.templates()), sep="\n")
-    print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}.")
+    print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}, or print "
+          f"{options.out / 'print.html'}." if folder.entries else
+          "When the class is known, give the command again with --students. The versions stay as they are.")
     print(f"Keep {options.out / 'keys'} to yourself, and keep it safe: grading needs it.")
     if (options.out / "moodle-exams.zip").exists():
         print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: "
               "Moodle shows students these files at once.")
+
+
+def _list_topics(options: argparse.Namespace) -> int:
+    print(*choice.listing(), sep="\n")
     return 0
 
 

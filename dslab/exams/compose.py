@@ -84,7 +84,7 @@ def _secret(seed: str) -> bytes:
 
 def topics_for(kind: str, seed: str, without: Collection[str] = ()) -> list[str]:
     """The topics that a seed draws. For one of `without`, its section gives another, of that skill if it has one."""
-    drawn = draw_topics(kind, random := Random(_secret(seed) + kind.encode()))
+    drawn = draw_topics(kind, random := sitting_random(kind, seed))
     for _, names in PLANS[kind].sections.values():
         for topic in [one for one in names if one in drawn and one in without]:
             free = [one for one in names if one not in drawn and one not in without]
@@ -164,11 +164,6 @@ def versions_for(kind: str, seed: str, count: int, asked: Sequence[str], seen: M
     return [_exam(kind, PLANS[kind].title, minutes_for(kind, len(asked)), "",
                   [_unlike(name, random(name, letter), taken) for name in names]) | {"version": letter}
             for letter in ascii_uppercase[:count]]
-
-
-def copy_for(version: Data, login: str, name: str) -> Data:
-    """A student's copy of a version. Its code is theirs alone, also if a namesake has the same version."""
-    return version | {"student": name, "code": digest(login, version["code"])}
 
 
 def practice_exam(kind: str, seed: object) -> Data:

@@ -2,27 +2,26 @@
 
 from __future__ import annotations
 
-import csv
 import difflib
-import io
 import json
 import zipfile
-from collections.abc import Callable, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from string import ascii_uppercase
+from typing import Any, NamedTuple
 
-from dslab.exams import pages
+from dslab.exams import pages, paper
 from dslab.exams.audit import fingerprint
-from dslab.exams.compose import PLANS, SCHEMA, digest, exam_for
-from dslab.exams.midterms import Midterms
-from dslab.exams.notebook import label, notebook_of
+from dslab.exams.compose import PLANS, SCHEMA, digest, exam_for, minutes_for, topics_for, versions_for
+from dslab.exams.midterms import NOBODY, Midterms
+from dslab.exams.notebook import notebook_of
 from dslab.exams.students import Student, roster_of
 from dslab.exams.written import topics_beside
 from dslab.exams.written_sources import SHOWN, Problem
 from dslab.grading.handins import file_names
 from dslab.grading.platforms.feedback import moodle_name
 from dslab.grading.platforms.roster import Roster, key
-from dslab.grading.platforms.tables import no_formula
 from dslab.grading.reports_folder import earlier_exams
 from dslab.outputs import Output
 
@@ -31,6 +30,21 @@ Data = dict[str, Any]
 
 class ExamError(Exception):
     """Exams can't be written or graded as asked; the text is one sentence."""
+
+
+class Wishes(NamedTuple):
+    """What the lecturer asks of a sitting. All but the cover is settled with the first exam.
+
+    Attributes:
+        topics: all of the sitting; if there are none, the seed draws them, `without` some.
+        versions: how many there are of a common paper; 0 if each student has other questions.
+        cover: by the fields of cover.py, the texts that are to change.
+    """
+
+    topics: Sequence[str] = ()
+    without: Sequence[str] = ()
+    versions: int = 0
+    cover: Mapping[str, str] = {}
 
 
 def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
@@ -42,7 +56,10 @@ class Folder:
     """The exams of one sitting.
 
     Attributes:
-        entries: for each student: "student", the name of the "file", the exam's "code", and its "minutes".
+        entries: for each student: "student", the name of the "file", the exam's "code", and its "minutes";
+            if the sitting has versions, also the letter of the "version", and the "name" on it.
+        versions: by letter, each version's "minutes". Its questions are in keys/versions.
+        cover: the lecturer's texts for it.
         midterms: of a final, `templates()` of each sitting of the midterm.
         written: the written problems, which all students share.
 
@@ -52,13 +69,16 @@ class Folder:
 
     def __init__(self, path: Path) -> None:
         self.path, self._list = path, path / "keys" / "class.json"
-        is_new = not self._list.exists() and not (path / "keys" / "exams").exists()
+        is_new = not self._list.exists() and not any((path / "keys" / one).exists() for one in ("exams", "versions"))
         about: Data = {"kind": "", "seed": "", "entries": []} if is_new else self._read(self._list)
         self.kind: str = about["kind"]
         self.seed: str = about["seed"]
         self.entries: list[Data] = [one | {"student": Student(*one["student"])} for one in about["entries"]]
         self.midterms: list[list[Data]] = about.get("midterms", [])
         self.written: list[Problem] = about.get("written", [])
+        self.versions: dict[str, int] = about.get("versions", {})
+        self.cover: dict[str, str] = about.get("cover", {})
+        self._versions: dict[str, Data] = {}
 
     def _read(self, file: Path) -> Data:
         try:
@@ -69,10 +89,29 @@ class Folder:
             raise ExamError(f"{file}: it is missing or damaged; put your copy of it back") from None
         return dict(data)
 
+    def _whole(self, exam: Data, minutes: int) -> Data:
+        shared = {"written": self.written, "cover": self.cover}
+        return exam | {"minutes": minutes} | {name: value for name, value in shared.items() if value}
+
+    def version(self, letter: str) -> Data:
+        """A version as an exam for nobody, with its solutions."""
+        if letter not in self._versions:
+            self._versions[letter] = self._read(self.path / "keys" / "versions" / f"{letter}.json")
+        return self._whole(self._versions[letter], self.versions[letter])
+
     def exam(self, entry: Data) -> Data:
-        """A student's exam, with its solutions. It has "written" only if it has written problems."""
-        exam = self._read(self.path / "keys" / "exams" / f"{entry['file']}.json") | {"minutes": entry["minutes"]}
-        return exam | ({"written": self.written} if self.written else {})
+        """A student's exam, with its solutions. It has "written", "cover" and "version" only if the sitting has."""
+        if self.versions:
+            own = {"student": entry["name"], "code": entry["code"], "minutes": entry["minutes"]}
+            return self.version(entry["version"]) | own
+        return self._whole(self._read(self.path / "keys" / "exams" / f"{entry['file']}.json"), entry["minutes"])
+
+    def usual(self) -> Data:
+        """An exam that stands for the sitting: the first, with the minutes that most students have. {} if none."""
+        if self.versions:
+            return self.version("A")
+        minutes = Counter(entry["minutes"] for entry in self.entries).most_common(1)
+        return self.exam(self.entries[0]) | {"minutes": minutes[0][0]} if minutes else {}
 
     def ask(self, problems: list[Problem]) -> None:
         """Sets the written problems. Once there are exams, only what students do not see can change.
@@ -80,30 +119,29 @@ class Folder:
         Raises:
             ExamError: the exams here have other ones.
         """
-        if self.entries and _shown(problems) != _shown(self.written):
+        if (self.entries or self.versions) and _shown(problems) != _shown(self.written):
             raise ExamError(f"{self.path}: its exams have other written problems, and only a marking scheme can "
                             "change now; leave out --written and --problems, or give another folder")
         self.written = problems
 
     def templates(self) -> list[Data]:
-        """Each "student" with the "templates" of their questions."""
-        return [{"student": entry["student"], "templates": [one["template"] for one in self.exam(entry)["questions"]]}
-                for entry in self.entries]
+        """Each "student" with the "templates" of their questions; last NOBODY with those that versions share."""
+        rows = [{"student": entry["student"], "templates": _templates(self.exam(entry))} for entry in self.entries]
+        return rows + ([{"student": NOBODY, "templates": _templates(self.usual())}] if self.versions else [])
 
     def topics(self) -> list[str]:
         """Those of the first exam here. Later ones get them too, whatever the seed would draw in this version."""
-        return [one["template"].partition("/")[0] for entry in self.entries[:1]
-                for one in self.exam(entry)["questions"]]
+        return [name.partition("/")[0] for name in _templates(self.usual())]
 
     def write(self, out: Output, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
-              on_written: Callable[[], object] = lambda: None) -> list[str]:
+              on_written: Callable[[], object] = lambda: None, wishes: Wishes = Wishes()) -> list[str]:  # noqa: B008
         """Writes exams for these students. Whoever has one here already keeps its questions.
 
         Keys and the list come first, so that every page that a killed run leaves can be graded.
 
         Args:
             out: this folder, from `exams_folder`.
-            minutes: for these students; None leaves what they have, or gives the usual time.
+            minutes: for these students, or without any for all who have the usual time. None changes nothing.
 
         Returns:
             The students who had none.
@@ -116,18 +154,26 @@ class Folder:
             raise ExamError(f"{self.path}: it holds a {self.kind} with {'this' if seed == self.seed else 'another'} "
                             "seed, whose keys would be lost; give another folder")
         self.kind, self.seed = kind, seed
+        topics, usual = self._settle(wishes)
         theirs = self._entries_of(students, minutes)
         new = [student for student, entry in zip(students, theirs, strict=True) if entry is None]
         stems = [entry["file"] for entry in self.entries]
         stems += [student.called.partition("@")[0] + " " * count for count, student in enumerate(new, 1)]
         files = list(file_names(stems).values())[len(self.entries):]
-        out.check(["print.html", "keys/keys.csv", "moodle-exams.zip",
+        letters = self.versions or ascii_uppercase[:wishes.versions]
+        out.check(["print.html", "answer-sheets.html", "keys/keys.csv", "keys/examiner.html", "keys/outcomes.csv",
+                   "moodle-exams.zip", *(f"print-{letter}.html" for letter in letters),
                    *(name for file in files for name in (*_given(file), f"keys/exams/{file}.json"))])
         taken = {digest(fingerprint(one)) for entry in self.entries for one in self.exam(entry)["questions"]}
         self._save(out)  # so that a folder which was left half written can be told from one that has lost its list
+        if wishes.versions and not self.versions:
+            self._add_versions(out, wishes.versions, topics, minutes or usual)
+        elif minutes and not students:
+            self._retime(minutes)
         midterms, free, asked = Midterms(self.midterms), iter(files), set()
         for student, known in zip(students, theirs, strict=True):
-            entry = known or self._add(out, student, next(free), taken, midterms.seen_by(student))
+            entry = known or (self._assign(student, next(free)) if self.versions else
+                              self._add(out, student, next(free), taken, midterms.seen_by(student), topics, usual))
             entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
             entry["minutes"] = minutes or entry["minutes"]
             asked.add(entry["file"])
@@ -135,14 +181,43 @@ class Folder:
         self._save(out)
         for entry in self.entries:
             notebook, page = _given(file := entry["file"])
-            if file in asked or not (self.path / page).exists() or not (self.path / notebook).exists():
+            if file in asked or wishes.cover or not students or not all(
+                    (self.path / one).exists() for one in (page, notebook)):
                 out.write(notebook, json.dumps(notebook_of(exam := self.exam(entry)), indent=1) + "\n")
                 out.write(page, pages.exam_page(exam, f"{kind}-{file}.ipynb"))
-        with out.writing("print.html") as paper:
-            paper.writelines(one.encode("utf-8", "replace") for one in pages.print_pieces(map(self.exam, self.entries)))
-        out.write("keys/keys.csv", self._keys())
+        self._write_papers(out)
         self._pack_for_moodle(out)
         return [student.called for student in new]
+
+    def _settle(self, wishes: Wishes) -> tuple[Sequence[str], int]:
+        """Takes the cover; returns the sitting's topics, and the minutes of a new student.
+
+        Raises:
+            ExamError: the wishes are not those of the exams here.
+        """
+        if topics := self.topics():
+            has = f"{len(self.versions)} version(s)" if self.versions else "other questions for each student"
+            if wishes.versions not in (0, len(self.versions)):
+                raise ExamError(f"{self.path}: it holds {has}; leave out --versions, or give another folder")
+            if list(wishes.topics or topics) != topics or set(wishes.without) & set(topics):
+                raise ExamError(f"{self.path}: its exams have the topics {', '.join(topics)}; leave out --topics and "
+                                "--without, or give another folder")
+            minutes = self.versions.get("A") or self._read(
+                self.path / "keys" / "exams" / f"{self.entries[0]['file']}.json")["minutes"]
+        elif self.written and not wishes.topics:
+            topics = topics_beside(self.kind, self.seed, self.written, wishes.without)
+            minutes = PLANS[self.kind].minutes
+        else:
+            topics = list(wishes.topics) or topics_for(self.kind, self.seed, wishes.without)
+            minutes = minutes_for(self.kind, len(topics)) + 5 * -(-sum(one["minutes"] for one in self.written) // 5)
+        self.cover = {field: text for field, text in (self.cover | dict(wishes.cover)).items() if text}
+        return topics, minutes
+
+    def _retime(self, minutes: int) -> None:
+        before = self.usual()["minutes"]
+        self.versions = dict.fromkeys(self.versions, minutes)
+        for entry in self.entries:
+            entry["minutes"] = minutes if entry["minutes"] == before else entry["minutes"]
 
     def _entries_of(self, students: Sequence[Student], minutes: int | None) -> list[Data | None]:
         """The entry of each student who has one.
@@ -167,28 +242,53 @@ class Folder:
 
     def _save(self, out: Output) -> None:
         about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
-                 "midterms": self.midterms} | ({"written": self.written} if self.written else {})
-        out.write("keys/class.json", json.dumps(about))
+                 "midterms": self.midterms}
+        more = {"written": self.written, "versions": self.versions, "cover": self.cover}
+        out.write("keys/class.json", json.dumps(about | {name: value for name, value in more.items() if value}))
 
-    def _add(self, out: Output, student: Student, file: str, taken: set[str], seen: Sequence[str]) -> Data:
-        exam = exam_for(self.kind, self.seed, key(student.called), student.name or student.called, taken, seen,
-                        self.topics() or (topics_beside(self.kind, self.seed, self.written) if self.written else ()))
-        if self.written:
-            exam |= {"code": digest(exam["code"], _shown(self.written)), "minutes": PLANS[self.kind].minutes}
-        entry = {"student": student, "file": file, "code": exam["code"], "minutes": exam["minutes"]}
+    def _beside_written(self, exam: Data, minutes: int) -> Data:
+        code = digest(exam["code"], _shown(self.written)) if self.written else exam["code"]
+        return exam | {"minutes": minutes, "code": code}
+
+    def _add(self, out: Output, student: Student, file: str, taken: set[str], seen: Sequence[str],
+             topics: Sequence[str], minutes: int) -> Data:
+        exam = self._beside_written(exam_for(self.kind, self.seed, key(student.called), student.name or student.called,
+                                             taken, seen, topics), minutes)
         out.write(f"keys/exams/{file}.json", json.dumps(exam))
-        self.entries.append(entry)
+        self.entries.append(entry := {"student": student, "file": file, "code": exam["code"], "minutes": minutes})
         return entry
 
-    def _keys(self) -> str:
-        """One right answer to each part, for marking on paper."""
-        out = io.StringIO()
-        csv.writer(out, lineterminator="\n").writerows([
-            ["student", "code", "part", "a right answer"],
-            *([no_formula(entry["student"].called), f"exam {entry['code']}", label(number, place), part["key"][0]]
-              for entry in self.entries for number, question in enumerate(self.exam(entry)["questions"], 1)
-              for place, part in enumerate(question["solution"]["parts"]))])
-        return "\ufeff" + out.getvalue()
+    def _add_versions(self, out: Output, count: int, topics: Sequence[str], minutes: int) -> None:
+        for exam in versions_for(self.kind, self.seed, count, topics, Midterms(self.midterms).counts()):
+            out.write(f"keys/versions/{exam['version']}.json", json.dumps(self._beside_written(exam, minutes)))
+            self.versions[exam["version"]] = minutes
+
+    def _assign(self, student: Student, file: str) -> Data:
+        """Students get the versions in turn. The code is the student's alone, also beside a namesake."""
+        version = self.version(list(self.versions)[len(self.entries) % len(self.versions)])
+        self.entries.append(entry := {"student": student, "file": file, "code": digest(file, version["code"]),
+                                      "minutes": version["minutes"], "version": version["version"],
+                                      "name": student.name or student.called})
+        return entry
+
+    def _write_papers(self, out: Output) -> None:
+        """All that is printed or typed into, and the examiner's files."""
+        def exams() -> Iterable[Data]:
+            return map(self.exam, self.entries)
+
+        usual, versions = self.usual(), [self.version(letter) for letter in self.versions]
+        files = {f"print-{one['version']}.html": paper.print_pieces([one], numbered=True) for one in versions}
+        files |= {"print.html": paper.print_pieces(exams())} if self.entries else {}
+        files |= {"answer-sheets.html": paper.sheet_pieces(versions or exams()),
+                  "keys/examiner.html": paper.examiners_pieces(usual, versions, exams())}
+        for name, pieces in files.items():
+            with out.writing(name) as file:
+                file.writelines(one.encode("utf-8", "replace") for one in pieces)
+        out.write("keys/outcomes.csv", paper.outcomes_csv(usual))
+        if self.entries:
+            logins = [entry["student"].called for entry in self.entries]
+            out.write("keys/keys.csv", paper.keys_csv(zip(logins, exams(), strict=True)))
+            paper.write_table(out, zip(logins, exams(), strict=True), versions=len(versions) > 1)
 
     def _pack_for_moodle(self, out: Output) -> None:
         """Moodle gives each student their own files, if they come as feedback."""
@@ -200,6 +300,10 @@ class Folder:
                 for folder, ending in (("pages", ".html"), ("notebooks", ".ipynb")):
                     data = (self.path / folder / f"{entry['file']}{ending}").read_bytes()
                     archive.writestr(zipfile.ZipInfo(stem + ending), data, zipfile.ZIP_DEFLATED)
+
+
+def _templates(exam: Data) -> list[str]:
+    return [one["template"] for one in exam.get("questions", ())]
 
 
 def _shown(problems: Sequence[Problem]) -> list[Data]:

@@ -22,6 +22,7 @@ from dslab.exams.notebook import code_in, label, problems_of, stray_line, texts_
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer, share
 from dslab.exams.students import roster_of
+from dslab.exams.typed import is_table, typed_rows
 from dslab.grading import journal
 from dslab.grading.arguments import Parser
 from dslab.grading.assignment import Assignment, Cell, Points, number, total
@@ -32,6 +33,7 @@ from dslab.grading.pages import LONGEST_PAGE, POINTS_HERE, points_text, visible
 from dslab.grading.platforms.feedback import MOODLE_ORDER
 from dslab.grading.platforms.origins import origins
 from dslab.grading.platforms.side_files import described
+from dslab.grading.platforms.tables import GradebookError
 from dslab.grading.regions import fingerprint
 from dslab.grading.reports import check_reports, write_reports
 from dslab.grading.reports_folder import reports_folder
@@ -97,7 +99,8 @@ class Marking:
 
     def __init__(self, folder: Folder, found: Sequence[Found]) -> None:
         if not folder.entries:
-            raise ExamError(f"{folder.path}: it holds no exams; give the folder that `python -m dslab exam` wrote")
+            raise ExamError(f"{folder.path}: it holds no exams; give the folder that `python -m dslab exam` wrote"
+                            + ", after you have added the class with --students" * bool(folder.versions))
         self.folder, self.about = folder, described(found)
         self.entries = {entry["code"]: entry for entry in folder.entries}
         self.roster = roster_of([entry["student"] for entry in folder.entries])
@@ -136,6 +139,16 @@ class Marking:
         data, answers = self._graded(name, entry, hand_in)
         return data | self.about[found.name], answers  # type: ignore[operator]
 
+    def typed(self, tables: Sequence[Path], hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
+        """Like `mark`, for each row of these tables of answers whose exam is not among the hand-ins."""
+        names = {one["name"] for one in hand_ins}
+        for row in typed_rows(tables, self.folder, {one["exam"] for one in hand_ins if "exam" in one}):
+            name = (entry := self.entries[row.code])["student"].called
+            data, answers = self._graded(f"{name}/paper" if name in names else name, entry | {"version": row.version},
+                                         row.hand_in())
+            data["typed"] = row.version
+            yield (data | {"problem": row.problem}, "") if row.problem else (data, answers)
+
     def on_paper(self, hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
         """Like `mark`, for each student whose exam is not among these. It counts once a question has a mark."""
         back, names = {one.get("exam") for one in hand_ins}, {one["name"] for one in hand_ins}
@@ -165,7 +178,8 @@ class Marking:
         result = result_for(data)
         if not answers:
             return result, ""
-        exam, given = self.folder.exam(self.entries[data["exam"]]), json.loads(answers)
+        entry = self.entries[data["exam"]] | ({"version": data["typed"]} if "typed" in data else {})
+        exam, given = self.folder.exam(entry), json.loads(answers)
         before = f"<p>Before marks and lateness: {data['points']} points.</p>"
         appeal = pages.review_page(exam, given, POINTS_HERE * bool(self.written) + before, appeal=True)
         result["page"] = pages.review_page(exam, given, POINTS_HERE)
@@ -190,7 +204,11 @@ def _flag_shared(hand_ins: Sequence[Entry]) -> None:
 def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Sequence[Path] = ()) -> list[Entry]:
     """Writes the reports, with one student's pages in memory at a time; returns the hand-ins of results.json.
 
+    Args:
+        inputs: all that was given to the command. Tables among them have typed answers.
+
     Raises:
+        ExamError, GradebookError: such a table has to be corrected.
         OutputError: `out` is one of the `inputs`, belongs to something else, or can't be written.
     """
     marking = Marking(folder, found)
@@ -208,6 +226,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
     read = [folder.path, *inputs, *(one.path for one in found if not one.problem)]
     with reports_folder(out, folder.kind, key=digest("reports", folder.seed), inputs=read) as reports:
         graded = list(map(marking.mark, found))
+        graded += marking.typed(list(filter(is_table, inputs)), [data for data, _ in graded])
         graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
@@ -221,8 +240,8 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
 
 def _arguments(argv: Sequence[str]) -> argparse.Namespace:
-    parser = Parser(prog="python -m dslab grade", description="Marks the notebooks of an exam.")
-    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER")
+    parser = Parser(prog="python -m dslab grade", description="Marks an exam's notebooks and typed answers.")
+    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="or a table of answers")
     parser.add_argument("--assignment", required=True, type=Path, metavar="FOLDER", help="the --out of exam")
     parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the reports go")
     return parser.parse_args(argv)
@@ -235,11 +254,12 @@ def main(argv: Sequence[str]) -> int:
         for path in options.hand_ins:
             if not path.exists():
                 raise ExamError(f"{path}: there is no such file or folder; check the path")
-        found, folder = find_hand_ins(options.hand_ins), Folder(options.assignment)
-        if not found and not folder.written:
-            raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder")
+        others = [path for path in options.hand_ins if not is_table(path)]
+        found, folder = find_hand_ins(others), Folder(options.assignment)
+        if not found and not folder.written and others == options.hand_ins:
+            raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder or a table")
         hand_ins = grade_exams(folder, found, options.out, options.hand_ins)
-    except (ExamError, OutputError) as error:
+    except (ExamError, GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
     except OSError as error:

@@ -13,6 +13,7 @@ from dslab.grading.platforms.roster import key
 
 Data = dict[str, Any]
 _SURE, _NAME, _ID, _MAILBOX = 8, 4, 2, 1  # each outweighs all that follow it
+NOBODY = Student("", "", "", "", "")
 _SHOWN = re.compile(r"⟨U\+[0-9A-F]+⟩")  # how early folders hold an unseen mark in a name
 
 
@@ -33,7 +34,8 @@ class Midterms:
     """Finds the students of a final in the sittings of the midterm, whose class lists may have had another form.
 
     Args:
-        sittings: from the earliest; each has, for each student, "student" and "templates".
+        sittings: from the earliest; each has, for each student, "student" and "templates". Where all had the same
+            templates, there is also a row for NOBODY, which stands for a student who is in no sitting.
     """
 
     def __init__(self, sittings: Sequence[Sequence[Data]]) -> None:
@@ -56,13 +58,24 @@ class Midterms:
             best = fits.most_common(2)
             if len(best) == 1 or (best and best[0][1] > best[1][1]):
                 seen += sitting[best[0][0]]["templates"]
-        return seen
+        return seen or [name for sitting in self._sittings for one in sitting[-1:]
+                        if Student(*one["student"]) == NOBODY for name in one["templates"]]
+
+    def counts(self) -> Counter[str]:
+        """How many students had each template."""
+        return Counter(name for sitting in self._sittings for one in sitting for name in one["templates"])
 
     def notes(self, final: Sequence[Data]) -> Iterator[str]:
         """Whose final repeats a template or may do so. `final` has the form of a sitting."""
         if not self._sittings:
             yield ("The midterm is not known, so this final may repeat a student's templates; "
                    "write it into a new folder with --midterm and the midterm's folder.")
+            return
+        if final and final[-1]["student"] == NOBODY:
+            repeated = [name.partition("/")[0] for name in final[-1]["templates"] if name in self.counts()]
+            yield (f"In these topics, some students had this template in the midterm, with other parameters: "
+                   f"{', '.join(repeated)}. To avoid that, write the final into a new folder, with --midterm and "
+                   "--without these." if repeated else "This final repeats no template of the midterm.")
             return
         seen = [(Student(*one["student"]), self.seen_by(Student(*one["student"])), one["templates"]) for one in final]
         unknown = [student.called for student, had, _ in seen if not had]

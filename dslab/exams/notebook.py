@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from string import ascii_lowercase, ascii_uppercase
 from typing import Any
 
+from dslab.exams.cover import cover
 from dslab.exams.question import POINTS
 from dslab.grading.intake import HandIn
 from dslab.grading.regions import fingerprint
@@ -103,9 +104,13 @@ def _empty_lines(number: int, question: Data) -> list[str]:
 
 
 def _cells(exam: Data) -> Iterator[dict[str, Any]]:
-    student = _plain(" ".join(exam["student"].replace("`", "'").split()))
+    def line(text: str) -> str:
+        return _plain(" ".join(text.replace("`", "'").split()))
+
+    student = line(exam["student"])
+    facts = "".join(f"- **{name}:** {line(text)}\n" for name, text in cover(exam)) + "\n" if "cover" in exam else ""
     yield _cell("markdown", "exam-title", (
-        f"# {exam['title']}\n\nThis exam is for **{student}**, and its exam code is `{exam['code']}`. It has "
+        f"# {exam['title']}\n\n{facts}This exam is for **{student}**, and its exam code is `{exam['code']}`. It has "
         f"{len(exam['questions']) + len(problems_of(exam))} questions, and you have {exam['minutes']} minutes.\n\n"
         'Below each question is a cell for your answers. Write each answer between the quotes, as in `"B"`, `"A C"` or '
         f'`"12"`. You need not run any cell. At the end, save this notebook and hand it in.\n\n{_plain(rules(exam))}'))

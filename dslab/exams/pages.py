@@ -1,4 +1,4 @@
-"""An exam as HTML: to sit, to practise, to print, and to read afterwards. No page needs a network."""
+"""An exam as HTML: to sit, to practise, and to read afterwards. No page needs a network."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import base64
 import hashlib
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
@@ -16,6 +16,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup, escape
 
 from dslab.exams import notebook
+from dslab.exams.cover import cover
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import share
 from dslab.exams.written_sources import SHOWN
@@ -65,13 +66,15 @@ def mistakes(question: Data, place: int) -> dict[str, list[str]]:
 
 
 @cache
-def _environment() -> Environment:
+def environment() -> Environment:
+    """The templates in static/."""
     environment = Environment(loader=FileSystemLoader(STATIC), autoescape=True, undefined=StrictUndefined,
                               trim_blocks=True, lstrip_blocks=True)
     environment.filters |= {"inline": _inline, "json": _json}
     environment.globals |= {"how": notebook.how, "rules": notebook.rules, "LETTERS": ascii_uppercase, "POINTS": POINTS,
                             "label": notebook.label, "mistakes": mistakes, "problems_of": notebook.problems_of,
-                            "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE}
+                            "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE,
+                            "cover": cover}
     return environment
 
 
@@ -81,38 +84,30 @@ def _program(is_sat: bool) -> str:
     return f'{script()}\n{more}\n{start}(document.querySelector(".dslab-exam"));\n'
 
 
-def _page(title: str, body: str, *, is_sat: bool = False) -> str:
+def page(title: str, body: str, *, is_sat: bool = False, more_style: str = "") -> str:
+    """A whole page around its body's HTML."""
     program = _program(is_sat)
     digest = base64.b64encode(hashlib.sha256(program.encode()).digest()).decode("ascii")
-    return _environment().get_template("page.html").render(
-        title=title, body=Markup(body), style=Markup(style()), program=Markup(program), digest=digest)
+    return environment().get_template("page.html").render(
+        title=title, body=Markup(body), style=Markup(style() + more_style), program=Markup(program), digest=digest)
+
+
+def without_solutions(exam: Data) -> Data:
+    """What a student may see, so that no mistake in a page's markup can give a key away."""
+    return {**exam, "questions": [{name: one[name] for name in ("title", "minutes", "story", "parts")}
+                                  for one in exam["questions"]],
+            "written": [{name: one[name] for name in SHOWN} for one in exam.get("written", ())]}
 
 
 def _body(mode: str, exam: Data, **more: Any) -> str:
-    if mode in ("exam", "print"):  # so that no mistake in a page's markup can give a key away
-        exam = {**exam, "questions": [{name: one[name] for name in ("title", "minutes", "story", "parts")}
-                                      for one in exam["questions"]],
-                "written": [{name: one[name] for name in SHOWN} for one in exam.get("written", ())]}
-    return _environment().get_template("exam.html").render(mode=mode, exam=exam, **more)
+    exam = without_solutions(exam) if mode == "exam" else exam
+    return environment().get_template("exam.html").render(mode=mode, exam=exam, **more)
 
 
 def exam_page(exam: Data, file: str) -> str:
     """The page on which a student sits the exam; it saves notebooks whose names are `file` with the time in it."""
     body = _body("exam", exam, file=file, notebook=notebook.notebook_of(exam), largest=SAVED_EXAM_BYTES)
-    return _page(exam["title"], body, is_sat=True)
-
-
-def print_page(exams: Iterable[Data]) -> str:
-    """These exams for paper, each from a new sheet."""
-    return "".join(print_pieces(exams))
-
-
-def print_pieces(exams: Iterable[Data]) -> Iterator[str]:
-    """The same, one exam at a time."""
-    head, tail = _page("Exams to print", "\0").split("\0")
-    yield head
-    yield from (_body("print", exam) for exam in exams)
-    yield tail
+    return page(exam["title"], body, is_sat=True)
 
 
 def practice_body(exam: Data) -> str:
@@ -122,7 +117,7 @@ def practice_body(exam: Data) -> str:
 
 def practice_page(exam: Data) -> str:
     """The same as a page."""
-    return _page(exam["title"], practice_body(exam))
+    return page(exam["title"], practice_body(exam))
 
 
 def review_page(exam: Data, marked: Sequence[Data], points: str, *, appeal: bool = False) -> str:
@@ -134,4 +129,4 @@ def review_page(exam: Data, marked: Sequence[Data], points: str, *, appeal: bool
         points: HTML that tells the result.
         appeal: also show how each key was proved.
     """
-    return _page(exam["title"], _body("review", exam, marked=marked, points=Markup(points), appeal=appeal))
+    return page(exam["title"], _body("review", exam, marked=marked, points=Markup(points), appeal=appeal))

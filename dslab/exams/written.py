@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from random import Random
 
-from dslab.exams.compose import PLANS, draw_topics, sitting_random
+from dslab.exams.compose import PLANS, sitting_random, topics_for
 from dslab.exams.question import POINTS
 from dslab.exams.templates import topic_of
 from dslab.exams.written_sources import Problem, ProblemError, read_problems, reserved_problems
@@ -73,28 +73,37 @@ def _drawn(kind: str, given: list[Problem], pool: list[Problem], wanted: float, 
 
 
 def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None,
-                 used: Collection[str] = ()) -> list[Problem]:
+                 used: Collection[str] = (), beside: int = 0) -> list[Problem]:
     """The problems of a sitting, each with its minutes.
 
     Args:
         names: parts and files, whose problems are all asked.
         percent: of the exam's usual points. The seed draws reserved problems until the written ones have about that.
         used: the ids of problems that are not drawn.
+        beside: the number of short questions, if the lecturer has chosen them. `percent` is then of all points.
+
+    Raises:
+        ProblemError: see `named`; or there is none to draw.
     """
     problems, usual = named(names), POINTS * _questions(kind)
-    if percent and _points(problems) < (wanted := usual * percent / 100) - _NEAR:
+    share = (percent or 0) / 100
+    wanted = POINTS * beside * share / (1 - share) if beside else usual * share
+    if percent and (not problems or _points(problems) < wanted - _NEAR):
         taken, random = {*used, *(one["id"] for one in problems)}, sitting_random(kind, seed, "problems")
         pool = [one for one in reserved_problems(list(PLANS[kind].sections)).values() if one["id"] not in taken]
         draws = [problems + _drawn(kind, problems, pool, wanted, random) for _ in range(_TRIES)]
         problems = min(draws, key=lambda some: max(_NEAR, abs(_points(some) - wanted)))
+    if percent and not problems:
+        raise ProblemError("--written: no reserved problem is left for these topics; name some with --problems")
     return [one | {"minutes": one["minutes"] or max(1, round(one["points"] * PLANS[kind].minutes / usual))}
             for one in problems]
 
 
-def topics_beside(kind: str, seed: str, problems: Sequence[Problem]) -> list[str]:
+def topics_beside(kind: str, seed: str, problems: Sequence[Problem], without: Collection[str] = ()) -> list[str]:
     """As many of the usual topics as leave the problems their time, with a like mix of sections and skills."""
-    plan, usual = PLANS[kind], draw_topics(kind, sitting_random(kind, seed))
-    count = max(1, round(len(usual) * (1 - sum(one["minutes"] for one in problems) / plan.minutes)))
+    plan, usual = PLANS[kind], topics_for(kind, seed, without)
+    count = round(_questions(kind) * (1 - sum(one["minutes"] for one in problems) / plan.minutes))
+    count = min(len(usual), max(1, count))
     section_of = {topic: section for section, (_, topics) in plan.sections.items() for topic in topics}
 
     def mix(topics: Sequence[str]) -> Counter[object]:
@@ -109,15 +118,15 @@ def topics_beside(kind: str, seed: str, problems: Sequence[Problem]) -> list[str
     return sorted(min((random.sample(usual, count) for _ in range(_TRIES)), key=unlike), key=usual.index)
 
 
-def summary(kind: str, problems: Sequence[Problem], questions: int) -> Iterator[str]:
-    """Lines that tell the instructor what the written half is, beside so many short questions."""
+def summary(kind: str, problems: Sequence[Problem], questions: int, allowed: int) -> Iterator[str]:
+    """Lines that tell the instructor what the written half is, beside so many short questions and minutes."""
     for count, one in enumerate(problems, questions + 1):
         yield f"question {count}: {one['id']}, {one['title']} ({one['points']:g} points, {one['minutes']} minutes)"
     points = _points(problems) + POINTS * questions
     minutes = round(sum(one["minutes"] for one in problems) + PLANS[kind].minutes * questions / _questions(kind))
     yield (f"written: {_points(problems):g} of {points:g} points ({_points(problems) / points:.0%}). The whole exam "
            f"takes an estimated {minutes} minutes."
-           + " Give it more time with --minutes, or ask less." * (minutes > 1.1 * PLANS[kind].minutes))
+           + " Give it more time with --minutes, or ask less." * (minutes > 1.1 * allowed))
 
 
 def _text(shown: str) -> str:

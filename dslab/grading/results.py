@@ -75,6 +75,7 @@ class Entry(_Entry, Submission, total=False):
     # An exam:
     exam: str
     written_for: list[str]
+    typed: str                  # it is a row of typed answers, to this version if there are versions
     on_paper: bool              # it stands for a student without a notebook, and has a "problem" until it gets a mark
     # A project:
     findings: list[str]

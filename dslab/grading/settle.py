@@ -133,7 +133,8 @@ class Settled:
     def _check_owner(self, name: str, owners: list[int]) -> None:
         """An exam counts only for the student for whom it was written, and tells two students of one name apart."""
         match = self.matches[name]
-        if len(owners) == 1 and not match.clear and (owners[0] in match.rows or "on_paper" in self.hand_ins[name]):
+        is_on_paper = bool({"on_paper", "typed"} & self.hand_ins[name].keys())
+        if len(owners) == 1 and not match.clear and (owners[0] in match.rows or is_on_paper):
             self.matches[name] = match._replace(rows=owners, clear=True)
         elif owners and match.rows and not set(owners) & set(match.rows):
             self.hand_ins[name] = self.hand_ins[name] | {"points": 0, "problem": ANOTHERS_EXAM}
@@ -342,4 +343,5 @@ def _meant(mark: Mark, hand_ins: Mapping[str, Data]) -> Sequence[str]:
 
 def _has_points(hand_in: Data) -> bool:
     is_marked = any("remark" in check for check in hand_in.get("checks", ()))  # a project's written half
+    is_marked &= "typed" not in hand_in  # half an exam would pass for the whole
     return not hand_in.get("problem") or is_marked or "added" in hand_in or "excused" in hand_in

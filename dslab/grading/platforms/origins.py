@@ -54,7 +54,7 @@ def origins(hand_ins: Sequence[Mapping[str, Any]]) -> dict[str, Origin]:
                for platform, pattern in _PATTERNS.items()}
     platform = max(matches, key=lambda one: len(matches[one]))
     named = matches[platform]
-    if 2 * len(named) <= sum("on_paper" not in one for one in hand_ins):  # folders made by hand, with students' names
+    if 2 * len(named) <= sum({"on_paper", "typed"}.isdisjoint(one) for one in hand_ins):  # folders made by hand
         named = {name: found for name, found in named.items() if found.start() == 0}
     parts = {name: found.groupdict("") for name, found in named.items()}
     called = _called(platform, [one["name"] for one in parts.values()])

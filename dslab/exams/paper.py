@@ -1,0 +1,128 @@
+"""Exams on paper: the papers with their answer sheets, the table to type answers into, and the examiner's copy."""
+
+from __future__ import annotations
+
+import csv
+import hashlib
+import io
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from typing import Any
+
+from dslab.exams import pages
+from dslab.exams.notebook import label
+from dslab.exams.outcomes import by_outcome, by_question
+from dslab.grading.platforms.tables import no_formula
+from dslab.outputs import Output
+
+Data = Mapping[str, Any]
+TABLE = "answers.csv"
+_HINTS = {"number": "number", "one": "one letter", "several": "letters", "subset": "letters",
+          "order": "letters in order"}
+_NUMBERED = '@page { @bottom-center { content: "Page " counter(page) " of " counter(pages); font: 8pt sans-serif; } }'
+_LINES_A_POINT, _FEWEST_LINES = 1.5, 12
+
+
+def _lines_for(problem: Data) -> int:
+    return max(_FEWEST_LINES, round(_LINES_A_POINT * problem["points"]))
+
+
+@cache
+def _macros() -> Any:
+    more = {"lines_for": _lines_for, "HINTS": _HINTS}
+    return pages.environment().get_template("paper.html", globals=more).module
+
+
+def _pieces(title: str, bodies: Iterable[str], *, numbered: bool = False) -> Iterator[str]:
+    rules = (pages.STATIC / "paper.css").read_text("utf-8") + _NUMBERED * numbered
+    head, tail = pages.page(title, "\0", more_style=rules).split("\0")
+    yield head
+    yield from map(str, bodies)
+    yield tail
+
+
+def print_pieces(exams: Iterable[Data], *, numbered: bool = False) -> Iterator[str]:
+    """A page with these exams, one at a time. Each begins with its cover, and ends with its answer sheet.
+
+    Args:
+        numbered: pages get numbers, which run through all exams.
+    """
+    bodies = (_macros().paper(exam) + _macros().sheet(exam) for exam in map(pages.without_solutions, exams))
+    return _pieces("Exams to print", bodies, numbered=numbered)
+
+
+def sheet_pieces(exams: Iterable[Data]) -> Iterator[str]:
+    """The same with only the answer sheets."""
+    return _pieces("Answer sheets", (_macros().sheet(pages.without_solutions(exam)) for exam in exams))
+
+
+def _examples(exams: Iterable[Data]) -> list[tuple[int, str, Data]]:
+    """For each question's number, the first variant of each of its templates, with a note."""
+    found: dict[tuple[int, str], list[Any]] = {}
+    for exam in exams:
+        for number, question in enumerate(exam["questions"], 1):
+            found.setdefault((number, question["template"]), [question, 0])[1] += 1
+    return [(number, f"Template {name}, which {count} {'student has' if count == 1 else 'students have'}.", question)
+            for (number, name), (question, count) in sorted(found.items())]
+
+
+def examiners_pieces(usual: Data, versions: Sequence[Data], exams: Iterable[Data]) -> Iterator[str]:
+    """The page with solutions, marking schemes and outcomes: of the versions, or if there are none, of the exams."""
+    papers = {one["version"]: [(number, "", question) for number, question in enumerate(one["questions"], 1)]
+              for one in versions} or {"": _examples(exams)}
+    rows = by_question(usual)
+    body = _macros().examiner({"written": (), **usual}, papers, rows, by_outcome(rows))
+    return _pieces(f"{usual['title']}: examiner's copy", [body], numbered=True)
+
+
+def csv_of(rows: Iterable[Sequence[object]]) -> str:
+    """A table that a spreadsheet opens as UTF-8."""
+    out = io.StringIO()
+    csv.writer(out, lineterminator="\n").writerows(rows)
+    return "\ufeff" + out.getvalue()
+
+
+def outcomes_csv(exam: Data) -> str:
+    """A row for each question, a column for each outcome, and the points in the cells."""
+    rows = by_question(exam)
+    sums = by_outcome(rows)
+    return csv_of([
+        ["question", "title", "taught in", "points", *(f"{one.outcome}: {one.text}" for one in sums)],
+        *([row.question, no_formula(row.title), "part " * ("." in row.part) + row.part, row.points,
+           *(_short(row.points / max(1, len(row.outcomes))) if row.question in one.questions else "" for one in sums)]
+          for row in rows),
+        ["total", "", "", _short(sum(row.points for row in rows)), *(_short(one.points) for one in sums)]])
+
+
+def _short(points: float) -> str:
+    return f"{round(points, 2):g}"
+
+
+def keys_csv(exams: Iterable[tuple[str, Data]]) -> str:
+    """One right answer to each part, from each student's login and exam."""
+    return csv_of([["student", "code", "part", "a right answer"],
+                   *([no_formula(login), f"exam {exam['code']}", label(number, place), part["key"][0]]
+                     for login, exam in exams for number, question in enumerate(exam["questions"], 1)
+                     for place, part in enumerate(question["solution"]["parts"]))])
+
+
+def write_table(out: Output, exams: Iterable[tuple[str, Data]], *, versions: bool) -> None:
+    """Writes the empty table that typed.py reads, unless somebody has typed into the one that is there.
+
+    "Q" before a part and "exam" before a code keep a spreadsheet from taking them for a time or a number.
+    """
+    rows, places = [], set[tuple[int, int]]()
+    for login, exam in exams:
+        rows.append([no_formula(login), no_formula(exam["student"]), f"exam {exam['code']}",
+                     *([exam["version"]] if versions else [])])
+        places |= {(number, place) for number, question in enumerate(exam["questions"], 1)
+                   for place in range(len(question["parts"]))}
+    if not is_typed_into(out):
+        headings = ["student", "name", "code", *["version"] * versions, *(f"Q{label(*one)}" for one in sorted(places))]
+        out.write(TABLE, csv_of([headings, *(row + [""] * len(places) for row in rows)]))
+
+
+def is_typed_into(out: Output) -> bool:
+    """Whether the folder's table of answers is no longer as it was written."""
+    path = out.path / TABLE
+    return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() not in out.record.files.get(TABLE, ())

@@ -1,0 +1,207 @@
+"""Reads the table into which the answer sheets of a class are typed.
+
+A cell is taken only if a spreadsheet can't have changed its meaning. Any other is refused, with its place.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from dslab.exams.folder import ExamError, Folder
+from dslab.exams.notebook import label
+from dslab.exams.paper import TABLE
+from dslab.exams.question import POINTS
+from dslab.exams.scoring import points_of, read_answer
+from dslab.exams.students import roster_of
+from dslab.grading.intake import HandIn, HandInCell, flag
+from dslab.grading.pages import visible
+from dslab.grading.platforms.headings import cell_of, key, plain
+from dslab.grading.platforms.roster import TITLE_ROWS
+from dslab.grading.platforms.tables import Rows, read_rows
+
+Data = dict[str, Any]
+NOT_TYPED = "the answer sheet has not been typed yet"
+_TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
+_PART = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
+_WHOLE = re.compile(r"([-+−]?[0-9]{1,12})(?:[.,]00?)?")  # "1,200" and "1.200" may be 1.2
+_BLANK, _UNREADABLE = ("-", "–", "—"), "?"
+_SHOWN = 20  # faults at a time
+_FAR_BETTER = 0.25  # of the questions' points
+
+
+class Row(NamedTuple):
+    """One student's row.
+
+    Attributes:
+        where: the table and the row, as a message begins.
+        version: that the student sat, which need not be the one planned; "" if each student has other questions.
+        answers: by part; empty if nothing is typed.
+        problem: NOT_TYPED, "absent" or "".
+        doubt: why the row may be typed wrongly, or "".
+    """
+
+    where: str
+    code: str
+    version: str
+    answers: dict[str, str]
+    problem: str = ""
+    doubt: str = ""
+
+    def hand_in(self) -> HandIn:
+        """As the notebook with these answers."""
+        lines = "\n".join(f'answer_{name} = "{text}"' for name, text in self.answers.items())
+        return HandIn((HandInCell("raw", lines, None),), {}, (flag("other-version", self.doubt),) * bool(self.doubt))
+
+
+def is_table(path: Path) -> bool:
+    """Whether what was given to `grade` is a table of answers."""
+    return path.suffix.lower() in _TABLES and not path.is_dir()
+
+
+def _heading(cell: str) -> str:
+    found = _PART.fullmatch(text := plain(cell))
+    return found[1] if found else text
+
+
+def _parts_in(row: Sequence[str]) -> int:
+    return sum(bool(_PART.fullmatch(plain(cell))) for cell in row)
+
+
+def _fit(rows: Rows) -> int:
+    return max(map(_parts_in, rows[:TITLE_ROWS]), default=0)
+
+
+def _fault(part: Data | None, text: str) -> str:
+    """Why a cell is no answer to its part, or ""."""
+    if part is None:
+        return "this student's exam has no such part; leave it empty" * (text not in ("", *_BLANK))
+    if not text:
+        return "it is empty; type the answer, or - if the student gave none"
+    if text in (*_BLANK, _UNREADABLE):
+        return ""
+    if part["form"] == "number":
+        wanted = "" if _WHOLE.fullmatch(text) else "a whole number, in digits alone"
+    else:
+        many, last = "one letter" if part["form"] == "one" else "letters", chr(ord("A") + len(part["options"]) - 1)
+        wanted = "" if read_answer(part, text) else f"{many} from A to {last}"
+    shown = visible(" ".join(text.split()), 40)
+    return wanted and f'"{shown}" is not {wanted}; retype it, or type ? if the student wrote that'
+
+
+def _points(exam: Data, answers: dict[str, str]) -> float:
+    return float(sum(points_of(question, [read_answer(part, answers.get(label(number, place), ""))
+                                          for place, part in enumerate(question["parts"])])
+                     for number, question in enumerate(exam["questions"], 1)))
+
+
+class _Table:
+    """The rows of one file. What is wrong with single rows and cells is collected in `faults`."""
+
+    def __init__(self, path: Path, folder: Folder) -> None:
+        self.path, self.folder, self.rows = path, folder, read_rows(path, _fit)
+        self.faults: list[str] = []
+        self.top = next((at for at, row in enumerate(self.rows[:TITLE_ROWS]) if _parts_in(row)), -1)
+        self.headings = [_heading(cell) for cell in self.rows[self.top]] if self.top >= 0 else []
+        if not {"student", "code"} & set(self.headings):
+            raise ExamError(f"{path}: it has no headings student, Q1a, Q2a and so on; type the answers into a copy of "
+                            f"{folder.path / TABLE}")
+        self.parts = [name for name in self.headings if _PART.fullmatch(name)]
+        if twice := [name for name in (*self.parts, "student", "code", "version") if self.headings.count(name) > 1]:
+            raise ExamError(f'{path}: two columns are headed "{self._written(twice[0])}"; remove one')
+        self.codes = {entry["code"]: entry for entry in folder.entries}
+        self.roster = roster_of([entry["student"] for entry in folder.entries])
+
+    def _written(self, name: str) -> str:
+        return visible(self.rows[self.top][self.headings.index(name)], 20)
+
+    def _entry(self, cells: dict[str, str]) -> Data | str:
+        """Whose row it is, or why that is not clear. A spreadsheet may change a student's number, but not the code."""
+        code, student = key(cells.get("code", "")).removeprefix("exam").strip(), cells.get("student", "")
+        named = [self.folder.entries[row - 1] for row in self.roster.find([student])]
+        if code and code not in self.codes:
+            return f'"{visible(code, 40)}" is no code of the exams in {self.folder.path}; check --assignment'
+        if code and named and self.codes[code] not in named:
+            owner = self.codes[code]["student"].called
+            return f'the code is that of {owner}, not of "{visible(student, 60)}"; correct one of them'
+        if code or len(named) == 1:
+            return self.codes[code] if code else named[0]
+        return (f'several students are called "{visible(student, 60)}"; add the code from the sheet' if named else
+                f'"{visible(student, 60)}" has no exam; correct the name, or add the student with `exam` first')
+
+    def _row(self, where: str, entry: Data, cells: dict[str, str]) -> Row | None:
+        version = cells.get("version", "").upper() if len(self.folder.versions) > 1 else entry.get("version", "")
+        answers = {name: cells[name].removeprefix("'") for name in self.parts}
+        if (texts := {key(text) for text in answers.values()} - {""}) <= {"absent"}:
+            return Row(where, entry["code"], entry.get("version", ""), {}, "absent" if texts else NOT_TYPED)
+        if self.folder.versions and version not in self.folder.versions:
+            self.faults.append(f"{where}, column version: type the letter on the sheet, one of "
+                               f"{', '.join(self.folder.versions)}")
+            return None
+        exam = self.folder.exam(entry | {"version": version})
+        parts = {label(number, place): part for number, question in enumerate(exam["questions"], 1)
+                 for place, part in enumerate(question["parts"])}
+        if lacking := [name for name in parts if name not in answers]:
+            raise ExamError(f"{self.path}: it has no column Q{lacking[0]}; put it back")
+        self.faults += [f"{where}, column {self._written(name)}: {fault}" for name, text in answers.items()
+                        if (fault := _fault(parts.get(name), text))]
+        answers = {name: "" if answers[name] in _BLANK else read_answer(part, answers[name]) or _UNREADABLE
+                   for name, part in parts.items()}
+        return Row(where, entry["code"], version, answers, doubt=self._doubt(entry, exam, answers))
+
+    def _doubt(self, entry: Data, exam: Data, answers: dict[str, str]) -> str:
+        """Whether the answers fit another version far better than their own."""
+        points = {one: _points(self.folder.exam(entry | {"version": one}), answers) for one in self.folder.versions}
+        best = max(points, key=points.__getitem__, default="")
+        if not best or points[best] - points[exam["version"]] < _FAR_BETTER * POINTS * len(exam["questions"]):
+            return ""
+        return (f"these answers get {points[exam['version']]:.0f} points in version {exam['version']}, but "
+                f"{points[best]:.0f} in version {best}; check the version on the sheet")
+
+    def read(self) -> Iterator[Row]:
+        """The rows that are students'."""
+        for number, row in enumerate(self.rows[self.top + 1:], self.top + 2):
+            if not any(row) or row == self.rows[self.top]:
+                continue
+            where = f"{self.path}, row {number}"
+            cells = {name: cell_of(row, at) for at, name in enumerate(self.headings)}
+            if isinstance(entry := self._entry(cells), str):
+                self.faults.append(f"{where}: {entry}")
+            elif any(cell and not cell_of(self.headings, at) for at, cell in enumerate(row)):
+                self.faults.append(f"{where}: a cell has no heading, so the answers may have slipped; "
+                                   "type letters without commas, and give a column of remarks a heading")
+            elif found := self._row(f"{where} ({entry['student'].called})", entry, cells):
+                yield found
+
+
+def typed_rows(paths: Sequence[Path], folder: Folder, handed_in: Collection[str] = ()) -> list[Row]:
+    """A row for each student of these tables who was not absent. One that is not typed yet has a `problem`.
+
+    Args:
+        handed_in: the codes of the exams that came back as notebooks.
+
+    Raises:
+        ExamError: a line for each cell or row that has to be corrected.
+        GradebookError: a file is no table.
+    """
+    rows: dict[str, Row] = {}
+    faults: list[str] = []
+    for table in (_Table(path, folder) for path in dict.fromkeys(paths)):
+        for row in table.read():
+            other = rows.setdefault(row.code, row)
+            if other.problem == NOT_TYPED:  # each tutor's copy lists the whole class
+                rows[row.code] = row
+            elif other is not row and row.problem != NOT_TYPED and (row.answers, row.version) != (
+                    other.answers, other.version):
+                name = next((one for one in row.answers if row.answers[one] != other.answers.get(one)), "")
+                place = f" in Q{name}" * bool(name)
+                table.faults.append(f"{row.where}: it differs from {other.where}{place}; keep one of the two")
+            if row.answers and row.code in handed_in:
+                table.faults.append(f"{row.where}: this exam also came back as a notebook; keep one of the two")
+        faults += table.faults
+    if faults:
+        more = [f"There are {len(faults) - _SHOWN} more."] * (len(faults) > _SHOWN)
+        raise ExamError("\n".join([*faults[:_SHOWN], *more]))
+    return [row for row in rows.values() if row.problem != "absent" and row.code not in handed_in]
