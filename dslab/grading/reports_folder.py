@@ -16,7 +16,8 @@ _REPORTS = ("results.json", "grades.csv", "integrity.csv", "summary.html", "by-h
 _ONLY_OF = {"design-project": ("class.html",), "midterm": ("questions.csv",), "final": ("questions.csv",)}
 _JOURNAL = ("finished/*.json", "finished/own-answers")
 _EXAMS = ("keys/class.json", "keys/keys.csv", "keys/exams/*.json", "pages/*.html", "notebooks/*.ipynb", "print.html",
-          "moodle-exams.zip")
+          "moodle-exams.zip", "answer-sheets.html", "print-?.html", "keys/versions/*.json", "keys/examiner.html",
+          "keys/outcomes.csv")
 
 
 def reports_folder(out: Path | Output, assignment: str | None, *, key: str = "",
