@@ -154,7 +154,9 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
                 )  # fmt: skip
         about = described(found)
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]
-        archives = write_reports(assignment, results, out, isolation=sandbox.isolation(layers), seconds=graded.seconds)
+        waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
+        archives = write_reports(assignment, results, out, isolation=sandbox.isolation(layers), seconds=graded.seconds,
+                                 waiting=waiting)
     return _said(graded, options.out, len(found), bool(options.again), archives)
 
 

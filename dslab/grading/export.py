@@ -233,24 +233,32 @@ def student_ids(hand_ins: Sequence[Entry]) -> dict[str, str]:
     return {name: one.student if one.platform == "nbgrader" else name for name, one in origins(hand_ins).items()}
 
 
-def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
-    """Notes on an export that kept no rules, as those of earlier versions did; saves the grades.csv with its points.
-
-    Args:
-        hand_ins: as they will be written.
-    """
-    notes, points = [], defaultdict(set)
+def lost_points(folder: Path, hand_ins: Sequence[Entry]) -> dict[str, float]:
+    """By "student_id", the points in grades.csv that neither results.json nor these hand-ins have."""
+    lost, points = {}, defaultdict(set)
     with suppress(GradebookError, OSError, ValueError, KeyError, TypeError, RecursionError):
-        headings, *rows = rows_in(data := read_bytes(out.path / "grades.csv"), "grades.csv")
-        for ones in (json.loads((out.path / "results.json").read_text("utf-8"))["hand_ins"], hand_ins):
+        headings, *rows = rows_in(read_bytes(folder / "grades.csv"), "grades.csv")
+        for ones in (json.loads((folder / "results.json").read_text("utf-8"))["hand_ins"], hand_ins):
             ids = student_ids(ones)
             for one in ones:
                 points[key(ids[one["name"]])].add(round(one["points"], 2))
         for row in rows:
             name, score = cell_of(row, headings.index("student_id")), number_of(cell_of(row, headings.index("score")))
             if score is not None and key(name) in points and round(score, 2) not in points[key(name)]:
-                notes.append(f"{visible(name, 120)}: {points_text(score)} before, and other points now.")
+                lost[name] = score
+    return lost
+
+
+def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
+    """Notes on an export that kept no rules, as those of earlier versions did; saves the grades.csv with its points.
+
+    Args:
+        hand_ins: as they will be written.
+    """
+    notes = [f"{visible(name, 120)}: {points_text(score)} before, and other points now."
+             for name, score in lost_points(out.path, hand_ins).items()]
     if notes:
+        data = read_bytes(out.path / "grades.csv")
         copy = out.write(_copy_name("grades.csv", data), data)
         notes.append("The rules of the earlier export were not kept, so grades.csv, the students' pages and the "
                      "feedback now lack marks or penalties that it had. Run gradebook with all its options once more "

@@ -67,18 +67,23 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
     return [{name: value for name, value in marked[one["name"]].items() if name != "participants"} for one in results]
 
 
-def _results(folder: Path) -> tuple[str, list[Data]]:
-    """The name of the assignment, and its hand-ins."""
+def read_results(folder: Path) -> tuple[str, list[Data], list[Data]]:
+    """The name of the assignment, its hand-ins, and those that grading has not got to.
+
+    Raises:
+        GradebookError: results.json can't be read.
+    """
     path = folder / "results.json"
     try:
         results = json.loads(path.read_text("utf-8"))
         for one in results["hand_ins"]:
             _ = one["name"] + "", one["points"] + 0
+        waiting = [one | {"name": one["name"] + ""} for one in results.get("waiting", ())]
     except OSError as error:
         raise GradebookError(f"{path}: it cannot be read ({error.strerror}); give the folder of the reports") from None
     except (ValueError, KeyError, TypeError, RecursionError):
         raise GradebookError(f"{path}: these are no results of grading; grade the hand-ins again") from None
-    return str(results.get("assignment", "")), list(results["hand_ins"])
+    return str(results.get("assignment", "")), list(results["hand_ins"]), waiting
 
 
 def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
@@ -174,7 +179,7 @@ def _change_rules(export: Export, options: argparse.Namespace) -> None:
 
 def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) -> tuple[list[str], list[Path]]:
     """Nothing is written until all is read, and the filled gradebook comes last. Returns notes and zip files."""
-    assignment, results = _results(out.path)
+    assignment, results, _ = read_results(out.path)
     export = Export(out.path, afresh="all" in options.drop)
     _change_rules(export, options)
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))

@@ -122,9 +122,9 @@ def _file(name: str) -> str:
 
 
 @cache
-def _environment() -> Environment:
+def _environment(folder: Path = TEMPLATES) -> Environment:
     environment = Environment(
-        loader=FileSystemLoader(TEMPLATES),
+        loader=FileSystemLoader([folder, TEMPLATES]),
         autoescape=True,
         finalize=_finalize,
         undefined=StrictUndefined,
@@ -152,6 +152,13 @@ def _render(template: str, scripts: Sequence[str], **values: Any) -> str:
     policy += "; img-src data:" * bool(values.get("schemes"))
     page = _environment().get_template(template)
     return page.render(policy=policy, style=style, **values)
+
+
+def page_from(folder: Path, template: str, more_style: str, **values: Any) -> str:
+    """A page in the look of the reports, from another package's template."""
+    style = _file("style.css") + more_style
+    policy = f"default-src 'none'; base-uri 'none'; form-action 'none'; style-src {_hash(style)}"
+    return _environment(folder).get_template(template).render(policy=policy, style=style, **values)
 
 
 def by_hand(check: Mapping[str, Any]) -> bool:

@@ -44,8 +44,9 @@ def results_json(assignment: Assignment, results: Sequence[Result]) -> str:
     return "".join(_results_json(assignment.name, _sorted(results)))
 
 
-def _results_json(assignment: str, hand_ins: Sequence[Entry]) -> Iterator[str]:
-    yield from _CANONICAL.iterencode({"schema": 1, "assignment": assignment, "hand_ins": hand_ins})
+def _results_json(assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data] = ()) -> Iterator[str]:
+    unfinished = {"waiting": waiting} if waiting else {}
+    yield from _CANONICAL.iterencode({"schema": 1, "assignment": assignment, "hand_ins": hand_ins, **unfinished})
     yield "\n"
 
 
@@ -239,6 +240,11 @@ def _is_begun(path: Path) -> bool:
         return True
 
 
+def _checks(assignment: Assignment) -> list[Data]:
+    return [{"id": c.id, "title": c.title, "exercise": c.exercise, "hidden": c.hidden, "max_points": c.points}
+            for c in assignment.checks]
+
+
 def write_reports(
     assignment: Assignment,
     results: Iterable[Result],
@@ -248,6 +254,7 @@ def write_reports(
     seconds: Mapping[str, float] | None = None,
     hand_ins: Sequence[Entry] | None = None,
     schemes: Mapping[str, Any] | None = None,
+    waiting: Sequence[Data] = (),
 ) -> list[Path]:
     """Writes every report into the folder `out`; a student's own files have only that student.
 
@@ -259,6 +266,7 @@ def write_reports(
         seconds: how long each hand-in took; shown in summary.html and nowhere else.
         hand_ins: as for `write_for_students`.
         schemes: as `pages.marking_page` takes them.
+        waiting: the "name" and the `Submission` of each hand-in without a result, because grading failed or stopped.
 
     Returns:
         The zip file, if the hand-ins come from a platform that takes one.
@@ -268,10 +276,6 @@ def write_reports(
     """
     results, hand_ins = _in_order(results, hand_ins)
     hidden = [check.id for check in assignment.checks if check.hidden]
-    checks = [
-        {"id": c.id, "title": c.title, "exercise": c.exercise, "hidden": c.hidden, "max_points": c.points}
-        for c in assignment.checks
-    ]
     answers: dict[str, dict[str, str]] = {}
 
     def each(folder: Output) -> Iterator[Result]:
@@ -295,7 +299,7 @@ def write_reports(
         if any(check.page for check in assignment.checks):
             folder.write("by-hand.html", pages.marking_page(assignment.name, without_pages, files, schemes))
         with folder.writing("results.json") as file:
-            file.writelines(piece.encode("utf-8", "replace") for piece in _results_json(assignment.name, hand_ins))
-        folder.write("summary.html", pages.summary_page(assignment.name, assignment.total, checks, hand_ins, files,
-                                                        isolation, seconds or {}))
+            file.writelines(one.encode("utf-8", "replace") for one in _results_json(assignment.name, hand_ins, waiting))
+        folder.write("summary.html", pages.summary_page(assignment.name, assignment.total, _checks(assignment),
+                                                        hand_ins, files, isolation, seconds or {}))
     return archives

@@ -5,6 +5,8 @@ They are stored as JSON, and those of earlier years must still open. So a new ke
 
 from typing import Any, NotRequired, TypedDict
 
+MACHINE = "this machine could not judge it"  # how a "problem" begins that is not the student's
+
 
 class Flag(TypedDict):
     """One entry of the integrity log: something odd, not an accusation."""

@@ -60,6 +60,8 @@ class Settled:
         times: by hand-in, when it came.
         lines: how each table was read, and each change of points.
         notes: a sentence for each thing that the instructor should look at.
+        on_rules: those of the notes that are about the tables and the struck-out questions.
+        extended: by hand-in, its own deadline.
 
     Raises:
         GradebookError: a row of the marks or of the extensions can't be meant as it is.
@@ -89,6 +91,8 @@ class Settled:
             self.hand_ins[name], sums = with_strikes(one, rules.strike, rules.average)
             self.lines += [f"{self._called(name)}: {said}" for said in sums]
         own = self._give_marks(marks, written=False)
+        self.on_rules = list(self.notes)
+        self.extended: dict[str, datetime] = {}
         self._note_unmatched()
         on_time = dict(self.hand_ins)
         if rules.deadline:
@@ -243,6 +247,8 @@ class Settled:
         (own, lines, notes), listed, unknown = extended(deadline, self._scope), self.roster.times(), []
         self.lines += lines
         self.notes += notes
+        self.on_rules += notes
+        self.extended = own
         for name, one in self.hand_ins.items():
             origin, match = self.origins[name], self.matches[name]
             time = origin.time or next((listed[row] for row in match.rows if match.clear and row in listed),

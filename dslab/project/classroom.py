@@ -11,7 +11,7 @@ from dslab.grading.handins import file_names
 from dslab.grading.journal import FOLDER, Journal, keep_result, kept_result
 from dslab.grading.platforms.side_files import described
 from dslab.grading.reports import check_reports, write_reports
-from dslab.grading.results import Entry, Result
+from dslab.grading.results import MACHINE, Entry, Result
 from dslab.live.keeper import ServiceError
 from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
@@ -39,7 +39,7 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
                 return finished.result
             result = result_of(name, examiner.judge(team))
     except (MachineError, ServiceError) as error:
-        return not_judged(name, f"this machine could not judge it: {error}", design, marking, seed) | {"machine": True}
+        return not_judged(name, f"{MACHINE}: {error}", design, marking, seed) | {"machine": True}
     except Exception as error:
         why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
         return not_judged(name, why, design, marking, seed)

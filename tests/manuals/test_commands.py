@@ -168,6 +168,12 @@ def test_exams_from_the_class_list_to_the_gradebook():
     dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
     dslab("gradebook REPORTS EXPORTED.csv --column Midterm --out FILLED.csv")
     assert filled("Midterm") == [84]
+    dslab("semester --new")
+    write("semester.toml", blocks(PAGES["dslab/semester/README.md"], "toml")[0])
+    shutil.copytree("REPORTS", "reports/midterm")
+    Path("CLASS.csv").rename("class.csv")
+    dslab("semester semester.toml --out MARKS")
+    assert ",100.00,final," in Path("MARKS/marks.csv").read_text("utf-8")
 
 
 @pytest.mark.slow

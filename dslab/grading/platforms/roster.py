@@ -15,7 +15,7 @@ from dslab.grading.platforms.origins import Origin
 from dslab.grading.platforms.tables import Rows
 from dslab.grading.platforms.times import time_of
 
-__all__ = ["MAIL", "TITLE_ROWS", "Match", "Roster", "fit_of_headings", "heading_row", "key"]
+__all__ = ["MAIL", "TITLE_ROWS", "WAYS", "Match", "Roster", "fit_of_headings", "heading_row", "key"]
 
 TITLE_ROWS = 20  # that may stand above the headings
 MAIL = re.compile(r"[^@\s,;|<>]+@[^@\s,;|<>]+")
@@ -27,7 +27,7 @@ _FAMILY_FIRST = re.compile("[\u3040-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese
 _OF_GRADING = re.compile(r"\((grade|bewertung|note|calificación|valutazione|nota|cijfer|оценка)\)")
 _GROUP = re.compile(r"gr[ou]+[pe]|team|équipe|ryhmä|skupin|групп|グループ|小组")  # how that heading begins
 # The ways to find a row. In a name's "words" their order does not count; "other" is a column with an unknown heading.
-_WAYS = ("id", "login", "mail", "name", "words", "other", "mailbox")
+WAYS = ("id", "login", "mail", "name", "words", "other", "mailbox")
 
 
 class Match(NamedTuple):
@@ -223,7 +223,7 @@ class Roster:
         texts = [next(filter(None, known[way]), "") for way in ("id", "login", "mail", "name", "participant")]
         return [" ".join(text.split()).lstrip("#") for text in texts]
 
-    def find(self, names: Iterable[str], ways: Sequence[str] = _WAYS) -> list[int]:
+    def find(self, names: Iterable[str], ways: Sequence[str] = WAYS) -> list[int]:
         """The rows of the first name that any row has."""
         for name in names:
             for way in ways:
@@ -259,7 +259,7 @@ class Roster:
 
     def is_turned(self, names: Sequence[str]) -> bool:
         """Whether a row has one of these names only with its words in another order."""
-        return bool(self.find(names, ["words"])) and not self.find(names, [way for way in _WAYS if way != "words"])
+        return bool(self.find(names, ["words"])) and not self.find(names, [way for way in WAYS if way != "words"])
 
     def _from_moodle(self, origin: Origin) -> Match:
         """The number is a participant's or a group's, so where the table has numbers, the name must agree too."""

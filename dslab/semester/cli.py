@@ -1,0 +1,110 @@
+"""`python -m dslab semester`: joins all reports of a semester into one mark for each student."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+from dslab.grading.arguments import Parser
+from dslab.grading.handins import file_names
+from dslab.grading.pages import visible
+from dslab.grading.platforms.headings import some
+from dslab.grading.platforms.tables import GradebookError
+from dslab.outputs import Output, OutputError, write_file
+from dslab.semester import pages, tables
+from dslab.semester.people import Class
+from dslab.semester.plan import Plan, read_plan
+from dslab.semester.scores import read_scores, text_of
+from dslab.semester.totals import mark_of
+
+MODULE = Path(__file__).with_name("module.toml")
+MARKS, BOOK, SUMMARY, RECORD = "marks.csv", "gradebook.csv", "summary.html", "last-run.json"
+
+
+def _parser() -> Parser:
+    parser = Parser(prog="python -m dslab semester", epilog="dslab/semester/README.md explains the file.",
+                    description="Joins all reports of a semester into one mark for each student.")
+    parser.add_argument("file", type=Path, nargs="?", default=Path("semester.toml"), metavar="FILE.toml",
+                        help="the class, the work and its weights (default: semester.toml)")
+    what = parser.add_mutually_exclusive_group(required=True)
+    what.add_argument("--out", type=Path, metavar="FOLDER", help="for the marks, the gradebook and the pages")
+    what.add_argument("--new", action="store_true", help="write a commented file for the module of 14 weeks")
+    return parser
+
+
+def _inputs(plan: Plan, file: Path, out: Path) -> list[Path]:
+    """All that the file names, none of which may be replaced."""
+    paths = [file, *plan.section.paths("class"), *plan.section.paths("gradebook")]
+    for work in plan.works:
+        paths += work.section.paths("teams") if isinstance(work.section.values.get("teams"), str) else []
+        for source in work.sources:
+            if out.resolve().is_relative_to(source.path.resolve()):
+                raise OutputError(f"{out}: the command reads from {source.path}; give the marks a folder of their own")
+            paths += [source.path, *(one for name in ("worksheet", "marks", "extensions")
+                                     for one in source.section.paths(name))]
+    return paths
+
+
+def _on_weights(plan: Plan) -> list[str]:
+    """Weights that nearly add up to 100 were probably meant to."""
+    weight = sum(group.weight for group in plan.groups)
+    return [f"The weights add up to {text_of(weight)}, not to 100, so each counts as its share of that."] * (
+        len(plan.groups) > 1 and 80 <= weight <= 120 and weight != 100)
+
+
+def _run(file: Path, folder: Path) -> None:
+    """Nothing is written until all is read, and the record of the run comes last."""
+    plan = read_plan(file)
+    inputs, course = _inputs(plan, file, folder), Class(plan.section)
+    scores = read_scores(plan, course)
+    marks = {row: mark_of(plan, {work: ones[row] for work, ones in scores.of.items()}, scores.bonuses.get(row, ()))
+             for row in course.students}
+    book, on_book = tables.gradebook(plan, course, marks)
+    notes, record = [*_on_weights(plan), *scores.notes, *on_book], tables.record(plan, course, marks)
+    names = file_names([one.called for one in course.students.values()])
+    files = {row: f"students/{names[one.called]}.html" for row, one in course.students.items()}
+    written = {MARKS, SUMMARY, RECORD, *files.values(), *[BOOK] * (book is not None)}
+    with Output(folder, "final marks", inputs=inputs) as out:
+        out.check(sorted(written))
+        changes = tables.changes(course, record, folder / RECORD)
+        for name in sorted(out.record.files.keys() - written):
+            out.remove(name)
+        for row, name in files.items():
+            out.write(name, pages.student_page(plan, course.students[row], marks[row]))
+        out.write(MARKS, tables.marks_csv(plan, course, marks, files))
+        if book is not None:
+            out.write(BOOK, book)
+        out.write(SUMMARY, pages.instructor_page(plan, course, scores, marks, files, notes, changes))
+        out.write(RECORD, json.dumps(record) + "\n")
+    if changes is not None:
+        print(*["changed since the last run:", *map(visible, changes)] if changes
+              else ["nobody's mark has changed since the last run"], sep="\n  ", flush=True)
+    for work, todo, rows in pages.waiting(marks):
+        who = f"all {len(rows)} students" if len(rows) == len(marks) > 1 else some(map(course.shown, rows))
+        print(visible(f"provisional: {work}, {who}: {todo}."), file=sys.stderr)
+    for note in notes:
+        print(visible(note), file=sys.stderr)
+    final = sum(mark.is_final for mark in marks.values())
+    print(f"marks: {folder / MARKS} ({final} final, {len(marks) - final} provisional)")
+    if book is not None:
+        print(f"gradebook, with the final marks alone: {folder / BOOK}")
+    print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to look at)" * bool(notes))
+
+
+def main(argv: Sequence[str] | None = None) -> int:
+    """Returns 0, also if marks are provisional; or 2 if a file cannot be used."""
+    options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
+    try:
+        if options.new:
+            if options.file.exists():
+                raise OutputError(f"{options.file} is there already, and stays as it is; give another name")
+            write_file(options.file, MODULE.read_bytes())
+            print(f"written: {options.file}; put the class list beside it, and make the folders that it names")
+        else:
+            _run(options.file, options.out)
+    except (GradebookError, OutputError) as error:
+        print(error, file=sys.stderr)
+        return 2
+    return 0

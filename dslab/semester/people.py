@@ -1,0 +1,236 @@
+"""The class, and who of it is in which row of a worksheet or a gradebook. A student is a row of `People`, from 1."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from datetime import datetime
+from typing import Any
+
+from dslab.exams.students import Student, read_class
+from dslab.grading.platforms.headings import key, plain, some
+from dslab.grading.platforms.lists import Listing, Scope, Target
+from dslab.grading.platforms.origins import Origin
+from dslab.grading.platforms.roster import WAYS, Match, Roster, fit_of_headings, heading_row
+from dslab.grading.platforms.tables import GradebookError, Rows, read_rows
+from dslab.semester.plan import Section, quoted
+
+_HEADINGS = ["Student ID", "Login", "Email", "Name", "Team"]
+
+
+@contextmanager
+def told_at(section: Section) -> Iterator[None]:
+    """Gives the errors of `gradebook`'s readers their place in semester.toml."""
+    try:
+        yield
+    except GradebookError as error:
+        if str(error).startswith(section.where):
+            raise
+        raise section.error(in_our_words(str(error))) from None
+
+
+def in_our_words(text: str) -> str:
+    """A message of `gradebook`, with keys in place of its options."""
+    for name in ("strike", "due", "rows-for", "drop"):
+        text = text.replace(f"--{name}", f"`{name.replace('-', '_')}`")
+    return text
+
+
+def roster_in(rows: Rows) -> Roster | None:
+    """The students in a table; None if it has no headings."""
+    return None if (heading := heading_row(rows)) is None else Roster(rows, heading)
+
+
+class People(Roster):
+    """The class as one assignment knows it: by the class list, and by the platform's table for that assignment.
+
+    Whoever is only in that table has a row below the class, so that the rules that name them still hold.
+
+    Args:
+        books: other tables with their `rows_of`; the assignment's own comes first.
+        teams: by student.
+
+    Attributes:
+        size: of the class.
+        owners: by hand-in, whose it is by the instructor's word; nobody's if there is no row.
+    """
+
+    def __init__(self, students: Sequence[Student], books: Sequence[tuple[Roster, dict[int, int]]] = (),
+                 teams: Mapping[int, str] | None = None, own: bool = False) -> None:
+        self.size, self._own, self.teams = len(students), own, teams or {}
+        rows = [_HEADINGS, *([*one[:4], self.teams.get(row, "")] for row, one in enumerate(students, 1))]
+        self._books = [(book, dict(found)) for book, found in books]
+        for book, found in self._books[:own]:
+            for row in book.students:
+                if row not in found:
+                    found[row] = len(rows)
+                    rows.append([*book.person(row)[:4], ""])
+        self._listed = set(self._books[0][1].values()) if own else set()
+        self._times: dict[int, datetime] = {}
+        self._book_times = [book.times() for book, _ in self._books]
+        self.owners: dict[str, list[int]] = {}
+        super().__init__(rows, 0)
+
+    def _is_student(self, number: int) -> bool:
+        return True
+
+    def is_unlisted(self, row: int) -> bool:
+        """Whether the assignment's own table lacks this student."""
+        return self._own and row not in self._listed
+
+    def find(self, names: Iterable[str], ways: Sequence[str] = WAYS) -> list[int]:
+        """As a roster's, with what the other tables know."""
+        for name in names:
+            for way in ways:
+                if rows := super().find([name], [way]):
+                    return rows
+                for book, found in () if way == "group" and self.teams else self._books:
+                    if rows := [found[row] for row in book.find([name], [way]) if row in found]:
+                        return rows
+        return []
+
+    def match(self, hand_in: Mapping[str, Any], origin: Origin) -> Match:
+        """As a roster's. In a team, a member's hand-in is that of all."""
+        match = self._by_number(hand_in, origin) or self._by_name(hand_in, origin)
+        if hand_in["name"] in self.owners:
+            match = Match(self.owners[hand_in["name"]], origin.student, True)
+        teams = {self.teams.get(row, "") for row in match.rows}
+        if match.clear and len(teams) == 1 and (team := teams.pop()):
+            return Match(self.find([team], ["group"]), team, True)
+        return match
+
+    def _by_number(self, hand_in: Mapping[str, Any], origin: Origin) -> Match | None:
+        """Moodle's numbers hold for one assignment, so a row must have both the number and the name."""
+        for at, (book, found) in enumerate(self._books):
+            rows, is_own = [], self._own and not at
+            if origin.platform == "canvas":
+                rows = book.find([origin.number], ["canvas"])
+            elif origin.platform == "moodle" and book.participants and (is_own or not book.group(origin)):
+                rows = book.match(hand_in, origin).rows
+            if rows := [row for row in rows if row in found]:
+                ours = self.group(origin) if origin.platform == "moodle" else []
+                ours = ours or [found[row] for row in rows]
+                if time := next((self._book_times[at][row] for row in rows if row in self._book_times[at]), None):
+                    self._times |= dict.fromkeys(ours, time)
+                return Match(ours, origin.student, len(rows) == 1 or bool(book.group(origin)))
+        return None
+
+    def _by_name(self, hand_in: Mapping[str, Any], origin: Origin) -> Match:
+        match = super().match(hand_in, origin)
+        is_numbered = origin.platform == "moodle" and self._own and self._books[0][0].participants
+        if is_numbered and not self.group(origin) and not any(map(self.is_unlisted, match.rows)):
+            return Match([], origin.student, False)  # the worksheet has this name with another number
+        return match
+
+    def times(self) -> dict[int, datetime]:
+        """By row, when Moodle got the hand-ins that were matched."""
+        return self._times
+
+    def one(self, name: str, section: Section) -> int:
+        """The student whom the file means."""
+        rows = [row for row in self.find([name]) if row <= self.size]
+        if len(rows) > 1:
+            raise section.error(f"{len(rows)} students are called {quoted(name)}; write one of "
+                                + some(quoted(self.called(row)) for row in rows))
+        if not rows:
+            raise section.error(f"the class has no student {quoted(name)}; write a login, an e-mail address, an id or "
+                                "a name as the class list has it")
+        return rows[0]
+
+    def scope(self, *names: str) -> Scope:
+        """For reading a table about students. A team's target has the team's name in the place of a hand-in."""
+        def find(name: str) -> Target | None:
+            if rows := self.find([name]):
+                return Target((), rows[0]) if len(rows) == 1 else None
+            return Target((name,)) if self.find([name], ["group"]) else None
+
+        return Scope(find, names)
+
+
+class Class:
+    """The students who get a mark.
+
+    Attributes:
+        students: by row.
+        people: finds them.
+        lines: how the list was read.
+    """
+
+    def __init__(self, top: Section) -> None:
+        path = top.path("class")
+        assert path is not None
+        with told_at(top):
+            listed, lines = read_class(path)
+            self._book = roster_in(read_rows(path, fit_of_headings))
+        self.students, self.lines = dict(enumerate(listed, 1)), [one for one in lines[:-1] if "an exam" not in one]
+        self.people, self._books = People(listed), []
+        if self._book:
+            self._books = [(self._book, self.rows_of(self._book))]
+            self.people = People(listed, self._books)
+
+    def shown(self, row: int) -> str:
+        """A student for the instructor to read."""
+        one = self.students[row]
+        return one.called if one.name in ("", one.called) else f"{one.name} ({one.called})"
+
+    def for_assignment(self, book: Roster | None, teams: Mapping[int, str]) -> People:
+        """The class with an assignment's own table and its teams."""
+        own = [(book, self.rows_of(book))] if book else []
+        return People(list(self.students.values()), own + self._books, teams, bool(own))
+
+    def rows_of(self, book: Roster) -> dict[int, int]:
+        """By row of another table, the student who is in it."""
+        def id_heading(roster: Roster | None) -> list[str]:
+            return [roster.headings[at] for at in roster.columns["id"]] if roster and not roster.participants else []
+
+        same_ids = bool(id_heading(book)) and id_heading(book) == id_heading(self._book)
+        return self.same({row: Student(*book.person(row)) for row in book.students}, same_ids)
+
+    def same(self, others: Mapping[int, Student], same_ids: bool = False) -> dict[int, int]:
+        """Who of the class each of these is. A name counts last, if it is unique on both sides and nothing differs."""
+        def differs(one: Student, other: Student) -> bool:
+            pairs = [(one.mail, other.mail), (one.login, other.login), *[(one.id, other.id)] * same_ids]
+            return any(ours and theirs and key(ours) != key(theirs) for ours, theirs in pairs)
+
+        def may_be(one: Student, other: Student) -> bool:  # two systems may have given the same number
+            return not (one.name and other.name) or bool({*plain(one.name).split()} & {*plain(other.name).split()})
+
+        found: dict[int, int] = {}
+        for part, ways in (("mail", ["mail", "login"]), ("login", ["login", "mail"]), ("id", ["id"]),
+                           ("login", ["mailbox", "name"]), ("mailbox", ["login", "name"]), ("name", ["name", "words"]),
+                           ("id", ["name"])):
+            claims, taken = defaultdict(list), set(found.values())
+            for at, other in others.items():
+                text = other.mail.partition("@")[0] if part == "mailbox" else getattr(other, part)
+                if at not in found and len(rows := self.people.find([text], ways)) == 1 and rows[0] not in taken:
+                    one = self.students[rows[0]]
+                    if "name" not in ways and part != "id" or may_be(one, other) and (
+                            "name" not in ways or not differs(one, other)):
+                        claims[rows[0]].append(at)
+            found |= {ones[0]: row for row, ones in claims.items() if len(ones) == 1}
+        return found
+
+    def teams(self, work: Section) -> dict[int, str]:
+        """By student, the team that a piece of work gives them."""
+        if isinstance(given := work.values.get("teams", {}), dict):
+            pairs = [(self.people.one(member, work), team) for team, members in given.items()
+                     for member in work.as_texts(team, members)]
+        else:
+            with told_at(work):
+                pairs = self._teams_in(work)
+        teams: dict[int, str] = {}
+        for row, team in pairs:
+            if key(teams.setdefault(row, team)) != key(team):
+                raise work.error(f"{quoted(self.shown(row))} is in the teams {quoted(teams[row])} and {quoted(team)}; "
+                                 "keep one")
+        return teams
+
+    def _teams_in(self, work: Section) -> list[tuple[int, str]]:
+        path = work.path("teams")
+        assert path is not None
+        table = Listing(str(path), read_rows(path, fit_of_headings), self.people.scope(), lambda _: False)
+        if not table.places("group") or len(table.taken) < 2:
+            raise GradebookError(f'{path}: it needs a column "student" and a column "team"')
+        members = [(table.whom(row)[1].row, table.text(row, "group")) for row in table.rows if table.text(row, "group")]
+        return [(row, team) for row, team in members if row]

@@ -1,0 +1,384 @@
+"""Reads semester.toml. Whatever is wrong in it raises a GradebookError that names the place."""
+
+from __future__ import annotations
+
+import tomllib
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from decimal import Decimal
+from difflib import get_close_matches
+from fractions import Fraction
+from pathlib import Path
+from typing import Any
+
+from dslab.grading.pages import visible
+from dslab.grading.platforms.headings import key, some
+from dslab.grading.platforms.tables import GradebookError, read_bytes, text_in
+from dslab.grading.platforms.times import time_of
+
+_LATE = ("due", "late_penalty", "grace")
+_OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
+               "drop", *_LATE)
+_OF_TABLE = ("column", "max_points")
+_SOURCE = ("reports", "table", *_OF_REPORTS, *_OF_TABLE)
+KEYS = {
+    "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
+         "scale", "group", "work", "extension", "excused", "adjustment"),
+    "group": ("name", "weight", "best", "minimum"),
+    "work": ("name", "weight", "group", "minimum", "teams", "part", *_SOURCE),
+    "part": ("name", *_SOURCE),
+    "extension": ("student", "team", "work", "until", "days", "reason"),
+    "excused": ("student", "team", "work", "reason"),
+    "adjustment": ("student", "team", "work", "points", "new_total", "percent", "reason"),
+}
+_MOST = 1_000_000  # of any number
+
+
+def quoted(text: object) -> str:
+    """Somebody's text as a message shows it, on one line."""
+    return '"' + visible(" ".join(str(text).split()), 80) + '"'
+
+
+def nearest(word: str, words: Collection[str]) -> str:
+    """How a message about an unknown word ends."""
+    close = get_close_matches(word, words, 1)
+    return f"did you mean {quoted(close[0])}?" if close else f"write one of {some(map(quoted, words), 30)}"
+
+
+class Section:
+    """One table of the file, with a reader for each kind of value. A key that is not there gives None or nothing.
+
+    Attributes:
+        where: how a message about it begins.
+    """
+
+    def __init__(self, values: Mapping[str, Any], kind: str, where: str, folder: Path) -> None:
+        self.values, self.where, self.folder = values, where, folder
+        for name in values:
+            if name not in KEYS[kind]:
+                todo = ("move it above the first line with brackets" if kind and name in KEYS[""]
+                        else nearest(name, KEYS[kind]))
+                raise self.error(f"there is no key {quoted(name)} here; {todo}")
+
+    def __contains__(self, name: str) -> bool:
+        return name in self.values
+
+    def error(self, text: str) -> GradebookError:
+        """To be raised."""
+        return GradebookError(f"{self.where}: {text}")
+
+    def need(self, name: str, example: str) -> None:
+        """Refuses a section without this key."""
+        if self.values.get(name) in (None, "", []):
+            raise self.error(f"`{name}` is missing; add a line such as {name} = {example}")
+
+    def one_of(self, *names: str) -> str:
+        """The one of these keys that is there."""
+        if len(given := [name for name in names if name in self]) != 1:
+            raise self.error("give exactly one of " + " and ".join(f"`{name}`" for name in given or names))
+        return given[0]
+
+    def sections(self, kind: str) -> list[Section]:
+        """The tables [[kind]]."""
+        tables = self.values.get(kind, [])
+        if not isinstance(tables, list) or not all(isinstance(one, dict) for one in tables):
+            raise self.error(f"begin each {kind} with a line [[{'work.' * (kind == 'part')}{kind}]], in two brackets")
+        names = (one.get("name") or one.get("student") or one.get("team") for one in tables)
+        return [Section(one, kind, f"{self.where}, {kind} {count}" + f" ({quoted(name)})" * isinstance(name, str),
+                        self.folder) for count, (one, name) in enumerate(zip(tables, names, strict=True), 1)]
+
+    def text(self, name: str, *choices: str) -> str:
+        """One text; with `choices`, one of these."""
+        value = self.values.get(name, "")
+        if not isinstance(value, str):
+            raise self.error(f"`{name}` is no text; put it into quotes")
+        if choices and name in self and value not in choices:
+            raise self.error(f"`{name}` can't be {quoted(value)}; {nearest(value, choices)}")
+        return value.strip()
+
+    def texts(self, name: str) -> list[str]:
+        """One text or a list of them."""
+        return self.as_texts(name, self.values.get(name, []))
+
+    def as_texts(self, name: str, value: object) -> list[str]:
+        """As `texts`. A whole number counts as one, since an id or a question may be written without quotes."""
+        values = value if isinstance(value, list) else [value]
+        if not all(type(one) in (str, int) and str(one).strip() for one in values):
+            raise self.error(f'`{visible(name, 80)}` is no text; write "one", or a list such as ["one", "two"]')
+        return [str(one).strip() for one in values]
+
+    def number(self, name: str, least: int = 0, most: int = _MOST, whole: bool = False) -> Fraction | None:
+        """A number exactly as it is written."""
+        return self.as_number(name, self.values[name], least, most, whole) if name in self else None
+
+    def as_number(self, name: str, value: Any, least: int, most: int, whole: bool = False) -> Fraction:
+        """As `number`."""
+        is_decimal = isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 20 and not whole
+        if not (type(value) is int or is_decimal) or not least <= value <= most:
+            raise self.error(f"`{visible(name, 80)}` can't be {quoted(value)}; write a {'whole ' * whole}number from "
+                             f"{least:,} to {most:,}, without quotes")
+        return Fraction(value)
+
+    def time(self, name: str) -> datetime | None:
+        """A time as `gradebook` reads it."""
+        if name not in self:
+            return None
+        value = self.values[name]
+        if not isinstance(value, str | date) or (time := time_of(str(value))) is None:
+            raise self.error(f'`{name}` is no clear time; write it as "2026-03-31 23:59"')
+        return time
+
+    def paths(self, name: str) -> list[Path]:
+        """Files or folders, from the folder of semester.toml. They need not be there."""
+        if any(sign < " " for text in self.texts(name) for sign in text):
+            raise self.error(f'`{name}` has a control character; write a path with "/", not with a backslash')
+        return [self.folder / text for text in self.texts(name)]
+
+    def path(self, name: str) -> Path | None:
+        """As `paths`, for one."""
+        return self.paths(name)[0] if self.text(name) or name in self else None
+
+
+@dataclass(eq=False)
+class Source:
+    """A folder of reports or a table of points. Its rules stay in `section`, where `sources` reads them."""
+
+    name: str
+    section: Section
+    path: Path
+    due: datetime | None
+    late_penalty: Fraction | None
+    grace: Fraction | None
+
+
+@dataclass(eq=False)
+class Work:
+    """A piece of work; the points of its sources add up. In a group, its weight counts within the group."""
+
+    name: str
+    section: Section
+    weight: Fraction
+    minimum: Fraction | None
+    sources: list[Source]
+
+
+@dataclass(eq=False)
+class Group:
+    """A term of the total. A piece of work that is in no group makes one by itself, which `is_alone`."""
+
+    name: str
+    weight: Fraction
+    works: list[Work] = field(default_factory=list)
+    best: int | None = None
+    minimum: Fraction | None = None
+    is_alone: bool = False
+
+
+@dataclass(eq=False)
+class Decision:
+    """An extension, an excuse or an adjustment.
+
+    Attributes:
+        kind: "until" or "days"; "excused"; "points", "new_total" or "percent".
+        works: none for "percent", which changes the total.
+    """
+
+    kind: str
+    section: Section
+    works: list[Work]
+    amount: Fraction
+    reason: str
+
+
+@dataclass
+class Plan:
+    """All of semester.toml.
+
+    Attributes:
+        scale: each grade with the lowest total that gets it, the best first.
+        close: how far below a boundary a total is listed.
+    """
+
+    section: Section
+    title: str
+    groups: list[Group]
+    decisions: list[Decision]
+    decimals: int
+    pass_mark: Fraction | None
+    scale: list[tuple[str, Fraction]]
+    close: Fraction
+
+    @property
+    def works(self) -> list[Work]:
+        """Group by group."""
+        return [work for group in self.groups for work in group.works]
+
+    @property
+    def has_pass_rule(self) -> bool:
+        """Whether anybody can fail."""
+        minimums = [*(group.minimum for group in self.groups), *(work.minimum for work in self.works)]
+        return any(one is not None for one in (self.pass_mark, *minimums))
+
+
+def read_plan(path: Path) -> Plan:
+    """The plan in a file."""
+    try:
+        values = tomllib.loads(text_in(read_bytes(path), str(path))[0].lstrip("\ufeff"), parse_float=Decimal)
+    except (ValueError, ArithmeticError, RecursionError) as error:
+        raise GradebookError(f"{path}: this is no valid TOML ({visible(str(error), 200)}); put texts into straight "
+                             'quotes, and write paths with "/" and numbers with a decimal point') from None
+    top = Section(values, "", str(path), path.parent)
+    top.need("class", '"class.csv"')
+    groups = _groups(top)
+    decimals, close = top.number("decimals", 0, 6, whole=True), top.number("close", 0, 100)
+    plan = Plan(top, top.text("title") or "The semester", groups, [], 2 if decimals is None else int(decimals),
+                top.number("pass", 0, 100), _scale(top), Fraction(1) if close is None else close)
+    if plan.scale and plan.pass_mark is not None and plan.pass_mark not in dict(plan.scale).values():
+        raise top.error("no grade of [scale] begins at `pass`, so one grade would both pass and fail; make them agree")
+    if "grade_column" in top and not plan.scale:
+        raise top.error("`grade_column` needs grades; add a [scale]")
+    _check_sources(plan.works)
+    named = {key(group.name): group.works for group in groups} | {key(one.name): [one] for one in plan.works}
+    names = list(dict.fromkeys([*(work.name for work in plan.works), *(group.name for group in groups)]))
+    plan.decisions = [_decision(one, kind, named, names) for kind in ("extension", "excused", "adjustment")
+                      for one in top.sections(kind)]
+    return plan
+
+
+def _weight(section: Section) -> Fraction:
+    section.need("weight", "15")
+    if not (weight := section.number("weight")) and "minimum" not in section:
+        raise section.error("with `weight` 0 it counts for nothing; give a weight above 0, or a `minimum`")
+    return weight or Fraction(0)
+
+
+def _groups(top: Section) -> list[Group]:
+    """The terms of the total, in the order of their first pieces of work."""
+    sections, works, names = top.sections("group"), top.sections("work"), set()
+    if not works:
+        raise top.error("there is no work in it; add a [[work]] with `name`, `reports` and `weight`")
+    for section in (*sections, *works):
+        section.need("name", '"Midterm"')
+        if (name := key(section.text("name"))) in names:
+            raise section.error("another work or group has this name; rename one")
+        names.add(name)
+    declared = {key(one.text("name")): Group(one.text("name"), _weight(one), minimum=one.number("minimum", 0, 100))
+                for one in sections}
+    groups: dict[Group, None] = {}
+    for section in works:
+        weight = Fraction(1) if "group" in section and "weight" not in section else _weight(section)
+        work = Work(section.text("name"), section, weight, section.number("minimum", 0, 100), _sources(section, top))
+        group = declared.get(key(name := section.text("group")))
+        if "group" in section and not group:
+            known = [one.name for one in declared.values()]
+            raise section.error(f"there is no group {quoted(name)}; "
+                                + (nearest(name, known) if known else "add a [[group]] with its `name` and `weight`"))
+        group = group or Group(work.name, weight, is_alone=True)
+        group.works.append(work)
+        groups[group] = None
+    for section, group in zip(sections, declared.values(), strict=True):
+        _check_group(section, group)
+    if not any(group.weight for group in groups):
+        raise top.error("all weights are 0; give at least one above 0")
+    return list(groups)
+
+
+def _check_group(section: Section, group: Group) -> None:
+    if not group.works:
+        raise section.error(f"no work belongs to it; write group = {quoted(group.name)} in a [[work]], or remove it")
+    if len({"weight" in work.section for work in group.works}) > 1:
+        raise section.error("only some of its pieces of work have a `weight`; give one to all of them, or to none")
+    if not any(work.weight for work in group.works):
+        raise section.error("all its pieces of work have the `weight` 0; give at least one above 0")
+    if best := section.number("best", 1, len(group.works), whole=True):
+        if len({work.weight for work in group.works}) > 1:
+            raise section.error("`best` needs pieces of work of the same weight; remove their weights, or `best`")
+        group.best = int(best)
+
+
+def _sources(work: Section, top: Section) -> list[Source]:
+    if work.one_of("reports", "table", "part") != "part":
+        return [_source(work, [work], top)]
+    if misplaced := [name for name in _SOURCE if name in work and name not in _LATE]:
+        raise work.error(f"it has parts, so move `{misplaced[0]}` into the [[work.part]] that it is for")
+    work.need("part", '[{ reports = "reports/build-raft" }]')
+    return [_source(part, [part, work], top) for part in work.sections("part")]
+
+
+def _source(section: Section, above: list[Section], top: Section) -> Source:
+    """A rule on lateness comes from the nearest section that has it; from the top only if the file has the deadline."""
+    kind = section.one_of("reports", "table")
+    if misplaced := [name for name in (_OF_TABLE if kind == "reports" else _OF_REPORTS) if name in section]:
+        raise section.error(f"`{misplaced[0]}` does not go with `{kind}`; remove it")
+    due = next((one.time("due") for one in above if "due" in one), None)
+    penalty, grace = (next((found for one in above + [top] * bool(due) if (found := one.number(name, 0, most))
+                            is not None), None) for name, most in (("late_penalty", 100), ("grace", 10_000)))
+    (path,) = section.paths(kind) if section.text(kind) else [None]
+    if path is None:
+        raise section.error(f"`{kind}` is empty; write a path")
+    if kind == "table":
+        section.need("max_points", "20")
+    if not (path.is_dir() if kind == "reports" else path.is_file()):
+        raise section.error(f"there is no folder {path}; correct `reports`, or make it empty if nothing is graded yet"
+                            if kind == "reports" else f"there is no file {path}; correct `table`")
+    return Source(section.text("name") or path.stem, section, path, due, penalty, grace)
+
+
+def _check_sources(works: list[Work]) -> None:
+    """No points count twice."""
+    seen: dict[tuple[Path, str], list[tuple[Source, set[str]]]] = {}
+    for source in (source for work in works for source in work.sources):
+        exercises = set(map(key, source.section.texts("exercises")))
+        others = seen.setdefault((source.path.resolve(), key(source.section.text("column"))), [])
+        for other, theirs in others:
+            if not exercises or not theirs or exercises & theirs:
+                raise source.section.error(f"{quoted(other.name)} counts the same points from {source.path}; correct "
+                                           "the path, or give each its own `exercises` or `column`")
+        others.append((source, exercises))
+
+
+def _grades(values: Mapping[str, Any], before: str = "") -> Iterator[tuple[str, Any]]:
+    """TOML takes 1.3 without quotes for the key 3 in a table 1."""
+    for name, value in values.items():
+        yield from _grades(value, f"{before}{name}.") if isinstance(value, dict) else [(before + name, value)]
+
+
+def _scale(top: Section) -> list[tuple[str, Fraction]]:
+    if "scale" not in top:
+        return []
+    section = Section({}, "", f"{top.where}, [scale]", top.folder)
+    if not isinstance(top.values["scale"], dict):
+        raise section.error('below a line [scale], write each grade with its lowest total, such as "A" = 90')
+    grades = dict(_grades(top.values["scale"]))
+    if misplaced := [name for name in grades if name in KEYS[""] and name != "pass"]:
+        raise section.error(f"`{misplaced[0]}` is no grade; move it above the first line with brackets")
+    scale = sorted(((name, section.as_number(name, value, 0, 100)) for name, value in grades.items()),
+                   key=lambda one: -one[1])
+    counts = Counter(least for _, least in scale)
+    if same := [quoted(name) for name, least in scale if counts[least] > 1]:
+        raise section.error(f"{same[0]} and {same[1]} begin at the same total; change one")
+    if not counts[Fraction(0)]:
+        raise section.error('no grade begins at 0; add the lowest, such as "F" = 0')
+    return scale
+
+
+def _decision(section: Section, table: str, named: Mapping[str, list[Work]], names: list[str]) -> Decision:
+    section.need(section.one_of("student", "team"), '"anna.ek@uni.example"')
+    kinds = {"extension": ("until", "days"), "adjustment": ("points", "new_total", "percent")}
+    kind = section.one_of(*kinds[table]) if table in kinds else table
+    if kind != "percent":
+        section.need("work", quoted(names[0]))
+    elif "work" in section or "team" in section:
+        raise section.error("`percent` changes one student's total; for a `work` or a `team`, give `points`")
+    if table == "adjustment":
+        section.need("reason", '"Appeal granted"')
+    if unknown := [name for name in section.texts("work") if key(name) not in named]:
+        raise section.error(f"there is no work {quoted(unknown[0])}; {nearest(unknown[0], names)}")
+    works = list(dict.fromkeys(work for name in section.texts("work") for work in named[key(name)]))
+    if table == "adjustment" and len(works) > 1:
+        raise section.error("`work` names several pieces of work; write an adjustment for each")
+    bounds = {"days": (0, 1000), "new_total": (0, _MOST), "points": (-_MOST, _MOST), "percent": (-100, 100)}
+    amount = section.number(kind, *bounds[kind]) if kind in bounds else None
+    return Decision(kind, section, works, amount or Fraction(0), section.text("reason"))

@@ -1,0 +1,388 @@
+"""Each student's points in one folder of reports or one table. The folder is only read."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from fractions import Fraction
+from typing import Any, cast
+
+from dslab.grading import pages
+from dslab.grading.assignment import total
+from dslab.grading.by_hand import read_marks
+from dslab.grading.export import Export, lost_points, student_ids
+from dslab.grading.gradebook import read_results
+from dslab.grading.lateness import with_penalty
+from dslab.grading.pages import points_text, unmarked, visible
+from dslab.grading.platforms.columns import column_of
+from dslab.grading.platforms.headings import WHO, cell_of, is_excused, key, kind_of, some
+from dslab.grading.platforms.roster import TITLE_ROWS, Roster, fit_of_headings
+from dslab.grading.platforms.tables import GradebookError, Rows, read_rows
+from dslab.grading.results import MACHINE, Entry
+from dslab.grading.settle import Rules, Settled
+from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
+from dslab.semester.plan import Decision, Source, Work, nearest, quoted
+
+Data = dict[str, Any]
+GRADED, ABSENT, EXCUSED, OPEN = "graded", "not handed in", "excused", "not graded yet"
+# Why points are not final: what the student reads, and what the instructor can do. An adjustment ends a doubt.
+_WAITS = {
+    "reports": ("It has not been graded yet.", "the folder has no results yet; grade the hand-ins"),
+    "machine": ("Your hand-in has not been graded yet.",
+                "grading failed or was stopped before this hand-in had a result; grade again"),
+    "unread": ("A written answer has not been marked yet.",
+               "a written answer has no mark; fill in by-hand.csv, and name it under `marks`"),
+    "cell": ("No points have been entered yet.", "the table has no points; enter them, 0, or EX for excused"),
+}
+DOUBTS = {
+    "problem": ("Your hand-in could not be graded, and your instructor has not decided on it yet.",
+                "the hand-in could not be graded; get another file, or give an adjustment with `new_total`"),
+    "whose": ("It is not clear yet which hand-in is yours, if any.",
+              "a hand-in without a clear owner may be theirs; give Moodle's `worksheet`, or its `owners`"),
+    "time": ("It is not known yet whether your hand-in was on time.",
+             "the time of the hand-in is not known; give Moodle's `worksheet`, or late_penalty = 0"),
+    "whole": ("A mark for the whole notebook has not been assigned to its exercises yet.",
+              "a mark for the whole hand-in does not count for single `exercises`; give an adjustment, even of 0"),
+    "lost": ("Earlier marks or penalties have not been entered yet.",
+             "grades.csv has other points, from an export that kept no rules; give its `marks` and `due` here, or an "
+             "adjustment, even of 0 points"),
+}
+WHY = _WAITS | DOUBTS
+
+
+def exact(points: float) -> Fraction:
+    """Points as they are written, so 0.1 is a tenth."""
+    return Fraction(points_text(points))
+
+
+@dataclass(slots=True)
+class Points:
+    """What a student has in one source.
+
+    Attributes:
+        most: None as long as nothing is graded.
+        waits: keys of WHY; with any, the points are not final.
+        unread: the points that written answers may still bring.
+        changes: each sum that a rule has added or taken off.
+        said: sentences for the student, which name nobody else.
+    """
+
+    state: str
+    points: Fraction = Fraction(0)
+    most: Fraction | None = None
+    waits: tuple[str, ...] = ()
+    unread: Fraction = Fraction(0)
+    changes: tuple[Fraction, ...] = ()
+    said: tuple[str, ...] = ()
+
+
+@dataclass
+class Read:
+    """One source, read for the class.
+
+    Attributes:
+        teams: the members of those that a decision names.
+        rules: as the instructor's page shows them.
+        lines: how its tables were read, and each change of points.
+    """
+
+    points: dict[int, Points]
+    teams: dict[str, list[int]] = field(default_factory=dict)
+    rules: str = ""
+    lines: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+def read_source(source: Source, work: Work, course: Class, teams: Mapping[int, str],
+                decisions: Sequence[Decision]) -> Read:
+    """The points of the class. Of the work's `decisions`, the extensions are applied here.
+
+    Raises:
+        GradebookError: the source or one of its rules can't be used.
+    """
+    named = {name for one in decisions for name in one.section.texts("team")}
+    if "table" in source.section:
+        people = course.for_assignment(None, teams)
+        with told_at(source.section):
+            read = _from_table(source, work, course, people)
+    elif not (source.path / "results.json").exists():
+        people = course.for_assignment(None, teams)
+        read = Read(dict.fromkeys(course.students, Points(OPEN, waits=("reports",))))
+    else:
+        reports = _Reports(source, work, course, teams, decisions)
+        people, read = reports.people, reports.read()
+    read.teams = {name: [row for row in people.find([name], ["group"]) if row <= people.size] for name in named}
+    return read
+
+
+def _with_one_column(rows: Rows, column: str, name: str) -> Rows:
+    """A table of points as one of new totals, without the columns that are about something else."""
+    heading = next((at for at, row in enumerate(rows[:TITLE_ROWS])
+                    if sum(map(bool, row)) > 1 and any(kind_of(cell) in (*WHO, "group") for cell in row)), None)
+    if heading is None:
+        raise GradebookError(f'{name}: it needs a row of headings, such as "student" and "points"')
+    kinds = [kind_of(cell) for cell in rows[heading]]
+    kept = [at for at, kind in enumerate(kinds) if kind in (*WHO, "group", "remark")]
+    free = [at for at, cell in enumerate(rows[heading]) if cell and at not in kept]
+    likely = [at for at in free if kinds[at] in ("points", "grade", "total")] or free
+    place = column_of(rows[heading], column) if column else likely[0] if len(likely) == 1 else None
+    if place not in free:
+        headings = [rows[heading][at] for at in free] or ["points"]
+        raise GradebookError(f"{name}: it is not clear which column has the points; under `column`, "
+                             + nearest(column, headings))
+    if "%" in rows[heading][place] and not column:
+        raise GradebookError(f"{name}: {quoted(rows[heading][place])} may be per cent; name it under `column`, with "
+                             "max_points = 100")
+    width, wanted = len(kinds), {*kept, place}
+    rows = [[cell if at in wanted or at >= width else "" for at, cell in enumerate(row)] if number >= heading else []
+            for number, row in enumerate(rows)]
+    rows[heading][place] = "new total"
+    return rows
+
+
+def _from_table(source: Source, work: Work, course: Class, people: People) -> Read:
+    """A member's own row goes before the team's."""
+    most, name = source.section.number("max_points"), str(source.path)
+    if not most:
+        raise source.section.error("`max_points` is 0; write the points of a perfect result")
+    rows = _with_one_column(read_rows(source.path, fit_of_headings), source.section.text("column"), name)
+    marks, lines, _ = read_marks(name, rows, people.scope(work.name))
+    read = Read(dict.fromkeys(course.students, Points(OPEN, most=most, waits=("cell",))), lines=lines)
+    seen: dict[object, str] = {}
+    for mark in sorted(marks, key=lambda one: one.target.row is not None):
+        if seen.setdefault(mark.target.row or key(mark.student), mark.where) != mark.where:
+            raise GradebookError(f"{mark.where}: {quoted(mark.student)} has another row too; keep one")
+        for row in [mark.target.row] if mark.target.row else people.find(mark.target.hand_ins, ["group"]):
+            read.points[row] = Points(EXCUSED if mark.kind == "excused" else GRADED, exact(mark.points), most,
+                                      said=(mark.remark,) if mark.remark else ())
+    return read
+
+
+def _rule(value: object) -> str:
+    return value if isinstance(value, str) else points_text(value)
+
+
+class _Reports:
+    """A folder of reports, settled as `gradebook` would with the rules of its last export and those of the file."""
+
+    def __init__(self, source: Source, work: Work, course: Class, teams: Mapping[int, str],
+                 decisions: Sequence[Decision]) -> None:
+        self.source, self.section, self.course = source, source.section, course
+        self.notes: list[str] = []
+        with told_at(self.section):
+            assignment, results, waiting = read_results(source.path)
+            self.export = Export(source.path, afresh="all" in self.section.texts("drop"))
+            self._change_rules()
+            rules = self.export.to_apply(assignment, self.export.last.get("column", work.name))
+            book, excused = self._book()
+        self.raw = {one["name"]: one for one in results}
+        if not all(isinstance(one.get("max_points"), int | float) and one["max_points"] > 0 for one in results):
+            raise self.section.error(f"the results in {source.path} have no maximum above 0; grade the hand-ins again")
+        self.chosen = self._chosen(results)
+        results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
+        self.people = course.for_assignment(book, teams)
+        self.people.owners = self._owners([one["name"] for one in results])
+        rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
+        self.deadline = rules.deadline
+        with told_at(self.section):
+            self.settled = Settled(results, self.people, rules, excused)
+        self.hand_ins: dict[int, list[str]] = defaultdict(list)
+        for name, match in self.settled.matches.items():
+            for row in match.rows:
+                self.hand_ins[row].append(name)
+
+    def _change_rules(self) -> None:
+        """As a later export: a value replaces the stored one, and tables and struck-out questions add up."""
+        section, source, export = self.section, self.source, self.export
+        for what in section.texts("drop"):
+            export.drop(what)
+        rules = export.rules
+        if source.due and source.late_penalty is None and not rules.due:
+            raise section.error("`due` needs a `late_penalty`, in per cent of the points for each day begun; add one")
+        given = {"due": source.due and source.due.isoformat(" ", "minutes"),
+                 "late_penalty": None if source.late_penalty is None else float(source.late_penalty),
+                 "grace_minutes": None if source.grace is None else float(source.grace),
+                 "attempt": section.text("attempt", "last", "best") or None,
+                 "rows_for": section.text("rows_for") or None,
+                 "struck": section.text("struck", "full", "average") or None}
+        had_due = bool(rules.due)
+        for name, value in given.items():
+            if value is not None:
+                if had_due and name in ("due", "late_penalty", "grace_minutes") and getattr(rules, name) != value:
+                    self.notes.append(f"`{name.removesuffix('_minutes')}` is {_rule(value)} in the file, and was "
+                                      f"{_rule(getattr(rules, name))} in the last export; "
+                                      "the file counts, so the feedback pages may show other points.")
+                setattr(rules, name, value)
+        if not rules.due and (source.late_penalty or source.grace or "extensions" in section):
+            raise section.error("`late_penalty`, `grace` and `extensions` need a `due`; add one")
+        rules.strike = list({key(one): one for one in (*rules.strike, *section.texts("strike"))}.values())
+        for tables, name in ((rules.marks, "marks"), (rules.extensions, "extensions")):
+            for path in section.paths(name):
+                export.give(tables, path)
+
+    def _book(self) -> tuple[Roster | None, list[int]]:
+        """The platform's table for this assignment, and the students whom that of the last export calls excused."""
+        book, excused, last = None, [], self.export.last
+        if last and "all" not in self.section.texts("drop"):
+            rows = read_rows(self.source.path / last["gradebook"]["copy"], fit_of_headings)
+            if (book := roster_in(rows)) and (place := column_of(book.written, last["column"])) is not None:
+                marked = {row for row in book.students if is_excused(cell_of(rows[row], place))}
+                excused = [ours for row, ours in self.course.rows_of(book).items() if row in marked] if marked else []
+        if (path := self.section.path("worksheet")) and not (book := roster_in(read_rows(path, fit_of_headings))):
+            raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet again")
+        return book, excused
+
+    def _chosen(self, results: Sequence[Data]) -> set[str]:
+        """The ids of the checks that count; none if all do."""
+        checks = {check["id"]: check["exercise"] for one in results for check in one.get("checks", ())}
+        chosen: set[str] = set()
+        for name in self.section.texts("exercises") if results else ():
+            if not (ids := {one for one, exercise in checks.items() if key(exercise) == key(name)}):
+                raise self.section.error(f"the reports have no exercise {quoted(name)}; "
+                                         + nearest(name, list(dict.fromkeys(checks.values()))))
+            chosen |= ids
+        return chosen
+
+    def _owners(self, names: Sequence[str]) -> dict[str, list[int]]:
+        if not isinstance(given := self.section.values.get("owners", {}), dict):
+            raise self.section.error('write `owners` as { "name of a hand-in" = "student" }')
+        known, owners = {key(name): name for name in names}, {}
+        for name, students in given.items():
+            if key(name) not in known:
+                raise self.section.error(f"`owners` names {quoted(name)}, which is no hand-in; {nearest(name, names)}")
+            owners[known[key(name)]] = [self.course.people.one(one, self.section)
+                                        for one in self.section.as_texts(name, students or [])]
+        return owners
+
+    def _extended(self, rules: Rules, decisions: Sequence[Decision], is_part: bool) -> Rules:
+        """With a table of one row for each extension in the file."""
+        tables = []
+        for one in decisions:
+            if one.kind not in ("until", "days"):
+                continue
+            if not rules.deadline:
+                if not is_part:
+                    self.notes.append(f"{one.section.where}: this work has no `due`, so the extension changes nothing.")
+                continue
+            until: datetime | None = one.section.time("until")
+            if until and until.timestamp() < rules.deadline.due.timestamp():
+                if is_part:
+                    continue
+                raise one.section.error(f"`until` is before the deadline, {rules.deadline.due:%Y-%m-%d %H:%M}; write a "
+                                        "later time")
+            rows = [self.course.people.one(name, one.section) for name in one.section.texts("student")]
+            rows += [row for name in one.section.texts("team") for row in self.people.find([name], ["group"])]
+            cells = ("until", until.isoformat(" ")) if until else ("extra days", points_text(float(one.amount)))
+            body = [[self.people.called(row), cells[1]] for row in rows]
+            tables.append((one.section.where, [["login", cells[0]], *body]))
+        if not rules.deadline:
+            return rules
+        return replace(rules, deadline=replace(rules.deadline, extensions=[*rules.deadline.extensions, *tables]))
+
+    def read(self) -> Read:
+        """The points of the class, and what is odd in the folder."""
+        settled, people = self.settled, self.people
+        if not self.raw:
+            return Read(dict.fromkeys(self.course.students, Points(OPEN, waits=("reports",))))
+        if not (most := self._most(next(iter(self.raw.values())))):
+            raise self.section.error("these `exercises` have no points; name others")
+        stray, foreign = self._unclaimed()
+        lost = {} if self.export.last or "all" in self.section.texts("drop") else self._lost()
+        points = {}
+        for row in self.course.students:
+            names, one = self.hand_ins.get(row, []), settled.counted.get(row)
+            found = self._counted(one, most) if one else Points(ABSENT, most=most)
+            problems = [settled.hand_ins[name].get("problem", "") for name in names]
+            waits = {
+                "machine": any(problem.startswith(MACHINE) for problem in problems) and not (
+                    one and one.get("total_by_hand")),
+                "problem": not one and bool(names) and all(problems) and not problems[0].startswith(MACHINE),
+                "whose": any(not settled.matches[name].clear for name in names) or not one and (
+                    not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
+                "lost": bool(one) and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
+            }
+            found.waits += tuple(why for why, holds in waits.items() if holds)
+            points[row] = Points(EXCUSED, most=most, said=()) if row in settled.excused else found
+            if found.waits and row not in settled.excused:
+                found.state = OPEN
+        self._note_counted()
+        notes = [*self.notes, *(note.replace("give it again", "name it in the file") for note in self.export.notes
+                                if " takes the place of " not in note), *settled.on_rules]
+        return Read(points, rules=self.export.rules.options(), lines=settled.lines, notes=[*map(in_our_words, notes)])
+
+    def _most(self, one: Data) -> Fraction:
+        return exact(total(check["max_points"] for check in one["checks"] if check["id"] in self.chosen)
+                     if self.chosen else one["max_points"])
+
+    def _unclaimed(self) -> tuple[bool, bool]:
+        """Whether a hand-in is nobody's, and whether one is of somebody outside the class."""
+        stray = foreign = False
+        for name, match in self.settled.matches.items():
+            one, shown = self.settled.hand_ins[name], quoted(name)
+            if name in self.people.owners:
+                continue
+            if not match.rows or not all(map(self.people.submitter, one.get("submitters", ()))):
+                stray = True
+                self.notes.append(f"the hand-in {shown} is from somebody who was not found; say under `owners` whose "
+                                  'it is, or "" if it is from nobody in the class.')
+            elif not match.clear:
+                self.notes.append(f"the hand-in {shown} may be that of {some(map(self.people.called, match.rows))}.")
+            elif all(row > self.people.size for row in match.rows):
+                foreign = True
+                self.notes.append(f"the hand-in {shown} is from {self.people.called(match.rows[0])}, who is not in the "
+                                  "class list, so it does not count.")
+            elif "problem" in one and not one["problem"].startswith(MACHINE):
+                self.notes.append(f"the hand-in {shown} could not be graded ({visible(one['problem'], 200)}).")
+        return stray, foreign
+
+    def _lost(self) -> set[str]:
+        """The hand-ins whose points an export without stored rules has changed, in a way that is not repeated here."""
+        entries = [one for name, one in self.settled.entries.items() if name in self.raw]
+        lost = {key(name): points for name, points in lost_points(self.source.path, entries).items()}
+        names = {name: lost[key(called)] for name, called in student_ids(entries).items() if key(called) in lost}
+        self.notes += [f"the hand-in {quoted(name)} has {points_text(points)} points in grades.csv, and "
+                       f"{points_text(self.settled.hand_ins[name]['points'])} here." for name, points in names.items()]
+        return set(names)
+
+    def _note_counted(self) -> None:
+        settled, people = self.settled, self.people
+        counted = {one["name"]: row for row, one in settled.counted.items() if one["name"] and row <= people.size}
+        for name, row in counted.items():
+            if (count := len(self.hand_ins[row])) > 1:
+                self.notes.append(f"of {count} hand-ins of {people.called(row)}, {quoted(name)} counts.")
+            if name not in people.owners and people.is_turned(settled.origins[name].names or name.split("/")):
+                self.notes.append(f"the hand-in {quoted(name)} counts for {people.called(row)}, whose name has these "
+                                  "words in another order; make sure that it is the same person.")
+
+    def _counted(self, one: Data, most: Fraction) -> Points:
+        """The points of a hand-in with its marks; `one` has no name if they were given without a hand-in."""
+        name, waits = one["name"], []
+        if self.chosen:
+            waits += ["whole"] * any("checks" not in mark or not {*mark["checks"]} <= self.chosen
+                                     and bool({*mark["checks"]} & self.chosen) for mark in one.get("added", ()))
+            one = self._only_chosen(one, most)
+        ids = unmarked(one)
+        unread = [check["max_points"] for check in one.get("checks", ()) if check["id"] in ids]
+        waits += ["unread"] * any(unread)
+        if name and self.deadline and self.deadline.penalty and name not in self.settled.times:
+            waits += ["time"] * (self.settled.origins[name].platform != "canvas" and not one.get("total_by_hand")
+                                 and "problem" not in one)
+        own = {part: one[part] for part in ("struck", "added", "late") if part in one}
+        said = pages.adjustments(cast("Entry", own))
+        if name in self.settled.extended:
+            said.insert(0, f"Your deadline was {self.settled.extended[name]:%Y-%m-%d %H:%M}.")
+        changes = [*(mark["points"] for mark in one.get("added", ())), -one.get("late", {}).get("penalty", 0)]
+        return Points(GRADED, exact(one["points"]), self._most(self.raw[name]) if name in self.raw else most,
+                      tuple(waits), exact(total(unread)), tuple(exact(one) for one in changes if one), tuple(said))
+
+    def _only_chosen(self, one: Data, most: Fraction) -> Data:
+        """A hand-in as if it had only the chosen exercises. The late penalty is a share of their points."""
+        checks = [check for check in one.get("checks", ()) if check["id"] in self.chosen]
+        added = [mark for mark in one.get("added", ()) if "checks" in mark and {*mark["checks"]} <= self.chosen]
+        points = total([*(one.get("struck_points", {}).get(check["id"], check["points"]) for check in checks),
+                        *(mark["points"] for mark in added)])
+        part = {"points": points, "max_points": float(most), "checks": checks, "added": added,
+                "struck_points": one.get("struck_points", {})}
+        return with_penalty(part, one.get("late", {}).get("days", 0), self.deadline.penalty if self.deadline else 0)

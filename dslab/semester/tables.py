@@ -1,0 +1,153 @@
+"""marks.csv, the platform's gradebook, and the record by which a run tells what has changed."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from dslab.exams.students import Student
+from dslab.grading.filling import Book
+from dslab.grading.pages import visible
+from dslab.grading.platforms.headings import cell_of, key, some
+from dslab.grading.platforms.tables import GradebookError, no_formula, read_bytes, text_in
+from dslab.semester.people import Class, told_at
+from dslab.semester.plan import Plan
+from dslab.semester.scores import Score, text_of
+from dslab.semester.sources import GRADED, OPEN
+from dslab.semester.totals import Mark, written
+
+COLUMN = "Semester total"
+Marks = Mapping[int, Mark]
+
+
+def _cell(score: Score, decimals: int) -> str:
+    return written(score.low, decimals) if score.state == GRADED else score.state
+
+
+def _remarks(plan: Plan, mark: Mark) -> list[str]:
+    remarks = [f"{name} is below its minimum of {text_of(least)}" for name, _, least in mark.missed]
+    if waiting := [work.name for work, score in mark.scores.items() if score.state == OPEN]:
+        remarks.append(f"{OPEN}: {', '.join(waiting)}")
+    elif mark.total is None:
+        remarks.append("excused from all work that has a weight")
+    return remarks + [f"total {'+-'[one.amount < 0]}{text_of(abs(one.amount))}: {one.reason}" for one in mark.bonuses]
+
+
+def marks_csv(plan: Plan, course: Class, marks: Marks, pages: Mapping[int, str]) -> str:
+    """A row for each student, in the order of the class list."""
+    groups, decimals = [group for group in plan.groups if not group.is_alone], plan.decimals
+    rows = [["student", "name", "id", "login", "email", "total", "status", "grade", "result", "at_least", "at_most",
+             *(f"{group.name} (%)" for group in groups), *(f"{work.name} (%)" for work in plan.works),
+             "remarks", "page"]]
+    for row, one in course.students.items():
+        mark = marks[row]
+        number = "" if one.participant and one.id.endswith(one.participant) else one.id
+        rows.append([one.called, one.name, number, one.login, one.mail, written(mark.total, decimals), mark.status,
+                     mark.grade, mark.result, written(mark.low, decimals), written(mark.high, decimals),
+                     *(written(mark.groups.get(group), decimals) for group in groups),
+                     *(_cell(mark.scores[work], decimals) for work in plan.works), "; ".join(_remarks(plan, mark)),
+                     pages[row]])
+    text = io.StringIO()
+    csv.writer(text, lineterminator="\n").writerows([no_formula(visible(cell)) for cell in row] for row in rows)
+    return text.getvalue()
+
+
+def gradebook(plan: Plan, course: Class, marks: Marks) -> tuple[bytes | None, list[str]]:
+    """The platform's gradebook with the final marks, and notes. None if there is only a plain class list.
+
+    Raises:
+        GradebookError: it can't be filled.
+    """
+    top = plan.section
+    path = top.path("gradebook") or top.path("class")
+    assert path is not None
+    try:
+        with told_at(top):
+            text, encoding = text_in(read_bytes(path), str(path))
+            text, notes = _filled(plan, course, marks, text, path.name)
+    except GradebookError:
+        if any(name in top for name in ("gradebook", "column", "grade_column")):
+            raise
+        return None, []
+    return text.encode(encoding, "replace"), [f"{path.name}: {note}" for note in notes]
+
+
+def _filled(plan: Plan, course: Class, marks: Marks, text: str, name: str) -> tuple[str, list[str]]:
+    column, grades, notes = plan.section.text("column") or COLUMN, plan.section.text("grade_column"), []
+    book = Book(text, name)
+    for one in filter(None, (column, grades)):
+        if book.place_of(one) is None:
+            notes += [book.add_column(one)[1]] * (one != COLUMN)
+            book = Book(book.table.text, name)
+    place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
+    if place is None or place == for_grades:
+        raise GradebookError("`column` and `grade_column` need a column each; give their whole headings")
+    found = course.rows_of(book.roster)
+    final = {at: marks[row] for at, row in found.items() if marks[row].is_final}
+    totals = {at: float(mark.total or 0) for at, mark in final.items()}
+    notes += book.doubts(place, column, totals, 100)
+    book.put_points(place, totals)
+    for at, mark in final.items():
+        if for_grades is not None:
+            book.table.put(at, for_grades, no_formula(mark.grade))
+    for at in book.roster.students:  # a platform finds nobody by these cells
+        for cell in (one for way in ("name", "first", "last", "group") for one in book.roster.columns[way]):
+            if (value := cell_of(book.rows[at], cell)) not in ("-", no_formula(value)):
+                book.table.put(at, cell, no_formula(value))
+    listed = set(found.values())
+    concerns = {
+        "no clear row, so the mark is not in the gradebook": [row for row in marks if row not in listed],
+        "the mark is provisional, and the cell keeps what it had": [
+            row for at, row in found.items() if at not in final and cell_of(book.rows[at], place) not in ("", "-")],
+        "failed by a minimum, which the total in the gradebook does not show": [
+            found[at] for at, mark in final.items() if mark.missed and for_grades is None],
+    }
+    notes += [f"{some(map(course.shown, rows))}: {words}." for words, rows in concerns.items() if rows]
+    others = [book.roster.called(at) for at in book.roster.students if at not in found]
+    if others and "gradebook" in plan.section:
+        notes.append(f"{some(others)}: not in the class list, so they have no mark.")
+    return book.table.text, notes
+
+
+def record(plan: Plan, course: Class, marks: Marks) -> list[dict[str, Any]]:
+    """What the next run compares its marks with."""
+    def shown(mark: Mark) -> str:
+        words = [written(mark.total, plan.decimals) or "no total", mark.grade, mark.result]
+        return ", ".join(filter(None, words)) + " (provisional)" * (not mark.is_final)
+
+    return [{"student": list(one), "mark": shown(marks[row]),
+             "work": {work.name: _cell(score, 2) for work, score in marks[row].scores.items()}}
+            for row, one in course.students.items()]
+
+
+def changes(course: Class, now: list[dict[str, Any]], path: Path) -> list[str] | None:
+    """A line for each student whose mark is not that of the `record` in a file; None if there is no such file."""
+    try:
+        last = {at: (Student(*map(str, one["student"])), str(one["mark"]), dict(one["work"]))
+                for at, one in enumerate(json.loads(path.read_text("utf-8")))}
+    except FileNotFoundError:
+        return None
+    except (OSError, ValueError, KeyError, TypeError, RecursionError):
+        return [f"{path} is damaged, so any mark may have changed"]
+    same = {key(one.called): row for row, one in course.students.items()}
+    found = {at: same[key(one[0].called)] for at, one in last.items() if key(one[0].called) in same}
+    taken = set(found.values())
+    found |= {at: row for at, row in course.same({at: one[0] for at, one in last.items() if at not in found}).items()
+              if row not in taken}
+    before, lines = {row: last[at] for at, row in found.items()}, []
+    for row, one in zip(course.students, now, strict=True):
+        if row not in before:
+            lines.append(f"{course.shown(row)}: new in the class, {one['mark']} now")
+            continue
+        _, mark, works = before[row]
+        why = [f"{name}: {works.get(name, 'not listed')} to {cell}" for name, cell in one["work"].items()
+               if works.get(name) != cell]
+        if mark != one["mark"] or why:
+            lines.append(f"{course.shown(row)}: " + (f"{mark} before, {one['mark']} now" if mark != one["mark"]
+                                                     else f"still {mark}") + f" [{some(why, 4)}]" * bool(why))
+    return lines + [f"{one.called}: {mark} before, and no longer in the class"
+                    for at, (one, mark, _) in last.items() if at not in found]
