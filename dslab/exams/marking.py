@@ -156,7 +156,9 @@ class Marking:
             if entry["code"] not in back:
                 name = entry["student"].called
                 data, answers = self._graded(f"{name}/paper" if name in names else name, entry, HandIn((), {}, ()))
-                yield data | {"problem": "no notebook was handed in, and no answer on paper has a mark",
+                for check in data["checks"][:-len(self.written)]:
+                    check["message"] = ""  # it has the key, and the student may be absent
+                yield data | {"problem": "no notebook was handed in; answers on paper count once they are marked",
                               "on_paper": True}, answers
 
     def _graded(self, name: str, entry: Data, hand_in: HandIn) -> tuple[Entry, str]:

@@ -92,7 +92,8 @@ def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None
         taken, random = {*used, *(one["id"] for one in problems)}, sitting_random(kind, seed, "problems")
         pool = [one for one in reserved_problems(list(PLANS[kind].sections)).values() if one["id"] not in taken]
         draws = [problems + _drawn(kind, problems, pool, wanted, random) for _ in range(_TRIES)]
-        problems = min(draws, key=lambda some: max(_NEAR, abs(_points(some) - wanted)))
+        draws.sort(key=lambda some: max(_NEAR, abs(_points(some) - wanted)))
+        problems = random.choice(draws[:_TRIES // 2])  # the nearest of all could always have the same problem
     if percent and not problems:
         raise ProblemError("--written: no reserved problem is left for these topics; name some with --problems")
     return [one | {"minutes": one["minutes"] or max(1, round(one["points"] * PLANS[kind].minutes / usual))}

@@ -130,6 +130,8 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
             raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; it has {known}')
         if "on_paper" in hand_in:  # so the student has sat the exam
             hand_in = {name: value for name, value in hand_in.items() if name != "problem"}
+        elif hand_in.get("problem") and "written" in checks[0]:
+            return hand_in, "not used, because the hand-in could not be graded"
         return _for_question(hand_in, mark, checks)
     before, most = hand_in["points"], hand_in.get("max_points", math.inf)
     if mark.kind in ("points", "grade"):

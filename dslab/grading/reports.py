@@ -88,6 +88,7 @@ def grades_table(assignment: str, hand_ins: Sequence[Entry], apart: Sequence[Dat
     found, ids = origins(hand_ins), student_ids(hand_ins)
     # An excused student's file that could not be graded has no row beside the student's own.
     own = {one["name"] for one in apart}
+    own |= {ids[one["name"]] for one in hand_ins if "on_paper" in one and not {"added", "excused"} & {*one}}  # absent
     rows = [row(one, student_id=ids[one["name"]], timestamp=str(found[one["name"]].time or "")) for one in hand_ins
             if "replaced_by" not in one and not (one.get("problem") and ids[one["name"]] in own)]
     return _table(_GRADES, [*rows, *(row(one, student_id=one["name"], email=one["mail"]) for one in apart)])

@@ -88,6 +88,7 @@ def test_nothing_that_students_get_has_a_scheme(graded):
     assert len(texts) >= 17 and sum("State Leader Completeness" in text for text in texts) >= 17
     for text in [*texts, next((graded / "out" / "students").glob("dan*")).read_text("utf-8")]:
         assert "SECRET" not in text and "n1 leads term 1" not in text
+    assert " is right." not in text and "dan@" not in (graded / "out" / "grades.csv").read_text("utf-8")
 
 
 def test_answers_reach_the_marker_as_they_were_typed(graded):
@@ -129,6 +130,13 @@ def test_only_a_scheme_can_change_once_there_are_exams(home, capsys):
     assert write(home, "--problems", home / "mine.md", "2.4", "3.1", "1.7") == 0 and write(home) == 0
     assert [row["points"] for row in Folder(home / "exams").written[0]["scheme"]] == [5, 5]
     assert (home / "exams" / "pages" / "anna.html").read_bytes() == before
+
+
+def test_marks_on_anothers_exam_do_not_count(home):
+    swapped = {"anna@uni.example": "dan@u.org", "dan@u.org": "anna@uni.example"}
+    cells = (home / "class.csv").read_text().split(",")
+    (home / "class.csv").write_text(",".join(swapped.get(cell, cell) for cell in cells))
+    assert export(home, {"ann 8": 5})["Ann"] == (None, [])
 
 
 def test_a_class_on_paper_needs_no_hand_in(home):
