@@ -17,7 +17,7 @@ from dslab.grading.program_cells import program_cell
 OUTLINE = Path("data", "outline.json")
 _HEADING = re.compile(r"^#{1,2} +(?:Workshop: )?(.+)", re.MULTILINE)
 _DEFINED = re.compile(r"^(?:(?:async )?def|class) (\w+)|^(\w+) *=", re.MULTILINE)
-_TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
+TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
 
 
 def outline_of(folder: Path) -> str | None:
@@ -33,14 +33,15 @@ def outline_of(folder: Path) -> str | None:
 
 
 def _notebook(source: Source) -> dict[str, Any]:
-    title = (_title(source.cells[0]) if source.cells else "") or source.name
-    parts = [{"title": _title(cells[0]) or title, "cell": cells[0].name, "exercises": _exercises(source, cells)}
+    title = (title_of(source.cells[0]) if source.cells else "") or source.name
+    parts = [{"title": title_of(cells[0]) or title, "cell": cells[0].name, "exercises": _exercises(source, cells)}
              for cells in source.parts]
     return {"name": source.name, "title": title, "place": notebook_place(source.path).as_posix(),
             "parts": [part for at, part in enumerate(parts) if at or part["exercises"]]}
 
 
-def _title(cell: SourceCell) -> str:
+def title_of(cell: SourceCell) -> str:
+    """The first heading of a notebook or a part in this cell, as plain text; "" if it has none."""
     found = _HEADING.search(cell.text) if cell.kind == "markdown" else None
     title = re.sub(r"[*`]| +\(\d+ minutes?\)", "", found[1]).strip() if found else ""
     return title[:1].upper() + title[1:]
@@ -50,7 +51,7 @@ def _exercises(source: Source, cells: tuple[SourceCell, ...]) -> list[dict[str, 
     found = []
     task: dict[str, Any] = {}
     for cell in cells:
-        if cell.kind == "markdown" and (heading := _TASK.search(cell.text)):
+        if cell.kind == "markdown" and (heading := TASK.search(cell.text)):
             task = {"title": re.sub("[*`]", "", heading[1]), "minutes": int(heading[2]), "cell": cell.name}
         elif cell.is_code("exercise"):
             checks = {check.name: _digest(check.text) for check in source.tagged("check", cell.exercise)}

@@ -244,7 +244,10 @@ def notebook_of(data: bytes) -> HandIn:
     Raises:
         HandInError: it cannot be read, or its JSON is more than MAX_DEPTH deep; the text is one sentence.
     """
-    return hand_in_of(json_of(data))
+    notebook = hand_in_of(json_of(data))
+    if _mapping(notebook.metadata.get("dslab")).get("kind") == "solutions":
+        raise HandInError("this is the notebook with the model answers: hand in the one with your own answers")
+    return notebook
 
 
 def read_notebook(path: Path) -> HandIn:

@@ -52,12 +52,23 @@ def marker(exercise: str) -> str:
     return f"# ---- exercise: {exercise} (write your answer in this cell) ----"
 
 
-def with_marker(exercise: str, text: str) -> str:
-    """An answer cell with its marker. In a program that is a comment below `%%program`, which must stay first."""
+def _below(comment: str, text: str) -> str:
+    """A cell that begins with a comment. In a program that stands below `%%program`, which must stay first."""
     program = program_cell(text)
     if program is None:
-        return f"{marker(exercise)}\n{text}"
-    return f"{text.removesuffix(program.body)}{program.comment}{marker(exercise).removeprefix('#')}\n{program.body}"
+        return f"{comment}\n{text}"
+    return f"{text.removesuffix(program.body)}{program.comment}{comment.removeprefix('#')}\n{program.body}"
+
+
+def with_marker(exercise: str, text: str) -> str:
+    """An answer cell with its marker."""
+    return _below(marker(exercise), text)
+
+
+def as_model_answer(exercise: str, text: str) -> str:
+    """An answer cell with its solution, without marks and stub lines. Its first line is no marker of an exercise."""
+    lines = [line for kind, line in _parts(text) if kind in ("given", "solution")]
+    return _below(f"# ---- model answer: {exercise} ----", "\n".join(lines))
 
 
 def marked_exercises(text: str) -> list[str]:

@@ -96,6 +96,10 @@ ready()
 # This card shows the whole course, with one square for each exercise. Work through the notebooks from top to bottom,
 # and begin with the [introduction](01-introduction.ipynb). Each of them has a card of its own at the top.
 #
+# In the module of 14 weeks, you also hand in two builds: [a whole Raft](workshops/whole-raft.ipynb) and
+# [a whole quorum store](workshops/whole-quorum.ipynb). Each names the workshops that are its stages, and these are
+# marked too.
+#
 # Each part of sections 1 to 7 ends with folded notes: definitions, a proof and problems. The [glossary](glossary.md)
 # has all their terms. In JupyterLab, you can also right-click a term to look it up.
 

@@ -20,6 +20,7 @@ from dslab.commands.course.files import (
 )
 from dslab.commands.course.git import ask
 from dslab.commands.course.given import file_hash, from_json, given_in, given_until, to_json
+from dslab.commands.course.solutions import Solutions
 from dslab.commands.environment import ROOT, Environment
 from dslab.grading import regions
 from dslab.grading.arguments import Parser
@@ -51,11 +52,14 @@ def _refuse_stale(notebooks: Path) -> None:
                           f"`python -m dslab build {' '.join(names)}` first")
 
 
-def release_course(root: Path, folder: Path, package: bool) -> Files:
+def release_course(root: Path, folder: Path, package: bool, solutions: Solutions | None = None) -> Files:
     """Write the students' copy of the course at `root` into a folder that is empty or holds an earlier release.
 
+    Args:
+        solutions: the model answers to add and to withdraw; without it, the folder keeps those that it has.
+
     Raises:
-        CourseError: a solution would be given out, or somebody's file would be overwritten.
+        CourseError: another solution would be given out, or somebody's file would be overwritten.
     """
     names = [name for name in names_below(root) if is_for_students(name, package=True) and name != RELEASED]
     names = [name for name in names if "/." not in name]  # such as an editor's swap file, which may hold a solution
@@ -65,10 +69,19 @@ def release_course(root: Path, folder: Path, package: bool) -> Files:
         raise CourseError(f"{folder} is a part of the course itself: name a folder outside it")
     try:
         with Output(folder, "course"):  # for its lock; a release has its own record, which `update` reads
+            files |= _model_answers(solutions or Solutions.asked(root), folder)
             _put(files, root, folder)
     except OutputError as error:
         raise CourseError(str(error)) from None
     return files
+
+
+def _model_answers(solutions: Solutions, folder: Path) -> Files:
+    earlier = from_json(read(folder / RELEASED))
+    for place in (solutions.places[name] for name in sorted(solutions.withdraw)):
+        if (data := read(folder / place)) is not None and (place, file_hash(data)) not in earlier:
+            raise CourseError(f"{folder / place} was changed after its release: move it away yourself to withdraw it")
+    return solutions.files({name for name, _ in earlier} & set(names_below(folder, "notebooks")))
 
 
 def _put(files: Files, root: Path, folder: Path) -> None:
@@ -97,12 +110,16 @@ def main(argv: Sequence[str]) -> int:
     parser.add_argument(
         "--notebooks-only", action="store_true", help="without the package and its pins, where those are installed"
     )
+    for flag, words in (("--solutions", "add the model answers of these notebooks, such as 01-introduction"),
+                        ("--withdraw", "take the model answers of these notebooks out again")):
+        parser.add_argument(flag, nargs="+", action="extend", default=[], metavar="NAME", help=words)
     options = parser.parse_args(argv)
     if not Environment().can_be_made():
         raise CourseError("An installed package cannot release the course: run this command in the course's folder")
     try:
         _refuse_stale(ROOT / "notebooks")
-        files = release_course(ROOT, options.course, package=not options.notebooks_only)
+        solutions = Solutions.asked(ROOT, options.solutions, options.withdraw)
+        files = release_course(ROOT, options.course, not options.notebooks_only, solutions)
     except OSError as error:
         raise CourseError(
             f"The release stopped at {error.filename or options.course} ({error.strerror or error}):"
@@ -110,4 +127,6 @@ def main(argv: Sequence[str]) -> int:
         ) from None
     print(f"{options.course}: released {'without' if options.notebooks_only else 'with'} the package and its pins")
     print("\n".join(f"  {name}" for name in files if name.startswith("notebooks/")))
+    for line in solutions.report(files):
+        print(line)
     return 0

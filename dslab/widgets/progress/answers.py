@@ -49,6 +49,11 @@ def saved_answer(notebook: Path, exercise: str) -> str | None:
     return None
 
 
+def is_model_answer(code: str) -> bool:
+    """Whether this is a cell of the model answers that `release` gives out. It earns no tick."""
+    return re.search(r"^(?:#|//) -+ model answer: ", code, re.MULTILINE) is not None
+
+
 def _marker(exercise: str) -> str:
     return rf"^[ \t]*(?:#|//) -+ exercise: {re.escape(exercise)}(?![\w-])"
 

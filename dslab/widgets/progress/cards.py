@@ -16,6 +16,7 @@ from .verdicts import right_card, step_card
 
 # the class of an exercise's square: its sign, and its name
 _SQUARES = {"done": ("✓", "right"), "once": ("?", "was right once"), "next": ("□", "next"), "open": ("□", "open")}
+_WORKSHOPS = "Workshops are optional, unless your lecturer marks them as a build or its stage:"
 
 
 class Card(NamedTuple):
@@ -55,7 +56,7 @@ class Cards:
         else:
             rows = [self._row(one.title, one, "", one.exercises, coming) for one in self.course]
             if len(rows) > len(self.sections):
-                rows.insert(len(self.sections), '<div class="dc-row dc-quiet">These workshops are optional:</div>')
+                rows.insert(len(self.sections), f'<div class="dc-row dc-quiet">{_WORKSHOPS}</div>')
         top = f'<div class="dc-line">{words(head, sentence)}{button("Go on" if latest else "Start", link)}</div>'
         return Card(card("Your progress", f'{top}<div class="dc-rows">{"".join(rows)}</div>'), f"{head}. {sentence}")
 

@@ -21,7 +21,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.sim import DslabError
 
 from ..shell import notebook_shell, request_of_person
-from .answers import digest, last_run, saved_answer
+from .answers import digest, is_model_answer, last_run, saved_answer
 from .cards import Cards
 from .outline import Exercise, Notebook, course_folder, read_outline
 from .record import Record
@@ -118,7 +118,7 @@ class _Check:
 
     def passed(self, tried: str) -> str:
         """Notes it, and gives the card."""
-        if not (self.exercise and self.id):
+        if not (self.exercise and self.id) or is_model_answer(self.code):
             return right_card("Right.", tried, judged=self.code)
         record = _record(self.folder, self.course, {})
         was_right = record.is_right(self.exercise)
@@ -131,7 +131,7 @@ class _Check:
 
     def failed(self, text: str) -> str:
         """Notes it, and gives the card."""
-        if self.id:
+        if self.id and not is_model_answer(self.code):
             record = _record(self.folder, self.course, {})
             with suppress(OSError):
                 record.add(self.id, date.today(), record.present(self.name), failed=True)

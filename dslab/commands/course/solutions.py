@@ -1,0 +1,98 @@
+"""Which model answers a release has. Its folder is the record: it keeps those that it has until they are withdrawn."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from difflib import get_close_matches
+from pathlib import Path
+
+from dslab.commands.course.files import CourseError, Files
+
+# Model answers that do a part of a marked build: their notebook, what they show, and the notebooks of that build.
+GIVES_AWAY = {
+    "01-introduction": ("a deduplication table (remember-replies)", ("your-store", "whole-raft")),
+    "02-consensus": ("Raft's rules for votes and commits (raft-vote, raft-commit)", ("build-raft", "whole-raft")),
+    "03-storage": ("a read from a quorum (quorum-read)", ("whole-quorum",)),
+    "build-raft": ("all steps of Raft", ("whole-raft",)),
+    "your-store": ("a store that runs each request once (key-value)", ("whole-raft",)),
+    "whole-raft": ("a whole store on Raft", ("02-consensus", "build-raft", "your-store")),
+    "quorum-store": ("writes, write-back and restarts of a quorum store", ("whole-quorum",)),
+    "whole-quorum": ("a whole quorum store", ("03-storage", "quorum-store")),
+}
+
+
+@dataclass(frozen=True)
+class Solutions:
+    """What an instructor has asked for.
+
+    Attributes:
+        sources, places: by each notebook's name, its source and the path of its model answers in a release.
+    """
+
+    sources: dict[str, Path]
+    places: dict[str, str]
+    add: frozenset[str]
+    withdraw: frozenset[str]
+
+    @classmethod
+    def asked(cls, root: Path, add: Collection[str] = (), withdraw: Collection[str] = ()) -> Solutions:
+        """The choice that these names make. A notebook's path counts as its name.
+
+        Raises:
+            CourseError: there is no such notebook, it has no exercise, or it is in both lists.
+        """
+        from dslab.authoring.folders import notebook_name, sources_in
+        from dslab.authoring.source import read_source
+        from dslab.authoring.worked import SUFFIX, worked_place
+
+        sources = {notebook_name(path): path for path in sources_in(root / "notebooks")}
+        places = {name: f"notebooks/{worked_place(path).as_posix()}" for name, path in sources.items()}
+
+        def known(text: str) -> str:
+            name = Path(text).stem.replace("_", "-")
+            name = name if name in sources else name.removesuffix(SUFFIX)
+            if not sources:
+                raise CourseError(f"{root} has no sources, and so no model answers: use the full repository")
+            if name not in sources:
+                near = [one for one in sources if name and one.startswith(name)] or get_close_matches(name, sources, 1)
+                raise CourseError(f"There is no notebook {text!r}: give a whole name, as in {[*near, *sources][0]}")
+            return name
+
+        choice = cls(sources, places, frozenset(map(known, add)), frozenset(map(known, withdraw)))
+        for name in sorted(choice.add):
+            if name in choice.withdraw:
+                raise CourseError(f"{name} follows both --solutions and --withdraw: leave one out")
+            if not read_source(sources[name]).exercises:
+                raise CourseError(f"{name} has no exercises, so it has no model answers: leave it out")
+        return choice
+
+    def among(self, paths: Collection[str]) -> list[str]:
+        """The notebooks whose model answers are among these paths."""
+        return [name for name, place in self.places.items() if place in paths]
+
+    def files(self, released: Collection[str]) -> Files:
+        """The model answers for a folder that has these released files now. All are made anew, with any correction."""
+        from dslab.authoring.source import BuildError, read_source
+        from dslab.authoring.worked import worked_file
+
+        names = sorted({*self.among(released), *self.add} - self.withdraw)
+        try:
+            return {self.places[name]: worked_file(read_source(self.sources[name])) for name in names}
+        except BuildError as error:
+            raise CourseError(f"Nothing was released: {error}") from None
+
+    def report(self, paths: Collection[str]) -> Iterator[str]:
+        """What an instructor must know about the model answers of a release with these paths."""
+        names = self.among(paths)
+        if names:
+            yield f"Model answers in this release: {', '.join(names)}. They stay until you name them after --withdraw."
+        for name in (name for name in names if name in self.add):
+            what, later = GIVES_AWAY.get(name, ("", ()))
+            if still_open := [one for one in later if one in self.sources and one not in names]:
+                yield (f"Warning: the model answers of {name} show {what}, and so a part of {', '.join(still_open)}. If"
+                       f" that work is marked and not yet handed in, release with `--withdraw {name}` before you"
+                       " give the folder to students.")
+        if self.withdraw:
+            yield (f"No model answers in this release: {', '.join(sorted(self.withdraw))}."
+                   " Students who already have them can keep them.")
