@@ -262,6 +262,16 @@ def test_a_new_workshop_reaches_the_students_in_three_ways(tmp_path, monkeypatch
         assert (tmp_path / folder / "notebooks/workshops/my-topic.ipynb").is_file(), folder
 
 
+def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
+    for name in ("notebooks/source/07_lab_kafka.py", "notebooks/07-lab-kafka.ipynb"):
+        write(f"repository/{name}", (ROOT / name).read_text("utf-8"))
+    monkeypatch.setattr("dslab.commands.course.release.ROOT", tmp_path / "repository")
+    dslab("release --course COURSE --solutions 07-lab-kafka")
+    assert Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
+    dslab("release --course COURSE --withdraw 07-lab-kafka")
+    assert not Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
+
+
 @pytest.mark.thorough
 @needs_sandbox
 def test_a_whole_course_is_built_and_proved():
