@@ -199,7 +199,7 @@ class Class:
         found: dict[int, int] = {}
         for part, ways in (("mail", ["mail", "login"]), ("login", ["login", "mail"]), ("id", ["id"]),
                            ("login", ["mailbox", "name"]), ("mailbox", ["login", "name"]), ("name", ["name", "words"]),
-                           ("id", ["name"])):
+                           ("id", ["login", "mail", "name"])):
             claims, taken = defaultdict(list), set(found.values())
             for at, other in others.items():
                 text = other.mail.partition("@")[0] if part == "mailbox" else getattr(other, part)

@@ -41,6 +41,11 @@ DOUBTS = {
                 "the hand-in could not be graded; get another file, or give an adjustment with `new_total`"),
     "whose": ("It is not clear yet which hand-in is yours, if any.",
               "a hand-in without a clear owner may be theirs; give Moodle's `worksheet`, or its `owners`"),
+    "paper": ("No answers of yours have been entered yet.",
+              "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
+              "new_total = 0 to whoever did not come"),
+    "short": ("Your answers to the short questions have not been entered yet.",
+              "only the written questions have marks; enter the short ones too, or give an adjustment, even of 0"),
     "time": ("It is not known yet whether your hand-in was on time.",
              "the time of the hand-in is not known; give Moodle's `worksheet`, or late_penalty = 0"),
     "whole": ("A mark for the whole notebook has not been assigned to its exercises yet.",
@@ -188,9 +193,12 @@ class _Reports:
         self.deadline = rules.deadline
         with told_at(self.section):
             self.settled = Settled(results, self.people, rules, excused)
+        # An exam with written questions has an entry for each student, in case the answers are on paper.
+        self.blank = {name for name, one in self.settled.hand_ins.items()
+                      if "on_paper" in one and "problem" in one and "added" not in one}
         self.hand_ins: dict[int, list[str]] = defaultdict(list)
         for name, match in self.settled.matches.items():
-            for row in match.rows:
+            for row in () if name in self.blank else match.rows:
                 self.hand_ins[row].append(name)
 
     def _change_rules(self) -> None:
@@ -230,6 +238,8 @@ class _Reports:
             if (book := roster_in(rows)) and (place := column_of(book.written, last["column"])) is not None:
                 marked = {row for row in book.students if is_excused(cell_of(rows[row], place))}
                 excused = [ours for row, ours in self.course.rows_of(book).items() if row in marked] if marked else []
+            if book and "raw_score" in book.headings:  # a copy of grades.csv, whose rows are hand-ins
+                book = None
         if (path := self.section.path("worksheet")) and not (book := roster_in(read_rows(path, fit_of_headings))):
             raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet again")
         return book, excused
@@ -268,10 +278,11 @@ class _Reports:
                 continue
             until: datetime | None = one.section.time("until")
             if until and until.timestamp() < rules.deadline.due.timestamp():
-                if is_part:
-                    continue
-                raise one.section.error(f"`until` is before the deadline, {rules.deadline.due:%Y-%m-%d %H:%M}; write a "
-                                        "later time")
+                early = f"`until` is before the deadline, {rules.deadline.due:%Y-%m-%d %H:%M}"
+                if not is_part:
+                    raise one.section.error(f"{early}; write a later time")
+                self.notes.append(f"{one.section.where}: {early}, so it changes nothing in this part.")
+                continue
             rows = [self.course.people.one(name, one.section) for name in one.section.texts("student")]
             rows += [row for name in one.section.texts("team") for row in self.people.find([name], ["group"])]
             cells = ("until", until.isoformat(" ")) if until else ("extra days", points_text(float(one.amount)))
@@ -290,7 +301,7 @@ class _Reports:
             raise self.section.error("these `exercises` have no points; name others")
         stray, foreign = self._unclaimed()
         lost = {} if self.export.last or "all" in self.section.texts("drop") else self._lost()
-        points = {}
+        points, may_be_on_paper = {}, self._may_be_on_paper()
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
             found = self._counted(one, most) if one else Points(ABSENT, most=most)
@@ -301,10 +312,11 @@ class _Reports:
                 "problem": not one and bool(names) and all(problems) and not problems[0].startswith(MACHINE),
                 "whose": any(not settled.matches[name].clear for name in names) or not one and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
+                "paper": not one and not names and row in may_be_on_paper,
                 "lost": bool(one) and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
             }
             found.waits += tuple(why for why, holds in waits.items() if holds)
-            points[row] = Points(EXCUSED, most=most, said=()) if row in settled.excused else found
+            points[row] = Points(EXCUSED, most=most) if row in settled.excused else found
             if found.waits and row not in settled.excused:
                 found.state = OPEN
         self._note_counted()
@@ -316,12 +328,19 @@ class _Reports:
         return exact(total(check["max_points"] for check in one["checks"] if check["id"] in self.chosen)
                      if self.chosen else one["max_points"])
 
+    def _may_be_on_paper(self) -> set[int]:
+        """Without a notebook, a student counts as absent only if all others have one, and these are marked."""
+        counted = [one for one in self.settled.counted.values() if one["name"] and one["name"] not in self.blank]
+        if counted and not any(unmarked(one) or "on_paper" in one and "problem" not in one for one in counted):
+            return set()
+        return {row for name in self.blank for row in self.settled.matches[name].rows}
+
     def _unclaimed(self) -> tuple[bool, bool]:
         """Whether a hand-in is nobody's, and whether one is of somebody outside the class."""
         stray = foreign = False
         for name, match in self.settled.matches.items():
             one, shown = self.settled.hand_ins[name], quoted(name)
-            if name in self.people.owners:
+            if name in self.people.owners or name in self.blank:
                 continue
             if not match.rows or not all(map(self.people.submitter, one.get("submitters", ()))):
                 stray = True
@@ -333,7 +352,7 @@ class _Reports:
                 foreign = True
                 self.notes.append(f"the hand-in {shown} is from {self.people.called(match.rows[0])}, who is not in the "
                                   "class list, so it does not count.")
-            elif "problem" in one and not one["problem"].startswith(MACHINE):
+            elif "problem" in one and "on_paper" not in one and not one["problem"].startswith(MACHINE):
                 self.notes.append(f"the hand-in {shown} could not be graded ({visible(one['problem'], 200)}).")
         return stray, foreign
 
@@ -359,6 +378,8 @@ class _Reports:
     def _counted(self, one: Data, most: Fraction) -> Points:
         """The points of a hand-in with its marks; `one` has no name if they were given without a hand-in."""
         name, waits = one["name"], []
+        if "on_paper" in one and "added" not in one and not all("written" in check for check in one["checks"]):
+            waits.append("short")
         if self.chosen:
             waits += ["whole"] * any("checks" not in mark or not {*mark["checks"]} <= self.chosen
                                      and bool({*mark["checks"]} & self.chosen) for mark in one.get("added", ()))
