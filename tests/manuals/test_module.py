@@ -1,9 +1,11 @@
 """The module in notebooks/README.md agrees with the notebooks, the exams' outcomes and the semester's file."""
 
 import re
+import tomllib
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.exams.outcomes import OUTCOMES
+from dslab.places import PACKAGE
 from dslab.widgets.progress.outline import read_outline
 
 PAGE = (NOTEBOOKS / "README.md").read_text("utf-8")
@@ -47,3 +49,14 @@ def test_the_hours_follow_from_the_notebooks_minutes():
         assert rows[build][0].startswith(f"{planned} minutes") and rows[build][1] == round(planned / 60 + 3)
     assert [(int(row[1]), int(row[2])) for row in table("Hours without the builds") if row[1]] == [
         *((len(one.parts), minutes(one.name)) for one in SECTIONS), (parts, exercises)]
+
+
+def test_the_weights_and_weeks_are_those_of_a_new_semester():
+    text = (PACKAGE / "semester" / "module.toml").read_text("utf-8")
+    plan = tomllib.loads(text)
+    weights = [one["weight"] for one in plan["group"] + plan["work"] if "weight" in one]
+    assert [row[1] for row in table("Weights")] == [f"{weight} %" for weight in weights] and sum(weights) == 100
+    called = {"A store on Raft": "build 1", "A quorum store": "build 2"} | {one.name: one.name[:2] for one in SECTIONS}
+    due = {called.get(name, name.lower()): week for week, name in re.findall(r'in week (\d+)\nname = "(.+)"', text)}
+    assert due == {name.strip("* "): row[0] for row in table("The module of 14 weeks") for name in row[3].split(",")
+                   if name}
