@@ -214,5 +214,7 @@ def main(argv: Sequence[str]) -> int:
     except (ExamError, GradebookError, OutputError, ProblemError, TemplateError) as error:
         print(error, file=sys.stderr)
     except OSError as error:
+        if isinstance(error, BrokenPipeError) or "out" not in options:
+            raise
         print(f"{options.out}: nothing can be written there ({error.strerror}); give another place", file=sys.stderr)
     return 2

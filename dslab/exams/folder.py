@@ -97,7 +97,7 @@ class Folder:
         """A version as an exam for nobody, with its solutions."""
         if letter not in self._versions:
             self._versions[letter] = self._read(self.path / "keys" / "versions" / f"{letter}.json")
-        return self._whole(self._versions[letter], self.versions[letter])
+        return self._whole(self._versions[letter], self.versions[letter]) | {"versions": len(self.versions)}
 
     def exam(self, entry: Data) -> Data:
         """A student's exam, with its solutions. It has "written", "cover" and "version" only if the sitting has."""
@@ -274,7 +274,7 @@ class Folder:
     def _write_papers(self, out: Output) -> None:
         """All that is printed or typed into, and the examiner's files."""
         def exams() -> Iterable[Data]:
-            return map(self.exam, self.entries)
+            return (self.exam(entry) | {"login": entry["student"].called} for entry in self.entries)
 
         usual, versions = self.usual(), [self.version(letter) for letter in self.versions]
         files = {f"print-{one['version']}.html": paper.print_pieces([one], numbered=True) for one in versions}
@@ -286,9 +286,8 @@ class Folder:
                 file.writelines(one.encode("utf-8", "replace") for one in pieces)
         out.write("keys/outcomes.csv", paper.outcomes_csv(usual))
         if self.entries:
-            logins = [entry["student"].called for entry in self.entries]
-            out.write("keys/keys.csv", paper.keys_csv(zip(logins, exams(), strict=True)))
-            paper.write_table(out, zip(logins, exams(), strict=True), versions=len(versions) > 1)
+            out.write("keys/keys.csv", paper.keys_csv(exams()))
+            paper.write_table(out, exams(), versions=len(versions) > 1)
 
     def _pack_for_moodle(self, out: Output) -> None:
         """Moodle gives each student their own files, if they come as feedback."""

@@ -1,4 +1,7 @@
-"""Exams on paper: the papers with their answer sheets, the table to type answers into, and the examiner's copy."""
+"""Exams on paper: the papers with their answer sheets, the table to type answers into, and the examiner's copy.
+
+A student's exam comes here with a "login", which tells namesakes apart.
+"""
 
 from __future__ import annotations
 
@@ -17,10 +20,11 @@ from dslab.outputs import Output
 
 Data = Mapping[str, Any]
 TABLE = "answers.csv"
+NO_PART = "n/a"  # in it, where only the twin of a student's template has that part
 _HINTS = {"number": "number", "one": "one letter", "several": "letters", "subset": "letters",
           "order": "letters in order"}
 _NUMBERED = '@page { @bottom-center { content: "Page " counter(page) " of " counter(pages); font: 8pt sans-serif; } }'
-_LINES_A_POINT, _FEWEST_LINES = 1.5, 12
+_LINES_A_POINT, _FEWEST_LINES = 1.5, 20
 
 
 def _lines_for(problem: Data) -> int:
@@ -98,28 +102,30 @@ def _short(points: float) -> str:
     return f"{round(points, 2):g}"
 
 
-def keys_csv(exams: Iterable[tuple[str, Data]]) -> str:
-    """One right answer to each part, from each student's login and exam."""
+def keys_csv(exams: Iterable[Data]) -> str:
+    """One right answer to each part."""
     return csv_of([["student", "code", "part", "a right answer"],
-                   *([no_formula(login), f"exam {exam['code']}", label(number, place), part["key"][0]]
-                     for login, exam in exams for number, question in enumerate(exam["questions"], 1)
+                   *([no_formula(exam["login"]), f"exam {exam['code']}", label(number, place), part["key"][0]]
+                     for exam in exams for number, question in enumerate(exam["questions"], 1)
                      for place, part in enumerate(question["solution"]["parts"]))])
 
 
-def write_table(out: Output, exams: Iterable[tuple[str, Data]], *, versions: bool) -> None:
+def write_table(out: Output, exams: Iterable[Data], *, versions: bool) -> None:
     """Writes the empty table that typed.py reads, unless somebody has typed into the one that is there.
 
     "Q" before a part and "exam" before a code keep a spreadsheet from taking them for a time or a number.
     """
-    rows, places = [], set[tuple[int, int]]()
-    for login, exam in exams:
-        rows.append([no_formula(login), no_formula(exam["student"]), f"exam {exam['code']}",
-                     *([exam["version"]] if versions else [])])
-        places |= {(number, place) for number, question in enumerate(exam["questions"], 1)
-                   for place in range(len(question["parts"]))}
-    if not is_typed_into(out):
-        headings = ["student", "name", "code", *["version"] * versions, *(f"Q{label(*one)}" for one in sorted(places))]
-        out.write(TABLE, csv_of([headings, *(row + [""] * len(places) for row in rows)]))
+    if is_typed_into(out):
+        return
+    rows = []
+    for exam in exams:
+        who = [no_formula(exam["login"]), no_formula(exam["student"]), f"exam {exam['code']}"]
+        rows.append((who + ([exam["version"]] if versions else []),
+                     {(number, place) for number, question in enumerate(exam["questions"], 1)
+                      for place in range(len(question["parts"]))}))
+    places = sorted({place for _, own in rows for place in own})
+    headings = ["student", "name", "code", *["version"] * versions, *(f"Q{label(*one)}" for one in places)]
+    out.write(TABLE, csv_of([headings, *(who + [NO_PART * (one not in own) for one in places] for who, own in rows)]))
 
 
 def is_typed_into(out: Output) -> bool:

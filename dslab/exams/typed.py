@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.notebook import label
-from dslab.exams.paper import TABLE
+from dslab.exams.paper import NO_PART, TABLE
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer
 from dslab.exams.students import roster_of
@@ -133,7 +133,7 @@ class _Table:
 
     def _row(self, where: str, entry: Data, cells: dict[str, str]) -> Row | None:
         version = cells.get("version", "").upper() if len(self.folder.versions) > 1 else entry.get("version", "")
-        answers = {name: cells[name].removeprefix("'") for name in self.parts}
+        answers = {name: "" if cells[name] == NO_PART else cells[name].removeprefix("'") for name in self.parts}
         if (texts := {key(text) for text in answers.values()} - {""}) <= {"absent"}:
             return Row(where, entry["code"], entry.get("version", ""), {}, "absent" if texts else NOT_TYPED)
         if self.folder.versions and version not in self.folder.versions:

@@ -11,15 +11,17 @@
 # Kafka have two each. You have 150 minutes, unless your lecturer sets another time. Each question is worth 6 points, so
 # you can get 132.
 #
-# Every student gets the same topics, but different questions. You read a run, work out a state, make a protocol fail,
-# or choose a design. You write no programs: each answer is a whole number, or the letters of some options.
+# Every student gets the same topics, but the questions may differ. You read a run, work out a state, make a protocol
+# fail, or choose a design. You write no programs: each answer is a whole number, or the letters of some options.
 #
 # - The parts of a question share its points equally.
 # - A wrong answer costs no more than a missing one, with one exception. Where you choose all options that are right,
 #   each wrong option cancels a right one.
 # - Some parts ask for a smallest set or a shortest row. There, an answer that works but is too long gets 70%.
 #
-# You get the exam in one of two forms, and you hand in a notebook in both cases:
+# Your lecturer may choose other topics, and may replace some questions with written problems like those in the notes.
+# On paper, you write the numbers and letters on an answer sheet. On a computer, you get the exam in one of two forms,
+# and you hand in a notebook in both cases:
 #
 # - A **page** opens in your browser and needs no network. Press *Start the exam* to begin. Press *Save the notebook*
 #   from time to time, and at the end. Each save gives a new file. Hand in only the last one. If the page has lost your

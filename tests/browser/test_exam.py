@@ -1,10 +1,12 @@
 """An exam's pages in a real browser: sitting, practice, the replay, and the notebooks in JupyterLab."""
 
+import re
+
 import nbformat
 import pytest
 from playwright.sync_api import expect
 
-from dslab.exams import notebook, pages
+from dslab.exams import notebook, pages, paper
 from dslab.exams.compose import exam_for, practice_exam
 from dslab.exams.marking import marked
 from dslab.grading.intake import read_notebook
@@ -126,3 +128,14 @@ def test_written_answers_outlast_a_reload_and_go_to_the_notebook_and_back(page, 
     expect(page.get_by_label("Your answer to question 3")).to_have_value("In a cell of my own.")
     expect(page.locator(".count")).to_contain_text("2 of")
     assert not faults(page, axe)
+
+
+def test_on_paper_the_answer_sheet_is_one_page_and_no_figure_is_too_wide(page, tmp_path, exam):
+    exam = exam | {"login": "anna", "cover": dict.fromkeys(("course", "date"), "Long words " * 27)}
+    opened(page, tmp_path, "".join(paper.sheet_pieces([exam | {"questions": (exam["questions"] * 2)[:40]}])))
+    assert [len(re.findall(rb"/Type /Page\b", page.pdf(format=size))) for size in ("A4", "Letter")] == [1, 1]
+    opened(page, tmp_path, "".join(paper.print_pieces([exam])))
+    page.emulate_media(media="print")
+    page.set_viewport_size({"width": 672, "height": 941})  # what A4 and Letter both have inside the margins
+    assert page.evaluate("document.documentElement.scrollWidth") == 672
+    assert 0 < max(page.locator(".picture").evaluate_all("all => all.map(one => one.offsetHeight)")) < 941

@@ -235,3 +235,13 @@ def test_the_version_on_the_sheet_counts_and_a_wrong_one_is_noticed(home, tmp_pa
     shown = re.findall(r"right answer is (.*?)\.</b>", (tmp_path / "R" / "students" / "ae1.html").read_text("utf-8"))
     assert shown == [part["key"][0] for question in second for part in question["solution"]["parts"]]
     assert "24 in version B" in results["ae2"]["flags"][-1]["text"]
+
+
+def test_students_whose_twins_have_other_parts_share_one_table(home, tmp_path):
+    assert run("exam", "midterm", "--students", home / "class.csv", "--topics", "histories", "--seed", "twins differ",
+               "--out", tmp_path / "E") == 0
+    rows = typed(tmp_path, [0, 1, 0, 1])
+    assert {row[-1] == "n/a" for row in rows[1:]} == {True, False}
+    assert points(grade(tmp_path, tmp_path, rows)) == {"ae1": 6, "bl": 4, "ae2": 6, "007": 4}
+    assert (tmp_path / "E" / "keys" / "examiner.html").read_text("utf-8").count("Template histories/") == 2
+    assert all(f"<bdi>{login}</bdi>" in (tmp_path / "E" / "print.html").read_text("utf-8") for login in ("ae1", "ae2"))
