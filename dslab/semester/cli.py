@@ -88,8 +88,8 @@ def _run(file: Path, folder: Path) -> None:
         print(visible(note), file=sys.stderr)
     final = sum(mark.is_final for mark in marks.values())
     print(f"marks: {folder / MARKS} ({final} final, {len(marks) - final} provisional)")
-    if book is not None:
-        print(f"gradebook, with the final marks alone: {folder / BOOK}")
+    print("no gradebook was filled; name your platform's export under `gradebook`" if book is None
+          else f"gradebook, with the final marks alone: {folder / BOOK}")
     print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to look at)" * bool(notes))
 
 

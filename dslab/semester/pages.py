@@ -105,6 +105,18 @@ def _works(plan: Plan, marks: Marks) -> list[Data]:
     return rows
 
 
+def _having(state: str, plan: Plan, marks: Marks) -> list[tuple[str, list[int]]]:
+    """The students whose piece of work, or only a part of it, is in this state."""
+    found: dict[str, list[int]] = defaultdict(list)
+    for work in plan.works:
+        for row, mark in marks.items():
+            score = mark.scores[work]
+            parts = [f"{work.name}, {name}" for name, theirs in score.parts if theirs == state]
+            for name in [work.name] if score.state == state else parts:
+                found[name].append(row)
+    return list(found.items())
+
+
 def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, files: Mapping[int, str],
                     notes: Sequence[str], changes: Sequence[str] | None) -> str:
     """The class as a whole. While no mark is final, the distribution is that of the provisional totals."""
@@ -113,9 +125,7 @@ def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, fil
     tens, grades = Counter(min(9, total // 10) for total in totals), Counter(mark.grade for mark in final)
     steps = [(f"{10 * ten} to under {10 * ten + 10}" if ten < 9 else "90 and more", tens[ten])
              for ten in range(9, -1, -1)]
-    lists = {state: [(work.name, rows) for work in plan.works
-                     if (rows := [row for row, mark in marks.items() if mark.scores[work].state == state])]
-             for state in (ABSENT, EXCUSED)}
+    lists = {state: _having(state, plan, marks) for state in (ABSENT, EXCUSED)}
     return _page(
         "semester-class.html", plan, course=course, marks=marks, files=files, notes=notes, changes=changes, lists=lists,
         final=len(final), failed=sum(mark.passed is False for mark in final), waiting=waiting(marks),

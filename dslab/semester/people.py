@@ -67,8 +67,7 @@ class People(Roster):
                     found[row] = len(rows)
                     rows.append([*book.person(row)[:4], ""])
         self._listed = set(self._books[0][1].values()) if own else set()
-        self._times: dict[int, datetime] = {}
-        self._book_times = [book.times() for book, _ in self._books]
+        self._places: list[tuple[int, list[int], list[int]]] = []  # a book, rows of it, and the students
         self.owners: dict[str, list[int]] = {}
         super().__init__(rows, 0)
 
@@ -111,8 +110,7 @@ class People(Roster):
             if rows := [row for row in rows if row in found]:
                 ours = self.group(origin) if origin.platform == "moodle" else []
                 ours = ours or [found[row] for row in rows]
-                if time := next((self._book_times[at][row] for row in rows if row in self._book_times[at]), None):
-                    self._times |= dict.fromkeys(ours, time)
+                self._places.append((at, rows, ours))
                 return Match(ours, origin.student, len(rows) == 1 or bool(book.group(origin)))
         return None
 
@@ -125,7 +123,9 @@ class People(Roster):
 
     def times(self) -> dict[int, datetime]:
         """By row, when Moodle got the hand-ins that were matched."""
-        return self._times
+        listed = {at: self._books[at][0].times() for at in {at for at, _, _ in self._places}}
+        return {student: listed[at][row] for at, rows, students in self._places
+                for row in reversed(rows) if row in listed[at] for student in students}
 
     def one(self, name: str, section: Section) -> int:
         """The student whom the file means."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from dslab.grading.pages import points_text
+from dslab.grading.platforms.headings import some
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
 from dslab.semester.sources import ABSENT, DOUBTS, EXCUSED, GRADED, OPEN, WHY, Points, Read, read_source
@@ -26,6 +27,7 @@ class Score:
         low, high: in per cent, what it can still become; both are its percentage once it is final.
         waits: the name of a source and a key of WHY.
         said: sentences for the student.
+        parts: of work that has several, the name and the state of each.
     """
 
     state: str
@@ -35,6 +37,7 @@ class Score:
     high: Fraction = Fraction(0)
     waits: Sequence[tuple[str, str]] = ()
     said: Sequence[str] = ()
+    parts: Sequence[tuple[str, str]] = ()
 
 
 @dataclass
@@ -74,11 +77,13 @@ def read_scores(plan: Plan, course: Class) -> Scores:
         for source, read in zip(work.sources, reads, strict=True):
             notes += [f"{source.name}: " * (len(reads) > 1) + note for note in read.notes]
             scores.sources.append((work, source, read.rules, read.lines))
-        scores.of[work] = {}
+        scores.of[work], odd = {}, defaultdict(list)
         for row in course.students:
             parts, theirs = [read.points[row] for read in reads], decisions.get(row, [])
             scores.of[work][row] = score = _score(work, parts, theirs)
-            notes += [f"{course.shown(row)} {odd}." for odd in _oddities(work, score, parts, theirs)]
+            for words in _oddities(work, score, parts, theirs):
+                odd[words].append(course.shown(row))
+        notes += [f"{some(who, 40)}: {words}." for words, who in odd.items()]
         scores.notes += [f"{work.name}: {note}" for note in notes]
     return scores
 
@@ -122,12 +127,13 @@ def _score(work: Work, parts: Sequence[Points], decisions: Sequence[Decision]) -
         said.append((f"Points set to {text_of(one.amount)}" if one.kind == "new_total" else
                      f"Points {'taken off' if one.amount < 0 else 'added'}: {text_of(abs(one.amount))}")
                     + f". {one.reason}")
+    states = [(source.name, part.state) for source, part in zip(work.sources, parts, strict=True) if len(parts) > 1]
     if any(why != "unread" for _, why in waits):
-        return Score(OPEN, points, most, Fraction(0), Fraction(100), waits, said)
+        return Score(OPEN, points, most, Fraction(0), Fraction(100), waits, said, states)
     unread = sum(part.unread for _, part in counted) if waits else 0
     is_absent = not adjustments and all(part.state == ABSENT for _, part in counted)
     return Score(OPEN if waits else ABSENT if is_absent else GRADED, points, most, 100 * points / most,
-                 100 * (points + unread) / most, waits, said)
+                 100 * (points + unread) / most, waits, said, states)
 
 
 def _sentences(work: Work, parts: Sequence[Points], waits: Sequence[tuple[str, str]]) -> list[str]:
@@ -148,12 +154,12 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
     kinds, changes = {one.kind for one in decisions}, {change for part in parts for change in part.changes}
     is_excused = score.state == EXCUSED
     odd = {
-        "has more points than the work has, and they count": score.low > 100,
-        "is excused, so the points of the hand-in do not count": is_excused and any(part.points for part in parts),
-        "is excused, so an adjustment does not count": is_excused and bool(kinds & {"points", "new_total"}),
-        "is excused, so the minimum does not apply": is_excused and work.minimum is not None,
-        "has an extension but no hand-in, which counts as 0": score.state == ABSENT and bool(kinds & {"until", "days"}),
-        "has an adjustment of the same size as a mark or a late penalty, and both count": not is_excused and any(
+        "more points than the work has, and they count": score.low > 100,
+        "excused, so the points of the hand-in do not count": is_excused and any(part.points for part in parts),
+        "excused, so an adjustment does not count": is_excused and bool(kinds & {"points", "new_total"}),
+        "excused, so the minimum does not apply": is_excused and work.minimum is not None,
+        "an extension but no hand-in, which counts as 0": score.state == ABSENT and bool(kinds & {"until", "days"}),
+        "an adjustment of the same size as a mark or a late penalty, and both count": not is_excused and any(
             one.kind == "points" and one.amount in changes for one in decisions),
     }
     return [words for words, holds in odd.items() if holds]

@@ -320,6 +320,9 @@ class _Reports:
             if found.waits and row not in settled.excused:
                 found.state = OPEN
         self._note_counted()
+        if new := [self.course.shown(row) for row in points if points[row].state == ABSENT and people.is_unlisted(row)]:
+            self.notes.append(f"{some(new, 40)}: no hand-in, and not in the platform's table for this work; unless you "
+                              "excuse them for joining late, it counts as 0.")
         notes = [*self.notes, *(note.replace("give it again", "name it in the file") for note in self.export.notes
                                 if " takes the place of " not in note), *settled.on_rules]
         return Read(points, rules=self.export.rules.options(), lines=settled.lines, notes=[*map(in_our_words, notes)])
@@ -405,5 +408,7 @@ class _Reports:
         points = total([*(one.get("struck_points", {}).get(check["id"], check["points"]) for check in checks),
                         *(mark["points"] for mark in added)])
         part = {"points": points, "max_points": float(most), "checks": checks, "added": added,
+                "struck": [struck for struck in one.get("struck", ())
+                           if any(struck["title"] == f'"{check["title"]}"' for check in checks)],
                 "struck_points": one.get("struck_points", {})}
         return with_penalty(part, one.get("late", {}).get("days", 0), self.deadline.penalty if self.deadline else 0)

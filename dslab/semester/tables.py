@@ -104,7 +104,8 @@ def _filled(plan: Plan, course: Class, marks: Marks, text: str, name: str) -> tu
         "the mark is provisional, and the cell keeps what it had": [
             row for at, row in found.items() if at not in final and cell_of(book.rows[at], place) not in ("", "-")],
         "failed by a minimum, which the total in the gradebook does not show": [
-            found[at] for at, mark in final.items() if mark.missed and for_grades is None],
+            found[at] for at, mark in final.items() if mark.missed and for_grades is None
+            and (mark.total or 0) >= (plan.pass_mark or 0)],
     }
     notes += [f"{some(map(course.shown, rows))}: {words}." for words, rows in concerns.items() if rows]
     others = [book.roster.called(at) for at in book.roster.students if at not in found]

@@ -35,7 +35,9 @@ def make(count):
         text += made_up.work(f"w{piece}", 10)
         for one, number in enumerate(numbers):
             points, is_late, luck = [dice.randrange(3, 9) for _ in range(11)], dice.random() < 0.1, dice.random()
-            rows.append((number, name_of(one), f"s{one}", made_up.TWO_DAYS_LATE if is_late else made_up.ON_TIME))
+            day = "Sunday, 18" if is_late else dice.choice(["Thursday, 15", "Friday, 16"])
+            time = f"{day} October 2026, {dice.randrange(1, 12)}:{dice.randrange(60):02} PM"
+            rows.append((number, name_of(one), f"s{one}", time))
             hand_ins.append(made_up.hand_in(made_up.moodle(name_of(one), number), *points, most=8, written=12))
             if luck < 0.01:
                 text += "[[excused]]\n" if luck < 0.005 else "[[extension]]\ndays = 2\n"
@@ -44,10 +46,10 @@ def make(count):
         made_up.reports(f"w{piece}", *hand_ins)
         made_up.worksheet(f"w{piece}.csv", *rows)
         marks = "".join(f"{one['name']},essay,9\n" for one in hand_ins)
-        made_up.write("marks.csv", "student,question,points\n" + marks)
+        made_up.write(f"marks{piece}.csv", "student,question,points\n" + marks)
         with contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()):
             made_up.export(f"w{piece}", f"w{piece}.csv", "--due", made_up.DUE, "--late-penalty", "10", "--marks",
-                           "marks.csv")
+                           f"marks{piece}.csv")
     made_up.write("semester.toml", text)
     return [sum(ones) / len(ones) for ones in percents]
 

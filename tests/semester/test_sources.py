@@ -52,7 +52,7 @@ def test_stored_rules_count_once_and_the_folder_stays_as_it_is():
     for marks in ("appeal.csv", "copy.csv"):
         assert totals(work("a", 1, LATE + f'marks = "{marks}"\nstrike = "E2"\nworksheet = "a.csv"')) == expected
     assert totals(work("a", 1, "late_penalty = 5")) == [80, 70, 90, 100]
-    assert "`late_penalty` is 5 in the file, and was 10" in page("summary")
+    assert "<code>late_penalty</code> is 5 in the file, and was 10" in page("summary")
     assert totals("late_penalty = 50\n" + work("a", 1)) == expected
     assert totals(work("a", 1, 'drop = ["e2", "due"]')) == [60, 60, 70, 80]
     assert totals(work("a", 1) + '[[extension]]\nstudent = "Ben Roth"\nwork = "a"\ndays = 1\n') == [80, 70, 90, 100]
@@ -203,6 +203,7 @@ def test_a_build_is_the_sum_of_notebooks_and_single_exercises():
             f'exercises = "e1"\nworksheet = "a.csv"\nmarks = ["marks.csv", "bonus.csv"]\n{LATE}')
     assert totals(text) == [100 * 35 / 40, 100 * (20 + 6 - 2) / 40, 100 * 8 / 40, None]
     assert "b: not handed in, 0 of 30 points." in page("students/li1")
+    assert "<b>Build, b</b>" in page("summary").partition("Not handed in, and counted")[2]
 
 
 def test_work_that_was_marked_elsewhere():
