@@ -137,7 +137,7 @@ class Marking:
         except HandInError as error:
             return {**unreadable(self.assignment, found.name, str(error))["json"], **self.about[found.name]}, ""
         data, answers = self._graded(name, entry, hand_in)
-        return data | self.about[found.name], answers  # type: ignore[operator]
+        return data | self.about[found.name], answers
 
     def typed(self, tables: Sequence[Path], hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
         """Like `mark`, for each row of these tables of answers whose exam is not among the hand-ins."""

@@ -44,7 +44,7 @@ def named(names: Sequence[str]) -> list[Problem]:
     Raises:
         ProblemError: there is no such part, a file has a mistake, or a problem comes twice.
     """
-    names, problems = _split(names), []
+    names, problems = _split(names), list[Problem]()
     sections = sorted({int(name.partition(".")[0]) for name in names if _PART.fullmatch(name)})
     reserved = reserved_problems(sections) if sections else {}
     for name in names:
@@ -116,7 +116,8 @@ def topics_beside(kind: str, seed: str, problems: Sequence[Problem], without: Co
                 sum((own[what] * len(usual) - times * count) ** 2 for what, times in mix(usual).items()))
 
     random = sitting_random(kind, seed, "fewer")
-    return sorted(min((random.sample(usual, count) for _ in range(_TRIES)), key=unlike), key=usual.index)
+    best = min((random.sample(usual, count) for _ in range(_TRIES)), key=unlike)
+    return [topic for topic in usual if topic in best]
 
 
 def summary(kind: str, problems: Sequence[Problem], questions: int, allowed: int) -> Iterator[str]:

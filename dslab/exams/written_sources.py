@@ -44,7 +44,7 @@ class Row(TypedDict):
 class Problem(TypedDict):
     """A written problem, as keys/class.json has it. Students may see only the fields in `SHOWN` before grading."""
 
-    id: str                 # a part, such as "2.4"; or the file and the place in it, such as "mine.md:2"
+    id: str                 # a part, such as "2.4"; or the file's name, a colon and the problem's place in it
     title: str
     html: str
     points: float

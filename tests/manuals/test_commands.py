@@ -177,6 +177,20 @@ def test_exams_from_the_class_list_to_the_gradebook():
 
 
 @pytest.mark.slow
+def test_an_exam_with_a_written_half():
+    write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
+    write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
+    dslab("exam problems midterm")
+    dslab("exam problems 2.4")
+    dslab("exam midterm --students CLASS.csv --written --out EXAMS")
+    write("HAND_INS/anna.ipynb", Path("EXAMS/notebooks/anna.ipynb").read_text("utf-8"))
+    dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
+    write("REPORTS/by-hand.csv", Path("REPORTS/by-hand.csv").read_text("utf-8-sig").replace(",anna,,", ",anna,3,"))
+    dslab("gradebook REPORTS EXPORTED.csv --column Midterm --marks REPORTS/by-hand.csv --out FILLED.csv")
+    assert filled("Midterm") == [12]
+
+
+@pytest.mark.slow
 def test_practice_and_the_check_of_a_template():
     dslab("exam practice final")
     assert list(Path().glob("practice-final-*.html"))
