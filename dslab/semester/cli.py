@@ -101,10 +101,14 @@ def main(argv: Sequence[str] | None = None) -> int:
             if options.file.exists():
                 raise OutputError(f"{options.file} is there already, and stays as it is; give another name")
             write_file(options.file, MODULE.read_bytes())
-            print(f"written: {options.file}; put the class list beside it, and make the folders that it names")
+            print(f"written: {options.file}; put the class list beside it, and make its folders of reports")
         else:
             _run(options.file, options.out)
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
+        return 2
+    except OSError as error:
+        print(f"{visible(str(error.filename), 200)}: it cannot be read ({error.strerror}); correct {options.file}",
+              file=sys.stderr)
         return 2
     return 0

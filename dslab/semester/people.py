@@ -9,7 +9,8 @@ from datetime import datetime
 from typing import Any
 
 from dslab.exams.students import Student, read_class
-from dslab.grading.platforms.headings import key, plain, some
+from dslab.grading.platforms.columns import column_of
+from dslab.grading.platforms.headings import WHO, cell_of, is_excused, key, plain, some
 from dslab.grading.platforms.lists import Listing, Scope, Target
 from dslab.grading.platforms.origins import Origin
 from dslab.grading.platforms.roster import WAYS, Match, Roster, fit_of_headings, heading_row
@@ -154,6 +155,7 @@ class Class:
     Attributes:
         students: by row.
         people: finds them.
+        book: the list with all its columns, if it has headings.
         lines: how the list was read.
     """
 
@@ -162,11 +164,11 @@ class Class:
         assert path is not None
         with told_at(top):
             listed, lines = read_class(path)
-            self._book = roster_in(read_rows(path, fit_of_headings))
+            self.book = roster_in(read_rows(path, fit_of_headings))
         self.students, self.lines = dict(enumerate(listed, 1)), [one for one in lines[:-1] if "an exam" not in one]
         self.people, self._books = People(listed), []
-        if self._book:
-            self._books = [(self._book, self.rows_of(self._book))]
+        if self.book:
+            self._books = [(self.book, self.rows_of(self.book))]
             self.people = People(listed, self._books)
 
     def shown(self, row: int) -> str:
@@ -179,12 +181,25 @@ class Class:
         own = [(book, self.rows_of(book))] if book else []
         return People(list(self.students.values()), own + self._books, teams, bool(own))
 
+    def excused(self, book: Roster | None, column: str | None) -> set[int]:
+        """The students whom a table calls so in a column; for None, in any that does not say who they are."""
+        if not book:
+            return set()
+        places = set(range(len(book.written))) - {at for way in WHO for at in book.columns[way]}
+        if column is not None:
+            try:
+                places &= {column_of(book.written, column)}
+            except GradebookError:  # several have this name
+                return set()
+        rows = {row for row in book.students if any(is_excused(cell_of(book.rows[row], at)) for at in places)}
+        return {ours for row, ours in self.rows_of(book).items() if row in rows} if rows else set()
+
     def rows_of(self, book: Roster) -> dict[int, int]:
         """By row of another table, the student who is in it."""
         def id_heading(roster: Roster | None) -> list[str]:
             return [roster.headings[at] for at in roster.columns["id"]] if roster and not roster.participants else []
 
-        same_ids = bool(id_heading(book)) and id_heading(book) == id_heading(self._book)
+        same_ids = bool(id_heading(book)) and id_heading(book) == id_heading(self.book)
         return self.same({row: Student(*book.person(row)) for row in book.students}, same_ids)
 
     def same(self, others: Mapping[int, Student], same_ids: bool = False) -> dict[int, int]:

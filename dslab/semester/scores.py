@@ -83,6 +83,9 @@ def read_scores(plan: Plan, course: Class) -> Scores:
             scores.of[work][row] = score = _score(work, parts, theirs)
             for words in _oddities(work, score, parts, theirs):
                 odd[words].append(course.shown(row))
+        for row in sorted(course.excused(course.book, work.name)):
+            if scores.of[work][row].state != EXCUSED:
+                odd["excused in the class list, which does not count; add an [[excused]]"].append(course.shown(row))
         notes += [f"{some(who, 40)}: {words}." for words, who in odd.items()]
         scores.notes += [f"{work.name}: {note}" for note in notes]
     return scores

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from fractions import Fraction
+from math import inf
 from typing import Any, cast
 
 from dslab.grading import pages
@@ -17,7 +18,7 @@ from dslab.grading.gradebook import read_results
 from dslab.grading.lateness import with_penalty
 from dslab.grading.pages import points_text, unmarked, visible
 from dslab.grading.platforms.columns import column_of
-from dslab.grading.platforms.headings import WHO, cell_of, is_excused, key, kind_of, some
+from dslab.grading.platforms.headings import WHO, key, kind_of, some
 from dslab.grading.platforms.roster import TITLE_ROWS, Roster, fit_of_headings
 from dslab.grading.platforms.tables import GradebookError, Rows, read_rows
 from dslab.grading.results import MACHINE, Entry
@@ -34,11 +35,12 @@ _WAITS = {
                 "grading failed or was stopped before this hand-in had a result; grade again"),
     "unread": ("A written answer has not been marked yet.",
                "a written answer has no mark; fill in by-hand.csv, and name it under `marks`"),
+    "typed": ("Your answers have not been entered yet.", "the answers are not typed yet; type them, and grade again"),
     "cell": ("No points have been entered yet.", "the table has no points; enter them, 0, or EX for excused"),
 }
 DOUBTS = {
     "problem": ("Your hand-in could not be graded, and your instructor has not decided on it yet.",
-                "the hand-in could not be graded; get another file, or give an adjustment with `new_total`"),
+                "the hand-in could not be graded; get another file, or give an adjustment, even of 0 points"),
     "whose": ("It is not clear yet which hand-in is yours, if any.",
               "a hand-in without a clear owner may be theirs; give Moodle's `worksheet`, or its `owners`"),
     "paper": ("No answers of yours have been entered yet.",
@@ -165,6 +167,12 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
     return read
 
 
+def _is_whole(hand_in: Data) -> bool:
+    most, checks = hand_in.get("max_points"), hand_in.get("checks", [])
+    return (isinstance(most, int | float) and 0 < most < inf and 0 <= hand_in["points"] < inf
+            and isinstance(checks, list))
+
+
 def _rule(value: object) -> str:
     return value if isinstance(value, str) else points_text(value)
 
@@ -183,8 +191,9 @@ class _Reports:
             rules = self.export.to_apply(assignment, self.export.last.get("column", work.name))
             book, excused = self._book()
         self.raw = {one["name"]: one for one in results}
-        if not all(isinstance(one.get("max_points"), int | float) and one["max_points"] > 0 for one in results):
-            raise self.section.error(f"the results in {source.path} have no maximum above 0; grade the hand-ins again")
+        if not all(map(_is_whole, results)):
+            raise self.section.error(f"the results in {source.path} are damaged, or have no points to give; grade the "
+                                     "hand-ins again")
         self.chosen = self._chosen(results)
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
         self.people = course.for_assignment(book, teams)
@@ -230,23 +239,23 @@ class _Reports:
             for path in section.paths(name):
                 export.give(tables, path)
 
-    def _book(self) -> tuple[Roster | None, list[int]]:
-        """The platform's table for this assignment, and the students whom that of the last export calls excused."""
-        book, excused, last = None, [], self.export.last
+    def _book(self) -> tuple[Roster | None, set[int]]:
+        """The platform's table for this assignment, and whom it or that of the last export calls excused."""
+        book, excused, last = None, set(), self.export.last
         if last and "all" not in self.section.texts("drop"):
-            rows = read_rows(self.source.path / last["gradebook"]["copy"], fit_of_headings)
-            if (book := roster_in(rows)) and (place := column_of(book.written, last["column"])) is not None:
-                marked = {row for row in book.students if is_excused(cell_of(rows[row], place))}
-                excused = [ours for row, ours in self.course.rows_of(book).items() if row in marked] if marked else []
+            book = roster_in(read_rows(self.source.path / last["gradebook"]["copy"], fit_of_headings))
+            excused = self.course.excused(book, last["column"])
             if book and "raw_score" in book.headings:  # a copy of grades.csv, whose rows are hand-ins
                 book = None
-        if (path := self.section.path("worksheet")) and not (book := roster_in(read_rows(path, fit_of_headings))):
-            raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet again")
+        if path := self.section.path("worksheet"):
+            if not (book := roster_in(read_rows(path, fit_of_headings))):
+                raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet again")
+            excused |= self.course.excused(book, None) if book.participants else set()
         return book, excused
 
     def _chosen(self, results: Sequence[Data]) -> set[str]:
         """The ids of the checks that count; none if all do."""
-        checks = {check["id"]: check["exercise"] for one in results for check in one.get("checks", ())}
+        checks = {check["id"]: check.get("exercise", "") for one in results for check in one.get("checks", ())}
         chosen: set[str] = set()
         for name in self.section.texts("exercises") if results else ():
             if not (ids := {one for one, exercise in checks.items() if key(exercise) == key(name)}):
@@ -305,11 +314,15 @@ class _Reports:
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
             found = self._counted(one, most) if one else Points(ABSENT, most=most)
-            problems = [settled.hand_ins[name].get("problem", "") for name in names]
+            theirs = [settled.hand_ins[name] for name in names]
+            problems = [their.get("problem", "") for their in theirs]
+            is_typed = any("typed" in their for their in theirs)
             waits = {
                 "machine": any(problem.startswith(MACHINE) for problem in problems) and not (
                     one and one.get("total_by_hand")),
-                "problem": not one and bool(names) and all(problems) and not problems[0].startswith(MACHINE),
+                "typed" if is_typed else "problem": not one and bool(names) and all(problems) and (
+                    not problems[0].startswith(MACHINE)),
+                "unread": not one and any(unmarked(their) for their in theirs if "marking" in their),  # a project
                 "whose": any(not settled.matches[name].clear for name in names) or not one and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
                 "paper": not one and not names and row in may_be_on_paper,

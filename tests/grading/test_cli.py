@@ -45,6 +45,17 @@ def hand_ins(course):
     return folder
 
 
+def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
+    course.write("anna/01-sums.ipynb", course.right)
+    monkeypatch.setattr("dslab.grading.classroom._Class.check_own", lambda *_: None)
+    monkeypatch.setattr("dslab.grading.classroom._Class.start",
+                        lambda self, found, *_: self._unmarked(found.name, "full"))
+    assert grade(course.folder / "class", "--assignment", course.assignment_path, "--allow-reduced",
+                 "--out", course.folder / "out") == 1
+    results = json.loads((course.folder / "out/results.json").read_text("utf-8"))
+    assert (results["hand_ins"], results["waiting"]) == ([], [{"name": "anna"}])
+
+
 @pytest.mark.slow
 def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, capsys):
     """No hand-in stops the others; each bad one is one clear line."""

@@ -136,6 +136,14 @@ def test_an_export_into_a_copy_of_grades_csv():
     assert [row["a (%)"] for row in run(work("a", 1)).values()][:2] == ["50.00", "excused"]
 
 
+def test_an_excuse_on_the_platform_is_not_passed_over():
+    from_moodle()
+    write("a.csv", Path("a.csv").read_text().replace("anna@uni.example,,", "anna@uni.example,,EX"))
+    write("class.csv", "Name,Email,a (77)\nAnna Ek,anna@uni.example,\nBen Roth,ben@uni.example,EX\n")
+    assert [row["a (%)"] for row in run(work("a", 1, 'worksheet = "a.csv"')).values()] == ["excused", "60.00"]
+    assert "Ben Roth (ben@uni.example): excused in the class list" in page("summary")
+
+
 def test_what_an_export_without_stored_rules_gave_is_not_lost_in_silence():
     reports("a", hand_in("anna", 5), hand_in("ben", 7))
     write("a/grades.csv", "student_id,score\nanna,8\nben,7\n")
@@ -180,6 +188,13 @@ def test_a_project_that_the_machine_could_not_judge_waits_though_its_written_hal
     reports("a", hand_in("anna", 0, written=10, problem="this machine could not judge it: no etcd"))
     write("marks.csv", "student,question,points\nanna,essay,9\n")
     assert totals(work("a", 1, 'marks = "marks.csv"')) == [None, 0, 0, 0]
+
+
+def test_a_project_that_does_not_run_keeps_its_written_half():
+    reports("a", hand_in("anna", 0, written=10, problem="service.py has a syntax error", marking=1))
+    assert totals(work("a", 1) + adjustment("anna", "points = 0")) == [None, 0, 0, 0]
+    write("marks.csv", "student,question,points\nanna,essay,9\n")
+    assert totals(work("a", 1, 'marks = "marks.csv"')) == [45, 0, 0, 0]
 
 
 def test_an_exam_without_a_notebook_may_be_on_paper():

@@ -88,6 +88,15 @@ def test_a_group_without_weight_can_be_a_condition():
         ("70.00", "passed"), ("70.00", "failed")]
 
 
+def test_the_better_of_two_sittings_counts():
+    graded("first", 30, 70, 30)
+    graded("second", 60)
+    rows = run('[[group]]\nname = "Final"\nweight = 30\nbest = 1\nminimum = 40\n'
+               + work("first", more='group = "Final"') + work("second", more='group = "Final"')).values()
+    assert [(row["total"], row["result"]) for row in rows][:3] == [
+        ("60.00", "passed"), ("70.00", "passed"), ("30.00", "failed")]
+
+
 def test_work_that_is_not_graded_is_left_out_and_keeps_the_mark_from_the_platform():
     graded("a", 80, 40)
     Path("b").mkdir()
