@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Sequence
+from fractions import Fraction
 from pathlib import Path
 
 from dslab.grading.arguments import Parser
@@ -49,7 +50,7 @@ def _inputs(plan: Plan, file: Path, out: Path) -> list[Path]:
 
 def _on_weights(plan: Plan) -> list[str]:
     """Weights that nearly add up to 100 were probably meant to."""
-    weight = sum(group.weight for group in plan.groups)
+    weight = sum((group.weight for group in plan.groups), Fraction(0))
     return [f"The weights add up to {text_of(weight)}, not to 100, so each counts as its share of that."] * (
         len(plan.groups) > 1 and 80 <= weight <= 120 and weight != 100)
 

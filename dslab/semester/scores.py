@@ -122,7 +122,7 @@ def _score(work: Work, parts: Sequence[Points], decisions: Sequence[Decision]) -
     waits = [(source.name, why) for source, part in counted for why in part.waits
              if not is_set and not (adjustments and why in DOUBTS and why != "whose")]
     points = sum((part.points for _, part in counted), Fraction(0))
-    most = sum((part.most or 0 for _, part in counted), Fraction(0))
+    most = sum((part.most or Fraction(0) for _, part in counted), Fraction(0))
     said = _sentences(work, parts, waits)
     said += [f"Extension: {one.reason}" for one in decisions if one.kind in ("until", "days") and one.reason]
     for one in adjustments:

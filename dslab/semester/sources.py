@@ -326,7 +326,7 @@ class _Reports:
                 "whose": any(not settled.matches[name].clear for name in names) or not one and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
                 "paper": not one and not names and row in may_be_on_paper,
-                "lost": bool(one) and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
+                "lost": one and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
             }
             found.waits += tuple(why for why, holds in waits.items() if holds)
             points[row] = Points(EXCUSED, most=most) if row in settled.excused else found
