@@ -242,7 +242,8 @@ def release(path: Path, folder: Path) -> list[str]:
 def main(argv: Sequence[str] | None = None) -> int:
     """Releases assignments; returns 0, or 1 if one of them could not be, or 2 after a mistake in the arguments."""
     parser = Parser(prog="python -m dslab release", description=__doc__.split("\n")[0])
-    parser.epilog = "`release --course FOLDER [--solutions NAME]` makes the whole course as students receive it."
+    parser.epilog = ("`release --course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]` makes the whole"
+                     " course as students receive it.")
     parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb")
     parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the students' version goes")
     options: argparse.Namespace = parser.parse_args(sys.argv[1:] if argv is None else list(argv))
