@@ -67,10 +67,10 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str]) -> list[str]:
     Raises:
         GradebookError: nobody has one of these questions.
     """
-    graded, notes = [one for one in hand_ins if not one.get("problem") or "on_paper" in one], []
+    graded, notes = [one for one in hand_ins if not one.get("problem")], []
     for name in names:
         had = [found for one in graded if (found := _struck_in(one, name))]
-        if not had:
+        if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):
             raise GradebookError(f"--strike {name}: no hand-in has such a question; give its number, such as 3 or 3b, "
                                  "a template of questions.csv, or the id of a check")
         templates = sorted({check.get("template", "") for found in had for check, _ in found})

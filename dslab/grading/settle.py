@@ -83,10 +83,11 @@ class Settled:
         self.counted: dict[int, Data] = {}
         self.times = dict(rules.times)
         self.lines: list[str] = []
-        self.notes = strike_notes(list(self.hand_ins.values()), rules.strike)
+        self.notes: list[str] = []
         self._scope, self._ledger = Scope(self._find, rules.names, rules.rows_for), Ledger()
         marks = self._read_marks()
         self._give_marks(marks, written=True)
+        self.notes[:0] = strike_notes(list(self.hand_ins.values()), rules.strike)
         for name, one in self.hand_ins.items():
             self.hand_ins[name], sums = with_strikes(one, rules.strike, rules.average)
             self.lines += [f"{self._called(name)}: {said}" for said in sums]
@@ -219,7 +220,10 @@ class Settled:
         graded = {self.matches[name].student for name, one in self.hand_ins.items() if _has_points(one)}
         for name, one in self.hand_ins.items():
             shown, (rows, student, clear) = visible(name, 120), self.matches[name]
-            if not _has_points(one):
+            if not _has_points(one) and "on_paper" in one:
+                self.notes.append(f"{shown}: there is no hand-in and no mark for an answer on paper, and the cell is "
+                                  "as it was.")
+            elif not _has_points(one):
                 instead = "another file of this student counts" if student in graded else "no points were filled in"
                 self.notes.append(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
             elif not rows and self.roster.participants and self.roster.find(self.origins[name].names, ["words"]):

@@ -104,7 +104,8 @@ def test_marks_reach_pages_and_gradebook_also_from_paper(home, capsys):
     marks = {"ann 8": 7.5, "ann 9": 0, "ann 10": 0, "ann 11": 12, "ben 9": 4, "cle 8": 10, "cle 11": 3}
     expected = {"Ann": (42 + 19.5, []), "Ben": (4, [8, 10, 11]), "Cle": (13, [9, 10]), "Dan": (None, [])}
     assert export(home, marks) == expected
-    assert "has no mark yet" in capsys.readouterr().err
+    notes = capsys.readouterr().err
+    assert "has no mark yet" in notes and "dan@u.org: there is no hand-in" in notes
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
     for page in pages(home, "Anna"):
         assert "61.5 of 84 points" in page and "7.5 of 10 points" in page and "&lt;i&gt;Why?" in page
