@@ -22,7 +22,7 @@ from dslab.exams.notebook import code_in, label, problems_of, stray_line, texts_
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer, share
 from dslab.exams.students import roster_of
-from dslab.exams.typed import is_table, typed_rows
+from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.grading import journal
 from dslab.grading.arguments import Parser
 from dslab.grading.assignment import Assignment, Cell, Points, number, total
@@ -111,6 +111,7 @@ class Marking:
                                   by_hand=True, page=f"Question {count}: {one['title']}")
                              for count, one in enumerate(folder.written, len(cells) + 1))
         cells += self.written
+        self._absent: set[str] = set()
         self.assignment = Assignment(folder.kind, cells, {}, {}, total(cell.points for cell in cells), ())
 
     def _owner(self, name: str, entry: Data) -> str:
@@ -143,6 +144,9 @@ class Marking:
         """Like `mark`, for each row of these tables of answers whose exam is not among the hand-ins."""
         names = {one["name"] for one in hand_ins}
         for row in typed_rows(tables, self.folder, {one["exam"] for one in hand_ins if "exam" in one}):
+            if row.problem == ABSENT:
+                self._absent.add(row.code)
+                continue
             name = (entry := self.entries[row.code])["student"].called
             data, answers = self._graded(f"{name}/paper" if name in names else name, entry | {"version": row.version},
                                          row.hand_in())
@@ -153,7 +157,7 @@ class Marking:
         """Like `mark`, for each student whose exam is not among these. It counts once a question has a mark."""
         back, names = {one.get("exam") for one in hand_ins}, {one["name"] for one in hand_ins}
         for entry in self.folder.entries if self.written else ():
-            if entry["code"] not in back:
+            if entry["code"] not in back and entry["code"] not in self._absent:
                 name = entry["student"].called
                 data, answers = self._graded(f"{name}/paper" if name in names else name, entry, HandIn((), {}, ()))
                 for check in data["checks"][:-len(self.written)]:

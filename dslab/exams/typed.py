@@ -23,7 +23,7 @@ from dslab.grading.platforms.roster import TITLE_ROWS
 from dslab.grading.platforms.tables import Rows, read_rows
 
 Data = dict[str, Any]
-NOT_TYPED = "the answer sheet has not been typed yet"
+NOT_TYPED, ABSENT = "the answer sheet has not been typed yet", "absent"
 _TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
 _PART = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
 _WHOLE = re.compile(r"([-+−]?[0-9]{1,12})(?:[.,]00?)?")  # "1,200" and "1.200" may be 1.2
@@ -39,7 +39,7 @@ class Row(NamedTuple):
         where: the table and the row, as a message begins.
         version: that the student sat, which need not be the one planned; "" if each student has other questions.
         answers: by part; empty if nothing is typed.
-        problem: NOT_TYPED, "absent" or "".
+        problem: NOT_TYPED, ABSENT or "".
         doubt: why the row may be typed wrongly, or "".
     """
 
@@ -134,8 +134,8 @@ class _Table:
     def _row(self, where: str, entry: Data, cells: dict[str, str]) -> Row | None:
         version = cells.get("version", "").upper() if len(self.folder.versions) > 1 else entry.get("version", "")
         answers = {name: "" if cells[name] == NO_PART else cells[name].removeprefix("'") for name in self.parts}
-        if (texts := {key(text) for text in answers.values()} - {""}) <= {"absent"}:
-            return Row(where, entry["code"], entry.get("version", ""), {}, "absent" if texts else NOT_TYPED)
+        if (texts := {key(text) for text in answers.values()} - {""}) <= {ABSENT}:
+            return Row(where, entry["code"], entry.get("version", ""), {}, ABSENT if texts else NOT_TYPED)
         if self.folder.versions and version not in self.folder.versions:
             self.faults.append(f"{where}, column version: type the letter on the sheet, one of "
                                f"{', '.join(self.folder.versions)}")
@@ -177,7 +177,7 @@ class _Table:
 
 
 def typed_rows(paths: Sequence[Path], folder: Folder, handed_in: Collection[str] = ()) -> list[Row]:
-    """A row for each student of these tables who was not absent. One that is not typed yet has a `problem`.
+    """A row for each student of these tables who has handed in no notebook.
 
     Args:
         handed_in: the codes of the exams that came back as notebooks.
@@ -204,4 +204,4 @@ def typed_rows(paths: Sequence[Path], folder: Folder, handed_in: Collection[str]
     if faults:
         more = [f"There are {len(faults) - _SHOWN} more."] * (len(faults) > _SHOWN)
         raise ExamError("\n".join([*faults[:_SHOWN], *more]))
-    return [row for row in rows.values() if row.problem != "absent" and row.code not in handed_in]
+    return [row for row in rows.values() if row.code not in handed_in]

@@ -217,6 +217,7 @@ def test_an_untyped_row_gets_no_mark_and_an_empty_sheet_gets_zero(home, tmp_path
     second[4][4] = "Absent"
     results = grade(home, tmp_path, first, second)
     assert points(results) == {"ae1": 24, "bl": 0} and "not been typed" in results["ae2"]["problem"]
+    assert "007" not in results
     assert re.search("ae2: .*not been typed", capsys.readouterr().out)
     (tmp_path / "marks.csv").write_text("student,question,points\nae2,question-5,4\n")
     run("gradebook", tmp_path / "R", home / "class.csv", "--column", "Exam", "--marks", tmp_path / "marks.csv",

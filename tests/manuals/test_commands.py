@@ -198,6 +198,20 @@ def test_practice_and_the_check_of_a_template():
     dslab("exam check retries --show 1")
 
 
+@pytest.mark.slow
+def test_a_common_paper_from_its_approval_to_the_typed_answers(capsys):
+    write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
+    dslab("exam topics")
+    dslab("exam midterm --versions 2 --course 'Distributed Systems' --date '3 May 2027' --aids None --out PAPER")
+    dslab("exam midterm --students CLASS.csv --out PAPER")
+    dslab("exam midterm --date '4 May 2027' --out PAPER")
+    headings, row = Path("PAPER/answers.csv").read_text("utf-8-sig").splitlines()
+    keys = [line[-1] for line in csv.reader(Path("PAPER/keys/keys.csv").read_text("utf-8-sig").splitlines())]
+    write("ANSWERS.csv", f"{headings}\n{','.join([row.rstrip(','), *keys[1:]])}\n")
+    dslab("grade ANSWERS.csv --assignment PAPER --out REPORTS")
+    assert "anna: 84 of 84" in capsys.readouterr().out
+
+
 @pytest.mark.thorough
 @needs_sandbox
 def test_projects_from_the_hand_in_to_the_gradebook():
