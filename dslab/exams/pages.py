@@ -6,7 +6,7 @@ import base64
 import hashlib
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
@@ -108,6 +108,11 @@ def exam_page(exam: Data, file: str) -> str:
     """The page on which a student sits the exam; it saves notebooks whose names are `file` with the time in it."""
     body = _body("exam", exam, file=file, notebook=notebook.notebook_of(exam), largest=SAVED_EXAM_BYTES)
     return page(exam["title"], body, is_sat=True)
+
+
+def print_page(exams: Iterable[Data]) -> str:
+    """The questions of these exams alone, each exam from a new sheet. paper.py adds covers and answer sheets."""
+    return page("Exams to print", "".join(_body("print", without_solutions(exam)) for exam in exams))
 
 
 def practice_body(exam: Data) -> str:
