@@ -50,11 +50,13 @@ STRUCK = (ANNA, "Midterm", 4)  # the template that she has as question 4
 DEFENCE = (JEAN, -3)  # for him alone, beside his team's points
 
 # Exercises that are quick to grade, each with those who get it right. All other answers stay as they were given out.
+# A sheet's row serves today's notebook and that of the stored reports.
 RIGHT = {
     "Sheet 1": {"cut-messages": (ANNA, DAN, GUS, HANA, IDA), "number-messages": (ANNA, EVA, IDA, ZOE),
                 "start-echo": (ANNA, DAN, GUS, IDA)},
     "Sheet 2": {"ring-pass": (OTHER_ANNA, BEN, FINN, HANA), "paxos-value": (BEN, EVA, GUS, JEAN)},
-    "Sheet 3": {"ring-owner": (ANNA, BEN, FINN, JEAN), "quorum-read": (OTHER_ANNA, DAN, FINN, ZOE)},
+    "Sheet 3": {"ring-owner": (ANNA, BEN, FINN, JEAN), "quorum-read": (OTHER_ANNA, DAN, FINN, ZOE),
+                "ring-copies": (ANNA, BEN, FINN, ZOE)},
 }
 BUILDERS = (CLEO,)  # the others hand in their written pages alone
 PROJECTS = {"Owls": "fair", "Larks": "weak", "Wrens": None}  # a worked project, or code that does not compile

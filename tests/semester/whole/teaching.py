@@ -16,8 +16,8 @@ from tests.semester.whole import story
 from tests.semester.whole.platforms import read_table, write_table, write_zip
 
 SEED = "a phrase that nobody guesses"
-SOURCES = {"Sheet 1": "00-start-here", "Sheet 2": "02-consensus", "Sheet 3": "03-storage", "Build": "whole-quorum"}
-OLD_SOURCES = SOURCES | {"Sheet 1": "01-introduction", "Build": "quorum-store"}
+SOURCES = {"Sheet 1": "00-start-here", "Sheet 2": "02-consensus", "Sheet 3": "rings", "Build": "whole-quorum"}
+OLD_SOURCES = SOURCES | {"Sheet 1": "01-introduction", "Sheet 3": "03-storage", "Build": "quorum-store"}
 TEXT = "Any two majorities share a server, and 1 < 2."
 OWN_PROBLEM = """# Two leaders
 
