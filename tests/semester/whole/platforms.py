@@ -50,7 +50,7 @@ class Folders:
     def student_in(self, work, name):
         """Whose hand-in has this name in a table of marks."""
         (student,) = [one for one in enrolled(work)
-                      if name.split("/")[0] in (self.called(one, work), one.login, one.mail)]
+                      if {*name.split("/")} & {self.called(one, work), one.login, one.mail}]
         return student
 
     def called(self, student, work):
