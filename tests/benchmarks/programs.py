@@ -6,18 +6,18 @@ rounds, each in a new process. With --against, that commit's package runs the sa
 """
 
 import argparse
-import io
 import os
 import resource
 import shutil
 import statistics
 import subprocess
 import sys
-import tarfile
 import tempfile
 from pathlib import Path
 
-ROOT, NODES = Path(__file__).resolve().parents[2], Path(__file__).resolve().parent / "nodes"
+from turns import ROOT, unpack
+
+NODES = Path(__file__).resolve().parent / "nodes"
 ECHO, RAFT = (10, 15), (100, 20)        # ms between a client's requests, and simulated seconds
 
 
@@ -74,12 +74,9 @@ def main():
     with tempfile.TemporaryDirectory() as name:
         folder, roots = Path(name), [ROOT]
         if arguments.against:
-            archive = subprocess.check_output(["git", "archive", arguments.against, "dslab"], cwd=ROOT)
-            with tarfile.open(fileobj=io.BytesIO(archive)) as files:
-                files.extractall(folder)
-            roots.append(folder)
+            roots.append(unpack(arguments.against, folder))
         for title, pace, command, which in cases(folder):
-            call = [sys.executable, "-P", __file__, "measure", *map(str, (*pace, *command))]
+            call = [sys.executable, __file__, "measure", *map(str, (*pace, *command))]
             rounds = [[float(subprocess.check_output(call, env=os.environ | {"PYTHONPATH": str(root)}).split()[which])
                        for root in roots] for _ in range(arguments.rounds)]
             now, *then = (statistics.median(figures) for figures in zip(*rounds))
