@@ -161,6 +161,8 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
         "excused, so the points of the hand-in do not count": is_excused and any(part.points for part in parts),
         "excused, so an adjustment does not count": is_excused and bool(kinds & {"points", "new_total"}),
         "excused, so the minimum does not apply": is_excused and work.minimum is not None,
+        "no hand-in, and not in the platform's table for this work; unless you excuse them for joining late, it counts "
+        "as 0": not is_excused and any(part.state == ABSENT and part.is_unlisted for part in parts),
         "an extension but no hand-in, which counts as 0": score.state == ABSENT and bool(kinds & {"until", "days"}),
         "an adjustment of the same size as a mark or a late penalty, and both count": not is_excused and any(
             one.kind == "points" and one.amount in changes for one in decisions),

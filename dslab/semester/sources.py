@@ -74,6 +74,7 @@ class Points:
         unread: the points that written answers may still bring.
         changes: each sum that a rule has added or taken off.
         said: sentences for the student, which name nobody else.
+        is_unlisted: there is no hand-in, and the platform's table for this work lacks the student.
     """
 
     state: str
@@ -83,6 +84,7 @@ class Points:
     unread: Fraction = Fraction(0)
     changes: tuple[Fraction, ...] = ()
     said: tuple[str, ...] = ()
+    is_unlisted: bool = False
 
 
 @dataclass
@@ -313,7 +315,7 @@ class _Reports:
         points, may_be_on_paper = {}, self._may_be_on_paper()
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
-            found = self._counted(one, most) if one else Points(ABSENT, most=most)
+            found = self._counted(one, most) if one else Points(ABSENT, most=most, is_unlisted=people.is_unlisted(row))
             theirs = [settled.hand_ins[name] for name in names]
             problems = [their.get("problem", "") for their in theirs]
             is_typed = any("typed" in their for their in theirs)
@@ -333,9 +335,6 @@ class _Reports:
             if found.waits and row not in settled.excused:
                 found.state = OPEN
         self._note_counted()
-        if new := [self.course.shown(row) for row in points if points[row].state == ABSENT and people.is_unlisted(row)]:
-            self.notes.append(f"{some(new, 40)}: no hand-in, and not in the platform's table for this work; unless you "
-                              "excuse them for joining late, it counts as 0.")
         notes = [*self.notes, *(note.replace("give it again", "name it in the file") for note in self.export.notes
                                 if " takes the place of " not in note), *settled.on_rules]
         return Read(points, rules=self.export.rules.options(), lines=settled.lines, notes=[*map(in_our_words, notes)])

@@ -93,6 +93,7 @@ def check(home, platform, tasks):
         wrong = {key: (row[key], str(mark[key])) for key in mark if read_number(row[key]) != mark[key]}
         assert not wrong, (student.login, wrong)
     assert len(list((home / "marks" / "students").glob("*.html"))) == len(story.CLASS)
+    assert "unless you excuse" not in (home / "marks" / "summary.html").read_text("utf-8")  # Finn is excused
 
     before, after = read_table(home / "class.csv"), read_table(home / "marks" / "gradebook.csv")
     (column,) = [one for one in before[0] if one.startswith("Module")]
