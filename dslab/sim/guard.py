@@ -158,6 +158,7 @@ _patch_lock = threading.RLock()
 _running: dict[int, list[Any]] = {}      # thread -> simulations it is running, innermost last
 
 
+@lru_cache(maxsize=2 * len(FORBIDDEN_CALLS))
 def _forbid(original: Callable[..., Any], owner: Any, name: str, topic: str) -> Callable[..., Any]:
     def call(*args: Any, **kwargs: Any) -> Any:
         for simulation in reversed(_running.get(threading.get_ident(), ())):

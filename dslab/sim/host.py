@@ -6,6 +6,7 @@ from collections.abc import Callable
 from heapq import heappush
 from typing import Any, Protocol
 
+from .long_lists import whole
 from .message import Message
 from .network import Link, random_word, stream
 from .node import initialise
@@ -93,7 +94,7 @@ class Host:
         initialise(node, {name: value for name, value in system.options.items()
                           if self.id not in system.clients or hasattr(node, name)})
         for name, value in self.disk.items():
-            setattr(node, name, own(value))
+            setattr(node, name, own(whole(value)))
         self.latest = self.disk
         self.disk_free, self.write = 0, None
         self.handlers, self.timer_names = {}, {}

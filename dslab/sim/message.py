@@ -304,14 +304,17 @@ def plain(value: Any) -> Any:
     kind = value.__class__
     if kind in IMMUTABLE_AS_IS:
         return value
+    if kind is list:
+        return [item if item.__class__ in IMMUTABLE_AS_IS else plain(item) for item in value]
     if kind is float:
         return value if math.isfinite(value) else repr(value)
     if isinstance(value, Message):
-        return {"@": kind.__name__, **{f: plain(v) for f, v in zip(value.fields, value)}}
+        return {"@": kind.__name__, **plain_fields(value)}
     if isinstance(value, (list, tuple, deque)) and not isinstance(value, Enum):
         return [plain(item) for item in value]
     if isinstance(value, dict):
-        return {key if key.__class__ is str else _key(key): plain(item) for key, item in value.items()}
+        return {key if key.__class__ is str else _key(key): item if item.__class__ in IMMUTABLE_AS_IS else plain(item)
+                for key, item in value.items()}
     if isinstance(value, (set, frozenset)):
         return sorted((plain(item) for item in value), key=lambda item: (str(type(item)), repr(item)))
     if isinstance(value, Enum):
@@ -321,6 +324,11 @@ def plain(value: Any) -> Any:
     if kind is bytes or kind is bytearray:
         return repr(bytes(value))
     raise MessageError(f"a {kind.__name__} is not plain data; use {ALLOWED}")
+
+
+def plain_fields(m: Message) -> dict[str, Any]:
+    """The fields of a message as JSON data."""
+    return {name: part if part.__class__ in IMMUTABLE_AS_IS else plain(part) for name, part in zip(m.fields, m)}
 
 
 def _key(key: Any) -> str:

@@ -112,7 +112,7 @@ class Node:
         Raises:
             NodeError: the target does not exist, there is no link to it, or `m` is not a message.
         """
-        if m.__class__ not in NEVER_COPIED:
+        if type(m) not in NEVER_COPIED:
             m = _to_send(m)
         host = self._host
         outbox = host.outbox

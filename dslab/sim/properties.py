@@ -59,7 +59,7 @@ class Judged(NodeState):
     def __getattr__(self, name: str) -> Any:
         if name != "_unshown" and (found := read_unshown(self.id, name, getattr(self, "_unshown", {}))):
             return found[0]
-        raise AttributeError(f"a node does not show {name!r}", name=name, obj=self)
+        raise AttributeError(f"a node does not show {name!r}")      # Python adds `name` and `obj`
 
 
 class PartlyRecorded(Judged):

@@ -35,6 +35,8 @@ def keep(value: Any, previous: Any = None) -> Any:
         return [item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for item in value]
     if kind is dict:
         return {key: item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for key, item in value.items()}
+    if kind is tuple and ATOMS.issuperset(map(type, value)):
+        return value
     return copy_of(value)
 
 

@@ -19,6 +19,7 @@ from .sets import SETS, SortedSet, in_order
 
 IMMUTABLE_AS_IS = frozenset({int, str, bool, type(None)})
 ATOMS = IMMUTABLE_AS_IS | {float, bytes}
+LISTS: set[type] = {list}       # and the class that `long_lists` puts in its place
 DICTS = frozenset({dict, defaultdict, Counter, OrderedDict})
 ALLOWED = "numbers, text, bytes, None, enums, lists, tuples, dicts, sets, deques, dataclasses and messages"
 
@@ -72,8 +73,9 @@ def is_named(kind: type) -> bool:
 def attributes(record: Any) -> dict[str, Any]:
     """Those of a dataclass: its fields that are set, and what it has got beside them."""
     own = getattr(record, "__dict__", None)
-    slots = () if own is not None and not hasattr(record, "__slots__") else record.__dataclass_fields__
-    return {name: getattr(record, name) for name in slots if hasattr(record, name)} | (own or {})
+    if own is not None and not hasattr(record, "__slots__"):
+        return dict(own)
+    return {name: getattr(record, name) for name in record.__dataclass_fields__ if hasattr(record, name)} | (own or {})
 
 
 def with_attributes(kind: type, pairs: Iterable[tuple[str, Any]]) -> Any:
@@ -87,7 +89,7 @@ def with_attributes(kind: type, pairs: Iterable[tuple[str, Any]]) -> Any:
 def parts(value: Any) -> list[Any] | None:
     """What a value consists of, for a dict keys and values in turn; None for an atom and for a helper."""
     kind = type(value)
-    if kind is list or kind is tuple or kind is deque or kind is bytearray or kind in SETS:
+    if kind in LISTS or kind is tuple or kind is deque or kind is bytearray or kind in SETS:
         return list(in_order(value))
     if isinstance(value, dict):
         return list(chain.from_iterable(value.items()))
@@ -112,7 +114,7 @@ def rebuilt(value: Any, new: list[Any]) -> Any:
     if is_record(kind):
         Copies.made += 1
         return with_attributes(kind, zip(attributes(value), new))
-    return kind(new)
+    return list(new) if kind in LISTS else kind(new)
 
 
 def without_numpy(value: Any) -> Any:
@@ -167,14 +169,25 @@ def same(new: Any, old: Any) -> bool:
     if new is old:
         return True
     kind = type(new)
-    if is_record(kind):
-        return kind is type(old) and same(attributes(new), attributes(old))
+    if kind in ATOMS:
+        return bool(new == old)
+    if kind in LISTS and type(old) is list or kind is tuple is type(old):
+        return len(new) == len(old) and all(map(same, new, old))
+    if kind is not dict and is_record(kind):
+        return kind is type(old) and _same_items(attributes(new), attributes(old))
     if isinstance(new, dict) and isinstance(old, dict) and kind not in (OrderedDict, Counter):
-        return len(new) == len(old) and all(key in old and same(item, old[key]) for key, item in new.items())
+        return _same_items(new, old)
     if kind is not type(old) or kind is Counter or is_fixed(new) or (mine := parts(new)) is None:
         return bool(new == old)
     theirs = parts(old) or []
     return len(mine) == len(theirs) and all(map(same, mine, theirs))
+
+
+def _same_items(new: dict[Any, Any], old: dict[Any, Any]) -> bool:
+    for key, item in new.items():
+        if key not in old or item is not old[key] and not same(item, old[key]):
+            return False
+    return len(new) == len(old)
 
 
 def not_as_json(value: Any) -> str | None:

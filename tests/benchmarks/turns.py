@@ -27,10 +27,10 @@ def timed(work):
 
 
 def unpack(commit, folder):
-    """Puts the package of a commit into a folder."""
+    """Puts the package of a commit into a folder, and compiles it and ours."""
     archive = subprocess.check_output(["git", "archive", "--format=zip", commit, "dslab"], cwd=ROOT)
     zipfile.ZipFile(io.BytesIO(archive)).extractall(folder)
-    subprocess.run([sys.executable, "-m", "compileall", "-qq", folder], check=False)
+    subprocess.run([sys.executable, "-m", "compileall", "-qq", folder, ROOT / "dslab"], check=False)
     return folder
 
 
