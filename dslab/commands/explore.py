@@ -11,7 +11,7 @@ from typing import Any
 
 from dslab.commands.environment import say
 from dslab.commands.main import Parser, whole
-from dslab.commands.run import WrongArgumentError, systems, today
+from dslab.commands.run import WrongArgumentError, system_module, today
 from dslab.outputs import OutputError, check_file, marked, write_file
 
 SIZES = ("nodes", "proposers", "acceptors", "learners", "ballots", "clients")
@@ -160,10 +160,8 @@ def main(argv: Sequence[str]) -> int:
         sys.stderr.flush()
 
     try:
-        known, chosen.system = systems(), today(chosen.system)
-        if chosen.system not in known:
-            raise WrongArgumentError(f"no system is called {chosen.system!r}: choose from {', '.join(known)}")
-        module = known[chosen.system]
+        chosen.system = today(chosen.system)
+        module = system_module(chosen.system)
         system = made(module, chosen)
         bounds = {"timeouts": TIMEOUTS, "network": "once", "requests": ["x=1"], **getattr(module, "BOUNDS", {})}
         bounds["requests"] = requests(chosen, system, bounds["requests"])

@@ -8,7 +8,6 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
-from urllib.request import getproxies
 
 # Variables of the caller's shell that give a Python somebody else's modules: a cluster sets them for its own Python.
 FOREIGN_MODULES = ("PYTHONHOME", "PYTHONPATH", "PYTHONPLATLIBDIR")
@@ -136,6 +135,8 @@ def reason_of(output: str) -> str:
 def proxies() -> str:
     """The proxy that connections go through, as one more thing to check; by its variable, as its address may
     hold a password."""
+    from urllib.request import getproxies  # here, because it would be a third of every command's start
+
     names = [name for name in os.environ if name.lower() in ("http_proxy", "https_proxy", "all_proxy")]
     where = " and ".join(sorted(name for name in names if os.environ[name]))
     if not where and getproxies():

@@ -8,6 +8,7 @@ import inspect
 import json
 import pkgutil
 from collections import Counter
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ from dslab.limits import MB, SCHEDULE_BYTES
 from dslab.outputs import OutputError, marked, replace_file, write_file
 
 NODES = 5       # unless --nodes says otherwise
+_HOME = "dslab.protocols."
 
 
 class WrongArgumentError(Exception):
@@ -26,11 +28,28 @@ class WrongArgumentError(Exception):
 def systems() -> dict[str, Any]:
     """What SYSTEM may name: the modules of dslab.protocols that define a `cluster`, such as raft and raft.reads."""
     package = importlib.import_module("dslab.protocols")
-    names = sorted(module.name for module in pkgutil.walk_packages(package.__path__, "dslab.protocols."))
-    modules = {name[16:]: importlib.import_module(name) for name in names if not name.endswith(".protocol")}
-    homes = {name: module.cluster.__module__ for name, module in modules.items() if hasattr(module, "cluster")}
-    borrowed = {name for name, home in homes.items() if home in names and home[16:].removesuffix(".protocol") != name}
-    return {name: modules[name] for name in homes if name not in borrowed}
+    names = sorted(module.name for module in pkgutil.walk_packages(package.__path__, _HOME))
+    return {name.removeprefix(_HOME): module for name in names if (module := _with_own_cluster(name))}
+
+
+def _with_own_cluster(name: str) -> Any:
+    module = importlib.import_module(name)
+    if module.__name__ != name or name.endswith(".protocol") or not hasattr(module, "cluster"):
+        return None
+    home = module.cluster.__module__
+    return None if home.startswith(_HOME) and home.removesuffix(".protocol") != name else module
+
+
+def system_module(name: str) -> Any:
+    """One of `systems`, without loading the others.
+
+    Raises:
+        WrongArgumentError: there is none of this name.
+    """
+    with suppress(ModuleNotFoundError):
+        if all(map(str.isidentifier, name.split("."))) and (module := _with_own_cluster(_HOME + name)):
+            return module
+    raise WrongArgumentError(f"no system is called {name!r}: choose from {', '.join(systems())}")
 
 
 def sized(name: str, module: Any, nodes: int | None) -> Any:
@@ -145,13 +164,10 @@ def run(arguments: argparse.Namespace) -> int:
     from dslab.sim.errors import ScheduleError
 
     try:
-        known, arguments.system = systems(), today(arguments.system)
-        if arguments.system not in known:
-            raise WrongArgumentError(
-                f"no system is called {arguments.system!r}: choose from {', '.join(known)}"
-            )
+        arguments.system = today(arguments.system)
+        module = system_module(arguments.system)
         schedule = load_schedule(arguments.schedule)
-        system = sized(arguments.system, known[arguments.system], arguments.nodes)
+        system = sized(arguments.system, module, arguments.nodes)
         trace = simulated(system, arguments.seed, schedule, arguments.until)
         if arguments.json:
             write_file(arguments.json, trace.to_json(), inputs=[arguments.schedule],
