@@ -88,7 +88,7 @@ def _own(options: argparse.Namespace) -> int:
             print(f"{check['title']}. {check['message']}")
     print(*map(visible, result["json"]["findings"]), sep="\n")
     write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
-    print(f"{points_text(result['json']['points'])} of {AUTOMATIC} points under these faults. The runs play in {path}")
+    print(f"{points_text(result['json']['points'])} of {AUTOMATIC} points under these faults. The report is {path}")
     return int(bool(judged.trial.failures))
 
 
