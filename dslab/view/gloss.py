@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import lru_cache
 from typing import Any
 
 from dslab.sim import Message, MessageRecord
@@ -98,16 +99,10 @@ class Glosses:
 
     def __init__(self, reading: Reading) -> None:
         self._templates, self._plain = glossary(reading), plain_senders(reading)
-        self._made: dict[Any, str] = {}
 
-    def of(self, record: MessageRecord, fields: str) -> str:
-        """The sentence for a message whose fields have the given repr; equal messages share it."""
-        key = (record.type, record.source, record.target, fields)
-        sentence = self._made.get(key)
-        if sentence is None:
-            template = self._templates.get(record.type, "")
-            sentence = self._made[key] = gloss(record, template, record.source in self._plain)
-        return sentence
+    def of(self, record: MessageRecord, fields: str = "") -> str:
+        """The sentence for a message; `fields` has no effect."""
+        return gloss(record, self._templates.get(record.type, ""), record.source in self._plain)
 
 
 def glossary(reading: Reading) -> dict[str, str]:
@@ -127,19 +122,34 @@ def gloss(record: MessageRecord, template: str = "", plain: bool = False) -> str
         template: text with {source}, {target} and field names in braces; empty for a list of all fields.
         plain: its sender is one of `plain_senders`.
     """
-    words = {name: shorten(as_written(value), 60) if plain else _word(name, value)
-             for name, value in record.fields.items()}
-    words.update(source=record.source, target=record.target)
-    literal, *rest = PLACE.split(template)
-    known = all(name in words for name in rest[::2])
-    if template and known and not any(BRACE.search(part) for part in (literal, *rest[1::2])):
-        filled = [text for name, after in zip(rest[::2], rest[1::2]) for text in (words[name], after)]
-        return "".join([literal, *filled]).rstrip(".") + "."  # no str.format: the text may be a student's
-    fields = ", ".join(f"{name.replace('_', ' ')} {words[name]}" for name in record.fields)
-    return f"{record.source} sends {record.target} {record.type}" + (f": {fields}." if fields else ".")
+    fields, word = record.fields, _plain_word if plain else _word
+    ends = {"source": record.source, "target": record.target}
+    pieces, needed = _pieces(template)
+    if pieces and fields.keys() >= needed:
+        filled = list(pieces)
+        filled[1::2] = [ends.get(name) or word(name, fields[name]) for name in pieces[1::2]]
+        return "".join(filled).rstrip(".") + "."  # no str.format: the text may be a student's
+    listed = ", ".join(f"{name.replace('_', ' ')} {ends.get(name) or word(name, fields[name])}" for name in fields)
+    return f"{record.source} sends {record.target} {record.type}" + (f": {listed}." if listed else ".")
+
+
+@lru_cache(256)
+def _pieces(template: str) -> tuple[tuple[str, ...], frozenset[str]]:
+    """Texts and names in turns, none if it is no template; and the fields that it names."""
+    pieces = tuple(PLACE.split(template))
+    usable = template and not any(map(BRACE.search, pieces[::2]))
+    return pieces if usable else (), frozenset(pieces[1::2]) - {"source", "target"}
+
+
+def _plain_word(name: str, value: Any) -> str:
+    return shorten(as_written(value), 60)
 
 
 def _word(name: str, value: Any) -> str:
+    return _known_word(name, value) if isinstance(value, (int, str)) else _new_word(name, value)
+
+
+def _new_word(name: str, value: Any) -> str:
     if name.endswith("ballot") and isinstance(value, list):
         return ".".join(map(str, value))
     if TERM_FIELD.search(name) and isinstance(value, int) and value > 0:
@@ -154,6 +164,9 @@ def _word(name: str, value: Any) -> str:
     if name in ("command", "value", "result", "key") and value is not None:
         return f"`{shorten(in_words(value), 24)}`"
     return shorten(in_words(value), 60)
+
+
+_known_word = lru_cache(1024, typed=True)(_new_word)
 
 
 def carried(record: MessageRecord, clients: list[str]) -> str:

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from dslab.sim import Event
 
 from .interleaving import interleaving
-from .scene import LEADING, NodeScene, Reading, changed_state, ignored, scenes, term_of
+from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored, scenes, term_of
 from .sentences.agreement import Agreement
 from .sentences.ballots import Ballots
 from .sentences.calls import Calls
@@ -94,18 +94,23 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
             (self._vector, {"stamps", "hold_back"}),
             (self._chat, {"chat"}),
         )
+        self.tellers_of = {own: [tell for tell, words in self.tellers if not words.isdisjoint(own)]
+                           for own in dict.fromkeys(reading.trace.shown_as.values())}
         self.sharded = any("shard" in reading.trace.shown_as[client] for client in reading.trace.clients)
         self.first_start = max((e.id for e in reading.events if e.kind == "start"), default=-1)
 
     def tell(self) -> Iterator[tuple[int, Said]]:
-        for event, scene, changed in scenes(self.reading):
+        behind = first_scene(self.reading, in_place=True)    # it gets each event once that is told
+        for event, scene, changed in scenes(self.reading, in_place=True):
             self.scene = scene
+            if event.kind == "invoke" and not ignored(event):
+                self.invoked[event.node, event.detail["number"]] = event.time_us
             said = self._event(event, changed)
             if said is not None:
                 yield event.id, said
-            if event.node is not None and changed_state(event):
-                node = scene.nodes[event.node]
-                self.before[node.id], self.state_before[node.id] = dict(node.fields), dict(node.state)
+            if (behind.apply(event) or changed_state(event)) and event.node is not None:
+                node = behind.nodes[event.node]
+                self.before[node.id], self.state_before[node.id] = node.fields, node.state
 
     def _event(self, event: Event, changed: list[str]) -> Said | None:
         kind = event.kind
@@ -135,8 +140,8 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
                 return self._suspicion(event)
             if "queue" in words:
                 return self._queue(event)
-            said = self._server(event, changed) if changed_state(event) or not self._conventional(event) else None
-            return said or self._followed()
+            matters = changed or changed_state(event) or not self._conventional(event)
+            return (self._server(event, changed) if matters else None) or self._followed()
         if kind == "start":
             return (self._chat_opens() or self._start()) if event.id == self.first_start else None
         if kind == "complete":
@@ -178,8 +183,8 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
     def _server(self, event: Event, changed: list[str]) -> Said | None:
         node = self.scene.nodes[event.node or ""]
         old = self.before.get(node.id, {})
-        for tell, words in self.tellers:
-            if not words.isdisjoint(node.shown_as) and (told := tell(event, node, old, changed)):
+        for tell in self.tellers_of[node.shown_as]:
+            if told := tell(event, node, old, changed):
                 return told
         if node.term > term_of(old):
             return self._newer(event, node)
@@ -219,15 +224,8 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
 
     def _complete(self, event: Event) -> Said:
         detail = event.detail
-        asked = next(
-            (
-                e
-                for e in reversed(self.reading.events[: event.id])
-                if e.kind == "invoke" and e.node == event.node and e.detail["number"] == detail["number"]
-            ),
-            None,
-        )
-        took = "" if asked is None else f" after {(event.time_us - asked.time_us) / 1000:.0f} ms"
+        asked = self.invoked.get((event.node, detail["number"]))
+        took = "" if asked is None else f" after {(event.time_us - asked) / 1000:.0f} ms"
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
         gets = f"{event.node} gets the reply `{result}`"
         return say((gets + took, gets, f"{event.node} gets its reply{took}"), "The operation is complete.")

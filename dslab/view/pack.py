@@ -48,35 +48,56 @@ class Table:
         return positions
 
 
-def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0) -> bytes:
+def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, glossed: bool = True) -> bytes:
     """The part of a trace from event `first` on.
 
     Args:
         reading: the trace, read.
         says: {event: (headline, reason)}.
         first: how many events are shared with the parent branch.
+        glossed: False leaves out the sentences of messages; `pack_words` has them.
 
     Returns:
         UTF-8 JSON; static/shared/trace.js decodes it.
     """
-    first_message = len(reading.messages)
-    while first_message and (reading.messages[first_message - 1].sent_event or 0) >= first:
-        first_message -= 1
+    first_message = _first_message(reading, first)
     strings, payloads, sentences = Table(), Table(), Table()
     told = says or {}
     events = _events(reading.events[first:], strings, payloads)
     events["s"] = sentences.appended(told.get(event.id) for event in reading.events[first:])
+    records = reading.messages[first_message:]
+    messages = _messages(reading, records, strings, payloads)
+    messages["g"] = strings.words(list(map(Glosses(reading).of, records))) if glossed else [-1] * len(records)
     whole = {
         "first": first,
         "m0": first_message,
         "e": events,
-        "m": _messages(reading, reading.messages[first_message:], strings, payloads),
+        "m": messages,
         "over": _still_flying(reading.messages[:first_message], first),
         "strings": strings.items,
         "payloads": payloads.items,
         "says": sentences.items,
     }
-    return json.dumps(whole, separators=(",", ":"), ensure_ascii=False).encode()
+    return _json(whole)
+
+
+def pack_words(reading: Reading, says: dict[int, Said], first: int = 0) -> bytes:
+    """The sentences of events and messages, for a part that was packed without them."""
+    strings, records = Table(), reading.messages[_first_message(reading, first):]
+    glosses = strings.words(list(map(Glosses(reading).of, records)))
+    told = list(map(says.get, range(first, len(reading.events))))
+    return _json({"says": told, "g": glosses, "strings": strings.items})
+
+
+def _json(value: Any) -> bytes:
+    return json.dumps(value, separators=(",", ":"), ensure_ascii=False, check_circular=False).encode()
+
+
+def _first_message(reading: Reading, first: int) -> int:
+    message = len(reading.messages)
+    while message and (reading.messages[message - 1].sent_event or 0) >= first:
+        message -= 1
+    return message
 
 
 def _events(events: list[Event], strings: Table, payloads: Table) -> dict[str, list[int]]:
@@ -96,7 +117,7 @@ def _events(events: list[Event], strings: Table, payloads: Table) -> dict[str, l
 def _messages(
     reading: Reading, records: list[MessageRecord], strings: Table, payloads: Table
 ) -> dict[str, list[int]]:
-    classify, sentences = message_classes(reading, reply_types(reading)), Glosses(reading)
+    classify = message_classes(reading, reply_types(reading))
     fields = [record.fields for record in records]
     keys = [repr(value) for value in fields]
     shapes = [classify(record) for record in records]
@@ -114,7 +135,6 @@ def _messages(
         "c": strings.words([shape for shape, _ in shapes]),
         "r": [term for _, term in shapes],
         "p": payloads.column(fields, keys),
-        "g": strings.words([sentences.of(*pair) for pair in zip(records, keys, strict=True)]),
     }
 
 

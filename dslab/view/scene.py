@@ -7,6 +7,7 @@ class gives a meaning (see sim/shown_as.py), and do without those that are missi
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from copy import copy
 from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord, Trace
@@ -96,11 +97,20 @@ class NodeScene:
 
     def entry_at(self, index: int) -> Any:
         """The entry at an index (from 1), or None; what is in a snapshot is no entry any more."""
-        return self.log[index - self.base - 1] if self.base < index <= self.last_index else None
+        log, place = self.log, index - self.base - 1
+        return log[place] if 0 <= place < len(log) else None
 
     @property
     def leads(self) -> bool:
         return self.status != "crashed" and self.role in LEADING
+
+    def kept(self) -> NodeScene:
+        """A copy that later events leave as it is."""
+        twin = copy(self)
+        twin.state = {name: value[:] if isinstance(value, list) else value for name, value in self.state.items()}
+        twin.fields = {name: twin.state.get(name, value) for name, value in self.fields.items()}
+        twin.timers = dict(self.timers)
+        return twin
 
 
 class Scene:
@@ -111,18 +121,28 @@ class Scene:
         shown_as: the words of each node.
         topology: the links that exist; None if all do.
         services: what `services_of` gives, drawn or not.
+        in_place: lists are changed and not replaced, so an event costs the same however long a log is.
     """
 
     def __init__(self, servers: list[str], clients: list[str], shown_as: Mapping[str, tuple[str, ...]],
-                 topology: Topology | None = None, services: Sequence[str] = ()) -> None:
+                 topology: Topology | None = None, services: Sequence[str] = (), in_place: bool = False) -> None:
         self.servers, self.clients, self.topology, self.services = servers, clients, topology, services
         self.nodes = {node: NodeScene(node, shown_as[node]) for node in [*servers, *services, *clients]}
         self.groups: list[list[str]] = []
         self.cuts: dict[tuple[str, str], bool] = {}
+        self._in_place, self._configured = in_place, False
+
+    def kept(self) -> Scene:
+        """A copy that later events leave as it is."""
+        twin = copy(self)
+        twin.nodes, twin.cuts = {name: node.kept() for name, node in self.nodes.items()}, dict(self.cuts)
+        return twin
 
     @property
     def configuration(self) -> dict[str, Any] | None:
         """The newest configuration that a server shows: its `voters` and, while a change is under way, `outgoing`."""
+        if not self._configured:
+            return None
         known = [node for node in self.nodes.values() if _is_configuration(node.fields.get("configuration"))]
         newest = max(known, key=lambda node: (node.leads, node.term, node.last_index), default=None)
         return newest.fields["configuration"] if newest is not None else None
@@ -165,11 +185,15 @@ class Scene:
                     node.timers[field[1:]] = change[1]
                 continue
             if len(change) == 2:
-                node.state[field] = change[1]
+                value = change[1]
+                node.state[field] = value[:] if self._in_place and isinstance(value, list) else value
+                if field == "configuration":
+                    self._configured = True
             else:
                 _, start, removed, items = change
-                old = node.state[field]
-                node.state[field] = old[:start] + items + old[start + removed :]
+                if not self._in_place:
+                    node.state[field] = node.state[field][:]
+                node.state[field][start : start + removed] = items
             if field in node.declared:
                 node.fields[field] = node.state[field]
                 changed.append(field)
@@ -229,24 +253,32 @@ class Scene:
         return [node.id for node in nodes if index <= node.base or node.entry_at(index) == entry]
 
 
-def _before(reading: Reading) -> Scene:
+def first_scene(reading: Reading, in_place: bool = False) -> Scene:
+    """The scene before the first event."""
     trace = reading.trace
-    return Scene(reading.servers, trace.clients, trace.shown_as, trace.topology, services_of(trace))
+    return Scene(reading.servers, trace.clients, trace.shown_as, trace.topology, services_of(trace), in_place)
 
 
-def scenes(reading: Reading) -> Iterator[tuple[Event, Scene, list[str]]]:
+def scenes(reading: Reading, in_place: bool = False) -> Iterator[tuple[Event, Scene, list[str]]]:
     """Each event with the scene after it (one object, brought up to date) and the fields it changed."""
-    scene = _before(reading)
+    scene = first_scene(reading, in_place)
     for event in reading.events:
         yield event, scene, scene.apply(event)
 
 
+def scenes_at(reading: Reading, events: Sequence[int]) -> Iterator[Scene]:
+    """The scenes after these events, which are in order."""
+    scene, done = first_scene(reading, in_place=True), 0
+    for event in events:
+        for item in reading.events[done : event + 1]:
+            scene.apply(item)
+        done = event + 1
+        yield scene.kept()
+
+
 def scene_at(reading: Reading, event: int) -> Scene:
     """The scene after an event; -1 for before the first."""
-    scene = _before(reading)
-    for item in reading.events[: event + 1]:
-        scene.apply(item)
-    return scene
+    return next(scenes_at(reading, [event]))
 
 
 def changed_state(event: Event) -> list[str]:

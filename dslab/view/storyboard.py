@@ -15,7 +15,7 @@ from .keyframes import key_frames
 from .linemap import line_map
 from .narrate import narrate
 from .picture import cluster
-from .scene import NodeScene, Reading, Scene, scene_at
+from .scene import NodeScene, Reading, Scene, scenes_at
 from .strip import strip
 from .strippicture import strip_paragraph, strip_picture
 from .survey import survey
@@ -35,6 +35,7 @@ class Storyboard(NamedTuple):
 def storyboard(
     reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
     beside: str | None = None, broken: Sequence[str] = (),
+    facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -46,6 +47,7 @@ def storyboard(
         asking: a prediction is open, so the last picture is its moment, and there are no reasons and no summary.
         beside: a field to write beside every server.
         broken: the titles of the properties that the run breaks.
+        facts, says: its survey and its narration, if the caller has them.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -60,13 +62,13 @@ def storyboard(
         shapes, height = strip_picture(steps, WIDTH, title, also)
         paragraph = strip_paragraph(steps, also, note)
         return Storyboard(_judged_sheet(WIDTH, height, paragraph, shapes, verdict), paragraph)
-    facts, says = survey(reading), narrate(reading)
+    facts, says = facts or survey(reading), says or narrate(reading)
     frames = key_frames(reading, facts, says, [len(reading.events) - 1] if asking else also)
-    scenes = [scene_at(reading, event) for event in frames]
+    *scenes, last = scenes_at(reading, [*frames, len(reading.events) - 1])
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
     if asking:
         captions = [(fact, "") for fact, _ in captions]
-    paragraph = _paragraph(reading, frames, captions, "" if asking else _ending(reading, facts), note)
+    paragraph = _paragraph(reading, frames, captions, "" if asking else _ending(last, facts), note)
     columns = max(1, min(len(frames), 2 if len(frames) == 4 else 3))
     gap = (WIDTH - 2 * PAD - 3 * FRAME_W) / 2
     width = 2 * PAD + columns * FRAME_W + (columns - 1) * gap
@@ -140,10 +142,10 @@ def _paragraph(reading: Reading, frames: list[int], captions: list[Said], *more:
     return " ".join([*sentences, *filter(None, more)])
 
 
-def _ending(reading: Reading, facts: dict[str, Any]) -> str:
+def _ending(last: Scene, facts: dict[str, Any]) -> str:
     if not facts["stations"] and not facts["commits"]:
         return ""
-    leaders = scene_at(reading, len(reading.events) - 1).leaders()
+    leaders = last.leaders()
     leads = plain_text(_leads(leaders[0])) if leaders else "nobody leads"
     if facts["decisions"] and not facts["commits"]:  # it chooses values, and has no entries to commit
         return f"At the end {leads}."

@@ -13,6 +13,7 @@ LIES = {"silent": "silent", "equivocate": "equivocates", "corrupt": "lies", "del
 PLAIN_LIES = {**LIES, "silent": "omits messages", "equivocate": "lies to some"}     # where a class declares no protocol
 DECIDED = ("chosen", "decided", "decision")   # fields that are None until a value is decided
 DONE = ("committed", "executed")              # states of a slot
+SURVEYED = frozenset({"role", "ballot", "commit_index", "slots", "lookups", *DECIDED})  # all whose change matters here
 MOMENTS = ("join", "leave", "lose_disk", "skew", "timeout", "load_dice", "hold", "delay", "duplicate", "deliver_now",
            "delay_next")
 
@@ -33,7 +34,9 @@ def survey(reading: Reading) -> dict[str, Any]:
     interesting: list[int] = []
     faults = Faults(reading.trace.schedule)
     highest, elected = 0, 0
-    for event, scene, changed in scenes(reading):
+    for event, scene, changed in scenes(reading, in_place=True):
+        if event.kind in ("deliver", "timer", "write") and SURVEYED.isdisjoint(changed):
+            continue
         fault = faults.note(event, scene)
         if "role" in changed or "ballot" in changed or (event.kind in ("crash", "restart") and fault):
             before = leaders[-1]["node"] if leaders else event.node if event.kind == "start" else None

@@ -24,7 +24,7 @@ def plain_text(text: str) -> str:
 def fit(most: int, *choices: str) -> str:
     """The first choice that is short enough, or the last one cut at a word."""
     for text in choices:
-        if len(plain_text(text)) <= most:
+        if len(text) <= most or len(plain_text(text)) <= most:
             return text
     words, kept = plain_text(choices[-1]).split(" "), ""
     for word in words:

@@ -50,6 +50,11 @@ def file_of(module: str) -> Path:
 
 
 @cache
+def _full_name(module: str) -> str:
+    return file_of(module).relative_to(STATIC).with_suffix("").as_posix()
+
+
+@cache
 def _imports(module: str) -> tuple[str, ...]:
     paths = _IMPORT.findall(file_of(module).read_text("utf-8"))
     return tuple(posixpath.normpath(posixpath.join(module, "..", path)) for path in paths)
@@ -66,8 +71,7 @@ def with_imports(entries: Iterable[str]) -> tuple[str, ...]:
                 yield from visit(imported)
             yield module
 
-    names = (file_of(entry).relative_to(STATIC).with_suffix("").as_posix() for entry in entries)
-    return tuple(module for name in names for module in visit(name))
+    return tuple(module for entry in entries for module in visit(_full_name(entry)))
 
 
 BASE = with_imports(LAST)[:-1]

@@ -23,7 +23,7 @@ from .branches import AHEAD_MS, MAIN, Branch, Branches
 from .bundle import parts_for
 from .guide import Guide, Steps
 from .predict import Prediction, PredictionError
-from .runs import REAL_TIME, RECORDED, Once, Recorded, Runs
+from .runs import REAL_TIME, RECORDED, Once, Recorded, Runs, uncollected
 from .saved import saved
 from .served import Served
 from .spec import check_number, chips, lab_spec, opening
@@ -151,6 +151,7 @@ class Lab(Served, Actions):
         lab._open(tree, runs, start, until, speed, None, title=title, beside=beside, recorded=RECORDED)
         return lab
 
+    @uncollected()
     def _open(
         self,
         tree: Branches,
@@ -353,10 +354,13 @@ class Lab(Served, Actions):
             OSError: the file cannot be written.
         """
         with self._lock:
+            tree = self._shown_tree()
+            for run in map(self._runs.of, tree.values()):
+                _, run.looked_at = run.digest, True
             self._sign()
             state = {name: getattr(self, name) for name in ("spec", "branches", "cursor", "prediction", "feedback")}
             title = self.spec["title"] or f"{self.spec['system']}, seed {self.spec['seed']}"
-            page = export.page(state, self.chunks, title, self._storyboard(), self._parts)
+            page = export.page(state, self._runs.whole(tree), title, self._storyboard(), self._parts)
         if path is not None:
             Path(path).write_text(page, encoding="utf-8", newline="\n")
         return page
@@ -431,8 +435,11 @@ class Lab(Served, Actions):
         """The live widget, and for places without one a picture and a paragraph."""
         board = self._guide.picture if self._guide and self._guide_place else self._storyboard()
         locked = bool(self._predict and not self._answered)
-        return saved(super()._repr_mimebundle_(**kwargs), board.text, board.svg, locked)
+        view = super()._repr_mimebundle_(**kwargs)
+        self._look()  # the picture has paid for most of it, and later cells may keep the kernel from answering
+        return saved(view, board.text, board.svg, locked)
 
+    @uncollected()
     def _storyboard(self) -> Storyboard:
         run = self._runs.of(self._shown(self._tree[self.branch]))
         verdicts = [] if self._runs.hidden else run.verdicts
@@ -440,6 +447,6 @@ class Lab(Served, Actions):
         note = f"The run stopped early: {run.stopped}." if run.stopped else ""
         if self._predict and not self._answered:
             return storyboard(run.reading, self.spec["title"], note=f"Predict: {self._predict.question}", asking=True,
-                              beside=self.spec["beside"])
+                              beside=self.spec["beside"], facts=run.survey, says=run.says)
         return storyboard(run.reading, self.spec["title"], broken, note, beside=self.spec["beside"],
-                          broken=[v.title for v in verdicts if v.status == VIOLATED])
+                          broken=[v.title for v in verdicts if v.status == VIOLATED], facts=run.survey, says=run.says)

@@ -1,4 +1,4 @@
-"""Takes out of a JavaScript text what only its reader needs: comments, indentation, spaces around punctuation.
+"""Takes out of a JavaScript text what only its reader needs: comments, indentation, spaces, spare punctuation.
 
 It knows the style of the files in `static/` (every statement ends with its semicolon or brace, spaces stand around a
 division, a comment stands on a line of its own or after two spaces) and no more of the language.
@@ -13,6 +13,9 @@ DEPTH = 4  # of template literals and braces within a template literal
 COMMENT = re.compile(r"^[ \t]*(?://.*|/\*\*(?:[^*]|\*(?!/))*\*/)\n|[ \t]{2,}// .*$", re.MULTILINE)
 INDENT = re.compile(r"^[ \t]+|\n(?=\n)", re.MULTILINE)
 SPACE = re.compile(r"\s*(=>|[=!]==|&&|\|\||\?\?=?|[<>]=?|[-+*]=|[=?:,*/%{}()\[\];])\s*")
+INLINE_TYPE = re.compile(r"/\*\* @type [^*\0]*\*/")
+SIGN = re.compile(r" (?<![-+] )([-+]) (?![-+])")
+ONE_PARAMETER = re.compile(r"\((?<!\w\()(\w+)\)(?==>)")
 
 STRING = r"""(?:"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')"""
 PATTERN = r"(?<=[ (,=:\[!&|?])/(?![ /*])(?:[^/\\\n\[]|\\.|\[(?:[^\]\\\n]|\\.)*\])+/"
@@ -33,4 +36,11 @@ LITERAL = re.compile(f"({STRING}|{PATTERN}|{_template(DEPTH)})")
 def minify(text: str) -> str:
     """The same program in fewer characters; what stands in strings, templates and patterns stays as it is."""
     parts = LITERAL.split(INDENT.sub("", COMMENT.sub("", text)))
-    return "".join(part if i % 2 else SPACE.sub(r"\1", part) for i, part in enumerate(parts))
+    code = "\0".join(parts[::2])
+    code = INLINE_TYPE.sub("", code).replace("\n.", ".")
+    for pattern in (SPACE, SIGN, ONE_PARAMETER):
+        code = "".join(pattern.split(code))  # leaves the group of each match, several times as fast as `sub`
+    for end in (";}", ",}", ",]", ",)"):
+        code = code.replace(end, end[1])
+    parts[::2] = code.split("\0")
+    return "".join(parts)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import re
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from copy import copy
 from functools import cached_property
 from typing import Any
@@ -19,6 +20,7 @@ from dslab.sim.snapshot import keep
 from dslab.view import announce, narrate, pack, read, shared_prefix, survey
 from dslab.view.history import Chart
 from dslab.view.interleaving import Interleaving, interleaving
+from dslab.view.pack import pack_words
 from dslab.view.strip import strip
 from dslab.view.words import Said
 
@@ -26,6 +28,7 @@ from .branches import Branch, Tree
 from .history import trace_chart
 
 MOST_EVENTS = 200_000
+LONG = 20_000  # events; a longer run gets its words, verdicts and digest only when they are looked at
 MOST_WAITING = 5_000  # messages under way at once between programs, each of whose events is slow
 _STUBS = ("", "write your answer here")  # what the NotImplementedError of an open exercise says
 KEPT_RUNS = 24
@@ -34,6 +37,18 @@ RECORDED = "this run was recorded from real processes"
 FLOOD = (f"More than {MOST_WAITING:,} messages are under way at once. Look for a server that passes on what it has "
          "passed on before, or that replies to a reply")
 REAL_TIME = "this run took place in real time and cannot be repeated"
+
+
+@contextmanager
+def uncollected() -> Iterator[None]:
+    """Holds back the cyclic collector, which would look through a growing run again and again."""
+    collecting = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if collecting:
+            gc.enable()
 
 
 class Properties:
@@ -101,11 +116,25 @@ class Run:
 
     Attributes:
         trace: what happened. stopped: why the run ended early, or None.
+        looked_at: somebody wants its words and verdicts, however long it is.
+        packed: the bytes that were made of it for the browser.
     """
 
     def __init__(self, trace: Trace, stopped: str | None, properties: Properties) -> None:
         self.trace, self.stopped, self._properties = trace, stopped, properties
         self._histories: dict[str, Chart] = {}
+        self.looked_at = False
+        self.packed: dict[tuple[Any, ...], bytes] = {}
+
+    @property
+    def long(self) -> bool:
+        """Whether its words travel apart from its events. Those of threads are part of their strip."""
+        return len(self.trace) > LONG and not self.interleaving
+
+    @property
+    def pending(self) -> bool:
+        """Whether the browser gets it without words and verdicts."""
+        return self.long and not self.looked_at
 
     @cached_property
     def reading(self) -> Any:
@@ -197,7 +226,6 @@ class Runs:
         self.system, self.seed, self.hidden = system, seed, hide_properties
         self.properties = Properties(system, properties)
         self._kept: dict[str, Run] = {}
-        self._packed: dict[Any, bytes] = {}
         self._printed = NewlyPrinted()
 
     def watch(self, prop: Callable[..., Any], eventually: bool) -> None:
@@ -221,15 +249,15 @@ class Runs:
 
     def forget(self) -> None:
         """Keeps no run; each is run again when it is needed."""
-        self._kept, self._packed = {}, {}
+        self._kept = {}
 
     def foresee(self, tree: Tree) -> dict[str, tuple[dict[str, Any], bytes]] | None:
         """Describes branches that may never be asked for; None if nodes print, which they must do only then."""
-        before = dict(self._kept), dict(self._packed), self._printed
+        before = dict(self._kept), self._printed
         with captured() as printed:
             described = {name: self.describe(branch, tree) for name, branch in tree.items()}
         if printed.characters:
-            self._kept, self._packed, self._printed = before
+            self._kept, self._printed = before
             return None
         return described
 
@@ -279,18 +307,11 @@ class Runs:
     def describe(self, branch: Branch, tree: Tree) -> tuple[dict[str, Any], bytes]:
         """What the browser gets for a branch: its description, and the bytes of its own part of the trace."""
         run = self.of(branch)
-        parent = tree.get(branch.parent or "")
-        first = shared_prefix(run.reading, self.of(parent).reading) if parent else 0
-        key = (branch.id, first, id(run), branch.cause is None)
-        chunk = self._packed.get(key)
-        if chunk is None:
-            chunk = self._packed[key] = self._pack(branch, run, first)
-            self._packed = {
-                k: v for k, v in self._packed.items() if k[2] in {id(kept) for kept in self._kept.values()}
-            }
-        violations = [v.event for v in run.verdicts if v.status == VIOLATED] if not self.hidden else []
-        time = [event.time_us for event in run.reading.events]
-        histories = {} if self.hidden else run.histories
+        first, judged = self._first(branch, tree), not self.hidden and not run.pending
+        verdicts = run.verdicts if judged else []
+        violations = [v.event for v in verdicts if v.status == VIOLATED]
+        events = run.reading.events
+        histories = run.histories if judged else {}
         description = {
             "id": branch.id,
             "parent": branch.parent,
@@ -301,26 +322,47 @@ class Runs:
             "actions": list(branch.actions),
             "digest": run.signed,
             "until_us": to_us(branch.until),
-            "verdicts": [] if self.hidden else [_verdict(v) for v in run.verdicts],
+            "verdicts": [_verdict(v) for v in verdicts],
+            **({"long": True, "pending": run.pending} if run.long else {}),
             **({"histories": histories} if histories else {}),
             **({"strip": run.strip} if run.strip else {}),
             "truncated": run.stopped,
             "bookmarks": [
-                {"us": time[event], "event": event, "label": label}
+                {"us": events[event].time_us, "event": event, "label": label}
                 for event, label in branch.bookmarks
-                if event < len(time)
+                if event < len(events)
             ],
             **run.survey,
             "interesting": sorted({*run.survey["interesting"], *(e for e in violations if e is not None)}),
         }
-        return description, chunk
+        if not run.long:
+            return description, self._with_words(pack, branch, first)
+        if (first,) not in run.packed:
+            run.packed[first,] = pack(run.reading, None, first, glossed=False)
+        return description, run.packed[first,]
 
-    def _pack(self, branch: Branch, run: Run, first: int) -> bytes:
-        says = run.says
-        if branch.parent and branch.cause:
-            stations = [station["event"] for station in run.survey["stations"]]
-            says = announce(says, run.reading, branch.id, branch.parent, first, branch.cause, stations)
-        return pack(run.reading, says, first)
+    def words(self, tree: Tree) -> dict[str, bytes]:
+        """The words of the long branches that have been looked at."""
+        return {name: self._with_words(pack_words, branch, self._first(branch, tree))
+                for name, branch in tree.items() if (run := self.of(branch)).long and run.looked_at}
+
+    def whole(self, tree: Tree) -> dict[str, bytes]:
+        """The bytes of each branch with its words in them, however long it is."""
+        return {name: self._with_words(pack, branch, self._first(branch, tree)) for name, branch in tree.items()}
+
+    def _first(self, branch: Branch, tree: Tree) -> int:
+        parent = tree.get(branch.parent or "")
+        return shared_prefix(self.of(branch).reading, self.of(parent).reading) if parent else 0
+
+    def _with_words(self, packer: Callable[..., bytes], branch: Branch, first: int) -> bytes:
+        run, key = self.of(branch), (first, packer, branch.id, branch.parent, repr(branch.cause))
+        if key not in run.packed:
+            says = run.says
+            if branch.parent and branch.cause:
+                stations = [station["event"] for station in run.survey["stations"]]
+                says = announce(says, run.reading, branch.id, branch.parent, first, branch.cause, stations)
+            run.packed[key] = packer(run.reading, says, first)
+        return run.packed[key]
 
 
 class Recorded(Runs):

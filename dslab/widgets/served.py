@@ -2,6 +2,9 @@
 
 Events are sent once, as the bytes of a branch; the browser owns time. JupyterLab may run a command in another
 thread while a cell runs, so whatever changes the tree of branches or the traits holds the lock.
+
+A short run travels whole. A long one comes first without words and verdicts, and is `pending` until a page that has
+drawn it, a picture or an export looks at it. Its words then follow in a trait of their own.
 """
 
 from __future__ import annotations
@@ -24,7 +27,7 @@ from .methods import make_action
 from .minimising import Stopped, Tell, cell_for, smaller, smallest
 from .onpage import OnPage
 from .orders import reorder
-from .runs import MOST_EVENTS, Run, Runs
+from .runs import MOST_EVENTS, Run, Runs, uncollected
 from .spec import check_number
 
 LATER = "later"  # in place of a branch: the reply comes from elsewhere
@@ -48,6 +51,7 @@ class Served(OnPage):
     spec = traitlets.Dict().tag(sync=True)
     branches: traitlets.List[dict[str, Any]] = traitlets.List().tag(sync=True)
     chunks = traitlets.Dict().tag(sync=True)
+    _words = traitlets.Dict().tag(sync=True)
     cursor: traitlets.Dict[str, Any] = traitlets.Dict(
         {"branch": MAIN, "time_us": 0, "event": 0, "stamp": 0}
     ).tag(sync=True)
@@ -73,7 +77,7 @@ class Served(OnPage):
         with self._lock:
             super()._leave()
             self._runs.forget()
-            self.chunks = {}  # IPython's `Out` keeps every lab that a cell has ended with
+            self.chunks, self._words = {}, {}  # IPython's `Out` keeps every lab that a cell has ended with
 
     def open(self) -> None:
         """Puts it on the page, with all that it forgot when it left."""
@@ -107,17 +111,20 @@ class Served(OnPage):
                 raise
             return target
 
+    @uncollected()
     def _publish(self, target: str | None = None, us: int | None = None, sign: bool = True) -> None:
         """Hands all branches to the browser and puts the cursor where something happened."""
-        tree = {name: self._shown(branch) for name, branch in self._tree.tree.items()}
-        if sign:
-            for branch in tree.values():
-                _ = self._runs.of(branch).digest
+        tree = self._shown_tree()
+        for run in map(self._runs.of, tree.values()):
+            if sign and not run.long:
+                _ = run.digest
+        words = self._runs.words(tree)
         described = {name: self._runs.describe(branch, tree) for name, branch in tree.items()}
         new = target is not None and all(item["id"] != target for item in self.branches)
         with self.hold_sync():
             self.spec = {**self.spec, "servers": self._drawn(tree)}
             self.chunks = {name: chunk for name, (_, chunk) in described.items()}
+            self._words = words
             self.branches = [description for description, _ in described.values()]
             if target is not None or self.branch not in tree:
                 shown = tree[target if target in tree else MAIN]
@@ -135,11 +142,14 @@ class Served(OnPage):
         """As much of a branch as the browser may know."""
         return branch
 
+    def _shown_tree(self) -> Tree:
+        return {name: self._shown(branch) for name, branch in self._tree.tree.items()}
+
     def _set_cursor(self, branch: str, us: int) -> None:
-        times = [event.time_us for event in self._runs.of(self._tree[branch]).reading.events]
+        passed = bisect_right(self._runs.of(self._tree[branch]).reading.events, us, key=lambda event: event.time_us)
         moved = (branch, us) != (self.cursor.get("branch"), self.cursor.get("time_us"))
         stamp = _stamp(self.cursor) + moved
-        self.cursor = {"branch": branch, "time_us": us, "event": bisect_right(times, us) - 1, "stamp": stamp}
+        self.cursor = {"branch": branch, "time_us": us, "event": passed - 1, "stamp": stamp}
 
     @traitlets.observe("cursor")
     def _cursor_moved(self, change: Any) -> None:
@@ -271,6 +281,17 @@ class Served(OnPage):
             self._publish()
         return LATER
 
+    def _look(self) -> None:
+        """Adds the words and verdicts of long runs. If that is interrupted, they stay pending."""
+        with self._lock:
+            pending = [run for run in map(self._runs.of, self._shown_tree().values()) if run.pending]
+            for run in pending:
+                with uncollected():
+                    _ = run.says, self._runs.hidden or run.verdicts
+                run.looked_at = True
+            if any(branch.get("pending") for branch in self.branches):
+                self._publish()
+
     def _repeat_prediction(self, c: dict[str, Any]) -> None:
         """The page waits for the rest of the run, so its answer or the run may have been lost."""
         self.set_state({"prediction": c["prediction"]})
@@ -300,7 +321,9 @@ class Served(OnPage):
         if len(self._run(branch).trace) >= MOST_EVENTS:
             raise ScheduleError(f"the run has reached {MOST_EVENTS:,} events and goes no further")
         until = min(until_us / 1000, self._tree[branch].until + MOST_AHEAD_MS)
-        self._change(lambda tree: tree.extend(branch, until), sign=False)
+        with self.hold_sync():  # it is being watched, so its words must not vanish in between
+            self._change(lambda tree: tree.extend(branch, until), sign=False)
+            self._look()
 
     def _click(self, c: dict[str, Any]) -> str:
         at, args = whole_ms(int(c["at_us"]) / 1000), dict(c.get("args") or {})
@@ -313,7 +336,7 @@ class Served(OnPage):
         before = self._tree.save()
         try:
             target = self._click(c)
-            tree = {name: self._shown(branch) for name, branch in self._tree.tree.items()}
+            tree = self._shown_tree()
             described = self._runs.foresee(tree)
         finally:
             self._tree.restore(before)
@@ -361,6 +384,7 @@ COMMANDS: dict[str, Callable[[Any, dict[str, Any]], str | None]] = {
     "order": lambda lab, c: lab._step(lab._reorder(c["branch"], c["order"], exact=False, discard=c["discard"])),
     "missed": lambda lab, c: lab._missed(),
     "sign": lambda lab, c: lab._sign(),
+    "look": lambda lab, c: lab._look(),
     "predict": Served._repeat_prediction,
     "minimise": Served._minimise_later,
     "history": Served._history,

@@ -9,7 +9,7 @@ For these (`drawing`), a plain page holds the bundle as it is shipped and labs o
 
 - `crash`: ms from the click on Crash to the painted new branch, in this tree and in an earlier commit, in turns.
   Python works that crash out as soon as the server is chosen.
-- `crash-key`: the same with the key K and no server chosen, so that nothing is worked out beforehand.
+- `crash-key`: the same with the key K and no server chosen; it is worked out once the server has the focus.
 - `memory`: of kernel and page, before and after 50 runs of one cell, for each kind of widget.
 
 Close other programs first: software rendering competes with them.
@@ -234,6 +234,7 @@ class Kernel:
 
     def __init__(self, lab: Lab) -> None:
         self.lab = lab
+        lab._look()     # as showing it in a cell does
         kernel = self
 
         class Handler(BaseHTTPRequestHandler):
@@ -276,7 +277,7 @@ class Kernel:
     def traits(self) -> dict[str, Any]:
         values = {name: getattr(self.lab, name) for name in TRAITS}
         chunks = {name: base64.b64encode(data).decode() for name, data in values["chunks"].items()}
-        return {**values, "chunks": chunks}
+        return {**values, "chunks": chunks, "_words": {name: data.decode() for name, data in self.lab._words.items()}}
 
     def open(self, page: Page) -> None:
         page.goto(self.url)

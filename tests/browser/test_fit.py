@@ -76,7 +76,7 @@ def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
 
 
 def last_action(page: Page) -> dict[str, Any]:
-    return page.evaluate("sent.findLast(message => message.verb)")
+    return page.evaluate("sent.findLast(message => message.do === 'act')")
 
 
 @pytest.mark.thorough

@@ -184,11 +184,57 @@ test("a foreseen crash is drawn at the click and not again; if Python refuses it
     it.find("[data-verb=crash]").click();
     assert.equal(it.root.dataset.branch, "B");
     if (ok) update(it.model, { branches, chunks: { A: it.run.chunk(), B: it.run.chunk() }, cursor: { branch: "B", time_us: 1_000_000, stamp: 1 } });
-    it.model.reply({ id: it.model.sent[1].id, ok, branch: "B" });
+    it.model.reply({ id: it.model.sent.at(-1).id, ok, branch: "B" });
     await it.settle();
     assert.deepEqual([it.root.dataset.branch, draws()], ok ? ["B", 1] : ["A", 2]);
     it.stop();
   }
+});
+
+const nextSent = (it) => new Promise((heard) => { it.model.onsend = heard; });
+
+test("what a button, a form or a key is about to do is foreseen, and drawn before Python answers", async () => {
+  const fire = (it, selector, type) => it.find(selector).dispatchEvent(new it.window.MouseEvent(type, { bubbles: true }));
+  const n1 = ".dslab-node[data-node=n1]";
+  const ways = {
+    lose_disk: [[n1], "[data-verb=lose_disk]"], skew: [[n1, "[data-verb=skew]"], ".ds-form .ds-solid"],
+    request: [[".ds-tools [data-verb=request]"], ".ds-ask [type=submit]"], pause: [[n1], null],
+    cut: [["[data-tab=links]"], "button[data-link='n1>n2']"], link: [["[data-tab=links]"], "[data-preset=flaky]"],
+    partition: [[".ds-tools [data-verb=partition]", n1], "[aria-label='Partition tool'] .ds-solid"],
+  };
+  for (const [verb, [clicks, last]] of Object.entries(ways)) {
+    const it = lab();
+    for (const selector of clicks) fire(it, selector, "click");
+    if (last) fire(it, last, "pointerover");
+    let asked = await nextSent(it);
+    if (!last) {                 // the crash comes first
+      it.model.reply({ id: asked.id, ok: true });
+      asked = await nextSent(it);
+    }
+    assert.deepEqual([asked.do, asked.verb], ["foresee", verb]);
+    const [main] = it.model.get("branches");
+    const branches = [main, { ...main, id: "B", parent: "A", fork_us: 1_000_000 }];
+    it.model.reply({ id: asked.id, ok: true, branch: "B", branches, chunks: { B: new TextDecoder().decode(it.run.chunk()) } });
+    await it.settle();
+    if (last) it.find(last).click();
+    else it.key(it.root, "p");
+    assert.deepEqual([it.root.dataset.branch, it.model.sent.at(-1).args], ["B", asked.args], verb);
+    it.stop();
+  }
+});
+
+test("no property of a pending run holds, and play waits for its words and verdicts", async () => {
+  const it = lab({ branch: { long: true, pending: true, verdicts: [], digest: null } });
+  assert.deepEqual([it.find(".ds-chip.is-held"), it.find(".ds-chip-sum").textContent], [null, "4 not judged yet"]);
+  it.control("play").click();
+  const asked = await nextSent(it);
+  assert.deepEqual([asked.do, it.root.dataset.playing], ["look", "false"]);
+  const words = JSON.stringify({ says: [["Told late", ""]], g: [], strings: [] });
+  update(it.model, { _words: { A: words }, branches: modelState(it.run, { branch: { long: true } }).branches });
+  it.model.reply({ id: asked.id, ok: true });
+  await it.settle();
+  assert.deepEqual([it.find(".ds-headline").textContent, it.find(".is-pending"), it.root.dataset.playing], ["Told late", null, "true"]);
+  it.stop();
 });
 
 test("near the computed end it asks for more, once", () => {

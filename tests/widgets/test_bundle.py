@@ -121,7 +121,7 @@ for (const [name, plain, small] of pairs) if (tree(plain) !== tree(small)) conso
 @pytest.mark.needs("node")
 def test_the_smaller_text_is_the_same_program():
     """As Node's own parser of JavaScript has it: equal syntax trees, and the same texts in strings and templates."""
-    plain = {name: minify.INDENT.sub("", text(name)) for name in [*bundle.MODULES, "historywidget", "loader"]}
+    plain = {str(path): minify.INDENT.sub("", path.read_text("utf-8")) for path in bundle.STATIC.rglob("*.js")}
     pairs = [(name, source, minify.minify(source)) for name, source in plain.items()]
     node = ["node", "--expose-internals", "-e", SAME_TREE]
     done = subprocess.run(node, input=json.dumps(pairs), text=True, capture_output=True, check=False)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import cached_property
-
 from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
@@ -13,13 +11,6 @@ from .teller import Teller
 
 class Jobs(Teller):
     """Tells a run whose client has the word "chunks" or "job". Servers have none, so that their values are drawn."""
-
-    @cached_property
-    def _sent_in(self) -> dict[int | None, list[MessageRecord]]:
-        sent: dict[int | None, list[MessageRecord]] = {}
-        for m in self.reading.messages:
-            sent.setdefault(m.sent_event, []).append(m)
-        return sent
 
     def _job(self, event: Event) -> Said | None:
         words = self.reading.trace.shown_as.get("c1", ())

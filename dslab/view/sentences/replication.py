@@ -27,7 +27,7 @@ class Replication(Teller):
         before, log = old["log"] if isinstance(old.get("log"), list) else [], node.log
         if not before and not log:
             return None
-        same = 0
+        same = min(change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log")
         while same < min(len(before), len(log)) and before[same] == log[same]:
             same += 1
         if same < len(before):
@@ -82,7 +82,7 @@ class Replication(Teller):
         term = term_of(before[same])
         of_term = f" of term {{term:{term}}}" if term and not several else ""
         headline = f"{node.id} throws away {gone}{of_term}"
-        if before[same] == dict(enumerate(self.committed)).get(base + same):
+        if before[same] == (self.committed[base + same] if 0 <= base + same < len(self.committed) else None):
             return say(headline, "It had been committed, so this must never happen.")
         they, sender = "They were" if several else "It was", self._sender(event)
         if sender and len(node.log) > same:

@@ -35,8 +35,7 @@ class Shards(Teller):
             result = event.detail["result"]
             if "read" in result:
                 return say(f"{me} sees {_code(result['read'])}", f"It has read at timestamp {result['timestamp']}.")
-            began = next(one.time_us for one in self.reading.events
-                         if one.kind == "invoke" and one.node == me and one.detail["number"] == event.detail["number"])
+            began = self.invoked[me, event.detail["number"]]
             return say(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
                        f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
         if me in self.scene.clients:

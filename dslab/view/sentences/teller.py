@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene, Reading, Scene
 
@@ -28,6 +29,9 @@ class Teller:
         before: each node's fields before it.
         elected: the newest leader, until all servers that it reaches know it.
         committed: the entries that were ever committed, as they stood then.
+        invoked: when each operation began, us, by client and number.
+
+    Later events change the lists in `scene` and `before`, so a teller that keeps one must copy it.
     """
 
     def __init__(self, reading: Reading) -> None:
@@ -36,6 +40,14 @@ class Teller:
         self.before: dict[str, dict[str, Any]] = {}
         self.elected: Any = None
         self.committed: list[Any] = []
+        self.invoked: dict[tuple[str | None, int], int] = {}
+
+    @cached_property
+    def _sent_in(self) -> dict[int | None, list[MessageRecord]]:
+        sent: dict[int | None, list[MessageRecord]] = {}
+        for m in self.reading.messages:
+            sent.setdefault(m.sent_event, []).append(m)
+        return sent
 
     def _sender(self, event: Event) -> str | None:
         return None if event.message is None else self.reading.messages[event.message].source

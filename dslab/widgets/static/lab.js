@@ -5,6 +5,7 @@ import { createCluster } from "./lab/cluster.js";
 import { createCommands } from "./lab/commands.js";
 import { createControls } from "./lab/controls.js";
 import { listenToKeys } from "./lab/keyboard.js";
+import { watchLikely } from "./lab/likely.js";
 import { createNarration } from "./lab/narration.js";
 import { createPanels } from "./lab/panels.js";
 import { createPlayback } from "./lab/playback.js";
@@ -85,9 +86,7 @@ export function createLab(model, doc, outgrown = () => {}) {
   const { transport, timeline } = controls;
   const cluster = createCluster(ctx, { shownFrame, pause, keepingFocus: (change) => arrangement.keepingFocus(change) });
   const { stage } = cluster;
-  const arrangement = createArrangement(ctx, root, {
-    cluster, controls, refresh, shape: layoutMemory.get,
-  });
+  const arrangement = createArrangement(ctx, root, { cluster, controls, refresh, shape: layoutMemory.get });
   const { tabs } = arrangement;
   if (spec.tab) chooseFirstTab(root, tabs, spec.tab);
   const paper = createPrintTable(ctx);
@@ -95,6 +94,7 @@ export function createLab(model, doc, outgrown = () => {}) {
   const selection = createSelection(ctx, { stage, arrangement, refresh, share: session.share, pause });
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame, fill: () => fill });
+  const foresee = watchLikely(ctx, root, { stage, shownFrame, foresee: session.foresee });
   const fill = createFill(root, () => settings.shortcuts);
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(spec.servers.length, "server")}`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper, fill }));
@@ -124,7 +124,7 @@ export function createLab(model, doc, outgrown = () => {}) {
       panels.glossary.update(frame);
       if (store.guided) guide.update(frame);
     });
-    if (selection.popover() === "node" && !root.dataset.pending) commands.foresee(store.selection.id);
+    foresee();
   }
 
   function drawInstant(stageDone = false) {
@@ -143,6 +143,7 @@ export function createLab(model, doc, outgrown = () => {}) {
   function showPending(pending) {
     stage.setPending(pending);
     setAttrs(root, { "data-pending": pending?.verb ?? null });
+    foresee();
   }
 
   /** Python answers no more; what is known can still be played. */

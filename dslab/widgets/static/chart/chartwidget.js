@@ -1,5 +1,6 @@
 // A chart: head, figure, foot and prediction around what Python has drawn. See widgets/charts/chart.py.
-import { createKeyList, playKeyRows } from "../panels/keylist.js";
+import { createKeyList } from "../panels/keylist.js";
+import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { createFill } from "../shared/fill.js";
 import { h, setAttrs } from "../shared/format.js";

@@ -9,6 +9,7 @@ const JUDGING_MARKS = ["quorum", "log", "committed"];        // their rows could
 const MARK_ICONS = {
   paused: "pausenode", skew: "clock", disk: "disk", side: "more", picked: "check", held: "pausenode", delayed: "hourglass", duplicate: "copy", cut: "partition",
   "property-held": "check", "property-waiting": "hourglass", "property-violated": "cross", "property-unknown": "unknown",
+  "property-pending": "hourglass",
 };
 
 /** @param {Context} ctx */

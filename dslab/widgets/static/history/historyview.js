@@ -48,7 +48,7 @@ export function createHistoryView(ctx) {
     const { branch } = store;
     const brought = branch.histories?.[name];
     if (brought) return brought;
-    const key = JSON.stringify([branch.id, branch.until_us, branch.digest, branch.actions?.length, name]);
+    const key = JSON.stringify([branch.id, branch.until_us, branch.digest ?? branch.actions, name]);
     if (!asked.has(key)) {
       asked.set(key, null);
       if (ctx.query && !ctx.noKernel) {

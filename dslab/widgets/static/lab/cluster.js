@@ -20,7 +20,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   const onStage = { openNode, openMessage, partition: cutGroups, focused: () => {}, drafted: () => tools.update(shownFrame()) };
   const stage = parts.ring?.stage(ctx, onStage) ?? createStage(ctx, onStage);
   const tools = createTools(ctx, {
-    request: (command, to) => send("request", { command, ...(to ? { to } : {}) }), partition: cutGroups, heal: () => send("heal", {}),
+    request: (args) => send("request", args), partition: cutGroups, heal: () => send("heal", {}),
     focusNode: () => stage.focusNode(), startDraft, stopDraft, draftGroups: stage.draftGroups, drafting: stage.drafting, frame: shownFrame,
   });
   const guard = createFrameGuard((level) => stage.economize(level));

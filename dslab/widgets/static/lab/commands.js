@@ -63,11 +63,6 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
     return settle(reply, before, atUs);
   }
 
-  /** A server is chosen, so its crash is likely to follow. */
-  function foresee(node) {
-    if (!store.playing && !reason("crash", node)) session.foresee("crash", { node });
-  }
-
   /** Commands of the panels. A prediction is not sent: it is a trait, so it survives without a kernel. */
   function command(what, args) {
     if (what !== "answer") return ask(what, args);
@@ -123,5 +118,5 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
     say(`Branch ${id}, ${store.branch.label}.`);
   }
 
-  return { noKernel, reason, send, foresee, command, work, ask, openBranch, acted: () => acted };
+  return { noKernel, reason, send, command, work, ask, openBranch, acted: () => acted };
 }

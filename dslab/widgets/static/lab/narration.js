@@ -12,6 +12,7 @@ function lastSentence(store, spec) {
   if (stopped) return ["The run stops here", `${stopped}.`];
   const early = spec.words?.program && !store.asking && !store.cursor.time_us && store.branch.truncated;
   if (early) return [`This run stops after ${clockText(store.trace.endUs)} s`, `${early}.`];
+  if (store.branch.pending) return ["This long run is not described yet", "Its sentences and verdicts come from the kernel in a moment."];
   const at = store.trace.saidAt(store.cursor.event);
   return at < 0 ? [`The run begins with ${countText(spec.servers.length, "server")}`, "Press play, or step through the events."] : store.trace.says(at);
 }

@@ -200,6 +200,7 @@ function createUntilSearch(session, { seek, pause, notice }) {
     for (let from = store.cursor.event; ;) {
       const event = findUntil(store.trace, store.branch, from, condition);
       if (event >= 0) return seek({ event });
+      if (store.branch.pending) return notice("Nothing was found, but the properties of this run are not judged yet.");
       from = store.trace.n - 1;
       notice(`${notFoundText(text, store.branch.until_us ?? store.trace.endUs)}. Computing more.`);
       const longer = await session.extend();

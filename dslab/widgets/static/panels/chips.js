@@ -7,7 +7,10 @@ import { createMinimiser } from "./minimise.js";
 /** A violation's text is written to follow a colon. Its first word may be a name, such as n1, which keeps its case. */
 const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
 
-const CHIP_SENTENCES = { held: "This holds so far", reached: "This has happened", unknown: "This cannot be judged", waiting: "This has not happened yet" };
+const CHIP_SENTENCES = {
+  held: "This holds so far", reached: "This has happened", unknown: "This cannot be judged", waiting: "This has not happened yet",
+  pending: "This has not been judged yet",
+};
 const MOST_CHIP_LETTERS = 36;        // longer titles would crowd the sentence, so they are counted instead
 
 /** What had to happen and has happened holds, too. */
@@ -43,6 +46,7 @@ export function createChips(ctx) {
     seen.set(store.branch.id, { us, event });
     return listed().map((property) => {
       const verdict = store.branch.verdicts?.find((item) => item.name === property.name);
+      if (store.branch.pending) return { property, verdict, status: "pending" };
       // Several events can have the same time, and the verdict may belong to one that is still to come.
       return { property, verdict, status: chipStatus(property, verdict, verdict?.event > event ? us - 1 : us) };
     });
@@ -65,12 +69,12 @@ export function createChips(ctx) {
     }, ...face);
     const broken = countOf("violated") < 2 ? [] : [opener("violated", "ds-chip-broken", h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
       h(doc, "b", {}, `${countOf("violated")} broken`, h(doc, "span", { class: "ds-long" }, " properties")))];
-    return [...broken, ...["held", "unknown", "waiting"].filter(countOf).map((status) => opener(status, `ds-chip-sum is-${status}`,
+    return [...broken, ...["held", "unknown", "waiting", "pending"].filter(countOf).map((status) => opener(status, `ds-chip-sum is-${status}`,
       chipIcon(doc, status), h(doc, "span", {}, `${countOf(status)} `, countedWords(status, countOf(status)))))];
   }
 
   function countedWords(status, count) {
-    if (status !== "held") return status === "waiting" ? "not yet" : "cannot be judged";
+    if (status !== "held") return { waiting: "not yet", unknown: "cannot be judged", pending: "not judged yet" }[status];
     return h(doc, "span", { class: "ds-long" }, count === 1 ? "property holds" : "properties hold");
   }
 
@@ -160,4 +164,4 @@ export function createChips(ctx) {
   return { el, bar, update, closeList, focus };
 }
 
-const STATUS_NAMES = { held: "held", reached: "reached", violated: "violated", unknown: "not evaluable", waiting: "not yet" };
+const STATUS_NAMES = { held: "held", reached: "reached", violated: "violated", unknown: "not evaluable", waiting: "not yet", pending: "not judged yet" };

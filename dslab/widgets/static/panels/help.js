@@ -2,7 +2,7 @@
 import { createLegend } from "../glossary/legend.js";
 import { h } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
-import { keyTable, playKeyRows } from "./keylist.js";
+import { keyTable, playKeyRows } from "./keytable.js";
 /** @import { Context } from "../shared/context.js" */
 
 const KEYS = [

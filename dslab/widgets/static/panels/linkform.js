@@ -1,5 +1,6 @@
 // What one link does to its messages, as a sentence with gaps.
 
+import { intending } from "../shared/foresight.js";
 import { chooseIn, h, menuOf } from "../shared/format.js";
 import { hasLink } from "../stage/geometry.js";
 /** @import { Context } from "../shared/context.js" */
@@ -24,6 +25,7 @@ export function createLinkForm(ctx, chosen) {
       h(doc, "label", { class: "ds-check" }, fifo, "Keep the messages in order")));
   let links = new Map();
   let filled = "";
+  const onLink = (properties) => ({ source: from.value, target: to.value, ...properties });
   const current = () => links.get(`${from.value}>${to.value}`) ?? {};
 
   // What the reader has typed stays until the link itself changes.
@@ -46,17 +48,21 @@ export function createLinkForm(ctx, chosen) {
 
   function submit(event) {
     event.preventDefault();
+    apply(typed());
+  }
+
+  function typed() {
     const range = [low.value, high.value].filter(Boolean).map(Number);
     const wanted = { loss: loss.value / 100, duplicate: duplicate.value / 100, fifo: fifo.checked };
     // A zero is sent only where it takes something back.
     const changes = Object.entries(wanted).filter(([name, value]) => value || current()[name]);
-    apply({ ...(range.length && { latency: [Math.min(...range), Math.max(...range)] }), ...Object.fromEntries(changes) });
+    return { ...(range.length && { latency: [Math.min(...range), Math.max(...range)] }), ...Object.fromEntries(changes) };
   }
 
   function apply(properties) {
     if (from.value === to.value) return ctx.notice("A link needs two different servers.");
     if (!hasLink(spec, from.value, to.value)) return ctx.notice(`${from.value} has no link to ${to.value}.`);
-    return ctx.send("link", { source: from.value, target: to.value, ...properties });
+    return ctx.send("link", onLink(properties));
   }
 
   function update(frame) {
@@ -64,5 +70,5 @@ export function createLinkForm(ctx, chosen) {
     fill();
   }
 
-  return { el, choose, apply, update };
+  return { el: intending(el, () => ["link", onLink(typed())]), choose, apply, onLink, update };
 }

@@ -1,4 +1,5 @@
 // Links between servers: the matrix, ready-made cuts, and the quality of one link.
+import { intending } from "../shared/foresight.js";
 import { h, setAttrs } from "../shared/format.js";
 import { currentLeader } from "../shared/entries.js";
 import { hasLink } from "../stage/geometry.js";
@@ -60,11 +61,15 @@ export function createLinksView(ctx) {
       : h(doc, "span", { class: "ds-lk ds-lk-self" }, h(doc, "span", { class: "ds-vh" }, from === to ? "itself" : "no link"))))));
   const table = h(doc, "table", { role: "grid", "aria-label": "Links, from row to column", onkeydown: onKey }, h(doc, "thead", { role: "rowgroup" }, head), h(doc, "tbody", { role: "rowgroup" }, rows));
 
+  const preset = (name, onclick, intent, ...words) => intending(h(doc, "button", { class: "ds-btn", type: "button", "data-preset": name, onclick }, words), intent);
+  const actionsOf = (name) => presetActions(name, servers, currentLeader(servers.map((id) => frame.nodes.get(id)))?.id ?? null, inFlight);
+  const toggleVerb = (source, target) => (frame.cut.has(`${source}>${target}`) ? "mend" : "cut");
   // the ready-made cuts have their shapes only where all links exist
   const presets = (spec.topology ? [] : PRESETS).filter(([name]) => may(["leader", "minority"].includes(name) ? "partition" : "cut"))
-    .map(([name, text]) => h(doc, "button", { class: "ds-btn", type: "button", "data-preset": name, onclick: () => apply(name, text) }, text));
-  if (may("link")) presets.push(h(doc, "button", { class: "ds-btn", type: "button", "data-preset": "flaky", onclick: () => form.apply(FLAKY) }, "Flaky link", flakyWords));
+    .map(([name, text]) => preset(name, () => apply(name, text), () => actionsOf(name)[0], text));
+  if (may("link")) presets.push(preset("flaky", () => form.apply(FLAKY), () => ["link", form.onLink(FLAKY)], "Flaky link", flakyWords));
   const heal = h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-verb": "heal", onclick: () => ctx.send("heal", {}) }, ctx.icon("heal"), "Heal");
+  intending(heal, () => ["heal", {}]);
   const rule = ctx.uid("rule");
   const rules = ["lost", "held"].map((value) => h(doc, "label", {}, h(doc, "input", { type: "radio", name: rule, value, checked: value === inFlight, onchange: () => { inFlight = value; } }), h(doc, "span", {}, value)));
   const form = createLinkForm(ctx, (source, target) => {
@@ -83,21 +88,20 @@ export function createLinksView(ctx) {
     const cell = h(doc, "button", { class: "ds-lk", type: "button", role: "checkbox", "data-link": `${from}>${to}`, "aria-disabled": ctx.noKernel ? "true" : null,
       onclick: () => toggle(from, to), onfocus: () => form.choose(from, to) });
     cells.set(`${r},${c}`, { cell, from, to });
-    return cell;
+    return intending(cell, () => [toggleVerb(from, to), { source: from, target: to }]);
   }
 
   async function toggle(source, target) {
-    const verb = frame.cut.has(`${source}>${target}`) ? "mend" : "cut";
+    const verb = toggleVerb(source, target);
     const why = may(verb) ? ctx.reason(verb, `${source}>${target}`) : "not part of this exercise";
     if (why) return ctx.notice(`${verb === "cut" ? "Cut" : "Mend"} unavailable: ${why}.`);
     return ctx.send(verb, { source, target });
   }
 
   async function apply(name, text) {
-    const leader = currentLeader(servers.map((id) => frame.nodes.get(id)))?.id ?? null;
     const atUs = store.cursor.time_us;
     // one after the other: the first may fork, the others then join it
-    for (const [verb, args] of presetActions(name, servers, leader, inFlight)) {
+    for (const [verb, args] of actionsOf(name)) {
       const reply = await ctx.send(verb, args, atUs);
       if (reply?.ok === false) return;
     }

@@ -1,4 +1,5 @@
 // What a node or a message is, why, and what can be done to it.
+import { intending } from "../shared/foresight.js";
 import { clockText, countText, durationText, h, markup, s } from "../shared/format.js";
 import { nodeView, sideOf } from "../stage/glyphs.js";
 import { eventWords, fieldName, messageWords } from "./events.js";
@@ -31,6 +32,9 @@ function plainFieldNode(doc, value) {
   return [h(doc, "details", {}, h(doc, "summary", {}, countText(items.length, "item")),
     h(doc, "ol", { class: "ds-items" }, items.map(([name, item]) => h(doc, "li", {}, `${name}  ${itemText(item)}`))))];
 }
+
+/** A function that sends the [verb, arguments] which `intent` makes of a form's answer, if there is a form. */
+const sending = (ctx, intent) => Object.assign((answer = {}) => ctx.send(...intent(answer)), { intent });
 
 // The frame both share: title, verbs, Escape, focus that returns to where it came from.
 function popoverShell(ctx, name) {
@@ -73,16 +77,17 @@ function popoverShell(ctx, name) {
     const inputs = fields.map(([field, label, attrs]) => [field, label, attrs.choices
       ? h(doc, "select", { class: "ds-input" }, attrs.choices.map((choice) => h(doc, "option", { value: choice }, fieldName(choice))))
       : h(doc, "input", { class: "ds-input", required: true, ...attrs })]);
+    const answer = () => Object.fromEntries(inputs.map(([field, , input]) => [field, input.value]));
     const asked = h(doc, "form", { class: "ds-form", onsubmit: (event) => {
       event.preventDefault();
       done();
-      apply(Object.fromEntries(inputs.map(([field, , input]) => [field, input.value])));
+      apply(answer());
     } }, h(doc, "b", {}, heading), inputs.map(([, label, input]) => h(doc, "label", {}, h(doc, "span", {}, label), input)),
     h(doc, "div", { class: "ds-row" }, h(doc, "button", { class: "ds-btn ds-solid" }, "Apply"),
       h(doc, "button", { class: "ds-btn ds-lab", type: "button", onclick: done }, "Cancel")));
     closeForm = done;
     grid.hidden = true;
-    verbs.append(asked);
+    verbs.append(intending(asked, () => apply.intent?.(answer())));
     inputs[0][2].focus();
   }
 
@@ -116,12 +121,13 @@ function popoverShell(ctx, name) {
   }
 
   function verbButton(verb) {
-    return h(doc, "button", {
+    const button = h(doc, "button", {
       class: "ds-verb", type: "button", "data-verb": verb.id, "aria-disabled": verb.why ? "true" : null,
       "aria-keyshortcuts": verb.why ? null : verb.key, title: ctx.spec.verb_table[verb.id]?.does.replaceAll("`", ""),
       onclick: () => (verb.why ? ctx.notice(`${verb.name} unavailable: ${verb.why}.`) : verb.run()),
     }, verb.icon && ctx.icon(verb.icon), h(doc, "span", {}, verb.name),
     verb.why ? h(doc, "span", { class: "ds-vh" }, ` unavailable: ${verb.why}`) : verb.key && h(doc, "kbd", { "aria-hidden": "true" }, verb.key));
+    return intending(button, () => !verb.why && verb.run.intent?.());
   }
 
   return { el, title, line, body, focus, form, drawVerbs };
@@ -166,6 +172,7 @@ export function createNodePopover(ctx) {
   const shell = popoverShell(ctx, "node");
   const { el, form } = shell;
   let shown = "";
+  let shownTrace = null;
   let frame = null;
 
   function update(next) {
@@ -175,9 +182,9 @@ export function createNodePopover(ctx) {
     if (!node) return;
     shell.title.textContent = node.id;
     shell.line.textContent = nodeLineWords(node);
-    const look = `${store.branch.id} ${node.id} ${frame.event} ${store.branch.digest}`;
-    if (look !== shown) shell.body.replaceChildren(stateTable(node));
-    shown = look;
+    const look = `${store.branch.id} ${node.id} ${frame.event}`;
+    if (look !== shown || store.trace !== shownTrace) shell.body.replaceChildren(stateTable(node));
+    [shown, shownTrace] = [look, store.trace];
     for (const field of el.querySelectorAll(".ds-field")) field.setAttribute("aria-pressed", String(field.dataset.field === store.beside));
     shell.drawVerbs(node.id, nodeVerbs(node));
   }
@@ -218,10 +225,11 @@ export function createNodePopover(ctx) {
     const allowed = (verb) => spec.verbs.includes(verb);
     const down = node.status === "crashed";
     const paused = node.status === "paused";
-    const act = (verb, args = {}) => () => ctx.send(verb, { node: node.id, ...args });
+    const actOn = (verb, argsOf) => sending(ctx, (answer) => [verb, { node: node.id, ...argsOf(answer) }]);
+    const act = (verb, args = {}) => actOn(verb, () => args);
     const timers = Object.keys(node.timers);
-    const timeout = () => (timers.length < 2 ? act("timeout")()
-      : form("Make a timer run out", [["timer", "Timer", { choices: timers }]], (answer) => act("timeout", answer)()));
+    const timeout = timers.length < 2 ? act("timeout")
+      : () => form("Make a timer run out", [["timer", "Timer", { choices: timers }]], actOn("timeout", (answer) => answer));
     /** @type {NodeVerbRow[]} */
     const loyal = node.treason ? [["turn_loyal", "heal", "Make correct", null, act("turn_loyal")]] : [];
     /** @type {NodeVerbRow[]} */
@@ -250,17 +258,17 @@ export function createNodePopover(ctx) {
     function askRequest() {
       const to = node.kind === "client" ? {} : { to: node.id };
       form(`Ask ${node.kind === "client" ? "the cluster" : node.id}`, [["command", "Command", { value: spec.request ?? `x=${frame.event % 90 + 10}` }]],
-        ({ command }) => ctx.send("request", { command, ...to, ...(node.kind === "client" && node.id !== "c1" ? { client: node.id } : {}) }));
+        sending(ctx, ({ command }) => ["request", { command, ...to, ...(node.kind === "client" && node.id !== "c1" ? { client: node.id } : {}) }]));
     }
 
     function askSkew() {
       form("Skew the clock", [["offset", "Ahead by, ms", { type: "number", value: node.skew?.offset ?? 100, step: "any" }],
-        ["rate", "Rate (1 = right)", { type: "number", value: node.skew?.rate ?? 1, min: 0.01, max: 100, step: "any" }]], ({ offset, rate }) => {
+        ["rate", "Rate (1 = right)", { type: "number", value: node.skew?.rate ?? 1, min: 0.01, max: 100, step: "any" }]], actOn("skew", ({ offset, rate }) => {
         const args = {};
         if (Number(offset)) args.offset = Number(offset);
         if (Number(rate) !== 1) args.rate = Number(rate);
-        act("skew", args)();
-      });
+        return args;
+      }));
     }
 
     function askTreason() {
@@ -271,7 +279,7 @@ export function createNodePopover(ctx) {
         const asked = {
           silent: [to(false)], equivocate: [lies, to(true)], corrupt: [lies], delay: [["by", "Late by, ms", { type: "number", min: 0, value: 100, step: "any" }], to(false)],
         }[behaviour];
-        form(`${node.id}: ${behaviour}`, asked, (answer) => act("turn_traitor", { behaviour, ...treasonOf(answer) })());
+        form(`${node.id}: ${behaviour}`, asked, actOn("turn_traitor", (answer) => ({ behaviour, ...treasonOf(answer) })));
       });
     }
 
@@ -302,7 +310,8 @@ export function createMessageInspector(ctx) {
   const { doc, store, spec } = ctx;
   const shell = popoverShell(ctx, "message");
   const { el } = shell;
-  let shown = "";
+  let shown = -1;
+  let shownTrace = null;
 
   function update(frame) {
     const k = store.selection?.kind === "message" ? Number(store.selection.id) : -1;
@@ -311,9 +320,8 @@ export function createMessageInspector(ctx) {
     const { messages } = store.trace;
     shell.title.textContent = messageWords(messages, k);
     shell.line.textContent = `${messages.from(k)} → ${messages.to(k)}, ${fateWords(frame, k)}`;
-    const look = `${store.branch.id} ${store.branch.digest} ${store.trace.n} ${k}`;
-    if (look !== shown) shell.body.replaceChildren(...inspection(k));
-    shown = look;
+    if (k !== shown || store.trace !== shownTrace) shell.body.replaceChildren(...inspection(k));
+    [shown, shownTrace] = [k, store.trace];
     shell.drawVerbs(k, messageVerbs(frame, k));
   }
 
@@ -352,8 +360,9 @@ export function createMessageInspector(ctx) {
 
   function messageVerbs(frame, k) {
     const { held } = store.trace.motionAt(k, frame.event);
-    const act = (verb, args = {}) => () => ctx.send(verb, { message: k, ...args });
-    const delay = () => shell.form("Delay", [["by", "By, ms", { type: "number", min: 1, value: 100, step: "any" }]], ({ by }) => act("delay", { by: Number(by) })());
+    const act = (verb) => sending(ctx, () => [verb, { message: k }]);
+    const delay = () => shell.form("Delay", [["by", "By, ms", { type: "number", min: 1, value: 100, step: "any" }]],
+      sending(ctx, ({ by }) => ["delay", { message: k, by: Number(by) }]));
     /** @type {[verb: string, name: string, key: string | null, run: () => void][]} */
     const rows = [
       ["deliver", "Deliver", null, act("deliver")], ["drop", "Drop", "D", act("drop")],

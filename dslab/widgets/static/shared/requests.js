@@ -31,7 +31,7 @@ export function createRequests(model, win, on) {
         if (reply?.progress) return tell?.(reply.progress, id);
         waiting.delete(id);
         const wanted = [args.verb ?? what, args.args?.node].filter(Boolean).join(" ");
-        return resolve(reply ?? { ok: false, error: ["extend", "predict"].includes(what) ? "" : `Not done: ${wanted}.` });
+        return resolve(reply ?? { ok: false, error: ["extend", "predict", "look"].includes(what) ? "" : `Not done: ${wanted}.` });
       });
       if (what !== "foresee") busy = win.setTimeout(late, BUSY_AFTER_MS);
       tell?.({}, id);

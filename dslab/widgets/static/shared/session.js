@@ -4,7 +4,7 @@ import { speedState } from "../time/pace.js";
 import { branchUntil, followQuestion } from "./asking.js";
 import { createForesight } from "./foresight.js";
 import { createRequests } from "./requests.js";
-import { decodeChunk, assembleTrace, traceUntil } from "./trace.js";
+import { decodeChunk, assembleTrace, traceUntil, withWords } from "./trace.js";
 /** @import { Store } from "./context.js" */
 
 const CURSOR_EVERY_MS = 250;
@@ -15,7 +15,7 @@ const LOOK_AHEAD = 0.25;
 // When one chunk changes, all of them arrive again.
 function sameBytes(one, other) {
   if (one === other) return true;
-  if (!one.buffer || one.byteLength !== other?.byteLength) return false;
+  if (!one?.buffer || one.byteLength !== other?.byteLength) return false;
   const [a, b] = [one, other].map((view) => new Uint8Array(view.buffer, view.byteOffset, view.byteLength));
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
@@ -28,8 +28,10 @@ function chunkReader(model) {
   function chunkOf(id) {
     const bytes = model.get("chunks")[id];
     const known = decoded.get(id);
-    const chunk = known && sameBytes(known.bytes, bytes) ? known.chunk : decodeChunk(bytes);
-    decoded.set(id, { bytes, chunk });
+    const words = model.get("_words")?.[id];
+    const bare = known && sameBytes(known.bytes, bytes) ? known.bare : decodeChunk(bytes);
+    const chunk = bare === known?.bare && sameBytes(known.words, words) ? known.chunk : withWords(bare, words);
+    decoded.set(id, { bytes, words, bare, chunk });
     return chunk;
   }
 
@@ -56,8 +58,38 @@ function newsOf(model) {
   return { read: () => { known = look(); }, any: () => look().some((value, i) => !sameBytes(value, known[i])) };
 }
 
-/** Python sends the rest of the run when it has the prediction. Until then, the latest move forwards waits here. */
-function createWaitingMove(model, command, on) {
+/** A long run comes without words and verdicts. Python is asked for them once it is drawn; `done` hears that it has answered. */
+function createLook(model, win, requests, on, done) {
+  let timer = 0;
+  let stopped = false;
+
+  async function ask() {
+    const reply = await requests.command("look");
+    timer = 0;
+    if (stopped) return;
+    if (reply.ok) soon();        // a cell may have changed the run meanwhile
+    else on.refused(reply.error);
+    done();
+  }
+
+  function soon() {
+    if (!timer && requests.live() && model.get("branches")?.some((branch) => branch.pending)) timer = win.setTimeout(ask, SIGN_AFTER_MS);
+  }
+
+  function stop() {
+    stopped = true;
+    win.clearTimeout(timer);
+  }
+
+  soon();
+  return { soon, waits: () => timer !== 0, stop };
+}
+
+/**
+ * Python sends the rest of the run when it has the prediction. Until then, the latest move forwards waits here.
+ * It also waits while the run is `unjudged()`, or it might pass a violation.
+ */
+function createWaitingMove(model, command, on, unjudged) {
   const late = () => model.get("prediction")?.choice && !model.get("feedback");
   let waiting = null;
   let asked = false;
@@ -73,9 +105,9 @@ function createWaitingMove(model, command, on) {
   }
 
   function forwards(move) {
-    waiting = late() ? move : null;
+    waiting = late() || unjudged() ? move : null;
     if (!waiting) move();
-    else if (!asked) ask();
+    else if (late() && !asked) ask();
   }
 
   return { forwards, resume: () => waiting && forwards(waiting), cancel: () => { waiting = null; } };
@@ -111,7 +143,7 @@ function createExtension(model, store, requests, on) {
   return { lookAhead, extend, extending: () => extending > 0 };
 }
 
-/** Digests take as long as a run, so Python is asked for them once the rest is drawn. */
+/** Digests take as long as a run, so Python is asked for them once the rest is drawn; never for those of long runs. */
 function createDigests(model, win, store, requests, on) {
   let timer = 0;
   const stop = () => win.clearTimeout(timer);
@@ -121,7 +153,7 @@ function createDigests(model, win, store, requests, on) {
     for (const branch of store.branches) branch.digest = digests.get(branch.id);
     on.signed?.();
     stop();
-    if ([...digests.values()].includes(null)) timer = win.setTimeout(() => requests.post("sign"), SIGN_AFTER_MS);
+    if (model.get("branches").some(({ digest, long }) => digest === null && !long)) timer = win.setTimeout(() => requests.post("sign"), SIGN_AFTER_MS);
   }
 
   return { read, stop };
@@ -225,7 +257,8 @@ export function createSession(model, win, on) {
 
   const requests = createRequests(model, win, { cursor: whereItStands, busy: on.busy, ended: on.ended });
   const { command } = requests;
-  const waitingMove = createWaitingMove(model, command, on);
+  const look = createLook(model, win, requests, on, () => waitingMove.resume());
+  const waitingMove = createWaitingMove(model, command, on, () => store.branch.pending && look.waits());
   const digests = createDigests(model, win, store, requests, on);
 
   /** A verb at `atUs`: Python forks when that time, or later, was already on show. */
@@ -259,6 +292,7 @@ export function createSession(model, win, on) {
     if (destroyed) return;
     if (isOutgrown(spec, model)) return on.outgrown();
     if (news.any()) on.data();
+    look.soon();
     waitingMove.resume();
     digests.read();
   }
@@ -272,7 +306,8 @@ export function createSession(model, win, on) {
 
   return {
     store, spec, live: requests.live(), command, act, openBranch, placeCursor, shareCursor, share, flush,
-    foresee: (verb, args) => foresight.prepare(actionAt(verb, args)), readDigests: digests.read,
+    foresee: (intents) => destroyed || foresight.prepare(() => intents().map(([verb, args]) => actionAt(verb, args))),
+    readDigests: digests.read,
     traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
@@ -284,9 +319,8 @@ export function createSession(model, win, on) {
     destroy() {
       destroyed = true;
       win.clearTimeout(flushTimer);
-      digests.stop();
+      for (const part of [digests, look, requests]) part.stop();
       foresight.forget();
-      requests.stop();
       stopListening();
     },
   };

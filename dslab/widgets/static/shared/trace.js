@@ -60,6 +60,13 @@ export function decodeChunk(bytes) {
   };
 }
 
+/** A chunk of a long run with its sentences, if they have come. */
+export function withWords(chunk, bytes) {
+  if (!bytes) return chunk;
+  const { says, g, strings } = JSON.parse(chunkText(bytes));
+  return { ...chunk, events: { ...chunk.events, says }, messages: { ...chunk.messages, gloss: g.map((index) => strings[index]) } };
+}
+
 function joinColumns(parent, count, own) {
   const joined = {};
   for (const name of Object.keys(own)) {
@@ -130,7 +137,7 @@ export function createTrace(events, messages, spec) {
       klass: (k) => messages.klass[k],
       term: (k) => messages.term[k],
       payload: (k) => messages.payload[k],
-      gloss: (k) => messages.gloss[k],
+      gloss: (k) => messages.gloss[k] ?? "",
       truth: (k) => messages.truth?.[k] ?? null,      // of a forged message: {field: what a loyal node would have said}
     },
   };
@@ -146,7 +153,8 @@ export function createTrace(events, messages, spec) {
     const start = frame * KEYFRAME_EVERY;
     const usable = folded.next <= event && folded.next >= start;
     if (!usable) folded = { next: start, state: cloneState(keyframes[frame]) };
-    while (folded.next < event) foldEvent(folded.state, trace, folded.next++, sentAt, endedAt);
+    const unseen = new Set();
+    while (folded.next < event) foldEvent(folded.state, trace, folded.next++, sentAt, endedAt, unseen);
     return folded.state;
   }
 
@@ -155,7 +163,8 @@ export function createTrace(events, messages, spec) {
       const state = cloneState(keyframes.at(-1));
       const start = (keyframes.length - 1) * KEYFRAME_EVERY;
       const stop = Math.min(n, start + KEYFRAME_EVERY);
-      for (let i = start; i < stop; i++) foldEvent(state, trace, i, sentAt, endedAt);
+      const unseen = new Set();
+      for (let i = start; i < stop; i++) foldEvent(state, trace, i, sentAt, endedAt, unseen);
       keyframes.push(state);
     }
   }
@@ -298,8 +307,11 @@ function withChanges(before, after, patch) {
   return { ...after, changed: names, before: old };
 }
 
-/** Apply event `i` to `state` (Maps and Sets of the state are its own; everything inside them is shared). */
-export function foldEvent(state, trace, i, sentAt, endedAt) {
+/**
+ * Apply event `i` to `state` (Maps and Sets of the state are its own; everything inside them is shared).
+ * `unseen` collects the lists that no frame holds yet, so that a stretch of events copies a log only once.
+ */
+export function foldEvent(state, trace, i, sentAt, endedAt, unseen = new Set()) {
   for (const k of sentAt.get(i) ?? []) state.flying.add(k);
   for (const k of endedAt.get(i) ?? []) state.flying.delete(k);
   foldWorld(state, trace, i);
@@ -307,7 +319,7 @@ export function foldEvent(state, trace, i, sentAt, endedAt) {
   const node = id === null ? null : state.nodes.get(id);
   if (!node) return;
   const next = foldNode(node, trace, i);
-  const patched = patchNode(next, trace.statePatch(i), trace.patch(i));
+  const patched = patchNode(next, trace.statePatch(i), trace.patch(i), unseen);
   if (patched !== node) state.nodes.set(id, patched);
 }
 
@@ -334,7 +346,7 @@ function foldNode(node, trace, i) {
 // A trace cannot say that an attribute is gone, as `exited` is when a program runs again.
 const restarted = ({ state, fields }) => ("logged" in fields ? Object.fromEntries(Object.entries(state).filter(([name]) => name !== "exited")) : state);
 
-function patchNode(node, patch, declared) {
+function patchNode(node, patch, declared, unseen) {
   if (!patch.length) return node;
   const copyFor = (changes, record) => (changes.every(([name]) => name[0] === "@") ? record : { ...record });
   const state = copyFor(patch, node.state);
@@ -343,7 +355,7 @@ function patchNode(node, patch, declared) {
   for (const change of patch) {
     const [name, value] = change;
     if (name[0] === "@") timers = patchTimer(timers, name.slice(1), value);
-    else if (change.length === 4) state[name] = spliced(state[name] ?? [], change);
+    else if (change.length === 4) state[name] = spliced(state[name] ?? [], change, unseen);
     else state[name] = value;
   }
   for (const [name] of declared) if (name[0] !== "@") fields[name] = state[name];
@@ -357,8 +369,12 @@ function patchTimer(timers, name, value) {
   return next;
 }
 
-function spliced(list, [, start, removed, items]) {
-  return [...list.slice(0, start), ...items, ...list.slice(start + removed)];
+function spliced(list, [, start, removed, items], unseen) {
+  const own = unseen.has(list) ? list : [...list];
+  unseen.add(own);
+  const rest = own.splice(start).slice(removed);
+  for (const item of [...items, ...rest]) own.push(item);
+  return own;
 }
 
 function foldWorld(state, trace, i) {

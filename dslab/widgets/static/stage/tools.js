@@ -1,10 +1,11 @@
 // The stage tools: a client request, a partition drawn or chosen, and Heal while anything is cut.
 // The first two ask in the head of the lab, where they cover no server.
 
+import { intending } from "../shared/foresight.js";
 import { countText, h, icon, setAttrs, setText } from "../shared/format.js";
 import { hasLink } from "./geometry.js";
 
-/** `go`: request(command, to), partition(groups), heal(), startDraft(), stopDraft(), draftGroups(). */
+/** `go`: request({command, to}), partition(groups), heal(), startDraft(), stopDraft(), draftGroups(). */
 export function createTools(ctx, go) {
   const { doc, spec } = ctx;
   const tool = (verb, iconName, text, onclick, klass = "") => h(doc, "button", {
@@ -12,7 +13,7 @@ export function createTools(ctx, go) {
   }, icon(doc, iconName), h(doc, "span", {}, text));
   const request = tool("request", "request", "Request", () => openForm(form.hidden));
   const partition = tool("partition", "partition", "Partition", () => (go.drafting() ? go.stopDraft() : draft()));
-  const heal = tool("heal", "heal", "Heal", go.heal, "ds-out");
+  const heal = intending(tool("heal", "heal", "Heal", go.heal, "ds-out"), () => ["heal", {}]);
   const el = h(doc, "div", { class: "ds-tools", role: "group", "aria-label": "Act on the cluster" }, request, partition, heal);
   request.hidden = !spec.clients?.length;
   partition.hidden = spec.servers.length < 2;
@@ -22,6 +23,7 @@ export function createTools(ctx, go) {
   const proposed = spec.request ?? "x=1";
   const command = h(doc, "input", { type: "text", "aria-label": "Command", value: proposed, size: Math.max(8, proposed.length), spellcheck: "false" });
   const to = h(doc, "select", { "aria-label": "To" });
+  const typed = () => ({ command: command.value.trim(), ...(to.value ? { to: to.value } : {}) });
   const form = h(doc, "form", {
     class: "ds-ask", hidden: true, "aria-label": "Client request",
     onsubmit: (event) => {
@@ -29,9 +31,10 @@ export function createTools(ctx, go) {
       // Not to the button that opened it: the key that sent the form would press it.
       go.focusNode();
       openForm(false);
-      go.request(command.value.trim(), to.value || null);
+      go.request(typed());
     },
   }, asking(`Request from ${spec.clients?.[0]}`), command, to, cancel(() => openForm(false)), h(doc, "button", { class: "ds-btn ds-solid", type: "submit" }, "Send"));
+  intending(form, () => !form.hidden && ["request", typed()]);
   const words = h(doc, "p", {});
   const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.partition(go.draftGroups()) }, "Cut");
   const hint = h(doc, "div", { class: "ds-ask", hidden: true, role: "group", "aria-label": "Partition tool" },

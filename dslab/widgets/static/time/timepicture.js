@@ -47,7 +47,8 @@ export function timelinePicture(ctx, scale, ids) {
 
   function pill() {
     const text = s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" });
-    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: -25, y: -10, width: 50, height: 20, rx: 10, class: "ds-ph-pill" }), text) };
+    const half = view.to < 100e6 ? 25 : 31;
+    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: -half, y: -10, width: 2 * half, height: 20, rx: 10, class: "ds-ph-pill" }), text) };
   }
 
   function bookmarks() {

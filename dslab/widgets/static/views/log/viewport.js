@@ -106,7 +106,7 @@ export function createLogViewport(ctx, root, grid, moved) {
  * @returns {Omit<LogColumns, "row">}
  */
 function logColumns(wide, letters, used) {
-  const head = wide < 400 ? LOG_GEOMETRY.headSmall : LOG_GEOMETRY.head;
+  const head = wide < 400 ? LOG_GEOMETRY.headSmall : LOG_GEOMETRY.head + (used < 1000 ? 0 : 2 * LOG_GEOMETRY.letter);
   const usual = wide < 400 || wide > 580 ? LOG_GEOMETRY.columnWide : LOG_GEOMETRY.column;
   const column = Math.min(LOG_GEOMETRY.columnMost, Math.max(usual, LOG_GEOMETRY.besideText + LOG_GEOMETRY.letter * letters));
   const fit = Math.max(1, Math.floor((wide - head - 6) / column));

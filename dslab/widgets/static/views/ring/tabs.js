@@ -1,6 +1,7 @@
 // Beside the ring: a lookup hop by hop with the distance that is left, the table of nodes, who came and went and which
 // keys moved, and the race of three ways to the same key.
 
+import { intending } from "../../shared/foresight.js";
 import { h, icon, clockText, countText, durationText, listText, setText } from "../../shared/format.js";
 import { barLength, contactsOf, distance, distanceText, explainHop, hopSentence, keyText, nextOf, positionFor, race, ringHistory, ringModel, silent } from "./data.js";
 import { churnAt } from "./churn.js";
@@ -269,8 +270,9 @@ export function createChurnView(ctx) {
     waiting.hidden = !absent.length || !spec.verbs?.includes("join");
     waiting.replaceChildren("Not a member: ", ...absent.slice(0, MOST_ROWS).map((id) => {
       const why = ctx.reason("join", id);
-      return h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", "data-row": `join ${id}`, "aria-disabled": why ? "true" : null, "aria-label": why ? `Join ${id} unavailable: ${why}` : `Join ${id}`,
+      const button = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", "data-row": `join ${id}`, "aria-disabled": why ? "true" : null, "aria-label": why ? `Join ${id} unavailable: ${why}` : `Join ${id}`,
         onclick: () => (why ? ctx.notice(`Join unavailable: ${why}.`) : ctx.send("join", { node: id })) }, icon(doc, "request"), id);
+      return intending(button, () => ["join", { node: id }]);
     }));
     list.replaceChildren(...changes.slice(0, MOST_CHANGES).map(change));
     if (!changes.length) list.replaceChildren(h(doc, "li", { class: "ds-quiet" }, "No server has joined, left or crashed yet."));

@@ -1,6 +1,6 @@
 // The controls under the strip, and their keys.
 
-import { playKeyRows } from "../../panels/keylist.js";
+import { playKeyRows } from "../../panels/keytable.js";
 import { countText, h, setAttrs, setText } from "../../shared/format.js";
 import { keyAction, keyIsTaken } from "../../shared/keys.js";
 import { BASIC_PLAY_CONTROLS, basicPlayButtons, controlButton, showPlaying } from "../../time/playbuttons.js";
