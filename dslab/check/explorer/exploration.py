@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from dslab.sim import System
@@ -60,7 +61,7 @@ class Exploration:
         self.verdict: Verdict | None = None
         self.case: Case | None = None
         self.system: System | None = None
-        self.parents: dict[int, int | None] = {}
+        self.parents: Mapping[int, int | None] = {}
         self.roots: dict[int, tuple[Exploration, int]] = {}
         self.roots_real: dict[int, int] = {}
 

@@ -37,6 +37,7 @@ from .bounds import Bounds
 from .exploration import Exploration, Stage
 from .handlers import OrderMatters
 from .judge import NOTHING, Judge, PastMatters
+from .levels.sweep import Unsuited
 from .limits import (
     check_choices,
     check_numbers,
@@ -128,6 +129,7 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
     """Searches, and begins again whenever the order of dicts or the clients' past turns out to be part of the state."""
     earlier = start.earlier.space if start is not None else None
     ordered, kept = (False, NOTHING) if earlier is None else (earlier.ordered, earlier.judge.kept)
+    by_levels = True
     while True:
         space = Space(system, bounds, Judge(system, safe, wanted, kept), ordered=ordered, naive=naive)
         found = Exploration(space, search, told, start, Symmetry(space) if symmetry else None)
@@ -135,8 +137,10 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
         gc.disable()                       # there are no cycles among numbers, only many of them to look through
         try:
             with forbidden_calls(space.handlers), watched(space):
-                Search(found, told["states"], told["depth"], told["memory"], seed, progress).run()
+                Search(found, told["states"], told["depth"], told["memory"], seed, progress, by_levels).run()
             return found
+        except Unsuited:
+            by_levels = False
         except OrderMatters:
             ordered = True
         except PastMatters as matters:

@@ -81,6 +81,22 @@ class Flights:
         """The numbers of the messages that may arrive next, each once."""
         return list(dict.fromkeys(self.of(state)))
 
+    def in_order(self) -> list[int]:
+        """The numbers of all messages, in the order in which `foremost` gives them."""
+        return list(range(len(self.messages)))
+
+    def first_bit(self, number: int) -> int:
+        """The bit that is set where a message may arrive next."""
+        return self._bits[number][0]
+
+    def further_bits(self) -> int:
+        """All bits but the first of each message."""
+        return sum(sum(bits[1:]) for bits in self._bits)
+
+    def touched(self, numbers: tuple[int, ...]) -> int:
+        """All bits that matter when these messages are sent, taken or doubled."""
+        return sum({bit for number in numbers for bit in self._bits[number]})
+
     def mask(self, sent: tuple[int, ...]) -> int:
         """Bits whose OR does the work of `send`, in a state that has none of them."""
         return self.send(0, sent)

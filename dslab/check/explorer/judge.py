@@ -59,7 +59,9 @@ def _as_history(notes: dict[Any, Any]) -> list[dict[str, Any]]:
 
 
 class _World(World):
-    """A world that notes when a property asks for what clients did."""
+    """A world that notes when a property asks for what clients did, or which node changed."""
+
+    reads_changed = False
 
     def __init__(self, reads: dict[tuple[str, str], None], past: View | None, kept: int) -> None:
         self._reads, self._past, self._kept = reads, past, kept
@@ -70,6 +72,15 @@ class _World(World):
             raise PastMatters(kept)
         self._reads[PAST, what] = None
         return getattr(self._past.state, what)  # type: ignore[union-attr]
+
+    @property
+    def changed(self) -> Any:
+        self.reads_changed = True
+        return self._changed
+
+    @changed.setter
+    def changed(self, node: Any) -> None:
+        self._changed = node
 
     @property
     def recorded(self) -> Records:
@@ -193,6 +204,7 @@ class Judge:
         starting: whether some nodes have not started, so that a property that fails will be asked again.
         memories: all different notes, of all properties together, by number.
         answers: how many answers of properties are remembered.
+        read: each (node, attribute) that a property has read. reads_changed: whether one has asked which node changed.
     """
 
     def __init__(self, system: System, always: Sequence[Callable[..., Any]],
@@ -207,6 +219,8 @@ class Judge:
         self.memories: list[tuple[int, ...]] = []
         self._numbers: dict[tuple[int, ...], int] = {}
         self.answers = 0
+        self.read: set[tuple[str, str]] = set()
+        self.reads_changed = False
         self._memory((0,) * len(self.properties))
 
     def _memory(self, notes: tuple[int, ...]) -> int:
@@ -304,6 +318,8 @@ class Judge:
             return _Answer(number, None)
         finally:
             self.asking = None
+            self.read.update(reads)
+            self.reads_changed |= world.reads_changed
         if prop.is_goal:
             return _Answer(0, bool(found))
         if found is None or found is True:

@@ -62,6 +62,13 @@ class Queues(Flights):
     def foremost(self, state: int) -> list[int]:
         return [number for link in self._of_link for number in self._queue(state, link)[:1]]
 
+    def in_order(self) -> list[int]:
+        places = {link: place for place, link in enumerate(self._of_link)}
+        return sorted(super().in_order(), key=lambda number: places[self._link(number)])
+
+    def touched(self, numbers: tuple[int, ...]) -> int:
+        return sum({self._of_link[self._link(number)] for number in numbers})
+
     def mask(self, sent: tuple[int, ...]) -> int:
         return ALL_BITS if sent else 0
 

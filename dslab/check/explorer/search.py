@@ -1,5 +1,7 @@
 """The ways to go through the states of a system: breadth-first, depth-first, at random; each within a budget.
 
+A breadth-first search that grows large goes on in numpy, many states at a time; see levels/.
+
 There is no partial-order reduction, because it does not pay (measured: tests/benchmarks/reduction.py). Sleep sets leave
 a third to two thirds of the steps and all of the states, and take no less time: a step is no more than a look-up.
 Persistent sets that keep what properties see would leave 58 to 93 % of the states of Paxos, two-phase commit and Raft,
@@ -11,13 +13,14 @@ from __future__ import annotations
 import random
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import islice
 
 from dslab.sim.errors import ScheduleError
 
 from .exploration import BUDGET_SPENT, EXHAUSTED, Exploration
 from .judge import Broken
+from .levels.sweep import Sweep, pays
 from .local_states import Full
 from .retrace import prove
 from .runtime import HandlerFailed
@@ -31,11 +34,15 @@ class Search:
 
     Args:
         found: what to write into. states, depth, memory, seed, progress: see explore.explore.
+        by_levels: whether a breadth-first search may go on in arrays once it is large; see levels/.
     """
 
     def __init__(self, found: Exploration, states: int, depth: int | None, memory: int, seed: int,
-                 progress: Callable[[Exploration], None] | None) -> None:
-        self.found, self.space = found, found.space
+                 progress: Callable[[Exploration], None] | None, by_levels: bool = False) -> None:
+        self.found, self.space, self.by_levels = found, found.space, by_levels
+        self.parents: dict[int, int | None] = {}
+        found.parents = self.parents
+        self.sweep: Sweep | None = None
         self.limit, self.depth, self.memory, self.seed, self.progress = states, depth, memory, seed, progress
         self.began = time.process_time()
         self.successors = (found.symmetry or found.space).successors
@@ -91,14 +98,16 @@ class Search:
 
     def _breadth_first(self, roots: list[int]) -> None:
         found, space, limit = self.found, self.space, self.limit
-        parents = found.parents
+        parents = self.parents
         parents.update((root, None) for root in roots)
         successors, canonical = self.successors, found.symmetry.canonical if found.symmetry else None
         memories, without_notes, seen = space.judge.memories, space.without_notes, self.seen
         frontier, look, locals_ = list(roots), LOOK, space.locals
         while frontier:
             if self.depth is not None and found.depth >= self.depth:
-                return self._stop(f"the depth of {self.depth}", any(successors(state) for state in frontier))
+                return self._at_depth(frontier)
+            if self.by_levels and pays(found, len(frontier), limit, self.memory):
+                return self._levels()
             following: list[int] = []
             push = following.append
             for state in frontier:
@@ -130,9 +139,40 @@ class Search:
             found.depth += bool(following)
         found.result = EXHAUSTED
 
+    def _levels(self) -> None:
+        """The rest of a breadth-first search, many states at a time."""
+        found = self.found
+        sweep = self.sweep = Sweep(found, self.expanded, self.limit, self.memory)
+        parents = found.parents = sweep.parents
+        self.parents.clear()
+        self.seen.clear()
+        while sweep.expanded < (end := len(parents)):
+            if self.depth is not None and found.depth >= self.depth:
+                return self._at_depth(islice(parents, sweep.expanded, None))
+            while sweep.expanded < end:
+                if error := sweep.advance(end):
+                    self.at = parents.state(sweep.expanded)
+                    if isinstance(error, Broken):
+                        self.successors(self.at)        # its steps before the wrong one may meet goals
+                    raise error
+                if len(parents) > self.limit:
+                    return self._stop(f"{self.limit:,} states")
+                if self._look():
+                    return self._stop(f"{self.memory:,} bytes of memory")
+            found.depth += len(parents) > end
+        found.result = EXHAUSTED
+
+    def _at_depth(self, level: Iterable[int]) -> None:
+        """Ends at the deepest level allowed, which is exhaustive only if no step leads on."""
+        for state in level:
+            self.at = state
+            if self.successors(state):
+                return self._stop(f"the depth of {self.depth}")
+        self.found.result = EXHAUSTED
+
     def _depth_first(self, roots: list[int]) -> None:
         found, space = self.found, self.space
-        parents = found.parents
+        parents = self.parents
         depths, stack = self.depths, self.waiting
         depths.update((root, 0) for root in roots)
         stack += [(root, 0) for root in reversed(roots)]
@@ -168,9 +208,9 @@ class Search:
         walk = WALK if self.depth is None else self.depth
         taken = 0
         while taken < self.limit:
-            found.parents.clear()
+            self.parents.clear()
             state = roots[draw.randrange(len(roots))]
-            found.parents[state] = None
+            self.parents[state] = None
             for step in range(walk):
                 self.at = state
                 after = self.successors(state)
@@ -179,8 +219,8 @@ class Search:
                 if not after:
                     break
                 new = found.canonical(after[draw.randrange(len(after))])
-                if new not in found.parents:
-                    found.parents[new] = state
+                if new not in self.parents:
+                    self.parents[new] = state
                 state = new
                 found.depth = max(found.depth, step + 1)
                 taken += 1
@@ -213,13 +253,13 @@ class Search:
         found, space = self.found, self.space
         found.histories = found.states = len(found.parents)
         found.cpu_seconds = time.process_time() - self.began
-        sample = [self.at or 0, *islice(found.parents, 100), *islice(reversed(found.parents), 100)]   # they grow
+        sample = [self.at or 0, *islice(self.parents, 100), *islice(reversed(self.parents), 100)]   # they grow
         each = sum(map(sys.getsizeof, sample)) / len(sample) + 16      # rounded up, and in the list of what is next
-        tables = (found.parents, self.depths, self.waiting, self.seen, *space.goal_states, *space.judged)
+        tables = (self.parents, self.depths, self.waiting, self.seen, *space.goal_states, *space.judged)
         found.memory_bytes = int(
-            sum(map(sys.getsizeof, tables)) + each * (len(found.parents) + len(self.seen)) + 64 * len(self.waiting)
+            sum(map(sys.getsizeof, tables)) + each * (len(self.parents) + len(self.seen)) + 64 * len(self.waiting)
             + 100 * sum(map(len, space.judged)) + 300 * space.judge.answers + 500 * len(space.flights.messages)
-            + space.locals.size + 1000 * space.handlers.runs)
+            + space.locals.size + 1000 * space.handlers.runs + (self.sweep.size if self.sweep else 0))
         return found.memory_bytes > self.memory
 
     def _count(self) -> None:
@@ -228,9 +268,11 @@ class Search:
         self._too_large()
         if found.search == "random walk":
             found.histories = found.states = len(self.seen)
+        elif len(space.judge.memories) > 1 and self.sweep:
+            found.states = self.sweep.different()
         elif len(space.judge.memories) > 1:
-            whole = found.search == "breadth-first" and self.expanded == len(found.parents)
-            found.states = len(self.seen if whole else {state & space.without_notes for state in found.parents})
+            whole = found.search == "breadth-first" and self.expanded == len(self.parents)
+            found.states = len(self.seen if whole else {state & space.without_notes for state in self.parents})
         found.handler_runs = space.handlers.runs
         found.goals = {goal.__name__: bool(space.goals_met >> k & 1) for k, goal in enumerate(space.judge.goals)}
         found.not_evaluable = dict(space.judge.not_evaluable)

@@ -140,16 +140,20 @@ class Space:
         Raises:
             Broken: a safety property does not hold.
         """
+        delta, met = self.judgement(i, state)
+        verdict = (delta, self._collector(met)) if met else delta
+        if not self.naive:
+            self.judged[i][state & self.judged_bits] = verdict
+        return verdict
+
+    def judgement(self, i: int, state: int) -> tuple[int, int]:
+        """As `verdict`, but nothing is noted: what to XOR to the state, and the goals met as bits."""
         memory = self.memory(state)
         told = state >> self.record_shift & FIELD if self.judge.kept else 0
         after, met = self.judge.judge(self.views(state), self.names[i], memory, self.handlers.records[told])
         if after > FIELD:
             raise Full(f"the properties have made more than {FIELD:,} different notes")
-        delta = (memory ^ after) << self.memory_shift | told << self.record_shift
-        verdict = (delta, self._collector(met)) if met else delta
-        if not self.naive:
-            self.judged[i][state & self.judged_bits] = verdict
-        return verdict
+        return (memory ^ after) << self.memory_shift | told << self.record_shift, met
 
     def forget_goals(self) -> None:
         """As if no goal had been met so far."""
@@ -181,30 +185,43 @@ class Space:
     def _alone(self, fields: int) -> Alone:
         """What nodes are and may do alone by the low bits of a state."""
         used = fields >> self.used_shift
-        costs = self.ledger.costs[used]
         locals_: list[int] = []
         steps: list[tuple[Any, int, tuple[Outcome, ...]]] = []
-        for shift, known, i in self.own_steps:
-            local = fields >> shift & FIELD
-            locals_.append(local)
-            if local not in known or self.naive:
-                known[local] = self.handlers.own_steps(i, local, fields)
-            for kind, outcomes in known[local]:
-                cost = costs[kind] if kind in costs else self.ledger.cost(used, kind)
-                if cost is not None:
-                    steps.append((kind, cost, outcomes))
+        for shift, _, i in self.own_steps:
+            locals_.append(local := fields >> shift & FIELD)
+            steps += self.own_choices(i, local, used, fields)
         if not self.naive:
             if len(self.alone) >= REMEMBERED:
                 self.alone.clear()
             self.alone[fields] = locals_, steps
         return locals_, steps
 
+    def own_choices(self, i: int, local: int, used: int, state: int = 0) -> list[tuple[Any, int, tuple[Outcome, ...]]]:
+        """What node i may do alone within the bounds. Only a naive search needs the state."""
+        known, costs, steps = self.own_steps[i][1], self.ledger.costs[used], []
+        if local not in known or self.naive:
+            known[local] = self.handlers.own_steps(i, local, state)
+        for kind, outcomes in known[local]:
+            cost = costs[kind] if kind in costs else self.ledger.cost(used, kind)
+            if cost is not None:
+                steps.append((kind, cost, outcomes))
+        return steps
+
+    def arrival(self, message: int, local: int, state: int = 0) -> tuple[Outcome, ...]:
+        """What a message may do to its receiver. Only a naive search needs the state."""
+        arrivals = self.flights.by_bit[self.flights.first_bit(message) >> self.net_shift][0]
+        assert arrivals is not None
+        outcomes = arrivals[local] if local in arrivals else self.handlers.deliver(message, local, state)
+        if not self.naive:
+            arrivals[local] = outcomes
+        return outcomes
+
     def _choices(self, state: int) -> list[tuple[int, Any, tuple[Outcome, ...]]]:
         """What may happen next to a node: (the state without what is used up by it, kind of step, what it may do)."""
         fields = state & self.low
         locals_, steps = self.alone.get(fields) or self._alone(fields)
         choices = [(state ^ cost, kind, outcomes) for kind, cost, outcomes in steps]
-        by_bit, net, keep, naive = self.flights.by_bit, state >> self.net_shift, self.bounds.kept, self.naive
+        by_bit, net, keep = self.flights.by_bit, state >> self.net_shift, self.bounds.kept
         while net:
             bit = net & -net
             net ^= bit
@@ -214,9 +231,7 @@ class Space:
             try:
                 outcomes = arrivals[locals_[i]]
             except KeyError:
-                outcomes = self.handlers.deliver(kind[1], locals_[i], state)
-                if not naive:
-                    arrivals[locals_[i]] = outcomes
+                outcomes = self.arrival(kind[1], locals_[i], state)
             if outcomes:
                 rest = state if keep else self.flights.take(state, kind[1]) if more and state & more else state ^ gone
                 choices.append((rest, kind, outcomes))
@@ -256,19 +271,23 @@ class Space:
         used = (state & self.low) >> self.used_shift
         for number in self.flights.foremost(state):
             target = self.flights.messages[number][1]
-            for kind in (LOSS, DUPLICATE):
-                cost = 0 if kind is LOSS and self._may_vanish(state, number) else self.ledger.cost(used, kind)
-                if cost is not None:
-                    new = self.flights.take(state, number) if kind is LOSS else self.flights.double(state, number)
-                    yield Step(kind, target, number, None), new ^ cost
+            for kind, cost in self.accidents_of(number, state >> self.index[target] * WIDTH & FIELD, used):
+                new = self.flights.take(state, number) if kind is LOSS else self.flights.double(state, number)
+                yield Step(kind, target, number, None), new ^ cost
 
-    def _may_vanish(self, state: int, number: int) -> bool:
+    def accidents_of(self, number: int, local: int, used: int) -> Iterator[tuple[str, int]]:
+        """What may happen to a message whose receiver is `local`, and what that uses up."""
+        for kind in (LOSS, DUPLICATE):
+            cost = 0 if kind is LOSS and self._may_vanish(local, number) else self.ledger.cost(used, kind)
+            if cost is not None:
+                yield kind, cost
+
+    def _may_vanish(self, local: int, number: int) -> bool:
         """Whether a message may leave its queue without counting as a loss. Without queues, it simply never arrives."""
         if not isinstance(self.flights, Queues):
             return False
         source, target, _ = self.flights.messages[number]
-        i = self.index[target]
-        down = not self.locals[i][self.number(state, i)].up
+        down = not self.locals[self.index[target]][local].up
         return down or source in self.bounds.traitors or self.system.network.loss > 0
 
     def steps(self, state: int) -> Iterator[tuple[Step, int]]:
