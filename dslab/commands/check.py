@@ -35,7 +35,7 @@ def build_parser() -> Parser:
                         "usual for the model)")
     parser.add_argument("--independent", action=argparse.BooleanOptionalAction, help="whether values are pairs [key "
                         "value] of many objects (default: if every value is one)")
-    parser.add_argument("--steps", type=whole(1), metavar="N", help="most steps of the search for an order")
+    parser.add_argument("--steps", type=whole(1), metavar="N", help="most steps of each search for an order")
     parser.add_argument("--picture", metavar="FILE.svg", help="draw the operations that contradict each other")
     parser.add_argument("--json", action="store_true", help="print one JSON object")
     return parser
@@ -169,7 +169,7 @@ def chart(part: list[Any]) -> list[str]:
 
 def main(argv: Sequence[str]) -> int:
     """Judge one history. Returns the exit status: 0 ok, 1 violation or unknown, 2 a wrong argument or no history."""
-    from dslab.check.consistency.history import HistoryError
+    from dslab.check.consistency.history import HistoryError, uncollected
     from dslab.check.consistency.recorded import judged
     from dslab.view.svg import SANS
 
@@ -179,9 +179,10 @@ def main(argv: Sequence[str]) -> int:
     try:
         if chosen.picture is not None:
             check_file(chosen.picture, **rules)
-        history = read(chosen)
-        verdict = judged(history.found, history.operations, history.form, chosen.model, chosen.consistency,
-                         chosen.steps)
+        with uncollected():
+            history = read(chosen)
+            verdict = judged(history.found, history.operations, history.form, chosen.model, chosen.consistency,
+                             chosen.steps)
         if chosen.picture is not None and verdict.smallest:
             title = f"{Path(chosen.file).name}: {verdict.model}, not {verdict.consistency}"
             write_file(chosen.picture, picture(verdict, history, title), **rules)

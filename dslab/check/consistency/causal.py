@@ -27,16 +27,22 @@ section 2 (causal; "CM" of A. Bouajjani et al., On Verifying Causal Consistency,
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from itertools import combinations
 from typing import Any, NamedTuple
 
+from . import sequential
 from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation
+from .mending import ends_of
 from .objects import Model, model_of
-from .ordering import Arc, Budget, Choice, Order, OutOfBudget, Way, search
-from .parts import failing_part
+from .ordering import Arc, Budget, Choice, Order, OutOfBudget, Way, allowed, search
+from .parts import proved_part
+from .registers import EVERY, KINDS, Registers, kind_of, left_by
 
 STEPS = 2_000_000
+LARGEST = 1_000             # operations up to which the plain search is tried at all
 
 
 class Keeps(NamedTuple):
@@ -53,10 +59,10 @@ MODELS: dict[str, Keeps] = {
     "monotonic reads": Keeps(frozenset({"rw", "rr"})),
     "monotonic writes": Keeps(frozenset({"rw", "ww"}), writes=True),
     "writes follow reads": Keeps(frozenset({"rw"}), read="writes"),
-    "pram": Keeps(frozenset({"rr", "rw", "wr", "ww"}), writes=True),
-    "causal": Keeps(frozenset({"rr", "rw", "wr", "ww"}), writes=True, read="all"),
+    "pram": Keeps(EVERY, writes=True),
+    "causal": Keeps(EVERY, writes=True, read="all"),
 }
-KINDS = {"read": "r", "get": "r", "write": "w", "put": "w", "cas": "rw"}
+Views = dict[Any, list[int]]
 
 
 @dataclass(frozen=True)
@@ -77,18 +83,18 @@ class Access:
     @property
     def writes(self) -> Any:
         """The value it leaves."""
-        return self.operation.argument[1] if self.operation.do == "cas" else self.operation.argument
+        return left_by(self.operation)
 
 
 def check(operations: Sequence[Operation], model: str = "register", consistency: str = "causal",
-          steps: int = STEPS, initial: Any = ...) -> HistoryVerdict:
+          steps: int | None = None, initial: Any = ...) -> HistoryVerdict:
     """Whether the history keeps one of the models of this file.
 
     Args:
         operations: reads, writes and compare-and-sets of registers.
         model: "register", "cas-register" or "key-value".
         consistency: a name in MODELS, or several joined by " + ".
-        steps: how many ways of choices may be looked at; more makes the verdict "unknown".
+        steps: how many ways of choices each search may look at; if not given STEPS, and more for a long history.
         initial: what every register holds at the start; as the model says if not given.
 
     Returns:
@@ -98,30 +104,114 @@ def check(operations: Sequence[Operation], model: str = "register", consistency:
     Raises:
         HistoryError: there is no such consistency, or an operation is no read, write or compare-and-set.
     """
-    kind, keeps, budget = model_of(operations, model, initial), keeps_of(consistency), Budget(steps)
+    kind, keeps = model_of(operations, model, initial), keeps_of(consistency)
     for one in operations:
         if one.do not in KINDS:
             raise HistoryError(f"{consistency} is defined for reads and writes, not for {one.do!r}: "
                                "check sequential or linearizable instead")
     try:
-        found = views(operations, kind, keeps, budget)
+        found, core, spent = _decided(operations, kind, keeps, steps)
     except OutOfBudget:
+        steps = allowed(steps, STEPS, len(operations))
         why = f"the search stopped after {steps} steps without finding a valid view for every process"
         return HistoryVerdict(UNKNOWN, consistency, model, why=why, tried={"ways": steps})
-    tried = {"ways": budget.spent}
+    tried = {"ways": spent}
     if found is not None:
         details = {"views": {str(process): list(view) for process, view in found.items()}}
         why = "every process has a view of the writes that this model allows"
         return HistoryVerdict(LEGAL, consistency, model, why=why, tried=tried, details=details)
 
     def fits(part: list[Operation]) -> bool:
-        return views(part, kind, keeps, Budget(steps)) is not None
+        return _searched(part, kind, keeps, steps, plain_first=False)[0] is not None
 
-    culprit, part = failing_part(operations, kind, fits)
+    culprit, part = proved_part(operations, kind, fits, core,
+                                lambda some: Registers(operations, kind.initial, kind.initial).with_writers(some))
     who = "a process" if culprit is None else str(operations[culprit].process)
     what = "its reads" if culprit is None else f"`{operations[culprit]}`"
     why = f"{what} fits no order that is allowed for {who} ({consistency})"
     return HistoryVerdict(VIOLATION, consistency, model, None, culprit, part, why, tried)
+
+
+def _decided(operations: Sequence[Operation], model: Model, keeps: Keeps,
+             steps: int | None) -> tuple[Views | None, Sequence[int], int]:
+    """As `_searched`, but views of any stronger model will do. For a long history one order of all is the cheapest."""
+    short = len(operations) <= sequential.SHORT
+    joined = [keeps_of(" + ".join(names)) for size in (1, 2, 3) for names in combinations(reversed(MODELS), size)]
+    stronger = [other for other in joined if other.own >= keeps.own and other.writes >= keeps.writes
+                and (not keeps.read or other.read in (keeps.read, "all"))]
+    for asked in dict.fromkeys(list[Keeps | str]([keeps if short else "quick", keeps, "sequential", *stronger])):
+        with suppress(OutOfBudget):
+            if isinstance(asked, str):
+                (order, core), spent = sequential.decided(operations, model, steps, quick=asked == "quick")
+                if order is not None and _legal(operations, order, model.initial):
+                    return _seen_by(operations, dict.fromkeys(_processes(operations), order)), (), spent
+                if core and _refutes(operations, model, keeps, core):
+                    return None, core, spent
+            else:
+                found = _searched(operations, model, asked, steps, short)
+                if found[0] is not None or asked == keeps:
+                    return found
+    raise OutOfBudget
+
+
+def _refutes(operations: Sequence[Operation], model: Model, keeps: Keeps, core: Sequence[int]) -> bool:
+    """Whether the few operations that have no order for all have no views either."""
+    part = Registers(operations, model.initial, model.initial).with_writers(next(ends_of(core)))
+    return _mended([operations[i] for i in part], model, keeps, Budget(sequential.STEPS))[0] is None
+
+
+def _searched(operations: Sequence[Operation], model: Model, keeps: Keeps, steps: int | None,
+              plain_first: bool) -> tuple[Views | None, Sequence[int], int]:
+    """The views or None, the operations that prove a None if they are known, and the steps. Raises OutOfBudget."""
+    for plain in (plain_first, not plain_first):
+        budget = Budget(allowed(steps, STEPS, len(operations)))
+        with suppress(OutOfBudget):
+            if not plain:
+                return *_mended(operations, model, keeps, budget), budget.spent
+            if len(operations) <= LARGEST:
+                return views(operations, model, keeps, budget), (), budget.spent
+    raise OutOfBudget
+
+
+def _mended(operations: Sequence[Operation], model: Model, keeps: Keeps,
+            budget: Budget) -> tuple[Views | None, Sequence[int]]:
+    registers, processes = Registers(operations, model.initial, model.initial), _processes(operations)
+    joint = keeps.read and not registers.plain or any(registers.asked[a].status != OK for a in registers.reads)
+    orders: Views = {}
+    for together in [processes] if joint else [[process] for process in processes]:
+        found, core = registers.views(together, keeps, budget)
+        if found is None:
+            return None, core
+        orders.update(zip(together, found, strict=True))
+    return _seen_by(operations, orders), ()
+
+
+def _counts(one: Operation) -> bool:
+    return one.status == OK or one.status != FAILED and kind_of(one) != "r"
+
+
+def _processes(operations: Sequence[Operation]) -> list[Any]:
+    return list(dict.fromkeys(one.process for one in operations if _counts(one)))
+
+
+def _legal(operations: Sequence[Operation], order: Sequence[int], initial: Any) -> bool:
+    """Whether all reads are right here too: to a view None is the initial value, and to a text the empty one."""
+    values: dict[Any, Any] = {}
+    for i in order:
+        access = Access(kind_of(one := operations[i]), one, True)
+        if "r" in access.kind and not access.reads(values.get(one.key, initial), initial):
+            return False
+        if "w" in access.kind:
+            values[one.key] = access.writes
+    return True
+
+
+def _seen_by(operations: Sequence[Operation], orders: Views) -> Views:
+    """Each process's order without the reads of others, and with the writes that never took effect at its end."""
+    writes = {i for i, one in enumerate(operations) if _counts(one) and kind_of(one) != "r"}
+    owners = [one.process for one in operations]
+    return {process: [i for i in order if i in writes or owners[i] == process] + sorted(writes.difference(order))
+            for process, order in orders.items()}
 
 
 def keeps_of(consistency: str) -> Keeps:
@@ -149,8 +239,8 @@ def views(operations: Sequence[Operation], model: Model, keeps: Keeps,
     Raises:
         OutOfBudget: undecided.
     """
-    kept = [i for i, one in enumerate(operations) if one.status == OK or (one.status != FAILED and _kind(one) != "r")]
-    accesses = [Access(_kind(operations[i]), operations[i], operations[i].status == OK) for i in kept]
+    kept = [i for i, one in enumerate(operations) if _counts(one)]
+    accesses = [Access(kind_of(operations[i]), operations[i], operations[i].status == OK) for i in kept]
     processes = list(dict.fromkeys(access.operation.process for access in accesses))
     rank = sorted(range(len(kept)), key=lambda a: (accesses[a].operation.invoked, a))
     position = {a: at for at, a in enumerate(rank)}
@@ -170,10 +260,6 @@ def views(operations: Sequence[Operation], model: Model, keeps: Keeps,
             result[process] = [kept[a] for a in inside
                                if "w" in accesses[a].kind or accesses[a].operation.process == process]
     return result
-
-
-def _kind(one: Operation) -> str:
-    return "r" if one.do == "cas" and one.result is False else KINDS[one.do]
 
 
 class _Problem:
@@ -248,7 +334,7 @@ class _Problem:
             yield from ((self.node(u, w), self.node(u, r)) for u in range(len(self.processes)) if u != v)
         elif self.keeps.read == "writes":
             thread = self.threads[self.accesses[r].operation.process]
-            for later in thread[thread.index(r) :]:
+            for later in thread[thread.index(r) :] if self.accesses[r].certain else [r]:
                 if "w" in self.accesses[later].kind and later != w:
                     yield from ((self.node(u, w), self.node(u, later)) for u in range(len(self.processes)))
 

@@ -14,12 +14,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from .history import FAILED, OK, told
+from .ordering import in_line
 from .transactions import Anomaly, Transaction, Writers
 
 Edges = dict[tuple[int, int], str]                # (from, to) of positions -> why, in words
 KINDS = ("ww", "wr", "rw", "process", "realtime")
 CLASSES = {"G0": ("ww",), "G1c": ("ww", "wr"), "G-single-item": ("ww", "wr", "rw"),
            "G-nonadjacent-item": ("ww", "wr", "rw"), "G2-item": ("ww", "wr", "rw")}
+MANY = 300                                        # transactions from which it pays to drop other edges first
 WALKS = 200_000                                   # edges that a search for a smaller cycle may look at
 
 
@@ -33,7 +35,7 @@ def list_edges(found: Sequence[Transaction], writers: Writers,
         committed = one.status == OK or (one.status != FAILED and any(
             (key, value) in read for key, values in one.writes.items() for value in values))
         for key, values in one.writes.items():
-            if committed and values[-1] not in orders.get(key, ()):
+            if committed and (key, values[-1]) not in read:
                 unseen.setdefault(key, []).append(t)
     after: dict[tuple[Any, int], list[int]] = {}          # (key, length) -> who wrote the next version
     for key, order in orders.items():
@@ -145,6 +147,10 @@ def cycles(found: Sequence[Transaction], edges: Mapping[str, Edges]) -> list[Ano
     Adya's classes: G0 (ww), G1c (ww, wr), G-single (one rw), G-nonadjacent (no two rw in a row), G2 (others with rw);
     with "-process" and "-realtime" for cycles that need such edges.
     """
+    if in_line(len(found), [pair for kind in KINDS for pair in edges[kind]]) is not None:
+        return []
+    if len(found) > MANY:
+        edges = _on_cycles(edges)
     anomalies = []
     seen: set[frozenset[int]] = set()
     for suffix, extra in (("", ()), ("-process", ("process",)), ("-realtime", ("realtime",))):
@@ -166,6 +172,17 @@ def cycles(found: Sequence[Transaction], edges: Mapping[str, Edges]) -> list[Ano
                     anomalies.append(Anomaly(name + suffix, tuple(found[t].index for t in walk), said))
                     break
     return anomalies
+
+
+def _on_cycles(edges: Mapping[str, Edges]) -> dict[str, Edges]:
+    """Only the edges that lie on a cycle of any kind."""
+    links: dict[int, list[int]] = {}
+    for kind in KINDS:
+        for first, second in edges[kind]:
+            links.setdefault(first, []).append(second)
+    part = {t: number for number, those in enumerate(components(links)) for t in those}
+    return {kind: {(a, b): why for (a, b), why in edges[kind].items() if part.get(a, -1) == part.get(b)}
+            for kind in KINDS}
 
 
 def _smallest(links: Mapping[int, Mapping[int, str]], part: Sequence[int], name: str) -> list[int] | None:

@@ -19,6 +19,7 @@ TOKEN = re.compile(r"""[^\s,;()\[\]{}"]+""")
 TEXT = re.compile(r'"([^"\\]*(?:\\.[^"\\]*)*)"', re.DOTALL)
 INTEGER = re.compile(r"[+-]?\d+N?")
 DECIMAL = re.compile(r"[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?")
+PLAIN = re.compile(r"""[\s,]*+(?::([^\s,;()\[\]{}"]+)|([0-9]{1,18})|nil)(?![^\s,;()\[\]{}"])""")     # most values
 ENDS = {"(": ")", "[": "]", "{": "}", "#{": "}"}
 WORDS: dict[str, Any] = {"nil": None, "true": True, "false": False}
 ESCAPES = {"n": "\n", "t": "\t", "r": "\r"}
@@ -93,7 +94,15 @@ class Edn:
 
     def _collection(self, opening: str) -> Any:
         line = self.line
-        items = [value for _, value in self.forms(self.enter())]
+        items: list[Any] = []
+        others = self.forms(self.enter())
+        while True:
+            while self.depth < DEEPEST and (plain := PLAIN.match(self.text, self.place)):
+                items.append(int(plain[2]) if plain[2] else plain[1])
+                self.place = plain.end()
+            if (other := next(others, None)) is None:
+                break
+            items.append(other[1])
         if opening == "#{":
             return frozenset([hashable(item) for item in items])
         if opening != "{":

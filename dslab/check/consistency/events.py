@@ -148,8 +148,8 @@ def _too_deep(value: Any) -> bool:
     """Whether more than DEEPEST collections are in each other."""
     level = [value]
     for _ in range(DEEPEST):
-        level = [item for one in level if isinstance(one, (list, Mapping))
-                 for item in (one.values() if isinstance(one, Mapping) else one)]
+        level = [item for one in level if isinstance(one, (list, dict))
+                 for item in (one.values() if isinstance(one, dict) else one)]
         if not level:
             return False
     return True

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .history import FAILED, LEGAL, OK, VIOLATION, HistoryVerdict, Operation, told
+from .history import FAILED, LEGAL, OK, VIOLATION, HistoryVerdict, Operation, in_order, told
 from .objects import Model, model_of
 
 NAME = "eventual"
@@ -38,7 +38,7 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
     if quiet is None:
         return HistoryVerdict(LEGAL, NAME, model, why="no finite history breaks it: all reads may still agree later")
     objects: dict[Any, list[int]] = {}
-    for i in sorted(range(len(operations)), key=lambda i: (operations[i].invoked, i)):
+    for i in in_order(operations):
         if operations[i].status != FAILED:
             objects.setdefault(operations[i].key, []).append(i)
     judged = 0

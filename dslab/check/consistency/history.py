@@ -6,8 +6,10 @@ section 2: a history is a sequence of invocations and responses; one that is ope
 
 from __future__ import annotations
 
+import gc
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, NamedTuple
@@ -153,8 +155,21 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
     if consistency not in CONSISTENCY:
         raise HistoryError(f"there is no consistency {consistency!r}; choose from {', '.join(CONSISTENCY)}")
     module, function = CONSISTENCY[consistency]
-    verdict: HistoryVerdict = getattr(import_module(module), function)(operations(history), model, **options)
+    with uncollected():
+        verdict: HistoryVerdict = getattr(import_module(module), function)(operations(history), model, **options)
     return verdict
+
+
+@contextmanager
+def uncollected() -> Iterator[None]:
+    """Pauses the cyclic collector, which would look through all of a long history again and again."""
+    collecting = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if collecting:
+            gc.enable()
 
 
 def operations(history: Any) -> list[Operation]:
@@ -221,6 +236,8 @@ def parsed(command: Any) -> tuple[str, Any, Any]:
 
 def hashable(value: Any) -> Any:
     """A value that can be compared and looked up: lists become tuples, dicts tuples of pairs."""
+    if value is None or isinstance(value, (str, int)):
+        return value
     if isinstance(value, (list, tuple)):
         return tuple([hashable(item) for item in value])
     if isinstance(value, Mapping):

@@ -20,21 +20,27 @@ Source: as levels; A. Cerone, A. Gotsman, Analysing Snapshot Isolation, PODC 201
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from itertools import pairwise, product
 from typing import Any, NamedTuple
 
-from .dependencies import order_edges
+from . import commits
+from .dependencies import components, order_edges
 from .history import OK
 from .levels import LEVELS, forbidden
+from .mending import LIKELY, NOBODY
 from .ordering import Arc, Budget, Choice, Order, OutOfBudget, Way, in_line, search
 from .serial import serial_order
 from .transactions import Transaction, Writers, list_orders
 
 WEAK = ("ww", "committed", "monotonic atomic")       # in which a transaction may read one object twice and differently
+DIRECT = (*WEAK, "atomic")                           # in which nothing is to be chosen once the sources are known
 FAMILIES = ("ww", "committed", "monotonic atomic", "atomic", "causal", "view", "prefix", "snapshot", "serial")
 LARGEST = 1_500                   # transactions for which choices are searched; without choices there is no limit
-NOBODY = -1                       # who "wrote" what was there at the start
+PAIRS = 2 * LARGEST**2            # that a graph of more transactions than that may look at
+LONG = 300                        # transactions from which mending comes before that search
 
 
 class Searched(NamedTuple):
@@ -43,10 +49,12 @@ class Searched(NamedTuple):
     Attributes:
         fits: True or False, or None if it is undecided.
         order: positions of transactions in the order in which they took effect (for weak levels: one of many).
+        core: positions of those that took part in the proof that there is none, if they are known.
     """
 
     fits: bool | None
     order: tuple[int, ...] = ()
+    core: Sequence[int] = ()
 
 
 def fits(found: Sequence[Transaction], kind: str, level: str, budget: Budget) -> Searched:
@@ -61,21 +69,38 @@ def fits(found: Sequence[Transaction], kind: str, level: str, budget: Budget) ->
     writers = Writers(found)
     if kind == "list-append" and any(len(writers.able(*pair)) > 1 for pair in writers.by):
         return Searched(None)
+    if len(found) > LONG and LEVELS[level].family in commits.FAMILIES:
+        for timely in (False,) if LEVELS[level].order == "realtime" else (True, False):
+            own = Budget(budget.steps - budget.spent)
+            with suppress(OutOfBudget):
+                order, core = commits.commit_order(found, kind == "list-append", LEVELS[level], own, timely)
+                if order is not None or not timely:
+                    budget.spent += own.spent
+                    return Searched(order is not None, tuple(order or ()), core)
+    return _by_sources(found, writers, kind, level, budget)
+
+
+def _by_sources(found: Sequence[Transaction], writers: Writers, kind: str, level: str, budget: Budget) -> Searched:
+    """Tries each way in which reads can be of writes."""
+    core: Sequence[int] = ()
+    serial = kind == "rw-register" and len(found) <= (LONG if LEVELS[level].family in DIRECT else 10 * LARGEST)
     try:
         for sources in _sources(found, writers, kind, level, budget):
-            if kind == "rw-register" and (plain := _one_each(sources)) is not None \
-                    and (line := serial_order(found, plain)) is not None:
+            if serial and (plain := _one_each(sources)) is not None and (line := serial_order(found, plain)):
                 return Searched(True, tuple(line))
             problem = _Problem(found, kind, level, sources, writers)
             order = problem.solved(budget)
             if order is not None:
                 return Searched(True, tuple(order))
+            if len(found) > LONG:
+                core = problem.circle()
+                budget.spend(4 * len(found))
     except OutOfBudget:
         if LEVELS[level].family != "view":
             return Searched(None)
         found_in_one_snapshot = fits(found, kind, "snapshot-isolation", budget)      # which implies it
         return found_in_one_snapshot if found_in_one_snapshot.fits else Searched(None)
-    return Searched(False)
+    return Searched(False, core=core)
 
 
 Sources = dict[tuple[int, Any, int], int]         # (reader, key, place among its parts) -> writer
@@ -91,7 +116,7 @@ def _sources(found: Sequence[Transaction], writers: Writers, kind: str, level: s
              budget: Budget) -> Iterator[Sources]:
     """Every way in which reads can be of those who wrote the values; what nobody wrote is left out unless forbidden."""
     strict, every = "garbage-read" in forbidden(level), LEVELS[level].family in WEAK
-    pairs, options = [], []
+    pairs, options, whole = [], [], True
     for t, one in enumerate(found):
         if one.status != OK:
             continue
@@ -101,7 +126,11 @@ def _sources(found: Sequence[Transaction], writers: Writers, kind: str, level: s
             last = value[-1] if kind == "list-append" and value else value
             able = [NOBODY] if empty else []
             if not (kind == "list-append" and empty):
-                wrote = [u for u in writers.leave(key, last) if u != t]
+                wrote = writers.leave(key, last)
+                if len(found) > LARGEST and len(wrote) > LIKELY:
+                    at = bisect_right(wrote, t)
+                    wrote, whole = wrote[max(0, at - LIKELY):at + 2], False
+                wrote = [u for u in wrote if u != t]
                 able += sorted(wrote, key=lambda u: (found[u].operation.invoked > one.operation.invoked,
                                                      -found[u].operation.invoked))
             if not able and not (strict and not writers.by.get((key, last))):
@@ -112,6 +141,8 @@ def _sources(found: Sequence[Transaction], writers: Writers, kind: str, level: s
     for chosen in ways:
         budget.spend(1 + len(pairs))
         yield dict(zip(pairs, chosen, strict=True))
+    if not whole:
+        raise OutOfBudget
 
 
 class _Problem:
@@ -120,6 +151,7 @@ class _Problem:
     def __init__(self, found: Sequence[Transaction], kind: str, level: str, sources: Sources, writers: Writers):
         self.found, self.sources = found, sources
         self.family, self.order = LEVELS[level].family, LEVELS[level].order
+        self.looked = Budget(PAIRS)
         self.split = self.family in ("prefix", "snapshot")
         read_from = set(sources.values())
         if kind == "list-append":
@@ -182,7 +214,8 @@ class _Problem:
             for a, b in pairwise(known):
                 if a != b:
                     self.arcs.append(self.ww(a, b))
-            unread = [t for t in self.writers.get(key, ()) if self.found[t].writes[key][-1] not in order]
+            shown = set(order)
+            unread = [t for t in self.writers.get(key, ()) if self.found[t].writes[key][-1] not in shown]
             self.arcs += [self.ww(known[-1], t) for t in unread if known and t != known[-1]]
             result[key] = known
         return result
@@ -205,7 +238,9 @@ class _Problem:
 
     def _versions(self, key: Any, those: Sequence[int], known: Sequence[int]) -> None:
         """Fixes or leaves open which of two writers of an object comes first, with all that follows for its readers."""
-        free = [t for t in those if t not in set(known)]
+        placed = set(known)
+        free = [t for t in those if t not in placed]
+        self._look_at(len(free) ** 2)
         for r in self.readers.get((key, NOBODY), ()):
             for b in known[:1] or free:
                 if r != b:
@@ -222,6 +257,11 @@ class _Problem:
                 ways = self._overwrites(key, a, b), self._overwrites(key, b, a)
                 early = self.found[a].operation.invoked <= self.found[b].operation.invoked
                 self.choices.append(ways if early else ways[::-1])
+
+    def _look_at(self, pairs: int) -> None:
+        """Gives up before a graph that grows with the square of a long history is built."""
+        if len(self.found) > LARGEST:
+            self.looked.spend(pairs)
 
     def _fix(self, arcs: list[Arc], never: list[Arc]) -> None:
         self.arcs += arcs
@@ -257,8 +297,18 @@ class _Problem:
                     seen.add(u)
                     yield u
                     work += direct.get(u, ())
+            self._look_at(len(seen) // 4)
 
         return past
+
+    def circle(self) -> list[int]:
+        """Members whose fixed arcs go in a circle, with those who read from them; none if there is no circle."""
+        links: dict[int, list[int]] = {}
+        for a, b in self.arcs:
+            links.setdefault(a, []).append(b)
+        nodes = min([*components(links), *([a] for a, b in self.arcs if a == b)], key=len, default=[])
+        inside = {self.members[n // 2 if self.split else n] for n in nodes}
+        return sorted(inside | {t for (t, _, _), w in self.sources.items() if w in inside})
 
     def solved(self, budget: Budget) -> list[int] | None:
         """The members in an order that fits, or None.

@@ -13,20 +13,23 @@ from typing import Any
 
 from .history import LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, in_order, told
 from .objects import model_named
+from .ordering import allowed
 from .smallest import smallest_part
+from .tails import failing_tail
 from .wing_gong import FIRST_TURN, Search, begun_by
 
 STEPS = 4_000_000           # of the model, of all keys together; each remembers at most one state
+STALLED = 20_000            # steps after which a search should have got further
 
 
-def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps: int = STEPS,
+def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps: int | None = None,
           smallest: bool = True) -> HistoryVerdict:
     """Whether a history is linearizable.
 
     Args:
         history: operations. model: the kind of object.
         initial: what each object holds at the start; as the model says if not given.
-        steps: most steps of the model, 1 or more.
+        steps: most steps of the model, 1 or more; if not given STEPS, and more for a long history.
         smallest: whether to look for a smallest failing part.
 
     Returns:
@@ -35,6 +38,7 @@ def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps
     Raises:
         HistoryError: there is no such model, or an operation that it does not know.
     """
+    steps = allowed(steps, STEPS, len(history), 200)
     if isinstance(steps, bool) or not isinstance(steps, int) or steps < 1:
         raise HistoryError(f"steps must be a whole number, 1 or more, not {steps!r}")
     kind = model_named(model)
@@ -52,10 +56,8 @@ def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps
     asked = HistoryVerdict(UNKNOWN, "linearizable", model, tried=tried)
     if bad is not None:
         mine = next(keys[key] for key, search in searches.items() if search is bad)
-        last = bad.stuck()
-        begun = begun_by(bad.history, last)
-        part = smallest_part(kind, [o for _, o in begun], Search, bad.steps) if smallest else ()
-        stuck, shown = mine[last], tuple([mine[begun[i][0]] for i in part])
+        last, part = failing_tail(bad, smallest) or _failing(bad, smallest)
+        stuck, shown = mine[last], tuple([mine[i] for i in part])
         return asked._replace(verdict=VIOLATION, stuck=stuck, smallest=shown, why=_why(history, stuck, shown))
     open_ = [key for key, search in searches.items() if not search.legal]
     if open_:
@@ -66,6 +68,13 @@ def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps
     return asked._replace(verdict=LEGAL, witness=_merged(history, orders), why="this order explains every result")
 
 
+def _failing(bad: Search, smallest: bool) -> tuple[int, list[int]]:
+    last = bad.stuck()
+    begun = begun_by(bad.history, last)
+    part = smallest_part(bad.model, [o for _, o in begun], Search, bad.steps) if smallest else ()
+    return last, [begun[i][0] for i in part]
+
+
 def _in_turns(searches: list[Search], steps: int) -> Search | None:
     """Gives each search its turns until all are done or the steps are used up; the first that finds no order."""
     turn = FIRST_TURN                             # each further turn is twice as long
@@ -73,12 +82,25 @@ def _in_turns(searches: list[Search], steps: int) -> Search | None:
     while going and steps > 0:
         for search in going:
             before = search.steps
-            if search.run(min(turn, steps)) is False:
+            if _fails(search, min(turn, steps)):
                 return search
             steps -= search.steps - before
         going = [search for search in going if search.legal is None]
         turn *= 2
     return None
+
+
+def _fails(search: Search, steps: int) -> bool:
+    """Takes one turn. Where the search first gets no further in it, the operations just before are judged alone."""
+    end = search.steps + steps
+    while search.legal is None and search.steps < end:
+        reached = search.furthest, search.left
+        search.run(min(STALLED, end - search.steps))
+        if search.legal is None and search.furthest == reached[0] and search.left >= reached[1]:
+            if failing_tail(search, smallest=False):
+                return True
+            search.run(end - search.steps)
+    return search.legal is False
 
 
 def _merged(history: Sequence[Operation], orders: list[list[int]]) -> tuple[int, ...]:

@@ -39,6 +39,11 @@ class Budget:
             raise OutOfBudget
 
 
+def allowed(steps: int | None, least: int, operations: int, each: int = 40) -> int:
+    """The steps of one search: those asked for, or else so many that length alone never uses them up."""
+    return max(least, each * operations) if steps is None else steps
+
+
 @dataclass(frozen=True, slots=True)
 class Way:
     """One way to settle a choice: arcs to add, pairs that may never become ordered, and what is to be chosen next."""

@@ -7,10 +7,12 @@ from contextlib import suppress
 from dataclasses import replace
 
 from .history import FAILED, OK, UNKNOWN, Operation
+from .mending import ends_of
 from .objects import Model
 from .ordering import OutOfBudget
 
 Fits = Callable[[list[Operation]], bool]
+LONG = 300                  # operations; of more, only those of the proof are searched for a smallest part
 
 
 def failing_part(operations: Sequence[Operation], model: Model, fits: Fits) -> tuple[int | None, tuple[int, ...]]:
@@ -28,6 +30,26 @@ def failing_part(operations: Sequence[Operation], model: Model, fits: Fits) -> t
         culprit, known = stuck(operations, model, fits)
         part = smallest(operations, model, known, fits)
     return culprit, part
+
+
+def proved_part(operations: Sequence[Operation], model: Model, fits: Fits, core: Sequence[int],
+                with_writers: Callable[[Sequence[int]], list[int]]) -> tuple[int | None, tuple[int, ...]]:
+    """As `failing_part`, for a history of any length.
+
+    Args:
+        core: the operations that took part in the proof, in order of invocation, if they are known.
+        with_writers: some operations -> those, and all from which they may have read.
+    """
+    if len(operations) > LONG and core:
+        for part in map(with_writers, ends_of(core)):
+            some = [operations[i] for i in part]
+            with suppress(OutOfBudget):
+                if not fits(some):
+                    culprit, less = proved_part(some, model, fits, (), with_writers)
+                    return None if culprit is None else part[culprit], tuple(part[i] for i in less)
+    if len(operations) > 5 * LONG:
+        return None, tuple(range(len(operations)))
+    return failing_part(operations, model, fits)
 
 
 def stuck(operations: Sequence[Operation], model: Model, fits: Fits) -> tuple[int, list[int]]:

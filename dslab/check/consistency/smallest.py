@@ -11,6 +11,7 @@ Source of the method: A. Zeller, R. Hildebrandt, "Simplifying and Isolating Fail
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -21,6 +22,7 @@ STEPS = 200_000             # of the model, for all attempts together
 ATTEMPT = 20_000            # for one attempt; one that takes longer counts as no failure
 # or so many times what the first search took, if that is more
 SEARCHES, SEARCH = 20, 3
+LONGEST = 5_000             # operations; a longer part is not made smaller
 
 
 class Parts:
@@ -42,9 +44,13 @@ class Parts:
                 self.writers.setdefault(written, []).append(i)
         # of each operation: for all that it shows, who can have written it
         self.sources: list[list[tuple[int, ...]]] = [[] for _ in history]
+        self._readers: dict[Any, list[int]] = {}
+        writers = {w: tuple(those) for w, those in self.writers.items() if w != model.initial}
         for i, o in enumerate(history):
-            shown = [w for w in self.writers if model.shows(o, w)] if model.shown is None else model.shown(o)
-            self.sources[i] = [tuple(self.writers[w]) for w in shown if w in self.writers and w != model.initial]
+            shown = [w for w in writers if model.shows(o, w)] if model.shown is None else model.shown(o)
+            for w in filter(writers.__contains__, shown):
+                self.sources[i].append(writers[w])
+                self._readers.setdefault(w, []).append(i)
 
     def fails(self, part: Sequence[int]) -> bool:
         """Whether the operations of a part cannot all have happened."""
@@ -65,38 +71,39 @@ class Parts:
         gone = list(removed)
         for i in gone:
             rest.pop(i, None)
+        left = Counter(w for i in [*rest, *gone] for w in self.model.wrote(self.history[i]))
+        readers = dict(self._readers)
         while gone:
-            i = gone.pop()
-            lost = []
-            for r in rest:
-                for writers in self.sources[r]:
-                    if i in writers and (self.model.closed or not any(w in rest for w in writers)):
-                        lost.append(r)
-                        break
-            for r in lost:
-                del rest[r]
-            gone += lost
+            for w in self.model.wrote(self.history[gone.pop()]):
+                left[w] -= 1
+                for r in readers.pop(w, ()) if self.model.closed or not left[w] else ():
+                    if r in rest:
+                        del rest[r]
+                        gone.append(r)
         return list(rest)
 
 
 def smallest_part(model: Model, history: Sequence[Operation], search: Callable[..., Any],
-                  took: int) -> tuple[int, ...]:
+                  took: int, keep: int | None = None) -> tuple[int, ...]:
     """A smallest failing part.
 
     Args:
         model, history, search, took: as for Parts. The history fails, and ends with the answer that makes it so.
+        keep: the position of an operation that stays in the part.
 
     Returns:
         Positions in order of invocation.
     """
-    parts = Parts(model, history, search, took)
     part = [i for i, o in enumerate(history) if o.completed is not None or o.do not in model.reads]
+    if len(part) > LONGEST:
+        return tuple(part)
+    parts = Parts(model, history, search, took)
     size = max(1, len(part) // 2)
     while parts.steps > 0:
         removed = False
         start = 0
         while start < len(part) and parts.steps > 0:
-            smaller = parts.without(part, part[start:start + size])
+            smaller = parts.without(part, [i for i in part[start:start + size] if i != keep])
             if len(smaller) < len(part) and smaller and parts.fails(smaller):
                 part, removed = smaller, True
             else:

@@ -6,16 +6,17 @@ it forbids; or an exact search in which no order of versions is left. A verdict 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from .dependencies import cycles, list_edges, order_edges, register_edges
-from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, told
-from .isolation import LARGEST, fits
-from .levels import LEVELS, forbidden, level_named, ruled_out, strongest
-from .ordering import Budget, OutOfBudget
+from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, told, uncollected
+from .isolation import LARGEST, LONG, Searched, fits
+from .levels import LEVELS, forbidden, implied, level_named, ruled_out, strongest
+from .mending import ends_of
+from .ordering import Budget, OutOfBudget, allowed
 from .transactions import KINDS, Anomaly, Transaction, Writers, dirty, list_orders, lost_updates, transactions
 from .workloads import WORKLOADS
 
@@ -23,15 +24,16 @@ STEPS = 3_000_000
 NEAR = 300                        # transactions that are judged together where all are too many
 
 
+@uncollected()
 def check(operations: Sequence[Operation], model: str = "list-append", consistency: str = "serializable",
-          steps: int = STEPS) -> HistoryVerdict:
+          steps: int | None = None) -> HistoryVerdict:
     """Whether transactions keep an isolation level.
 
     Args:
         operations: transactions (`do` is "txn").
         model: "list-append" or "rw-register".
         consistency: a name that `level_named` knows.
-        steps: how many ways of choices may be looked at; more makes the verdict "unknown".
+        steps: how many ways of choices each search may look at; if not given STEPS, and more for a long history.
 
     Returns:
         For "ok" an order of the transactions as witness (of weak levels one of many). For "violation" the transactions
@@ -49,9 +51,10 @@ def check(operations: Sequence[Operation], model: str = "list-append", consisten
         worst = min(bad, key=lambda anomaly: len(anomaly.operations))
         return HistoryVerdict(VIOLATION, consistency, model, None, _last(operations, worst.operations),
                               worst.operations, f"{worst.name}: {worst.why}", {"transactions": len(found)}, details)
-    budget = Budget(steps)
-    searched = fits(found, model, level, budget)
-    part = _nearby(found, model, level, budget) if searched.fits is None and len(found) > LARGEST else ()
+    searched, budget = _searched(found, model, level, names, allowed(steps, STEPS, len(found)))
+    part = _proved(found, model, level, searched.core, Budget(budget.steps))
+    if searched.fits is None and len(found) > LARGEST:
+        part = _nearby(found, model, level, Budget(budget.steps))
     tried = {"transactions": len(found), "ways": budget.spent}
     if searched.fits is None and not part:
         why = f"no order was found, and not all were tried: {budget.spent} ways were looked at"
@@ -67,6 +70,53 @@ def check(operations: Sequence[Operation], model: str = "list-append", consisten
     part = part or _smallest(found, model, level, budget)
     why = f"no order of versions of these transactions keeps {level}"
     return HistoryVerdict(VIOLATION, consistency, model, None, _last(operations, part), part, why, tried, details)
+
+
+def _searched(found: Sequence[Transaction], model: str, level: str, wrong: Sequence[str],
+              steps: int) -> tuple[Searched, Budget]:
+    """The search for a level, or for a stronger one that no anomaly rules out: its order will do too.
+
+    In a long history stronger ones come first where the level leaves much to choose, for they narrow the choice.
+    """
+    stronger = [name for name in reversed(LEVELS) if level in implied(name) and set(wrong).isdisjoint(forbidden(name))]
+    likely = ["strict-serializable", "prefix"] if len(found) > LONG and _repeats(found) else []
+    if len(found) > LONG and LEVELS[level].family in ("causal", "view"):
+        likely += ["prefix", "snapshot-isolation"]
+    first = [name for name in likely if name in stronger]
+    done: dict[tuple[Any, ...], tuple[Searched, Budget]] = {}
+    own = LEVELS[level][:2]                               # levels of one family and order differ only in anomalies
+    for name in [*first, level, *stronger]:
+        if (graph := LEVELS[name][:2]) not in done:
+            budget = Budget(steps)
+            done[graph] = (searched := fits(found, model, name, budget)), budget
+            if searched.fits or searched.fits is False and graph == own:
+                return done[graph]
+    return done[own]
+
+
+def _repeats(found: Sequence[Transaction]) -> bool:
+    left = [(key, values[-1]) for one in found if one.status != FAILED for key, values in one.writes.items()]
+    return len(set(left)) < len(left)
+
+
+def _proved(found: Sequence[Transaction], model: str, level: str, core: Sequence[int],
+            budget: Budget) -> tuple[int, ...]:
+    """A smallest failing part among the transactions of a proof; or (). Very many writers of one value are left out."""
+    for ends in ends_of(core) if core else ():
+        some = sorted({*ends, *_overwriters(found, ends[-16:])}) if LEVELS[level].order == "realtime" else ends
+        part = _with_writers([found[t] for t in some], found)
+        if fits(part, model, level, budget).fits is False:
+            return _smallest(part, model, level, budget) if len(part) - len(some) <= LONG else tuple(some)
+    return ()
+
+
+def _overwriters(found: Sequence[Transaction], readers: Sequence[int]) -> Iterator[int]:
+    """For each read, the last writer of its object that had ended before: it rules out older sources in real time."""
+    for t in readers:
+        for key in found[t].reads:
+            ended = (u for u in range(t, -1, -1) if key in found[u].writes and found[u].status == OK
+                     and (found[u].operation.completed or 0) < found[t].operation.invoked)
+            yield next(ended, t)
 
 
 def anomalies(operations: Sequence[Operation], model: str) -> tuple[list[Transaction], list[Anomaly]]:
@@ -100,18 +150,19 @@ def _certain(found: Sequence[Transaction], anomaly: Anomaly) -> Anomaly:
     return anomaly
 
 
-def satisfied(operations: Sequence[Operation], model: str = "list-append", steps: int = STEPS) -> tuple[str, ...]:
+def satisfied(operations: Sequence[Operation], model: str = "list-append",
+              steps: int | None = None) -> tuple[str, ...]:
     """All levels that the history keeps for certain."""
     return tuple(level for level in LEVELS if check(operations, model, level, steps).verdict == LEGAL)
 
 
 def strongest_levels(operations: Sequence[Operation], model: str = "list-append",
-                     steps: int = STEPS) -> tuple[str, ...]:
+                     steps: int | None = None) -> tuple[str, ...]:
     """The strongest levels that the history keeps."""
     return strongest(satisfied(operations, model, steps))
 
 
-def judged(operations: Sequence[Operation], kind: str, name: str, steps: int = STEPS) -> HistoryVerdict:
+def judged(operations: Sequence[Operation], kind: str, name: str, steps: int | None = None) -> HistoryVerdict:
     """The verdict on what one of the recorded formats holds.
 
     Args:
@@ -137,8 +188,13 @@ def judged(operations: Sequence[Operation], kind: str, name: str, steps: int = S
 def _nearby(found: Sequence[Transaction], model: str, level: str, budget: Budget) -> tuple[int, ...]:
     """A smallest failing part of a history that is too large to be judged whole, if it lies close together; or ()."""
     line = _by_end(found)
+    writers = Writers(line)
     for start in range(0, len(line), NEAR // 2):
-        part = _with_writers(line[start : start + NEAR], line)
+        near = line[start : start + NEAR]
+        sources = {t for pair in _shown(near) for t in writers.able(*pair)}
+        if budget.spent > budget.steps or len(sources) > 10 * LARGEST:
+            break
+        part = _with_writers(near, [line[t] for t in sources])
         if fits(part, model, level, budget).fits is False:
             return _smallest(part, model, level, budget)
     return ()
@@ -164,6 +220,7 @@ def _smallest(found: Sequence[Transaction], model: str, level: str, budget: Budg
     try:
         kept = _narrowed(kept, lambda part: fits(part, model, level, budget).fits is False)
         for one in sorted(kept, key=lambda one: -one.operation.invoked):
+            budget.spend(len(kept) if len(kept) > LONG else 0)
             less = [other for other in kept if other is not one]
             if not _read_from(one, less) and fits(less, model, level, budget).fits is False:
                 kept = less

@@ -163,6 +163,8 @@ class Writers:
     def __init__(self, found: Sequence[Transaction]):
         self.found = found
         self.by: dict[tuple[Any, Any], list[int]] = {}
+        self._able: dict[tuple[Any, Any], list[int]] = {}
+        self._leave: dict[tuple[Any, Any], list[int]] = {}
         for t, transaction in enumerate(found):
             for key, values in transaction.writes.items():
                 for value in dict.fromkeys(values):
@@ -170,11 +172,20 @@ class Writers:
 
     def able(self, key: Any, value: Any) -> list[int]:
         """Those that may have taken effect."""
-        return [t for t in self.by.get((key, value), ()) if self.found[t].status != FAILED]
+        if (able := self._able.get((key, value))) is None:
+            able = [t for t in self.by.get((key, value), ()) if self.found[t].status != FAILED]
+            if len(able) > 1:
+                self._able[key, value] = able
+        return able
 
     def leave(self, key: Any, value: Any) -> list[int]:
         """Those of them that left the value behind as their last of that object."""
-        return [t for t in self.able(key, value) if self.found[t].writes[key][-1] == value]
+        if (leave := self._leave.get((key, value))) is None:
+            able = self.able(key, value)
+            leave = [t for t in able if self.found[t].writes[key][-1] == value]
+            if len(able) > 1:
+                self._leave[key, value] = leave
+        return leave
 
 
 def dirty(found: Sequence[Transaction], writers: Writers, kind: str) -> list[Anomaly]:
@@ -199,11 +210,11 @@ def dirty(found: Sequence[Transaction], writers: Writers, kind: str) -> list[Ano
                         anomalies.append(Anomaly("dirty-update", part, why))
             if not elements or not (able := writers.able(key, elements[-1])):
                 continue
-            others = [u for u in able if u != t]
+            others = [u for u in able[:2] if u != t]
             if not others and kind == "rw-register":
                 why = f"`{reader}` reads of {told(key)} what it writes itself only later"
                 anomalies.append(Anomaly("future-read", (reader.index,), why))
-            elif others and not set(others) & set(writers.leave(key, elements[-1])):
+            elif others and all(u == t for u in writers.leave(key, elements[-1])):
                 why = f"`{reader}` reads {told(elements[-1])} of {told(key)}, an intermediate value"
                 anomalies.append(Anomaly("G1b", (found[others[0]].index, reader.index), why))
     return anomalies
@@ -244,10 +255,15 @@ def list_orders(found: Sequence[Transaction]) -> tuple[dict[Any, tuple[Any, ...]
             if one is other:
                 why = f"`{one}` reads {told(key)} in two orders"
             anomalies.append(Anomaly("incompatible-order", part, why))
+    places: dict[tuple[Any, Any], list[int]] = {}
+    for key, (_, whole) in longest.items():
+        for at, value in enumerate(whole):
+            places.setdefault((key, value), []).append(at)
     for one in found:
         for key, values in one.writes.items():
             other, whole = longest[key] if key in longest and one.status != FAILED else (one, ())
-            there = [value for value in whole if value in values]
+            mine = {at for value in values if whole for at in places.get((key, value), ())}
+            there = [whole[at] for at in sorted(mine)]
             if there != values[: len(there)] and len(set(there)) == len(there):
                 why = f"`{other}` reads of {told(key)} what `{one}` appended, but not in its order"
                 anomalies.append(Anomaly("incompatible-order", (one.index, other.index), why))

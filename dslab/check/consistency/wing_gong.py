@@ -16,12 +16,13 @@ Linearizability", CPE 29(4), 2017, section 4.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
 from .history import OK, Operation
-from .objects import ILLEGAL, Model
+from .objects import ILLEGAL, Model, text_begins
 
 FIRST_TURN = 1_000          # steps of a first turn
 
@@ -52,18 +53,18 @@ class Search:
         self.next, self.back = [0] * (2 * size + 3), [0] * (2 * size + 3)
         for entry, following in zip(circle, [*circle[1:], 0]):
             self.next[entry], self.back[following] = following, entry
-        self.place, self.circle = {entry: n for n, entry in enumerate(circle)}, circle
+        self.place, self.circle = [0] * (2 * size + 3), circle
+        for n, entry in enumerate(circle):
+            self.place[entry] = n
         self.reads = [o.do in model.reads for o in history]    # one that fits need not wait: it never changes anything
         # the answers of reads that are not placed, in order, linked in the same way; and what can begin such an answer
         reads = [0, *[entry for entry in circle if entry and not entry & 1 and self.reads[(entry >> 1) - 1]]]
         self.later, self.sooner = [0] * (2 * size + 3), [0] * (2 * size + 3)
         for entry, following in zip(reads, [*reads[1:], 0]):
             self.later[entry], self.sooner[following] = following, entry
-        self.begins: dict[Any, tuple[int, int]] = {}      # {answer: what can begin it, as bits}; filled on demand
-        self.writers: dict[Any, list[int]] = {}
-        for i, o in enumerate(history):
-            for written in model.wrote(o):
-                self.writers.setdefault(written, []).append(i)
+        self.begins: dict[Any, tuple[list[int], int]] = {}        # {answer: what can begin it}; filled on demand
+        self.writers = _beginners(model, history)
+        self.lengths = {len(text) for text in self.writers} if model.begins is text_begins else None
         self.answered = [end is not None for end in ends]
         self.left = sum(self.answered) - len(may)
         self.may = [i in may for i in range(size)]
@@ -193,12 +194,19 @@ class Search:
         """Whether an operation that is not placed can begin an answer."""
         if answer not in self.begins:
             begins = self.model.begins
-            able = self.writers.get(answer, []) if begins is None else [
-                i for i, o in enumerate(self.history) if not self.reads[i] and begins(o, answer)]
-            self.begins[answer] = (sum([1 << self.rank[i] for i in able if not self.spare[i]]),
+            if self.lengths is not None:
+                starts = {(answer or "")[:length] for length in self.lengths}
+                able = [i for start in starts for i in self.writers.get(start, ())]
+            else:
+                able = self.writers.get(answer, []) if begins is None else [
+                    i for i, o in enumerate(self.history) if not self.reads[i] and begins(o, answer)]
+            self.begins[answer] = (sorted([self.rank[i] for i in able if not self.spare[i]]),
                                    sum([1 << self.rank[i] for i in able if self.spare[i]]))
         must, need_not = self.begins[answer]
-        return bool(must >> first & ~placed or need_not & ~spent)
+        for at in range(bisect_left(must, first), len(must)):
+            if not placed >> must[at] - first & 1:
+                return True
+        return bool(need_not & ~spent)
 
     def order(self) -> list[int]:
         """Positions of the operations in the order found."""
@@ -220,6 +228,18 @@ class Search:
             else:
                 low = middle + 1
         return answers[low]
+
+
+def _beginners(model: Model, history: Sequence[Operation]) -> dict[Any, list[int]]:
+    """Who wrote each value; of a text, who put it."""
+    found: dict[Any, list[int]] = {}
+    for i, o in enumerate(history):
+        if model.begins is not text_begins:
+            for written in model.wrote(o):
+                found.setdefault(written, []).append(i)
+        elif o.do in model.blind:
+            found.setdefault(o.argument or "", []).append(i)
+    return found
 
 
 def begun_by(history: Sequence[Operation], last: int) -> list[tuple[int, Operation]]:

@@ -71,7 +71,8 @@ def set_(operations: Sequence[Operation], model: str = "set") -> HistoryVerdict:
         one = operations[i]
         if one.status == OK and one.completed is not None and one.completed < asked and one.argument not in shown:
             return _wrong("set", last, (i, last), f"{told(one.argument)} was added and is lost")
-    strange = [element for element in items if element not in {operations[i].argument for i in adds}]
+    added = {operations[i].argument for i in adds}
+    strange = [element for element in items if element not in added]
     if strange:
         return _wrong("set", last, (last,), f"{told(strange[0])} is there and was never added")
     return HistoryVerdict(LEGAL, "set", "set", why="the last read shows what was added", tried={"adds": len(adds)})
