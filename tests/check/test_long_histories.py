@@ -140,6 +140,12 @@ def test_an_unanswered_compare_and_set_may_read_after_later_writes_of_its_proces
     assert {check_history(history, consistency=name).verdict for name in IMPLIES} == {"ok"}
 
 
+def test_a_compare_and_set_that_cannot_have_happened_explains_no_other():
+    history = [Operation("p", "cas", "x", (3, 2), None, 0, None, "unknown"),
+               Operation("q", "cas", "x", (2, 1), None, 1, None, "unknown"), Operation("r", "read", "x", None, 1, 2, 3)]
+    assert {check_history(history, consistency=name).verdict for name in test_views.KEPT} == {"violation"}
+
+
 def test_sources_that_were_not_tried_leave_it_open():
     """The only possible source of the last read is the first of many writes of its value."""
     does = [("p", "write", "x", 1, None), ("q", "read", "y", None, 1), *[("q", "write", "x", 1, None)] * 9,

@@ -254,7 +254,7 @@ def views(operations: Sequence[Operation], model: Model, keeps: Keeps,
         if order is None:
             return None
         size = len(accesses)
-        line = order.line([position[node % size] for node in range(len(together) * size)])
+        line = order.line([position[node % size] for node in range(problem.end)] + [-1])
         for v, process in enumerate(together):
             inside = [node % size for node in line if node // size == v]
             result[process] = [kept[a] for a in inside
@@ -267,7 +267,8 @@ class _Problem:
 
     def __init__(self, accesses: Sequence[Access], processes: Sequence[Any], initial: Any, keeps: Keeps):
         self.accesses, self.processes, self.initial, self.keeps = accesses, processes, initial, keeps
-        self.order = Order(len(accesses) * len(processes))
+        self.end = len(accesses) * len(processes)         # one more node, before all that never took effect
+        self.order = Order(self.end + 1)
         self.threads: dict[Any, list[int]] = {}
         self.writers: dict[Any, list[int]] = {}
         for a in sorted(range(len(accesses)), key=lambda a: (accesses[a].operation.invoked, a)):
@@ -319,7 +320,7 @@ class _Problem:
         if not self.accesses[r].certain:        # a compare-and-set that never took effect comes after all that did
             last = tuple((self.node(u, a), self.node(u, r)) for u in range(len(self.processes))
                          for a in range(len(self.accesses)) if self.accesses[a].certain)
-            ways.append(Way(last))
+            ways.append(Way((*last, *((self.end, self.node(u, r)) for u in range(len(self.processes))))))
         return tuple(ways)
 
     def _likely(self, r: int, w: int) -> tuple[bool, int]:
@@ -330,6 +331,8 @@ class _Problem:
 
     def _after_reading(self, v: int, w: int, r: int) -> Iterator[Arc]:
         yield self.node(v, w), self.node(v, r)
+        if not self.accesses[w].certain and not self.accesses[r].certain:
+            yield self.node(v, w), self.end
         if self.keeps.read == "all":
             yield from ((self.node(u, w), self.node(u, r)) for u in range(len(self.processes)) if u != v)
         elif self.keeps.read == "writes":
