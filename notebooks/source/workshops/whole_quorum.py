@@ -77,7 +77,8 @@ from dslab.programs import folder  # noqa: F401
 #
 # You may write ordinary Python, with helper functions, classes and dataclasses. Messages and durable attributes hold
 # data, such as numbers, text, tuples, lists, dicts, sets and dataclasses. Keep all state in `self`, and use `self.now`,
-# `self.random` and `self.set_timer` for time and chance. The [reference](../../dslab/reference.md) describes `Node`.
+# `self.random` and `self.set_timer` for time and chance. After a restart, `self.random` draws other numbers.
+# The [reference](../../dslab/reference.md) describes `Node`.
 #
 # ### Requests to a program
 #

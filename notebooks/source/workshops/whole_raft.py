@@ -70,9 +70,9 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # | you write | meaning |
 # |---|---|
 # | `on_start(self)` | It runs at the start and after each restart. Only the attributes in `durable` have survived. |
-# | `durable = {"name": first_value}` | Each server has its own values of these attributes. They are saved after each handler, before its messages leave. Do not reset them in `on_start`. |
+# | `durable = {"name": first_value}` | Each server has its own values of these attributes. They are saved after each handler, before its messages leave. That includes changes inside a list or dict. Do not reset them in `on_start`. |
 # | `@message` above a class or dataclass with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
-# | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`. Your own name is `self.id`. |
+# | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`, which are the other servers. Your own name is `self.id`. |
 # | `self.set_timer("beat", after=50)` | It calls `on_beat_timeout(self)` once, and replaces a running timer of that name. `between=(150, 300)` draws the time, and `self.cancel_timer("beat")` stops it. |
 # | `self.now`, `self.random` | They are your clock in ms and your random numbers. The modules `time` and `random` are refused. |
 #
@@ -111,8 +111,8 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # 100 ms. Steps 1 to 6 check both limits, with some tolerance.
 #
 # The following is advice, and is not checked. Draw each election timeout at random from a range that is at least 100 ms
-# wide and begins at 150 ms or later. Leave 25 ms between heartbeats, and 20 ms between the ticks of any timer.
-# Otherwise your elections or your runs may take too long.
+# wide and begins at 150 ms or later. Leave at least 25 ms between heartbeats, and at least 20 ms between the ticks of
+# any timer. Otherwise your elections or your runs may take too long.
 #
 # #### What must hold
 #
