@@ -16,6 +16,8 @@ from .gloss import Glosses, message_classes, reply_types
 from .scene import Reading
 from .words import Said
 
+LONG_LIST = 32  # items
+
 
 class Table:
     """Values stored once, known by their position; -1 stands for none."""
@@ -116,15 +118,16 @@ def _events(events: list[Event], strings: Table, payloads: Table) -> dict[str, l
 
 def _messages(
     reading: Reading, records: list[MessageRecord], strings: Table, payloads: Table
-) -> dict[str, list[int]]:
+) -> dict[str, list[Any]]:
     classify = message_classes(reading, reply_types(reading))
-    fields = [record.fields for record in records]
+    fields, continued = _without_repeats(records)
     keys = [repr(value) for value in fields]
     shapes = [classify(record) for record in records]
     truths = [record.forged for record in records]
     lied = {"z": payloads.column(truths, [repr(truth) if truth else None for truth in truths])} if any(truths) else {}
     return {
         **lied,
+        **({"l": continued} if continued else {}),
         "f": strings.words([record.source for record in records]),
         "o": strings.words([record.target for record in records]),
         "y": strings.words([record.type for record in records]),
@@ -136,6 +139,26 @@ def _messages(
         "r": [term for _, term in shapes],
         "p": payloads.column(fields, keys),
     }
+
+
+def _without_repeats(records: list[MessageRecord]) -> tuple[list[dict[str, Any]], list[tuple[int, str, int]]]:
+    """The fields of messages, where a long list that continues the last one on its link keeps only its new items.
+
+    A leader sends a silent follower all that it lacks, again and again. Each such list is named by
+    (message, field, earlier message).
+    """
+    fields, continued = [record.fields for record in records], []
+    last: dict[tuple[str, str, str], tuple[int, list[Any]]] = {}
+    for k, record in enumerate(records):
+        for name, value in record.fields.items():
+            if type(value) is list and len(value) >= LONG_LIST:
+                link = record.source, record.target, name
+                earlier, known = last.get(link, (0, []))
+                if known and value[:len(known)] == known:
+                    fields[k] = {**fields[k], name: value[len(known):]}
+                    continued.append((k, name, earlier))
+                last[link] = k, value
+    return fields, continued
 
 
 def _or_none(numbers: list[int | None]) -> list[int]:

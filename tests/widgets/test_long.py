@@ -3,11 +3,12 @@
 import gc
 import json
 import re
+import subprocess
 
 import pytest
 
 from dslab import Lab, Trace, at, raft
-from dslab.widgets import runs
+from dslab.widgets import bundle, runs
 
 
 def nobody_leads(world):
@@ -50,6 +51,17 @@ def test_a_look_brings_the_rest_and_not_the_events_again(whole, look):
         words, chunk = json.loads(lab._words[name]), json.loads(whole["chunks"][name])
         assert words["says"] == [chunk["says"][i] if i >= 0 else None for i in chunk["e"]["s"]]
         assert [words["strings"][i] for i in words["g"]] == [chunk["strings"][i] for i in chunk["m"]["g"]]
+
+
+@pytest.mark.needs("node")
+def test_what_a_leader_repeats_to_a_silent_follower_travels_once_and_is_read_whole():
+    requests = [at(1000 + 100 * i, "request", command=f"x={i}") for i in range(60)]
+    lab = Lab(raft.cluster(3), seed=7, schedule=[at(0, "crash", node="n3"), *requests])
+    sent, chunk = [m.fields for m in lab.trace().messages], lab.chunks["A"].decode()
+    assert chunk.count('"x=40"') < json.dumps(sent).count('"x=40"') / 4
+    script = f"console.log(JSON.stringify(decodeChunk({json.dumps(chunk)}).messages.payload));"
+    script = bundle.source(("shared/trace",), "decodeChunk") + script
+    assert json.loads(subprocess.check_output(["node", "--input-type=module"], input=script.encode())) == sent
 
 
 def test_exports_are_whole(whole):

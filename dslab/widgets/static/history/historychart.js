@@ -1,6 +1,7 @@
 // Operations as intervals, one lane per client: the order that explains them, or the one that fits nowhere; or points to place.
 
-import { h, markMore, markup, setAttrs } from "../shared/format.js";
+import { h, markup, setAttrs } from "../shared/format.js";
+import { markMore } from "../shared/sideways.js";
 import { factsOf, judgePoints, orderList, rangeOf, verdictText } from "./historydata.js";
 import { listenToHistory } from "./historyinput.js";
 import { historyPicture } from "./historypicture.js";

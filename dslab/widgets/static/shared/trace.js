@@ -29,6 +29,8 @@ export function decodeChunk(bytes) {
   let clock = 0;
   const e = raw.e;
   const m = raw.m;
+  const fields = m.p.map(payload);
+  for (const [k, name, earlier] of m.l ?? []) fields[k] = { ...fields[k], [name]: fields[earlier][name].concat(fields[k][name]) };
   return {
     first: raw.first,
     firstMessage: raw.m0,
@@ -53,7 +55,7 @@ export function decodeChunk(bytes) {
       fate: m.w.map(text),
       klass: m.c.map(text),
       term: m.r,
-      payload: m.p.map(payload),
+      payload: fields,
       gloss: m.g.map(text),
       truth: m.f.map((_, k) => payload(m.z?.[k] ?? -1)),
     },

@@ -1,6 +1,7 @@
 // What the insets are made of: tables whose rows are nodes, meters, and a view that draws anew only when it must.
 
-import { clockText, h, markBelow, markMore } from "../shared/format.js";
+import { clockText, h, markBelow } from "../shared/format.js";
+import { markMore } from "../shared/sideways.js";
 import { nodeBadge, nodeView } from "../stage/glyphs.js";
 
 export const unseen = (doc, text) => h(doc, "span", { class: "ds-vh" }, text);
