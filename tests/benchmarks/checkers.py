@@ -21,8 +21,7 @@ from turns import main, timed
 sys.path.append(str(Path(__file__).parents[1] / "check"))
 import long_histories as made
 
-from dslab import check_history
-from dslab.check.consistency.history import CONSISTENCY
+from dslab.check.consistency.history import CONSISTENCY, check_history
 from dslab.commands import check
 
 SIZES = (1_000, 10_000, 100_000)

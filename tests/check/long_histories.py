@@ -4,7 +4,7 @@ from collections import deque
 from dataclasses import replace
 from random import Random
 
-from dslab import Operation
+from dslab.check.consistency.history import Operation
 
 CLIENTS = 5
 

@@ -8,6 +8,7 @@ never answered is never quiet, for that write may still arrive.
 
 from __future__ import annotations
 
+from collections import defaultdict, deque
 from collections.abc import Sequence
 from typing import Any
 
@@ -37,18 +38,13 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
     kind = model_of(operations, model, initial)
     if quiet is None:
         return HistoryVerdict(LEGAL, NAME, model, why="no finite history breaks it: all reads may still agree later")
-    objects: dict[Any, list[int]] = {}
-    for i in in_order(operations):
-        if operations[i].status != FAILED:
-            objects.setdefault(operations[i].key, []).append(i)
+    objects = _last_of_each(operations, kind)
     judged = 0
-    for key, indices in objects.items():
-        writes = [operations[i] for i in indices if not _reads(kind, operations[i])]
+    for key, (writes, reads) in objects.items():
         since = _quiet_since(writes)
         if since is None:
             continue
-        late = [i for i in indices if operations[i].do in kind.reads and operations[i].status == OK
-                and operations[i].invoked > since + (quiet if writes else 0)]
+        late = [i for i in reads if operations[i].invoked > since + (quiet if writes else 0)]
         judged += len(late)
         of = "" if key is None else f" of {told(key)}"
         for i in late:
@@ -61,6 +57,23 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
             return _violation(model, late[0], (late[0],), why, judged)
     why = "all reads after the last writes agree" if judged else "no read came after the last writes"
     return HistoryVerdict(LEGAL, NAME, model, why=why, tried={"objects": len(objects), "late reads": judged})
+
+
+def _last_of_each(operations: Sequence[Operation], model: Model) -> dict[Any, tuple[deque[Operation], list[int]]]:
+    """For each object its writes from the first that no later one replaced, and the reads since the last one began."""
+    objects: dict[Any, tuple[deque[Operation], list[int]]] = defaultdict(lambda: (deque(), []))
+    for i in in_order(operations):
+        if (one := operations[i]).status == FAILED:
+            continue
+        writes, reads = objects[one.key]
+        if not _reads(model, one):
+            while writes and writes[0].status == OK and (end := writes[0].completed) is not None and end < one.invoked:
+                writes.popleft()
+            writes.append(one)
+            reads.clear()
+        elif one.do in model.reads and one.status == OK:
+            reads.append(i)
+    return objects
 
 
 def _violation(model: str, stuck: int, part: tuple[int, ...], why: str, judged: int) -> HistoryVerdict:
