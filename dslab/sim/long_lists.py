@@ -118,7 +118,7 @@ class Follower:
         for place, value in self._followed.items():
             if value._kept and value[:len(value._kept)] != value._kept:
                 raise NodeError(f"{place} was changed by a function such as those of heapq, where the simulator could "
-                                "not see it; call that function in a method of the class")
+                                "not see it. Call that function in a method of the class")
 
     def _can_follow(self, node: Node, name: str, copies: list[dict[str, Any]]) -> bool:
         state, cls = vars(node), type(node)
