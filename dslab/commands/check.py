@@ -169,8 +169,9 @@ def chart(part: list[Any]) -> list[str]:
 
 def main(argv: Sequence[str]) -> int:
     """Judge one history. Returns the exit status: 0 ok, 1 violation or unknown, 2 a wrong argument or no history."""
-    from dslab.check.consistency.history import HistoryError, uncollected
+    from dslab.check.consistency.history import HistoryError
     from dslab.check.consistency.recorded import judged
+    from dslab.sim.collector import uncollected
     from dslab.view.svg import SANS
 
     chosen = build_parser().parse_args(list(argv))

@@ -304,7 +304,7 @@ def plain(value: Any) -> Any:
     kind = value.__class__
     if kind in IMMUTABLE_AS_IS:
         return value
-    if kind is list:
+    if kind is list or kind is FrozenList:
         return [item if item.__class__ in IMMUTABLE_AS_IS else plain(item) for item in value]
     if kind is float:
         return value if math.isfinite(value) else repr(value)
@@ -326,9 +326,21 @@ def plain(value: Any) -> Any:
     raise MessageError(f"a {kind.__name__} is not plain data; use {ALLOWED}")
 
 
-def plain_fields(m: Message) -> dict[str, Any]:
-    """The fields of a message as JSON data."""
-    return {name: part if part.__class__ in IMMUTABLE_AS_IS else plain(part) for name, part in zip(m.fields, m)}
+def plain_fields(m: Message, known: dict[int, Any] | None = None) -> dict[str, Any]:
+    """The fields of a message as JSON data.
+
+    `known` keeps the items of long lists by their ids, for a caller who keeps the messages: a leader sends a silent
+    follower the same entries again and again.
+    """
+    fields = {}
+    for name, part in zip(m.fields, m):
+        if type(part) in IMMUTABLE_AS_IS:
+            fields[name] = part
+        elif known is not None and type(part) is FrozenList and len(part) > 16:
+            fields[name] = [known.get(id(item)) or known.setdefault(id(item), plain(item)) for item in part]
+        else:
+            fields[name] = plain(part)
+    return fields
 
 
 def _key(key: Any) -> str:

@@ -13,6 +13,7 @@ import traitlets
 
 from dslab.check.invariants import VIOLATED, Verdict
 from dslab.sim import DslabError, NodeError, System, Trace, TraceError
+from dslab.sim.collector import uncollected
 from dslab.sim.schedule import LONGEST_MS, Action, call, check_schedule, literal, to_us, whole_ms
 from dslab.view import storyboard
 from dslab.view.storyboard import Storyboard
@@ -23,7 +24,7 @@ from .branches import AHEAD_MS, MAIN, Branch, Branches
 from .bundle import parts_for
 from .guide import Guide, Steps
 from .predict import Prediction, PredictionError
-from .runs import REAL_TIME, RECORDED, Once, Recorded, Runs, uncollected
+from .runs import REAL_TIME, RECORDED, Once, Recorded, Runs
 from .saved import saved
 from .served import Served
 from .spec import check_number, chips, lab_spec, opening

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import gc
 import json
 import re
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from copy import copy
 from functools import cached_property
 from typing import Any
@@ -37,18 +36,6 @@ RECORDED = "this run was recorded from real processes"
 FLOOD = (f"More than {MOST_WAITING:,} messages are under way at once. Look for a server that passes on what it has "
          "passed on before, or that replies to a reply")
 REAL_TIME = "this run took place in real time and cannot be repeated"
-
-
-@contextmanager
-def uncollected() -> Iterator[None]:
-    """Holds back the cyclic collector, which would look through a growing run again and again."""
-    collecting = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if collecting:
-            gc.enable()
 
 
 class Properties:

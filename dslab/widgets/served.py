@@ -19,6 +19,7 @@ import traitlets
 
 from dslab.check.exercises.printed import captured
 from dslab.sim import DslabError, ScheduleError
+from dslab.sim.collector import uncollected
 from dslab.sim.schedule import LONGEST_MS, VERBS, to_us, whole_ms
 
 from .branches import MAIN, Branch, Branches, Tree
@@ -27,7 +28,7 @@ from .methods import make_action
 from .minimising import Stopped, Tell, cell_for, smaller, smallest
 from .onpage import OnPage
 from .orders import reorder
-from .runs import MOST_EVENTS, Run, Runs, uncollected
+from .runs import MOST_EVENTS, Run, Runs
 from .spec import check_number
 
 LATER = "later"  # in place of a branch: the reply comes from elsewhere

@@ -6,15 +6,14 @@ section 2: a history is a sequence of invocations and responses; one that is ope
 
 from __future__ import annotations
 
-import gc
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, NamedTuple
 
 from dslab.sim import DslabError, Trace
+from dslab.sim.collector import uncollected
 
 ANSWERS = ("read", "get", "dequeue", "drain", "generate")        # operations that are told something
 OK, FAILED, UNKNOWN = "ok", "failed", "unknown"                 # of an operation
@@ -158,18 +157,6 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
     with uncollected():
         verdict: HistoryVerdict = getattr(import_module(module), function)(operations(history), model, **options)
     return verdict
-
-
-@contextmanager
-def uncollected() -> Iterator[None]:
-    """Pauses the cyclic collector, which would look through all of a long history again and again."""
-    collecting = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if collecting:
-            gc.enable()
 
 
 def operations(history: Any) -> list[Operation]:

@@ -11,8 +11,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from dslab.sim.collector import uncollected
+
 from .dependencies import cycles, list_edges, order_edges, register_edges
-from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, told, uncollected
+from .history import FAILED, LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, told
 from .isolation import LARGEST, LONG, Searched, fits
 from .levels import LEVELS, forbidden, implied, level_named, ruled_out, strongest
 from .mending import ends_of
