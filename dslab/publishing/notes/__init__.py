@@ -1,0 +1,1 @@
+"""The notes, as a book and as pages. Both are set from one manuscript."""

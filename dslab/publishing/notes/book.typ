@@ -1,0 +1,174 @@
+// The look of the book. book.py appends the calls; `b` is a Block of manuscript.py.
+#let accent = rgb("#0b4f7c")
+#let grey = luma(90)
+#let hair = 0.4pt + luma(175)
+#let mark(name) = [#metadata(none)#label(name)]
+#let page-at(place) = link(place, str(counter(page).at(place).first()))
+#let page-of(name) = context page-at(locate(label(name)))
+#let indexed(how, term, body) = [#box[#metadata((how, term))<indexed>]#sym.wj#body]
+#let horizontalrule = line(length: 100%, stroke: hair)
+#let named(it) = if it.numbering == none { it.body } else [#(it.numbering)()#h(0.7em)#it.body]
+
+#let running-head() = context {
+  let upto(level) = query(heading.where(level: level)).filter(it => it.location().page() <= here().page())
+  let chapter = upto(1).at(-1, default: none)
+  if chapter == none or chapter.location().page() == here().page() { return }
+  let parts = upto(2).filter(it => it.location().page() >= chapter.location().page())
+  set text(9pt, fill: grey)
+  block(width: 100%, stroke: (bottom: hair), inset: (bottom: 5pt))[
+    #smallcaps(named(chapter)) #h(1fr) #if parts != () { emph(named(parts.last())) }
+  ]
+}
+
+#let book(title, lecturer, body) = {
+  set document(title: title, author: lecturer, date: none)
+  set text(11pt, font: ("Libertinus Serif", "New Computer Modern Math", "DejaVu Sans"), lang: "en")
+  set page(paper: "a4", margin: (x: 2.5cm, top: 2.7cm, bottom: 2.4cm))
+  page({
+    show regex("\S{22,}"): it => it.text.clusters().map(box).join()
+    v(1fr)
+    text(if title.len() > 60 { 26pt } else { 36pt }, weight: "bold", fill: accent, title)
+    block(above: 24pt, below: 20pt, line(length: 100%, stroke: 1.5pt + accent))
+    text(17pt)[Lecture notes, with problems and solutions]
+    block(above: 2.4cm, text(19pt, lecturer))
+    v(2fr)
+  })
+  set page(numbering: "1", header: running-head())
+  set par(justify: true, leading: 0.6em, spacing: 0.95em)
+  set list(spacing: 0.75em)
+  set enum(spacing: 0.75em)
+  set table(stroke: (_, y) => (bottom: if y == 0 { 0.7pt } else { hair }), inset: (x: 6pt, y: 4.5pt))
+  show table: set align(left)
+  show table: set par(justify: false)
+  show table: set text(10pt)
+  show table.cell: set align(left)
+  show table.cell.where(y: 0): strong
+  set table.cell(breakable: false)
+  show figure: it => layout(size => block(width: 100%, breakable: measure(it.body, width: size.width).height > 8cm, it.body))
+  show math.equation.where(block: true): it => layout(size => {
+    let factor = calc.min(1, size.width / measure(it).width)
+    align(center, scale(factor * 100%, reflow: true, box(width: measure(it).width, it)))
+  })
+  show link: it => if type(it.dest) == str [#it#footnote(text(hyphenate: false, it.dest))] else { it }
+  show footnote.entry: set par(justify: false)
+  show heading: set text(fill: accent)
+  show heading: set par(justify: false)
+  show heading.where(level: 1): it => block(inset: (top: 1.2cm), below: 0.9cm, text(27pt, named(it)))
+  show heading.where(level: 2): it => block(above: 1.2cm, below: 0.5cm, sticky: true, text(18pt, named(it)))
+  show heading.where(level: 3): set text(12pt)
+  show heading.where(level: 3): set block(above: 1.4em, below: 0.75em)
+  show outline.entry.where(level: 1): set block(above: 1.1em)
+  show outline.entry.where(level: 1): set text(weight: "bold")
+  v(1fr)
+  heading(level: 3, outlined: false)[How to read these notes]
+  [Each part begins with a story and explains a mechanism. Then it states a model and numbered assumptions, argues from
+    them, and shows what happens when one is dropped. Assumptions (A1), guarantees (G1) and claims are counted within
+    their part. To cite a claim from elsewhere, use the full number at its right. The labs, exercises and workshops that
+    the text mentions are in the course's notebooks.]
+  page(text(10pt, outline(depth: 2)))
+  body
+}
+
+#let chapter(number, title, opening) = {
+  pagebreak(weak: true)
+  heading(numbering: if number != none { (..) => number }, title)
+  if opening != [] { block(below: 1.4em, emph(opening)) }
+}
+#let part(number, title) = [#heading(level: 2, numbering: (..) => number, title)#label(number)]
+
+#let drawn(b, ..size) = image(bytes(b.svg), format: "svg", ..size)
+#let caption(b) = align(left, par(justify: false, text(9.5pt)[#text(fill: accent)[*#b.label.*] #b.text]))
+#let panel(body, ..look) = block(width: 100%, inset: 9pt, breakable: false, above: 1.1em, below: 1.1em, ..look, body)
+#let item(b, width, sign) = block(breakable: false, above: 0.8em, grid(columns: (width, 1fr), mark(b.anchor) + sign, b.text))
+
+// A proof begins only where its first drawing has room too.
+#let proof(b) = if b.inner == () { b.text } else {
+  let figures = b.inner.map(one => block(width: 7cm, breakable: false, below: 1.5em, drawn(one, width: 100%) + caption(one)))
+  context {
+    let room = measure(figures.first()).height
+    block(height: room, breakable: false, below: 0pt)
+    v(-room)
+    set par(justify: false)
+    block(above: 0pt, grid(columns: (1fr, 7cm), gutter: 0.4cm, b.text, figures.join()))
+  }
+}
+
+#let still(b) = context {
+  let size = measure(drawn(b))
+  let width = calc.min(17.6cm, size.width * 0.72, 19.5cm * (size.width / size.height))
+  place(auto, float: true, block(width: 100%, pad(x: -0.8cm, align(center, drawn(b, width: width))) + caption(b)))
+}
+
+#let looks = (
+  text: b => b.text,
+  heading: b => heading(level: 3, b.title),
+  divider: b => block(width: 100%, above: 2em, sticky: true, stroke: (bottom: 0.7pt + accent), inset: (bottom: 6pt),
+    text(14pt, fill: accent, style: "italic", b.title)),
+  question: b => panel(stroke: (left: 1.5pt + luma(170)), inset: (left: 9pt, y: 3pt))[
+    *Question.* #b.text #parbreak() *Answer.* #b.more
+  ],
+  summary: b => panel(stroke: hair)[#text(fill: accent)[*#b.title.*] #b.text],
+  definition: b => {
+    show emph: set text(weight: "semibold")
+    item(b, 1em)[•]
+  },
+  assumption: b => item(b, 2.2em, strong(b.label)),
+  claim: b => panel(fill: rgb("#edf4f9"), stroke: (left: 2.5pt + accent))[
+    #mark(b.anchor)#text(fill: accent, strong(b.title)) #h(1fr) #text(9.5pt, fill: grey, b.label)
+
+    #b.text
+  ],
+  proof: proof,
+  drawing: b => block(breakable: false, above: 1.2em, below: 1.2em,
+    grid(columns: (7.6cm, 1fr), gutter: 0.7cm, inset: (left: 0.3cm), align: horizon, drawn(b, width: 100%), caption(b))),
+  still: still,
+  dropped: b => figure(table(columns: (auto, 1fr, auto), table.header[without][what happens][first false line],
+    ..b.inner.map(row => (row.title, row.text, row.more)).flatten())),
+  problem: b => block(width: 100%, breakable: false, below: 1.2em)[
+    #mark(b.anchor)#b.text
+    #if b.more != [] [#h(1fr)#sym.wj#box(text(9.5pt, fill: grey)[_Solution on page #page-of(b.anchor + "-solution")_])]
+  ],
+)
+
+#let solutions(parts) = if parts != () {
+  chapter(none, [Solutions])[A bold number in brackets gives the marks for that step.]
+  set text(10pt)
+  for (number, title, problems) in parts {
+    show heading.where(level: 2): it => block(above: 1.5em, sticky: true, text(12pt, named(it)))
+    heading(level: 2, outlined: false, numbering: (..) => number, title)
+    for b in problems {
+      block(sticky: true, above: 1.2em)[#mark(b.anchor + "-solution")*Problem #b.label* (page #page-of(b.anchor))]
+      b.more
+    }
+  }
+}
+
+#let back(title, opening, count, body) = page(columns: count, {
+  place(top, float: true, scope: "parent", heading(title) + emph(opening))
+  set text(9.5pt)
+  set par(justify: false, hanging-indent: 1em, leading: 0.5em, spacing: 0.6em)
+  body
+})
+
+#let glossary(entries) = back([Glossary], [Each definition holds in the model of its part.], 2, for b in entries {
+  par(spacing: 0.85em)[*#b.title*#h(0.6em)#b.text #text(fill: grey)[(#b.label,~p.~#page-of(b.anchor))]]
+})
+
+#let index(terms) = back([Index], [A bold page has the definition or the claim.], 3, context {
+  let pages = terms.map(_ => (:))
+  for it in query(<indexed>) {
+    let (how, term) = it.value
+    let key = str(it.location().page())
+    if how == "defines" or key not in pages.at(term) {
+      pages.at(term).insert(key, if how == "defines" { strong(page-at(it.location())) } else { page-at(it.location()) })
+    }
+  }
+  let letter = none
+  for (term, found) in terms.zip(pages).filter(it => it.last().len() > 0).sorted(key: it => lower(it.first())) {
+    if upper(term.first()) != letter {
+      letter = upper(term.first())
+      block(sticky: true, above: 1.2em, text(11pt, fill: accent, strong(letter)))
+    }
+    par[#term, #found.values().join[, ]]
+  }
+})

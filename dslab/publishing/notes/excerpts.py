@@ -1,0 +1,111 @@
+"""What of a notebook's text makes sense without the notebook. `lectures/book.toml` chooses it, and has the format."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from typing import Any
+
+from dslab.authoring.cells import BuildError
+from dslab.commands.environment import say
+from dslab.publishing.parts import FOLDED, Part
+
+QUESTION = "?"
+_SENTENCE_END = r"(?:(?<=[.?!])|(?<=[.?!][\")])) (?=[A-Z(`*\"]|[a-z]+\d|kazoo)"
+_NOTEBOOK = re.compile(r"\b(?:cells?|labs?|charts?|tab|slider|[Pp]ress play|Click|Switch on|Answer the question|"
+                       r"Work out both|You start from)\b")
+_TASK = re.compile(r"^(?:In this part,?|Then|You) (?:you )?will (?!study)")
+_POINTER = re.compile(r"^(?:Below|When the (?:next )?lab opens|In the next lab), (\w+)")
+
+
+def choices(part: Part) -> dict[str, Any]:
+    """The file book.toml beside a part's plan, if there is one.
+
+    Raises:
+        BuildError: it can't be read.
+    """
+    path = part.path.with_name("lectures") / "book.toml"
+    try:
+        chosen = tomllib.loads(path.read_text("utf-8-sig")) if path.exists() else {}
+    except ValueError as error:
+        raise BuildError(path, 1, f"this is no TOML in UTF-8; correct it: {error}") from None
+    own = chosen.get(part.number, {})
+    if not isinstance(own, dict) or not all(isinstance(some, list) and all(isinstance(one, str) for one in some)
+                                            for some in (chosen.get("index", []), *own.values())):
+        raise BuildError(path, 1, f'write `index` and each key under ["{part.number}"] as a list of texts')
+    return chosen
+
+
+def paragraphs(text: str) -> list[str]:
+    """Each on one line, or a line for each item or row. Code stays as it is, and folded text is unfolded."""
+    text = re.sub(r"<a id=.*?</a>|<!--.*?-->", "", FOLDED.sub(r"\2", text))
+    found = []
+    for at, piece in enumerate(re.split(r"(^```.*?^```)", text, flags=re.M | re.S)):
+        for one in [piece] if at % 2 else re.split(r"\n\n+", re.sub(r"(?m)^(#+ .*)", r"\n\1\n", piece)):
+            one = one.strip("\n")
+            found.append(one if one.startswith(("```", "    ")) else re.sub(r"\n(?! *- |\d+\. |\|) *", " ", one))
+    return [one for one in found if one.strip()]
+
+
+def _passage(part: Part, text: str, words: str) -> str:
+    first, *last = (r"\**".join(map(re.escape, one)) for one in words.split(" … "))
+    end = rf".*?{last[0]}(?:[^\n]*?(?= \|$) \||.*?(?={_SENTENCE_END}|$))" if last else r".*?(?=\n\n|\Z)"
+    if found := re.search(rf"\**{first}{end}", text, re.S | re.M):
+        return found[0]
+    say(f'Part {part.number} has no passage "{words}", so the notes go without it: correct lectures/book.toml')
+    return ""
+
+
+def on_paper(text: str) -> str:
+    """Paragraphs without their sentences about the notebook and its exercises."""
+    lines = []
+    for line in text.split("\n"):
+        sentences = [_POINTER.sub(lambda word: word[1].capitalize() if word[1].isalpha() else word[1], one)
+                     for one in re.split(_SENTENCE_END, line)]
+        kept = [one for one in sentences
+                if not _NOTEBOOK.search(re.sub(r"\]\([^)]*", "", one)) and not _TASK.match(one)]
+        lines.append(line if line.startswith("|") else " ".join(kept))
+    return "\n".join(lines).strip()
+
+
+def _text(part: Part, texts: list[str]) -> str:
+    text = "\n\n".join(paragraphs("\n\n".join(texts)))
+    for change in choices(part).get(part.number, {}).get("reword", ()):
+        old, _, new = change.partition(" → ")
+        text = text.replace(old, new)
+    return text
+
+
+def story(part: Part) -> str:
+    """Its first cell, without the title."""
+    return on_paper(_text(part, [part.cells[0].text]).partition("\n\n")[2])
+
+
+def opening(part: Part) -> str:
+    """The first paragraph of its section, up to where that tells of the exercises."""
+    first = "".join(paragraphs(part.opening[0].text)[1:2])
+    return re.split(r"[^.]*\b(?:you will|notebook)\b", first)[0]
+
+
+def lesson(part: Part) -> dict[str, list[str]]:
+    """The chosen passages by their headings, and last the summary."""
+    cells = [cell for cell in part.cells[1:] if cell.kind == "markdown" and "exercise" not in cell.tags]
+    text, own = _text(part, [cell.text for cell in cells]), choices(part).get(part.number)
+    if own is None:
+        explained = paragraphs(FOLDED.sub("", "\n\n".join(part.texts("explain"))))
+        chosen = {"How it works": [one for one in explained if one[0] != "#" and not _NOTEBOOK.search(one)]}
+    else:
+        chosen = {heading: [one if one == QUESTION else on_paper(_passage(part, text, one)) for one in passages]
+                  for heading, passages in own.items() if heading not in ("omit", "reword")}
+    summaries = re.findall(r"^### In short\n\n(.*?)(?=\n\n#|\Z)", text, re.M | re.S)
+    return chosen | {"In short": [re.sub(r"\n\n.*\b(?:next part|notebook).*", "", one) for one in summaries]}
+
+
+def notes(part: Part) -> list[str]:
+    """The paragraphs of its notes. A cell without a heading that introduces code is an instruction, and is left out."""
+    cells = [cell for cell in part.cells if "notes" in cell.tags]
+    text = _text(part, [cell.text for cell, after in zip(cells, [*cells[1:], cells[0]])
+                        if cell.kind == "markdown" and (after.kind != "code" or cell.text.startswith("#"))])
+    for words in choices(part).get(part.number, {}).get("omit", ()):
+        text = text.replace(_passage(part, text, words), "")
+    return paragraphs(text)

@@ -1,0 +1,182 @@
+"""A lecture as the row of blocks that both the book and its page show."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from xml.etree import ElementTree
+
+from dslab.publishing.course import Lecture
+from dslab.publishing.notes import excerpts
+from dslab.publishing.parts import CLAIM, PROOF, Part
+from dslab.publishing.pictures import picture
+from dslab.publishing.plans import Slide
+from dslab.view.storyboard import FRAME_H, FRAME_W, PAD, sheet
+
+
+@dataclass
+class Block:
+    """A piece of a part. book.typ and page.html have a look for each kind.
+
+    Attributes:
+        text, title, more: Markdown. The last is an answer, a solution or the first false line.
+        label: plain text, such as "A3" or "Figure 2.4.1". anchor: its name in the whole book, if links lead to it.
+        inner: the drawings of a proof, or the rows of the table of dropped assumptions.
+    """
+
+    kind: str
+    text: str = ""
+    title: str = ""
+    more: str = ""
+    label: str = ""
+    anchor: str = ""
+    svg: str = ""
+    inner: list[Block] = field(default_factory=list)
+
+
+def flat(blocks: list[Block]) -> list[Block]:
+    """With their inner ones."""
+    return [one for block in blocks for one in (block, *block.inner)]
+
+
+def anchor(part: Part, name: str) -> str:
+    """Such as "2.4-lemma-1"."""
+    return "-".join([part.number, *re.findall("[a-z0-9]+", name.lower())])
+
+
+def literal(text: str) -> str:
+    """Plain text as Markdown. Backticks still mark code."""
+    return re.sub(r"(`[^`]*`)|([\\*_$<>\[\]#&|~+.)-])", lambda one: one[1] or f"\\{one[2]}", " ".join(text.split()))
+
+
+def blocks_of(lecture: Lecture) -> list[Block]:
+    """The story, the lesson, the notes, the problems and the reading, with numbered figures."""
+    part = lecture.part
+    blocks = [Block("text", excerpts.story(part)), *_lesson(lecture), *_notes(lecture)]
+    blocks += [_heading(part, "Problems")] if part.problems else []
+    for number, (question, solution) in part.problems.items():
+        label = f"{part.number}.{number}"
+        blocks.append(Block("problem", re.sub(r"^\*\*Problem \d+", f"**Problem {label}", question), more=solution,
+                            label=label, anchor=anchor(part, f"problem {number}")))
+    blocks += [_heading(part, one) if one[0] == "#" else Block("text", one)
+               for one in excerpts.paragraphs("\n\n".join(part.texts("reading")))]
+    _add_drawings(lecture, blocks)
+    for number, figure in enumerate((one for one in flat(blocks) if one.svg), start=1):
+        figure.label, figure.anchor = f"Figure {part.number}.{number}", anchor(part, f"figure {number}")
+    taken = {part.number}
+    for block in (block for block in flat(blocks) if block.anchor):
+        while block.anchor in taken:
+            block.anchor += "-again"
+        taken.add(block.anchor)
+    return blocks
+
+
+def _heading(part: Part, line: str) -> Block:
+    title = line.lstrip("# ")
+    if title.startswith("Notes: "):
+        return Block("divider", title=title[7].upper() + title[8:], anchor=anchor(part, "notes"))
+    return Block("heading", title=title, anchor=anchor(part, title))
+
+
+def _lesson(lecture: Lecture) -> Iterator[Block]:
+    asked = [lecture.runs[name].prediction for name in lecture.plan.named("question")]
+    for title, passages in excerpts.lesson(lecture.part).items():
+        if title == "In short":
+            yield from (Block("summary", one, title, anchor=anchor(lecture.part, title)) for one in passages)
+            continue
+        if any(passages):
+            yield _heading(lecture.part, title)
+        for passage in filter(None, passages):
+            if passage != excerpts.QUESTION:
+                yield Block("text", passage)
+            elif asked and (prediction := asked.pop(0)):
+                _, answer, why, *_ = next(one for one in prediction["options"] if one[0] == prediction["right"])
+                yield Block("question", literal(prediction["question"]),
+                            more=literal(f"{answer.removesuffix('.')}. {excerpts.on_paper(why)}"))
+
+
+def _notes(lecture: Lecture) -> Iterator[Block]:
+    part, rest = lecture.part, excerpts.notes(lecture.part)
+    defined = {f"- {one.text}": one for one in part.definitions.values()}
+    while rest:
+        text = rest.pop(0)
+        if text[0] == "#":
+            yield _heading(part, text)
+        elif found := CLAIM.match(text):
+            del rest[:len(excerpts.paragraphs(part.claims[found[1]].text)) - bool(text[found.end():].strip())]
+            kind, *number = found[1].split()
+            yield Block("claim", part.claims[found[1]].text, found[0].strip("*."),
+                        label=f"{kind} {'.'.join([part.number, *number])}", anchor=anchor(part, found[1]))
+        elif PROOF.match(text):
+            while "∎" not in text and rest and rest[0][0] != "#" and not CLAIM.match(rest[0]):
+                text += f"\n\n{rest.pop(0)}"
+            yield Block("proof", text.replace(" ∎", "\N{NO-BREAK SPACE}∎"))
+        elif text.startswith("| without |"):
+            yield Block("dropped", inner=[Block("row", what, more=line, label=label, title=label)
+                                          for label, (what, line) in part.without.items()])
+            yield from _still(lecture)
+        elif re.match(r"- \*\*[AG]\d", text) or defined.keys() & text.split("\n"):
+            for item in re.split(r"\n(?=- )", text):
+                if found := re.match(r"- \*\*([AG]\d+)\.\*\* ", item):
+                    yield Block("assumption", item[found.end():], label=found[1], anchor=anchor(part, found[1]))
+                elif item in defined:
+                    yield Block("definition", item[2:], anchor=anchor(part, f"term {defined[item].terms[0]}"))
+                else:
+                    yield Block("text", item)
+        else:
+            yield Block("text", text)
+
+
+def _still(lecture: Lecture) -> list[Block]:
+    """The picture of one run without an assumption, if possible of one that the lecture shows."""
+    for label in (*lecture.plan.named("without"), *lecture.part.without):
+        if (run := lecture.runs.get(label)) and run.shown:
+            caption = f"The run without {label}. {lecture.part.without[label][0]} {literal(' '.join(run.notes))}"
+            return [Block("still", caption, svg=_upright(run.shown[0].svg))]
+    return []
+
+
+def _upright(svg: str) -> str:
+    """A storyboard is too wide to read on paper, so only its moments are kept, in two columns."""
+    moments = [one for one in ElementTree.fromstring(svg) if one.find("{*}g[@transform='translate(0 74)']") is not None]
+    if len(moments) < 3:
+        return svg
+    for at, moment in enumerate(moments):
+        moment.set("transform", f"translate({PAD + at % 2 * (FRAME_W + PAD)} {PAD + at // 2 * (FRAME_H + 10)})")
+        for element in moment.iter():
+            element.tag = element.tag.rpartition("}")[2]
+    return sheet(2 * FRAME_W + 3 * PAD, PAD + (len(moments) + 1) // 2 * (FRAME_H + 10), "",
+                 "".join(ElementTree.tostring(moment, "unicode") for moment in moments))
+
+
+def _add_drawings(lecture: Lecture, blocks: list[Block]) -> None:
+    part, slides = lecture.part, lecture.plan.slides
+    for name in lecture.plan.named("picture"):
+        slide = max((one for one in slides if name in one.uses.get("picture", ())), key=lambda one: "proof" in one.uses)
+        drawn = picture(lecture.plan.picture(name))
+        figure = Block("drawing", literal(drawn.caption), svg=drawn.svg)
+        proofs = [part.claims[label].proof.split()[:20] for label in slide.uses.get("proof", ())]
+        if proof := next((one for one in blocks if one.kind == "proof" and one.text.split()[:20] in proofs), None):
+            proof.inner.append(figure)
+        else:
+            late = any({"assume", "claim"} & one.uses.keys() for one in slides[:slides.index(slide) + 1])
+            blocks.insert(_place(blocks, slide, drawn.caption, late), figure)
+
+
+def _place(blocks: list[Block], slide: Slide, caption: str, late: bool) -> int:
+    """After the text that has most words in common with a slide: in the notes if it is late, or else before them."""
+    def words(text: str) -> set[str]:
+        return {word[:6] for word in re.findall(r"\w{4,}|\w\d", text.lower())}
+
+    def likeness(at: int) -> tuple[bool, float]:
+        own = words(blocks[at].text)
+        return (at > divider) == late, len(own & wanted) / (len(own) + 20) ** 0.5
+
+    kinds = [block.kind for block in blocks] + ["divider", "problem"]
+    divider, wanted = kinds.index("divider"), words(f"{slide.title} {slide.text} {caption}")
+    at = max((at for at, kind in enumerate(kinds[:kinds.index("problem")])
+              if kind in ("text", "definition", "assumption", "proof")), key=likeness) + 1
+    while kinds[at] in ("definition", "assumption", "question", "drawing", "dropped"):
+        at += 1
+    return at

@@ -1,0 +1,83 @@
+"""The notes as pages, with the site's first page, a glossary and a search. They need no server."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from markupsafe import Markup
+
+from dslab.publishing.course import Course, Files
+from dslab.publishing.notes.manuscript import flat
+from dslab.publishing.notes.references import Notes, notes_of
+
+HERE = Path(__file__).parent
+
+
+def pages(course: Course) -> Files:
+    """index.html and the folder notes/."""
+    notes = notes_of(course, "--to", "html", "--mathml", "--syntax-highlighting=none")
+    templates = Environment(loader=FileSystemLoader(HERE), autoescape=True, undefined=StrictUndefined, trim_blocks=True,
+                            lstrip_blocks=True)
+    templates.filters.update(html=_html, inline=_inline, plain=_plain, size=_size)
+
+    def page(kind: str, root: str = "../", lecture: Any = None, **values: Any) -> str:
+        return templates.get_template("page.html").render(kind=kind, root=root, course=course, notes=notes,
+                                                          lecture=lecture, **values)
+
+    files = {"index.html": page("home", root=""), "notes/glossary.html": page("glossary"),
+             "notes/search.html": page("search", places=[*_places(notes)]),
+             **{f"notes/{name}": (HERE / name).read_text("utf-8") for name in ("notes.css", "runs.js", "search.js")}}
+    parts = [part for chapter in notes.chapters for part in chapter.parts]
+    order = [None, *(lecture.part for lecture in course.lectures), None]
+    for (lecture, blocks), before, after in zip(parts, order, order[2:]):
+        files[f"notes/{lecture.part.number}.html"] = page("part", lecture=lecture, blocks=blocks, before=before,
+                                                          after=after)
+        files |= {f"notes/figures/{block.anchor}.svg": block.svg for block in flat(blocks) if block.svg}
+    return {name: text.encode() for name, text in files.items()}
+
+
+def _html(text: str) -> Markup:
+    """What pandoc wrote, without the marks of the index. Links name their pages, and wide things can be scrolled."""
+    text = re.sub(r'<a href="(?:defines|uses):\d+">(.*?)</a>', r"\1", text)
+    text = re.sub(r'<a href="#(\d+\.\d+)', r'<a class="cited" href="\1.html#\1', text)
+    text = re.sub(r"(?s)<annotation .*?</annotation>", "", text)
+    text = re.sub(r"(?s)<math .*?</math>[.,;:)]*", r'<span class="formula">\g<0></span>', text)
+    return Markup(re.sub(r"(?s)<table.*?</table>", r'<div class="wide" tabindex="0">\g<0></div>', text))
+
+
+def _inline(text: str) -> Markup:
+    return _html(text.removeprefix("<p>").removesuffix("</p>"))
+
+
+def _plain(text: str) -> str:
+    return _html(text).striptags()
+
+
+def _size(svg: str) -> dict[str, int]:
+    """So that a picture has its room before it is loaded."""
+    found = re.search(r'viewBox="\S+ \S+ ([\d.]+) ([\d.]+)"', svg)
+    return {"width": round(float(found[1])), "height": round(float(found[2]))} if found else {}
+
+
+def _places(notes: Notes) -> Iterator[dict[str, str]]:
+    """What the search looks through: each term, and the text from each anchor to the next."""
+    for entry in notes.glossary:
+        yield {"href": f"{entry.label}.html#{entry.anchor}", "title": _plain(entry.title), "text": _plain(entry.text),
+               "where": f"Definition in part {entry.label}"}
+    for lecture, blocks in (part for chapter in notes.chapters for part in chapter.parts):
+        number, name = lecture.part.number, f"{lecture.part.number} {lecture.part.title}"
+        places = [section := {"href": f"{number}.html", "title": name, "text": "", "where": lecture.part.section}]
+        for block in (block for block in flat(blocks) if block.kind != "definition"):
+            if not block.anchor:
+                section["text"] += f"{_plain(block.text)} {_plain(block.more)} "
+                continue
+            title = f"Problem {block.label}" if block.kind == "problem" else _plain(block.title) or block.label
+            places.append({"href": f"{number}.html#{block.anchor}", "text": f"{_plain(block.text)} ", "where": name,
+                           "title": f"{block.label}: {title}" if block.kind == "claim" else title})
+            if block.kind in ("heading", "divider", "claim"):
+                section = places[-1]
+        yield from places

@@ -1,0 +1,151 @@
+"""Ties the chosen parts together with links, a glossary and an index, and lets pandoc convert all at once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from itertools import groupby, takewhile
+from operator import methodcaller
+
+from dslab.publishing.course import Course, Lecture
+from dslab.publishing.notes import excerpts
+from dslab.publishing.notes.manuscript import Block, anchor, blocks_of, flat
+from dslab.publishing.parts import Part
+from dslab.publishing.tools import MARKDOWN, ToolError
+
+MOST_PARTS = 6      # in which the index notes the use of a term
+_CODE = r"```.*?```|`[^`]*`|\$\$.*?\$\$|\$[^$]*\$"
+_LINK = r'\[([^\[\]]*)\]\(([^\s)]*)(?:\s+"[^"]*")?\)'
+_KEPT = re.compile(rf"{_CODE}|{_LINK}|<http[^>]*>|^    [^\n]*", re.S | re.M)
+_CITED = re.compile(r"\b(?:[AG]\d+|(?:Theorem|Lemma|Proposition|Corollary|Claim)\s\d+)\b(?!\.\d|\s(?:of|in)\spart)"
+                    r"|\b[Pp]art\s(\d+\.\d+)\b")
+_ITALIC = re.compile(r"(?<![*\w\\])\*(\w[\w '–-]*)\*(?![*\w])")
+_EVERYDAY = re.compile(r"(?:has |is )?[a-z]+")
+_BREAK = "DSLABNEXTTEXT"
+
+
+@dataclass
+class Chapter:
+    """The chosen parts of a section."""
+
+    number: str
+    title: str
+    opening: Block
+    parts: list[tuple[Lecture, list[Block]]]
+
+
+@dataclass
+class Notes:
+    """All their text. An entry of the glossary has its part as `label`, and the `anchor` of its definition.
+
+    A link to `defines:N` or `uses:N` marks a place for `index[N]`.
+    """
+
+    chapters: list[Chapter]
+    glossary: list[Block]
+    index: list[str]
+
+
+def notes_of(course: Course, *arguments: str) -> Notes:
+    """With all Markdown converted by one call of pandoc with these arguments."""
+    parts = [(lecture, blocks_of(lecture)) for lecture in course.lectures]
+    blocks = [block for _, own in parts for block in flat(own)]
+    anchors = {block.anchor for block in blocks} | {lecture.part.number for lecture in course.lectures}
+    glossary = []
+    for lecture, own in parts:
+        for block in flat(own):
+            block.text, block.more = (_linked(text, lecture.part, anchors) for text in (block.text, block.more))
+            if block.kind == "row":
+                block.title = _linked(block.title, lecture.part, anchors)
+            if block.kind == "definition":
+                glossary += [Block("entry", block.text, _headword(term, own), label=lecture.part.number,
+                                   anchor=block.anchor) for term in dict.fromkeys(_terms(block))]
+    glossary.sort(key=lambda entry: entry.title.casefold())
+    index = _index([own for _, own in parts], excerpts.choices(parts[0][0].part).get("index", []))
+    chapters = []
+    for number, group in groupby(parts, key=lambda one: one[0].part.number.partition(".")[0]):
+        some = list(group)
+        first = some[0][0].part
+        opening = Block("text", _linked(excerpts.opening(first), first, anchors))
+        chapters.append(Chapter(number, first.section, opening, some))
+    _convert(course, [*blocks, *glossary, *(chapter.opening for chapter in chapters)], arguments)
+    return Notes(chapters, glossary, index)
+
+
+def _in_prose(pattern: re.Pattern[str], change: Callable[[re.Match[str]], str], text: str) -> str:
+    """Substitutes outside code, formulas and links."""
+    kept = [found.span() for found in _KEPT.finditer(text)]
+    return pattern.sub(lambda found: found[0] if any(start < found.end() and found.start() < end for start, end in kept)
+                       else change(found), text)
+
+
+def _linked(text: str, part: Part, anchors: set[str]) -> str:
+    """Links into notebooks become their words, and what is cited becomes a link if it is in the book."""
+    def unlink(found: re.Match[str]) -> str:
+        if found[2] is None or re.match("https?://", found[2]):
+            return found[0]
+        return f'"{found[1]}"' if ".ipynb" in found[2] else found[1]
+
+    def cite(found: re.Match[str]) -> str:
+        target, words = found[1] or anchor(part, found[0]), "\N{NO-BREAK SPACE}".join(found[0].split())
+        return f"[{words}](#{target})" if target in anchors else words
+
+    return _in_prose(_CITED, cite, _KEPT.sub(unlink, text))
+
+
+def _terms(block: Block) -> list[str]:
+    return _ITALIC.findall(_KEPT.sub("%", block.text))
+
+
+def _headword(term: str, blocks: list[Block]) -> str:
+    """Without the capital that it has only because it begins a sentence."""
+    if term.islower() or not term[1:].islower() or "'s " in term:
+        return term
+    text = " ".join(block.text for block in blocks)
+    return term if term.lower() not in text and re.search(rf"[\w,] \*?{re.escape(term)}", text) else term.lower()
+
+
+def _index(parts: list[list[Block]], words: list[str]) -> list[str]:
+    """Marks where each term is in italics, and its first use in the parts that use it most.
+
+    A single word, such as "state", has other meanings elsewhere, so it is followed only if it is among `words`.
+    """
+    prose = [[block for block in takewhile(lambda one: one.kind != "problem", blocks) if not block.svg]
+             for blocks in parts]
+    names: dict[str, str] = {}
+    for blocks in prose:
+        for term in (term for block in blocks if block.kind == "definition" for term in _terms(block)):
+            names.setdefault(term.lower(), _headword(term, blocks))
+    names |= {word.lower(): word for word in words}
+    followed = [key for key, name in names.items() if name in words or not _EVERYDAY.fullmatch(name)]
+    for blocks in prose:
+        for block in blocks:
+            def mark(found: re.Match[str], block: Block = block, blocks: list[Block] = blocks) -> str:
+                key = found[1].lower()
+                key = key if key in names else next((one for one in (key[:-1], f"{key}s") if one in names), key)
+                names.setdefault(key, _headword(found[1], blocks))
+                return f"[{found[0]}]({'defines' if block.kind == 'definition' else 'uses'}:{[*names].index(key)})"
+            block.text = _in_prose(_ITALIC, mark, block.text)
+            if block.kind == "claim" and (name := re.search(r"\(([\w '–-]+)\)", block.title)):
+                names.setdefault(name[1].lower(), f"{name[1]} ({block.label.split()[0].lower()})")
+                block.title = f"[{block.title}](defines:{[*names].index(name[1].lower())})"
+    for key in sorted(followed, key=len, reverse=True):
+        pattern, uses = re.compile(rf"(?<![\w-]){re.escape(key)}s?(?![\w'-])", re.I), {}
+        for at, blocks in enumerate(prose):
+            uses[at] = [one for one in blocks if key in one.text.lower() and pattern.search(_KEPT.sub("%", one.text))]
+        link = rf"[\g<0>](uses:{[*names].index(key)})"
+        for first, *_ in sorted(filter(None, uses.values()), key=len, reverse=True)[:MOST_PARTS]:
+            first.text = _in_prose(pattern, methodcaller("expand", link), first.text)
+    return [*names.values()]
+
+
+def _convert(course: Course, blocks: list[Block], arguments: tuple[str, ...]) -> None:
+    places = [(block, name) for block in blocks for name in ("text", "title", "more") if getattr(block, name)]
+    whole = course.tools.pandoc(f"\n\n{_BREAK}\n\n".join(getattr(*place) for place in places),
+                                "--from", MARKDOWN, "--wrap=none", *arguments)
+    texts = re.split(rf"(?m)^(?:<p>)?{_BREAK}(?:</p>)?$", whole)
+    if len(texts) != len(places):
+        raise ToolError("A block of code or HTML in the notes has no end; close it in notebooks/source")
+    for (block, name), text in zip(places, texts):
+        setattr(block, name, text.strip())

@@ -1,0 +1,78 @@
+"""A student reads the notes of parts 2.4 and 4.2, in the book and on the pages. test_publish.py calls `check`."""
+
+import re
+
+import pypdf
+from playwright.sync_api import expect
+
+TOO_WIDE = "document.documentElement.scrollWidth > innerWidth"
+
+
+def check(site, page):
+    reads_the_book(site)
+    page.goto((site / "index.html").as_uri())
+    page.get_by_role("link", name="2.4 Raft").click()
+    follows_a_proof(page)
+    plays_a_run(page)
+    searches(page)
+    reads_on_a_phone_at_night(site, page)
+
+
+def reads_the_book(site):
+    pages = ["", *(" ".join(one.extract_text().split()) for one in pypdf.PdfReader(site / "notes.pdf").pages)]
+    whole = " ".join(pages)
+
+    def page_after(words):
+        return pages[int(re.search(rf"{words}\s*(\d+)", whole)[1])]
+
+    assert not re.search(r"(?i)run the cell|press play|keep=True|next lab", whole)
+    assert all(words in whole for words in ("Lemma 2.4.1", "Theorem 4.2.2", "Figure 4.2.1", "The run without A"))
+    assert "You pay your rent" in page_after(r"which changes are safe\?[ .]*")
+    assert "Problem 4.2.1 (page" in page_after(r"Problem 4\.2\.1 .*?Solution on page")
+    assert "survives a crash" in page_after(r"Index A bold.*stable storage,")
+
+
+def follows_a_proof(page):
+    assert page.locator(".proof math").count() > 10
+    assert page.locator(".proof img").first.evaluate("image => image.decode().then(() => image.naturalWidth)") > 0
+    page.locator(".proof").get_by_role("link", name="A7").first.click()
+    expect(page.locator(":target")).to_contain_text("election restriction")
+    solution = page.locator(".problem details").first
+    expect(solution.locator("li").first).to_be_hidden()
+    solution.locator("summary").click()
+    expect(solution.locator("li").first).to_be_visible()
+
+
+def plays_a_run(page):
+    assert (page.locator("iframe").count(), page.locator("iframe[src]").count()) == (8, 0)
+    row = page.locator("[data-without=A8]")
+    row.locator("summary").click()
+    expect(row.locator("pre")).to_contain_text("step 1 fails")
+    row.locator("iframe[style*=height]").wait_for()
+    lab = row.frame_locator("iframe")
+    time = lab.get_by_role("slider").first
+    before = time.get_attribute("aria-valuenow")
+    lab.get_by_role("button", name=re.compile("^Play")).first.click()
+    expect(time).not_to_have_attribute("aria-valuenow", before, timeout=30_000)
+    assert page.locator("iframe[src]").count() == 1
+
+
+def searches(page):
+    field = page.get_by_role("searchbox")
+    field.fill("<b>(nowhere")
+    field.press("Enter")
+    page.get_by_text("“<b>(nowhere”: none").wait_for()
+    field.fill("Fencing tokens")
+    page.locator("#found a").first.click()
+    page.wait_for_url("**/4.2.html#*")
+    expect(page.locator(".definition:target")).to_contain_text("fencing token")
+
+
+def reads_on_a_phone_at_night(site, page):
+    page.set_viewport_size({"width": 360, "height": 700})
+    page.emulate_media(color_scheme="dark")
+    for path in (site / "index.html", *site.glob("notes/*.html")):
+        page.goto(path.as_uri())
+        page.evaluate("for (const fold of document.querySelectorAll('details:not(.run)')) fold.open = true")
+        assert not page.evaluate(TOO_WIDE), path.name
+    assert max(map(int, re.findall(r"\d+", page.evaluate("getComputedStyle(document.body).backgroundColor")))) < 60

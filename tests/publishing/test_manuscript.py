@@ -1,0 +1,54 @@
+"""What the book and the pages take from the sources of all parts."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from dslab.authoring.cells import BuildError
+from dslab.publishing.course import Lecture
+from dslab.publishing.notes.manuscript import blocks_of, flat
+from dslab.publishing.parts import parts_in
+from dslab.publishing.plans import Plan
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def parts():
+    return {part.number: part for part in parts_in()}
+
+
+def text_of(part):
+    blocks = flat(blocks_of(Lecture(part, Plan(part.path), {})))
+    return " ".join(f"{one.label * (one.kind == 'assumption')} {one.title} {one.text} {one.more}" for one in blocks)
+
+
+def words(text):
+    return " ".join(re.findall(r"\w+", text))
+
+
+def test_every_passage_is_found_and_none_needs_the_notebook(parts, capsys):
+    for part in parts.values():
+        assert not re.findall(r"(?i)\b(?:the (?:next )?cell|press play|next lab|keep=True)\b", text_of(part))
+    assert capsys.readouterr() == ("", "")
+
+
+def test_models_claims_and_proofs_are_whole_and_in_order(parts):
+    for part in parts.values():
+        argued = part.notes.partition("#### System model")[2].partition("#### Drop an assumption")[0]
+        assert argued
+        assert words(argued) in words(text_of(part)), part.number
+
+
+def test_a_lecturer_changes_the_choice(parts, tmp_path, capsys):
+    part, file = replace(parts["2.4"], path=tmp_path / "02.py"), tmp_path / "lectures" / "book.toml"
+    assert "The leader sends new entries" in text_of(part)
+    file.parent.mkdir()
+    file.write_text('["2.4"]\nMine = ["Otherwise the follower … acknowledges", "Gone"]', "utf-8")
+    assert "Mine Otherwise the follower stores the new entries and acknowledges them In short" in words(text_of(part))
+    assert 'no passage "Gone"' in "".join(capsys.readouterr())
+    for wrong in ("[", '["2.4"]\nMine = 3'):
+        file.write_text(wrong)
+        with pytest.raises(BuildError, match=r"book\.toml"):
+            text_of(part)
