@@ -1,0 +1,73 @@
+"""A page for each lecture that has a plan, and the files that these pages share."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from html import escape
+from pathlib import Path
+from urllib.parse import quote
+
+from dslab.publishing.course import Course, Files, Lecture
+from dslab.publishing.slides.markup import Pieces, box
+from dslab.publishing.slides.screens import Heading, Screen
+
+_SCRIPTS = ("divide.js", "frames.js", "speaker.js", "deck.js")
+_KEYS = ("<span><kbd>←</kbd> <kbd>→</kbd> or the remote</span> <span><kbd>N</kbd> or a long press skips a run</span> "
+         "<span><kbd>F</kbd> full screen</span> <span><kbd>S</kbd> speaker’s view</span>")
+_PAGE = """<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{title}</title><link rel="icon" href="data:,">
+<link rel="stylesheet" href="reveal/reveal.css"><link rel="stylesheet" href="deck.css"></head>
+<body><main class="reveal"><div class="slides">
+{slides}
+</div></main><script src="reveal/reveal.js"></script><script src="deck.js"></script></body></html>
+"""
+
+
+def decks(course: Course) -> Files:
+    """All that stands in slides/.
+
+    Raises:
+        BuildError: a plan has a mistake.
+    """
+    files = {f"{one.part.number}.html": _deck(course, one).encode() for one in course.lectures if one.plan.slides}
+    if files:
+        here = Path(__file__).parent
+        for name in ("dist/reveal.js", "dist/reveal.css", "LICENSE"):
+            files[f"reveal/{Path(name).name}"] = (course.tools.reveal / name).read_bytes()
+        for file in sorted((course.tools.reveal / "css/theme/fonts/source-sans-pro").iterdir()):
+            files[f"font/{file.name}"] = file.read_bytes()
+        # A page that is opened as a file may not import modules, so they become one script.
+        script = "\n".join((here / name).read_text("utf-8") for name in _SCRIPTS)
+        files["deck.js"] = ('"use strict";\n{\n' + re.sub(r"(?m)^import .*\n|^export ", "", script) + "}\n").encode()
+        files["deck.css"] = (here / "deck.css").read_bytes()
+    return {f"slides/{name}": data for name, data in files.items()}
+
+
+def _deck(course: Course, lecture: Lecture) -> str:
+    part, pieces = lecture.part, Pieces(lecture.plan.path)
+    name = escape(f"{part.number} {part.title}")
+    footer = f'<footer><span>{name}</span> <a href="../notes/{part.number}.html">Notes</a></footer>'
+    slides = "\n".join(_section(one, footer) for one in _screens(course, lecture, pieces))
+    return _PAGE.format(title=f"{name} · {escape(course.title)}", slides=pieces.filled(slides, course.tools))
+
+
+def _screens(course: Course, lecture: Lecture, pieces: Pieces) -> Iterator[Screen]:
+    part = lecture.part
+    reading = "".join(pieces(re.sub(r"^#+ .*\n", "", text)) for text in part.texts("reading"))
+    yield Screen("title", f"<h1>{escape(part.title)}</h1>", label=escape(f"{part.section} · Lecture {part.number}"),
+                 text=box("course", escape(course.title)) + box("lecturer", escape(course.lecturer)))
+    for slide in lecture.plan.slides:
+        yield from Heading(lecture, slide, pieces).screens()
+    if reading:
+        yield Screen("reading", "<h2>Reading</h2>", reading)
+
+
+def _section(screen: Screen, footer: str) -> str:
+    page = f' data-page="../{quote(screen.page)}"' if screen.page else ""
+    return (f'<section data-line="{screen.line}"{page}><div class="sheet {screen.kind}">'
+            f'<header>{box("label", screen.label)}{screen.title}</header>'
+            f'<div class="body">{box("text", screen.text)}{box("figure", screen.figure)}</div>'
+            f'{box("keys", _KEYS) if screen.kind == "title" else ""}{footer}</div>'
+            f'<aside class="notes">{screen.said}</aside></section>')

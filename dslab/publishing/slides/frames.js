@@ -1,0 +1,41 @@
+// The pages that play on slides. Until one is ready, its slide shows the still picture instead.
+
+const MOST_PRESSES = 40; // in one direction; a page that has not ended by then counts as broken
+
+let streak = { slide: null, by: 0, presses: 0 };
+
+const frameOf = (slide) => slide.querySelector("iframe");
+
+/** Loads the page of a slide, if it has one. */
+export function load(slide) {
+  if (!slide?.dataset.page || frameOf(slide)) return;
+  const frame = document.createElement("iframe");
+  frame.title = slide.querySelector("h2").textContent;
+  frame.src = `${slide.dataset.page}#present`;
+  slide.append(frame);
+}
+
+/** Gives a key to the page of a slide. False if nothing plays there. */
+export function send(slide, key) {
+  if (!slide.classList.contains("ready")) return false;
+  frameOf(slide).contentWindow.postMessage({ dslab: "key", key }, "*");
+  return true;
+}
+
+/** Gives a button of the remote to the page. False if the slide should turn. A page that is not ready gets one press. */
+export function play(slide, by) {
+  if (streak.slide !== slide || streak.by !== by) streak = { slide, by, presses: 0 };
+  streak.presses += 1;
+  if (!frameOf(slide) || streak.presses > MOST_PRESSES) return false;
+  return send(slide, by > 0 ? "PageDown" : "PageUp") || streak.presses === 1;
+}
+
+/** Calls `turn` with 1 or -1 when the page on the present slide has no further moment. */
+export function listen(turn) {
+  addEventListener("message", ({ source, data }) => {
+    const slide = [...document.querySelectorAll("iframe")].find((one) => one.contentWindow === source)?.parentElement;
+    if (!slide) return;
+    if (data?.dslab === "ready") slide.classList.add("ready");
+    if (data?.dslab === "beyond" && slide.classList.contains("present")) turn(data.by);
+  });
+}

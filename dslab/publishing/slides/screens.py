@@ -1,0 +1,204 @@
+"""What the room sees for each heading of a plan."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from html import escape
+
+from dslab.authoring.cells import BuildError
+from dslab.publishing.course import Lecture, Run
+from dslab.publishing.pictures import picture
+from dslab.publishing.plans import Slide
+from dslab.publishing.slides.markup import Pieces, box, image
+
+_STEP = re.compile(r"^(\d+)\. +(.*(?:\n +\S.*)*)", re.MULTILINE)
+_MARKS = re.compile(r"\s*\*\*\(\d+\)\*\*")
+# Where a problem goes on from what is given to what is asked.
+_TASK = re.compile(r"(?:\A|(?<=[^\n].\.\s)|(?<=\n\n))"
+                   r"(?:(?:Give|Show|Prove|Name|Find|Compute|Explain|Judge)\b|[A-Z](?:[^.\"|]|\.\d)*\?(?!\S))")
+_STEPS_SHOWN = 5    # at most; divide.js drops the oldest of them while the slide is too full
+_ROWS_KEPT = 4      # a problem's table that is no longer stays above its solution
+
+
+@dataclass(frozen=True)
+class Screen:
+    """One slide of a deck, in pieces of HTML.
+
+    Attributes:
+        kind: its class in deck.css. label: the small words above its title. said: the speaker's notes.
+        page: the path in the site of a page that plays over it. line: of its heading in the plan.
+    """
+
+    kind: str
+    title: str
+    text: str = ""
+    label: str = ""
+    figure: str = ""
+    said: str = ""
+    page: str = ""
+    line: int = 1
+
+
+class Heading:
+    """Makes the screens of one heading."""
+
+    def __init__(self, lecture: Lecture, slide: Slide, pieces: Pieces) -> None:
+        self._part, self._plan, self._runs = lecture.part, lecture.plan, lecture.runs
+        self._slide, self._html = slide, pieces
+        pieces.line = slide.line
+        cells = {cell.name: cell.text for cell in self._part.cells}
+        said = pieces(slide.said) + "".join(pieces(cells[name]) for name in slide.uses.get("notes", ()))
+        said += "".join(pieces(self._part.claims[name].idea) for name in slide.uses.get("claim", ()))
+        self._empty = Screen("plain", pieces(f"## {slide.title}"), said=said, line=slide.line)
+
+    def screens(self) -> list[Screen]:
+        """In their order.
+
+        Raises:
+            BuildError: the plan asks for something that can't be shown.
+        """
+        uses = self._slide.uses
+        makers = {"question": self._question, "run": self._run, "proof": self._proof, "without": self._without,
+                  "problem": self._problem}
+        words = [word for word in uses if word in makers]
+        if len(words) > 1:
+            raise self._mistake(f"@{words[0]} and @{words[1]} can't share a slide: begin another one")
+        own = _STEP.sub("", self._slide.text) if "proof" in uses else self._slide.text
+        stated = "".join(self._stated())
+        first = replace(self._empty, text=stated + self._html(own), figure=self._picture())
+        if words:
+            return [one for one in makers[words[0]](uses[words[0]][0], first) if one.text or one.figure]
+        return [first]
+
+    def _mistake(self, words: str) -> BuildError:
+        return BuildError(self._plan.path, self._slide.line, words)
+
+    def _picture(self, step: int | None = None) -> str:
+        return "".join(image(*picture(self._plan.picture(name), step)) for name in self._slide.uses.get("picture", ()))
+
+    def _card(self, kind: str, label: str, text: str) -> str:
+        return f'<div class="card {kind}" data-label="{escape(label)}">{self._html(text)}</div>'
+
+    def _named(self, label: str) -> str:
+        name = re.sub("[$`*]", "", self._part.claims[label].name)
+        return f"{label} ({name})" if name else label
+
+    def _stated(self) -> Iterator[str]:
+        for word, names in self._slide.uses.items():
+            if word == "define":
+                for one in dict.fromkeys(self._part.definitions[name] for name in names):
+                    yield self._card("definition", "Definition", one.text)
+            elif word == "assume":
+                yield from (self._card("assumption", name, self._part.assumptions[name]) for name in names)
+            elif word == "claim":
+                yield self._card("claim", self._named(names[0]), self._part.claims[names[0]].text)
+
+    def _played(self, name: str, said: str = "") -> Iterator[Screen]:
+        run, screen = self._runs[name], replace(self._empty, said=said + self._empty.said)
+        if not (run.shown or run.printed or run.notes):
+            raise self._mistake(f'the run "{name}" prints and shows nothing: end it with a lab or a chart')
+        lines = run.printed.splitlines()
+        short = len(lines) <= 8 and all(len(line) <= 60 for line in lines)
+        printed = box("lines short" if short else "lines", "".join(f"<pre>{escape(one) or ' '}</pre>" for one in lines))
+        for one in run.shown:
+            yield replace(screen, kind="run", figure=image(one.svg, one.words), page=one.page,
+                          said=screen.said + printed)
+        if not run.shown:
+            yield replace(screen, kind="printed", label="The run prints", text=printed + _remarks(run))
+
+    def _about(self, name: str) -> str:
+        """The remarks of a run whose labs and charts leave no room for them."""
+        return _remarks(self._runs[name]) if self._runs[name].shown else ""
+
+    def _run(self, name: str, first: Screen) -> Iterator[Screen]:
+        yield replace(first, text=first.text + self._about(name))
+        yield from self._played(name)
+
+    def _question(self, name: str, first: Screen) -> Iterator[Screen]:
+        asked = self._runs[name].prediction or {}
+        options = answer = reasons = ""
+        for at, (key, text, reason, *_) in enumerate(asked["options"]):
+            letter = chr(ord("A") + at)
+            option = f'<div class="card option" data-label="{letter}">{_paragraph(text)}</div>'
+            options += option
+            if key == asked["right"]:
+                answer = option + _paragraph(reason)
+            else:
+                reasons += _paragraph(f"For those who chose {letter} ({text}): {reason}")
+        question = box("asked", _paragraph(asked["question"]))
+        yield first
+        yield replace(self._empty, kind="question", label="What do you predict?", text=question + options)
+        yield from self._played(name)
+        yield replace(self._empty, kind="answer", label="The answer", said=reasons,
+                      text=question + answer + self._about(name))
+
+    def _proof(self, name: str, first: Screen) -> Iterator[Screen]:
+        claim = self._part.claims[name]
+        steps = [(int(number), " ".join(text.split())) for number, text in _STEP.findall(self._slide.text)]
+        numbers = [number for number, _ in steps]
+        if not steps or numbers != sorted(set(numbers)):
+            raise self._mistake('@proof needs a list with rising numbers: write its steps as "1. …", "2. …"')
+        if claim.steps and (lacking := [number for number in numbers if number not in claim.steps]):
+            raise self._mistake(f'the proof of "{name}" has no step {lacking[0]}: '
+                                f"choose from {', '.join(map(str, claim.steps))}")
+        word = re.match(r"\*\*(Argument|Sketch|Proof sketch)", claim.proof)
+        label = f"{word[1] if word else 'Proof'} · {escape(self._named(name))}"
+        if first.text:
+            yield replace(first, label=label, figure=self._picture(numbers[0] - 1))
+        cards = [self._card("step", str(number), text) for number, text in steps]
+        for at, number in enumerate(numbers, start=1):
+            said = self._html(f"**Step {number}.** {claim.steps[number]}" if claim.steps else claim.proof)
+            yield replace(first, kind="proof", label=label, text="".join(cards[:at][-_STEPS_SHOWN:]),
+                          figure=self._picture(number), said=said + first.said)
+
+    def _without(self, name: str, first: Screen) -> Iterator[Screen]:
+        if name not in self._runs:
+            raise self._mistake(f"the part has no run without {name}: add a block ```python run={name}")
+        what, line = self._part.without[name]
+        label, happens = f"Without {name}", self._html(what)
+        dropped = self._card("assumption dropped", name, self._part.assumptions[name])
+        yield replace(first, label=label, text=dropped + first.text + self._about(name))
+        yield from self._played(name, happens)
+        yield replace(self._empty, label=f"{label}: what has happened",
+                      text=happens + self._false_line(line))
+
+    def _false_line(self, line: str) -> str:
+        """Quotes the claim or the step, if only one can be meant."""
+        texts = {claim.text for label, claim in self._part.claims.items() if line in (label, f"the {label.lower()}")}
+        texts |= {text.rstrip(" ∎") for claim in self._part.claims.values() for at, text in claim.steps.items()
+                  if line == f"step {at}"}
+        if len(texts) == 1:
+            return self._card("false fragment", f"First false line: {line}", texts.pop())
+        return self._card("false fragment", "First false line", line)
+
+    def _problem(self, name: str, first: Screen) -> Iterator[Screen]:
+        question, solution = self._part.problems[int(name)]
+        question = re.sub(r"^\*\*Problem[^*]*\*\*\s*", "", question)
+        marked = [*_MARKS.finditer(solution)]       # what follows the last mark is for those who grade
+        points = _MARKS.sub("", solution[:marked[-1].end()] if marked else solution)
+        at = found.start() if (found := _TASK.search(question)) else 0
+        table = "\n".join(re.findall(r"(?m)^\|.*", question))
+        kept = box("kept", self._html(table)) if table.count("\n") <= _ROWS_KEPT else ""
+        yield first
+        yield replace(self._empty, kind="problem", label=f"Problem {name}",
+                      text=self._html(question[:at]) + self._card("task", "", question[at:]))
+        yield replace(self._empty, kind="solution", label=f"Problem {name}: solution", text=kept + self._html(points),
+                      said=self._html(question) + self._html(solution))
+
+
+def _paragraph(text: str) -> str:
+    return "<p>" + re.sub("`([^`]+)`", r"<code>\1</code>", escape(text)) + "</p>"
+
+
+def _remarks(run: Run) -> str:
+    return "".join(_table(note) if "  \n" in note else box("remarks", _paragraph(f"From the recording: {note}"))
+                   for note in run.notes)
+
+
+def _table(note: str) -> str:
+    """A recorded table has two spaces after each cell."""
+    head, *rows = (escape(row.rstrip()) for row in note.splitlines())
+    body = "".join(f"<tr><td>{row.replace('  ', '<td>')}" for row in rows)
+    return f"<table><thead><tr><th>{head.replace('  ', '<th>')}<tbody>{body}</table>"
