@@ -10,32 +10,35 @@ import { createNarration } from "./lab/narration.js";
 import { createPanels } from "./lab/panels.js";
 import { createPlayback } from "./lab/playback.js";
 import { addQuestion } from "./lab/question.js";
+import { createRemote } from "./lab/remote.js";
 import { createSelection } from "./lab/selection.js";
 import { createPrintTable } from "./panels/events.js";
 import { withoutFuture } from "./shared/asking.js";
-import { createFill } from "./shared/fill.js";
 import { countText, h, icon, setAttrs } from "./shared/format.js";
 import { rememberedLayout, watchRoom, watchTheme } from "./shared/host.js";
 import { parts } from "./shared/parts.js";
+import { createPresenter } from "./shared/presenter.js";
 import { createSession } from "./shared/session.js";
 /** @import { Context, Refresh } from "./shared/context.js" */
 
 const WARM_MS = 8;
 let labsMade = 0;
 
-/** anywidget's entry: draws the lab into `el`; the returned function stops and removes it. */
-export function render({ model, el }) {
+/** anywidget's entry: draws the lab into `el`; the returned function stops and removes it. On a slide it is `presenting`. */
+export function render({ model, el, presenting = false }) {
   const doc = el.ownerDocument;
-  let lab = parts.strip?.lab(model, labRoot(doc), idMaker()) ?? createLab(model, doc, drawAgain);
+  let lab = parts.strip?.lab(model, labRoot(doc), idMaker(), presenting) ?? createLab(model, doc, drawAgain, presenting);
 
   function drawAgain() {
     const old = lab;
     const focused = old.root.contains(doc.activeElement);
-    lab = createLab(model, doc, drawAgain);
+    const presented = old.root.classList.contains("is-presenting");
+    lab = createLab(model, doc, drawAgain, presenting);
     old.root.after(lab.root);
     old.destroy();
     lab.start();
     lab.readDigests();
+    if (presented) lab.present();
     if (focused) lab.root.focus({ preventScroll: true });
   }
 
@@ -45,7 +48,7 @@ export function render({ model, el }) {
 }
 
 /** The widget without its host: `root` to place, `start()` once placed, `destroy()`. It is `outgrown` once a run has more servers to draw. */
-export function createLab(model, doc, outgrown = () => {}) {
+export function createLab(model, doc, outgrown = () => {}, presenting = false) {
   const win = doc.defaultView;
   const root = labRoot(doc);
   let frame = null;
@@ -59,6 +62,7 @@ export function createLab(model, doc, outgrown = () => {}) {
     selection: (chosen) => selection.apply(chosen), cursor: (cursor) => playback.followCursor(cursor),
   });
   const { store, spec } = session;
+  store.presenting = presenting;
   const settings = firstSettings(spec, win);
   const layoutMemory = rememberedLayout(win);
   const narration = createNarration({ doc, store, spec });
@@ -95,7 +99,10 @@ export function createLab(model, doc, outgrown = () => {}) {
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame, fill: () => fill });
   const foresee = watchLikely(ctx, root, { stage, shownFrame, foresee: session.foresee });
-  const fill = createFill(root, () => settings.shortcuts);
+  const fill = createPresenter(root, {
+    presenting, changed: setPresenting, lettersAreOn: () => settings.shortcuts,
+    turn: createRemote(session, playback, { onSlide: presenting, beside: arrangement.beside, notice: narration.notice }),
+  });
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(spec.servers.length, "server")}`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper, fill }));
   const guide = parts.guide?.create(ctx, root, { model, controls, stage, headline: narration.headline, light: panels.glossary.light });
@@ -154,6 +161,12 @@ export function createLab(model, doc, outgrown = () => {}) {
     refresh("branch");
   }
 
+  function setPresenting(on) {
+    if (on && store.guided) guide.leave();
+    store.presenting = on;
+    retheme();
+  }
+
   function chooseLayout(shape) {
     layoutMemory.set(shape);
     arrangement.relayout();
@@ -184,6 +197,7 @@ export function createLab(model, doc, outgrown = () => {}) {
     root.classList.toggle("is-reduced", settings.reducedMotion);
     stops = [watchTheme(root, spec.theme ?? null, retheme), watchRoom(root, arrangement.onRoom), watchPrint(win, print, paper.clear), warmTrace(win, store)];
     playback.start();
+    if (presenting) setPresenting(true);
   }
 
   function destroy() {
@@ -192,7 +206,7 @@ export function createLab(model, doc, outgrown = () => {}) {
     root.remove();
   }
 
-  return { root, start, destroy, readDigests: session.readDigests };
+  return { root, start, destroy, present: fill.present, readDigests: session.readDigests };
 }
 
 function labRoot(doc) {
@@ -202,7 +216,7 @@ function labRoot(doc) {
 /** The lab from top to bottom. */
 function labRows(doc, { narration, arrangement, panels, controls, paper, fill }) {
   const { head, body, remarks, tableButton } = arrangement;
-  head.prepend(narration.el, h(doc, "div", { class: "ds-head-end" }, panels.chips.el, narration.run, tableButton, panels.buttons, fill.button));
+  head.prepend(narration.el, h(doc, "div", { class: "ds-head-end" }, panels.chips.el, narration.run, tableButton, panels.buttons, fill.presentButton, fill.button));
   remarks.append(narration.noticeBar, panels.chips.bar);
   return [
     head, body, controls.transport.el, controls.timeline.el, remarks,

@@ -156,7 +156,7 @@ function createGuide(ctx, root, { model, controls, stage, headline, light }) {
   timeline.el.before(view.foot);
   for (const [name, listener] of listeners) root.addEventListener(name, listener, true);
   awaitHint();
-  return { update, choose, destroy: () => win.clearTimeout(hintTimer) };
+  return { update, choose, leave, destroy: () => win.clearTimeout(hintTimer) };
 }
 
 /** The elements of a guide with `count` tasks; `on` has what its buttons do. */

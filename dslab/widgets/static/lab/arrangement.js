@@ -1,16 +1,18 @@
 // What stands where in the room that the lab has, and where the focus goes when its element is gone.
 
 import { createTableView } from "../panels/events.js";
-import { h, icon } from "../shared/format.js";
+import { h, icon, setAttrs } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { USUAL_ROWS, createFitting } from "./fitting.js";
 import { headButton } from "./panels.js";
 import { createTabs } from "./tabs.js";
+import { createTwin } from "./twin.js";
 /** @import { Context, Refresh } from "../shared/context.js" */
 /** @import { Cluster } from "./cluster.js" */
 /** @import { Controls } from "./controls.js" */
 
 const PANEL_PX = 280, VIEW_PX = 430;       // the column beside the stage
+const BESIDE_TIME_PX = 92;       // in presenter mode: the play button and the tools
 const SHARED_FROM_PX = 800;      // from this width on, a protocol's own view has room beside the stage
 const NARROW_STAGE_PX = 400;     // below, the tools are always icons
 const TIGHT_STAGE_PX = 600;      // below, Heal would stand on the uppermost node: the other tools fold to icons
@@ -45,6 +47,7 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   let room = { mode: "wide", width: 1198, height: Infinity };
   let measured = false;
   let drawn = null;              // the frame on show
+  let twin = null;               // a second branch, in presenter mode
   table.el.hidden = true;
 
   function showTab(id) {
@@ -73,24 +76,49 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     if (drawn) tabs.shownView()?.update(drawn, "layout");
   }
 
+  /** Shows this branch beside the open one; null ends that. */
+  function showBeside(id) {
+    twin?.el.remove();
+    twin = id && createTwin(ctx, id);
+    if (twin) {
+      body.after(twin.el);
+      twin.stage.retheme();
+      fitting.watch(twin.head);
+    }
+    laidOut = "";
+    showTab("cluster");
+  }
+
+  // It gives way to a panel, and ends when its branch is opened or deleted.
+  function placeTwin() {
+    const [at, open] = [twin?.branch(), store.branch].map((branch) => store.branches.indexOf(branch));
+    if (twin && (!store.presenting || !tabs.side.hidden || at < 0 || at === open)) {
+      twin.el.remove();
+      twin = null;
+    }
+    setAttrs(root, { "data-twin": twin ? (at < open ? "left" : "right") : null });
+  }
+
   function arrange() {
     tabs.arrange(room.width >= SHARED_FROM_PX);
+    if (twin || root.dataset.twin) placeTwin();
+    if (store.presenting) fitting.soon();
     if (under) under.view.el.hidden = fitting.stageHeight() < STACKED_STAGE_PX || tabs.shownView() === tabs.views[under.tab];
-    const home = { wide: stageArea, one: tabs.row, small: transport.panel }[store.layout];
+    const home = store.presenting ? root : { wide: stageArea, one: tabs.row, small: transport.panel }[store.layout];
     if (tools.el.parentNode !== home) home.append(tools.el);
   }
 
   function onRoom(next) {
-    if (next.mode === room.mode && Math.abs(next.width - room.width) < 0.5 && next.height === room.height && next.task === room.task && measured) return;
+    if (next.mode === room.mode && Math.abs(next.width - room.width) < 0.5 && next.height === room.height && next.task === room.task && room.presenting === store.presenting && measured) return;
     measured = true;
-    room = next;
+    room = { ...next, presenting: store.presenting };
     store.layout = room.mode;
     root.setAttribute("data-layout", room.mode);
     guard.reset();
     fitting.reset();
     arrange();
     relayout();
-    timeline.rebuild({ width: room.width - (room.mode === "wide" ? 26 : 18), mode: room.mode });
+    timeline.rebuild({ width: room.width - (store.presenting ? BESIDE_TIME_PX : room.mode === "wide" ? 26 : 18), mode: room.mode, presenting: store.presenting });
     refresh("layout");
   }
 
@@ -106,17 +134,18 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   function relayout() {
     const column = stageColumn();
     const alone = room.mode === "one" && tabs.side.hidden && !(remarks.parentNode === body && remarks.offsetHeight);
-    const size = { width: alone ? room.width : column, height: fitting.stageHeight(), mode: room.mode, shape: shape() };
-    const keepsPlace = room.mode === "one" && !alone && tabs.cameFromStage();
+    const size = { width: twin ? room.width / 2 : alone ? room.width : column, height: fitting.stageHeight(), mode: room.mode, shape: shape(), bare: store.presenting };
+    const keepsPlace = room.mode === "one" && !alone && !store.presenting && tabs.cameFromStage();
     const look = JSON.stringify([size, column, keepsPlace]);
     if (laidOut === look) return;
     laidOut = look;
-    store.sideHeight = size.height - USUAL_ROWS.tabs;
+    store.sideHeight = size.height - (store.presenting ? 0 : USUAL_ROWS.tabs);
     if (keepsPlace) size.width = Math.min(column, Math.max(2 * column - room.width, stage.leastWidth({ ...size, width: room.width })));
     body.classList.toggle("is-alone", alone);
     body.style.setProperty("--ds-stage", `${(100 * column) / room.width}%`);
     stage.el.style.setProperty("--ds-inset", `${alone ? 0 : (column - size.width) / 13}em`);
     stage.relayout(size);
+    twin?.stage.relayout(size);
   }
 
   function toggleTable() {
@@ -134,7 +163,8 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   function holdFocus() {
     const active = doc.activeElement;
     if (active === root || (root.contains(active) && !active.closest("[hidden]"))) return;
-    if (!stageArea.hidden && !tableMode) stage.focusNode();
+    if (store.presenting) root.focus();
+    else if (!stageArea.hidden && !tableMode) stage.focusNode();
     else tabs.focus();
   }
 
@@ -156,14 +186,16 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     tabs.keptView()?.update(frame, why);
     if (tableMode) table.update(frame);
     else stage.update(frame);
+    twin?.update();
     tools.update(frame);
     if (under && !under.view.el.hidden) under.view.update(frame, why);
   }
 
   function tick(us, stageDone) {
     if (!stageDone && !tableMode) stage.tick(us);
+    if (!stageDone) twin?.tick(us);
     tabs.shownView()?.tick?.(us);
   }
 
-  return { head, body, remarks, stageArea, tableButton, tabs, showTab, addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
+  return { head, body, remarks, stageArea, tableButton, tabs, showTab, showBeside, beside: () => twin?.branch(), addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
 }

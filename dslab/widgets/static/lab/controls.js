@@ -4,6 +4,7 @@ import { speedState } from "../time/pace.js";
 import { createTimeline } from "../time/timeline.js";
 import { createTransport, nextSpeed } from "../time/transport.js";
 import { lockReason } from "./playback.js";
+import { relatedBranch } from "./twin.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Commands } from "./commands.js" */
 /** @import { Playback } from "./playback.js" */
@@ -62,10 +63,9 @@ export function createControls(ctx, { playback, commands, headline, layout, comp
     transport.update();
   }
 
-  // With the branch it came from, or with the first that came from it; once more ends it.
+  // Once more ends it.
   function compareBranch() {
-    const { branch } = store;
-    const other = store.branches.find(({ id }) => id === branch.parent) ?? store.branches.find(({ parent }) => parent === branch.id);
+    const other = relatedBranch(store);
     if (!other) return ctx.say("There is no other branch to compare with.");
     ctx.showTab("spacetime");
     return compare(store.compare ? null : other.id);

@@ -2,12 +2,24 @@
 // stays where it is; the stage shrinks only when they cannot. Lengths are design pixels.
 
 import { designPixel } from "../shared/host.js";
+import { isPresenting } from "../shared/presenter.js";
 import { LEAST_STAGE_HEIGHT, SQUEEZED_STAGE_HEIGHT } from "../stage/geometry.js";
 
 export const USUAL_ROWS = { borders: 3, head: 61, tabs: 38, transport: 50, timeline: 122, oneLane: 83 };
 const SMALL_ROWS = 272;          // all but the stage, in the small layout
 // Classes of fit.css, in the order in which they make room for the sentence.
 const HEAD_FOLDS = ["has-long-reason", "has-summed-chips", "has-bare-chips", "has-bare-violations"];
+const PRESENTED_TIMELINE = 82;
+const TIGHTEST = 5;
+
+/** In presenter mode the head keeps its height, and each sentence is as large as fits; see presenter.css. */
+export function fitSentence(head) {
+  const say = head.querySelector(".ds-say");
+  for (let tight = 0; tight <= TIGHTEST; tight++) {
+    say.style.setProperty("--ds-tight", tight);
+    if (say.scrollHeight <= say.clientHeight + 1) return;
+  }
+}
 
 /**
  * @param {HTMLElement} root
@@ -22,6 +34,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
   const win = root.ownerDocument.defaultView;
   const heightOf = (el) => el.getBoundingClientRect().height / designPixel(root);
   let due = false;
+  let presentedHeight = LEAST_STAGE_HEIGHT;
   let leastTimeline = 0;         // it only grows, or the cluster would move to and fro
 
   /** The height that the stage and the time line have together. */
@@ -29,6 +42,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
 
   /** The most height that the stage may take. On a phone the page scrolls instead; labs side by side are as narrow, but should fit. */
   function stageHeight() {
+    if (isPresenting(root)) return presentedHeight;
     const { mode, height, task = 0 } = room();
     if (mode === "small") return root.closest(".widget-hbox, .jupyter-widget-hbox") ? Math.max(SQUEEZED_STAGE_HEIGHT, height - task - SMALL_ROWS) : Infinity;
     const free = freeHeight();
@@ -44,6 +58,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
   function fit() {
     due = false;
     if (!root.offsetWidth) return;
+    if (isPresenting(root)) return fitPresented();
     const { mode, height } = room();
     if (mode !== "small") fold(head, USUAL_ROWS.head, HEAD_FOLDS);
     fold(tabRow, USUAL_ROWS.tabs, ["is-dense"]);
@@ -56,6 +71,14 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
     const least = stageHeight() + 1;
     body.style.setProperty("--ds-room", `${mode === "small" || least === Infinity ? 999 : share(height, least) / 13}em`);
     relayout();                  // the remarks may have come to stand beside the stage
+  }
+
+  function fitPresented() {
+    timeline.fit(PRESENTED_TIMELINE);
+    root.querySelectorAll(".ds-head").forEach(fitSentence);
+    const values = body.querySelector(".ds-values");
+    presentedHeight = Math.floor(heightOf(body) - (values ? heightOf(values) : 0));
+    relayout();
   }
 
   /** The height that is left for the body. Remarks stand under the time line if it can make room, else beside the stage. */
@@ -89,7 +112,8 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
   const observer = new win.MutationObserver((changes) => {
     if (changes.some(({ type, target, oldValue }) => type === "childList" || oldValue !== /** @type {Element} */ (target).getAttribute("hidden"))) soon();
   });
-  for (const row of [head, tabRow, remarks]) observer.observe(row, { subtree: true, childList: true, attributeFilter: ["hidden"], attributeOldValue: true });
+  const watch = (row) => observer.observe(row, { subtree: true, childList: true, attributeFilter: ["hidden"], attributeOldValue: true });
+  [head, tabRow, remarks].forEach(watch);
 
-  return { soon, reset, stageHeight };
+  return { soon, reset, watch, stageHeight };
 }

@@ -2,6 +2,7 @@
 
 import { plainText } from "../shared/format.js";
 import { keyAction, keyIsTaken } from "../shared/keys.js";
+import { relatedBranch } from "./twin.js";
 /** @import { Context, Refresh } from "../shared/context.js" */
 /** @import { Arrangement } from "./arrangement.js" */
 /** @import { Cluster } from "./cluster.js" */
@@ -58,7 +59,8 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     ...go, crash: onNode("crash"), restart: onNode("restart"), pause: onNode("pause"),
     drop: onMessage("drop"), duplicate: onMessage("duplicate"), hold: onMessage("hold"),
     nextMessage: () => nextMessage(1), prevMessage: () => nextMessage(-1),
-    nextBranch: controls.nextBranch,
+    nextBranch: () => (arrangement.beside() ? nextBeside() : controls.nextBranch()),
+    compare: () => (store.presenting ? toggleBeside() : go.compare()),
     group: () => group(stage.focusedNode()), links: () => focusTab("links"), events: () => focusTab("events"),
     spacetime: () => focusTab("spacetime"), lookup: () => views.lookup && focusTab(idle("lookup") ? "ringtable" : "lookup"),
     join: () => views.lookup && onNode("join")(), leave: () => views.lookup && onNode("leave")(),
@@ -69,6 +71,28 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
       refresh("selection");
     },
   };
+
+  function toggleBeside() {
+    const other = relatedBranch(store);
+    if (!other || !ctx.traceOf(other.id)) return notice("There is no other branch to compare with.");
+    ctx.close();
+    return arrangement.showBeside(arrangement.beside() ? null : other.id);
+  }
+
+  function nextBeside() {
+    const others = store.branches.filter(({ id }) => id !== store.branch.id && ctx.traceOf(id));
+    arrangement.showBeside(others[(others.indexOf(arrangement.beside()) + 1) % others.length].id);
+  }
+
+  function togglePanel(digit) {
+    const { numbered, shown } = arrangement.tabs;
+    const [id] = numbered()[digit - 1] ?? [];
+    const next = id === shown() ? "cluster" : id;
+    if (!next) return;
+    root.focus();
+    ctx.close();
+    showTab(next);
+  }
 
   function focusTab(name) {
     showTab(name);
@@ -106,11 +130,12 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
       return;
     }
     const sliding = event.target === timeline.track && SLIDER_KEYS[event.key];
-    const action = sliding || keyAction(event, { shortcuts: settings.shortcuts, grouping: cluster.grouping() });
+    const action = sliding || keyAction(event, { shortcuts: settings.shortcuts, grouping: cluster.grouping(), panels: store.presenting && !stage.drafting() });
     if (!action) return;
     event.preventDefault();
     event.stopPropagation();
     if (action.startsWith("group") && action !== "group") return assignGroup(Number(action.slice(5)));
+    if (action.startsWith("panel")) return togglePanel(Number(action.slice(5)));
     const why = controls.reason(action);
     if (why) return notice(`You cannot do that now: ${why}.`);
     return action === "escape" ? leave(doc.activeElement) : keyActions[action]();

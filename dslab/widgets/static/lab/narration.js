@@ -1,8 +1,10 @@
 // What the lab says: the sentence at the cursor, a notice below it, and both again for a screen reader.
 
-import { clockText, countText, h, markup, plainText, setText } from "../shared/format.js";
+import { asSentence } from "../panels/chips.js";
+import { clockText, countText, h, markup, plainText, setAttrs, setText } from "../shared/format.js";
 import { runButton } from "../shared/kernel.js";
 import { createSpeaker } from "../shared/keys.js";
+import { violationsOf } from "../time/moments.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** @typedef {Readonly<ReturnType<typeof createNarration>>} Narration */
@@ -14,6 +16,8 @@ function lastSentence(store, spec) {
   if (early) return [`This run stops after ${clockText(store.trace.endUs)} s`, `${early}.`];
   if (store.branch.pending) return ["This long run is not described yet", "Its sentences and verdicts come from the kernel in a moment."];
   const at = store.trace.saidAt(store.cursor.event);
+  const broken = store.presenting && !store.asking && !spec.hide_properties && violationsOf(store.branch).find(({ event }) => at <= event && event <= store.cursor.event);
+  if (broken && at >= 0) return [store.trace.says(at)[0], asSentence(broken.text)];      // the bar that explains it is hidden
   return at < 0 ? [`The run begins with ${countText(spec.servers.length, "server")}`, "Press play, or step through the events."] : store.trace.says(at);
 }
 
@@ -39,6 +43,7 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
     const [head, said] = sentence();
     const tail = over || (store.asking ? "" : said);
     const key = `${head}\n${tail}`;
+    setAttrs(headline, { "data-letter": store.branch.id });
     if (key !== drawn) {
       drawn = key;
       headline.replaceChildren(...markup(doc, head));

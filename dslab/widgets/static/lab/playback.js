@@ -9,6 +9,8 @@ import { createPlayer, interestingEvents, INTERESTING } from "../time/transport.
 /** @import { Session } from "../shared/session.js" */
 /** @import { Narration } from "./narration.js" */
 
+const LONGEST_WAY_MS = 5000;     // from one main moment to the next
+
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
 
 /** Why a prediction keeps the run as it is, or null. */
@@ -28,14 +30,16 @@ export const lockReason = (store) => (store.locked ? "answer first" : store.aski
 export function createPlayback(root, { session, narration, settings, refresh, drawInstant, closePopover, paced }) {
   const { store, spec } = session;
   const { say, notice, narrate } = narration;
+  const pace = (ms) => (store.autoSpeed ? autoSpeed(store.trace, store.cursor.time_us, store.playing, ms) : store.speed);
   const player = createPlayer(root.ownerDocument.defaultView, {
     advance, stepOnce: stepPlaying, reduced: () => settings.reducedMotion,
-    speed: (ms) => (store.autoSpeed ? autoSpeed(store.trace, store.cursor.time_us, store.playing, ms) : store.speed),
+    speed: (ms) => (goal ? goal.haste * pace(goal.haste * ms) : pace(ms)),
     visible: () => visible?.seen() ?? true, paced,
   });
   const only = onePlays(root, pause);
   const search = createUntilSearch(session, { seek, pause, notice });
   let visible = null;
+  let goal = null;               // where play stops by itself
   store.interesting = new Set(Object.keys(INTERESTING));
 
   function seek(target) {
@@ -68,9 +72,20 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     if (way > 0 && !store.asking && !session.extending() && store.cursor.event >= store.trace.n - 1 && store.cursor.time_us >= store.trace.endUs) session.placeCursor({ us: 0 });
     only.announce();
     search.cancel();
+    goal = null;
     store.playing = way;
     player.play(way);
     refresh("play");
+  }
+
+  /** Plays on to a place that lies ahead, faster if the way is long. */
+  function playTo(place) {
+    const us = place.us ?? store.trace.time(place.event);
+    if (settings.reducedMotion || us <= store.cursor.time_us || store.cursor.event >= store.trace.n - 1) return seek(place);
+    play(1);
+    let ms = LONGEST_WAY_MS;
+    while (pace(ms) * ms * 1000 < us - store.cursor.time_us) ms *= 1.25;
+    goal = { place, us, haste: ms / LONGEST_WAY_MS };
   }
 
   function halt() {
@@ -90,7 +105,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   // One animation frame: only what moves is drawn, unless an event was passed.
   function advance(us) {
     const from = store.cursor;
-    session.placeCursor({ us: from.time_us + us });
+    session.placeCursor({ us: Math.min(from.time_us + us, goal?.us ?? Infinity) });
     const { cursor } = store;
     if (stopOnTheWay(from)) return false;
     if (cursor.event !== from.event) {
@@ -125,7 +140,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function stopOnTheWay(from) {
-    const stop = store.playing > 0 && stopSince(from, store, spec);
+    const stop = goal ? store.cursor.time_us >= goal.us && goal.place : store.playing > 0 && stopSince(from, store, spec);
     if (!stop) return false;
     session.placeCursor(stop);
     pause();
@@ -151,7 +166,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   return {
-    seek, step, toEnd, forwards: session.forwards, play, pause, interesting, followCursor, runUntil: search.runUntil,
+    seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
     start() {
       visible = watchVisible(root, () => player.wake());
     },

@@ -4,11 +4,12 @@ import { createEventsView } from "../panels/events.js";
 import { createLinksView } from "../panels/links.js";
 import { h, setAttrs, setText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { isPlain } from "../shared/trace.js";
 import { createSpacetimeView } from "../spacetime/spacetime.js";
 /** @import { Context, Panel, View } from "../shared/context.js" */
 
 const TABS = [["spacetime", "Space-time"], ["links", "Links"], ["events", "Events"]];
-const BROAD = ["history"];       // a protocol's own views that need the whole width
+const BROAD = ["history", "spacetime"];       // views that need the whole width
 
 /**
  * @param {Context} ctx
@@ -27,10 +28,12 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
   const idle = (id) => Boolean(views[id]?.idle?.());       // it has nothing to show, and no tab, yet
   const own = partTabs.map(([id]) => id);
   const firstView = [...partTabs, ...TABS].find(([id, title]) => !idle(id) && (spec.tabs?.includes(title) ?? true))?.[0] ?? "spacetime";
+  // Such servers are empty circles: all that they hold is in their view.
+  const viewIsPicture = own.includes(firstView) && stageTitle === "Cluster" && !spec.servers.some((id) => isPlain(spec, id) || spec.fields?.[id]?.includes("role"));
   let visited = ["cluster", firstView];       // the latest first
   let chosen = false;            // until then, the first view is shown where it has room beside the stage
   let roomy = false;
-  const standsBeside = (id) => roomy && own.includes(id) && !BROAD.includes(id) && !idle(id);
+  const standsBeside = (id) => (store.presenting || (roomy && own.includes(id))) && !BROAD.includes(id) && !idle(id);
   const sideTab = () => visited.find((id) => id !== "cluster");
   const shownTab = () => (store.layout === "wide" ? sideTab() : visited[0]);
   // On a phone a question stands above the stage. It stays while a panel opens below, or the stage would jump.
@@ -87,6 +90,7 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
     panels.set(id, panel);
     views[id] = panel.view;
     setText(tabButtons.get(id), panel.title);
+    tabButtons.get(id).toggleAttribute("data-closes", Boolean(panel.close));
     choose(id);
   }
 
@@ -104,7 +108,7 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
   function arrange(hasRoom = roomy) {
     const wide = store.layout === "wide";
     roomy = hasRoom;
-    if (!chosen) visited = standsBeside(firstView) && !store.guided ? [firstView, "cluster"] : ["cluster", firstView];
+    if (!chosen) visited = standsBeside(firstView) && !store.guided && (!store.presenting || viewIsPicture) ? [firstView, "cluster"] : ["cluster", firstView];
     const behind = folded();
     const shown = shownTab();
     const panel = panels.get(shown);
@@ -138,7 +142,9 @@ export function createTabs(ctx, stageArea, stageTitle = "Cluster") {
 
   return {
     row, side, views, spacetime, idle, choose, add, remove, arrange, has: (id) => tabButtons.has(id),
-    sharesRoom: () => own.some(standsBeside),
+    sharesRoom: () => (store.presenting ? !panels.has(shownTab()) : own.some(standsBeside)), shown: shownTab,
+    /** [id, title] of what the digits open in presenter mode. */
+    numbered: () => [...(panels.has("question") ? [["question", "Question"]] : []), ...partTabs, ...TABS].filter(([id]) => !idle(id)).slice(0, 9),
     /** True if the stage had the whole width before the panels that are open came. */
     cameFromStage: () => visited.find((id) => !panels.get(id)?.close) === "cluster",
     asks: () => [...panels.values()].some((panel) => panel.asks),

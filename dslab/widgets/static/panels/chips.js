@@ -5,7 +5,7 @@ import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** A violation's text is written to follow a colon. Its first word may be a name, such as n1, which keeps its case. */
-const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
+export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
 
 const CHIP_SENTENCES = {
   held: "This holds so far", reached: "This has happened", unknown: "This cannot be judged", waiting: "This has not happened yet",
@@ -41,7 +41,7 @@ export function createChips(ctx) {
   const listed = () => (spec.hide_properties || store.asking ? [] : spec.properties ?? []);
 
   function statuses() {
-    const before = seen.get(store.branch.id) ?? { us: 0, event: 0 };
+    const before = (!store.presenting && seen.get(store.branch.id)) || { us: 0, event: 0 };
     const us = Math.max(before.us, store.cursor.time_us), event = Math.max(before.event, store.cursor.event ?? 0);
     seen.set(store.branch.id, { us, event });
     return listed().map((property) => {

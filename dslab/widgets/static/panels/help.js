@@ -2,6 +2,7 @@
 import { createLegend } from "../glossary/legend.js";
 import { h } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { PRESENTER_KEY_ROWS } from "../shared/presenter.js";
 import { keyTable, playKeyRows } from "./keytable.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -11,7 +12,8 @@ const KEYS = [
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],
   ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
-  ["V", "compare with the other branch"], ["T", "table view"], ["W", "fill the window"], ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
+  ["V", "compare with the other branch; in presenter mode side by side"], ["T", "table view"],
+  ...PRESENTER_KEY_ROWS, ["1 to 9", "in presenter mode: open, close a panel"], ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
 ];
 
 /**

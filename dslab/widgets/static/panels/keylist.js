@@ -1,5 +1,6 @@
 // The list of buttons and keys that "?" opens.
 import { h, setAttrs } from "../shared/format.js";
+import { PRESENTER_KEY_ROWS } from "../shared/presenter.js";
 import { keyTable } from "./keytable.js";
 /** @import { KeyRow } from "./keytable.js" */
 
@@ -19,7 +20,7 @@ export function createKeyList(root, fill, rows) {
   function toggle() {
     if (el.contains(doc.activeElement)) button.focus({ preventScroll: true });
     el.hidden = !el.hidden;
-    el.replaceChildren(keyTable(doc, [...rows(), ["W", "fill the window", "fill"], ["?", "this list"], ["Esc", "close, then leave"]]));
+    el.replaceChildren(keyTable(doc, [...rows(), ["", "fill the window", "fill"], ...PRESENTER_KEY_ROWS, ["?", "this list"], ["Esc", "close, then leave"]]));
     setAttrs(button, { "aria-expanded": String(!el.hidden) });
   }
 

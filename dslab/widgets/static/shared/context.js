@@ -40,6 +40,7 @@
  * @property {number} speed simulated time per real time
  * @property {boolean} autoSpeed `speed` holds only while messages fly; see time/pace.js
  * @property {string} layout "wide", "one" or "small"
+ * @property {boolean} [presenting] it is laid out for the back row
  * @property {number} [sideHeight] design pixels that a view beside the stage can count on
  * @property {number} cutCount how many links are cut at the cursor
  * @property {boolean} causalOnly only the causal past of the selection is shown

@@ -2,26 +2,25 @@
 // page holds back, and stays where it is in the document. While it fills, its root has the class `is-filling`; see lab.css.
 
 import { h, icon, setAttrs } from "./format.js";
-import { keyIsTaken } from "./keys.js";
 
 /**
- * The key W and the `button`, which the caller places, switch; Escape leaves. A key that the widget has used itself
+ * The `button`, which the caller places, switches; Escape leaves. A key that the widget has used itself
  * (`preventDefault`) does nothing here, so call this after adding the widget's own listener.
  *
  * @param {HTMLElement} root
- * @param {() => boolean} [lettersAreOn]
+ * @param {{fixed?: boolean, left?: () => void}} [options] if `fixed`, it fills the window for good; `left` hears that it is back in the page
  */
-export function createFill(root, lettersAreOn = () => true) {
+export function createFill(root, { fixed = false, left = () => {} } = {}) {
   const doc = root.ownerDocument;
   const button = h(doc, "button", {
-    type: "button", class: "ds-btn ds-fill", "aria-label": "Fill the window", title: "Fill the window (W)", "aria-pressed": "false",
+    type: "button", class: "ds-btn ds-fill", "aria-label": "Fill the window", title: "Fill the window", "aria-pressed": "false", hidden: fixed,
     onclick: () => toggle(),
   }, icon(doc, "fill"));
   const gap = h(doc, "div");       // keeps the widget's place, so that the page behind it does not move
   const isOn = () => root.classList.contains("is-filling");
 
   function toggle(on = !isOn()) {
-    if (on === isOn()) return;
+    if (fixed || on === isOn()) return;
     const focused = /** @type {HTMLElement} */ (root.contains(doc.activeElement) ? doc.activeElement : button);
     gap.style.height = `${root.offsetHeight}px`;
     if (on) root.after(gap);
@@ -29,15 +28,15 @@ export function createFill(root, lettersAreOn = () => true) {
     root.classList.toggle("is-filling", on);
     setAttrs(root, { popover: on && root.showPopover ? "manual" : null });
     if (on) root.showPopover?.();
-    setAttrs(button, { "aria-pressed": String(on), title: on ? "Back to the page (Esc)" : "Fill the window (W)" });
+    setAttrs(button, { "aria-pressed": String(on), title: on ? "Back to the page (Esc)" : "Fill the window" });
     button.replaceChildren(icon(doc, on ? "unfill" : "fill"));
     if (on) focused.focus({ preventScroll: true });
+    else left();
   }
 
+  root.classList.toggle("is-filling", fixed);
   root.addEventListener("keydown", (event) => {
-    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
-    const typing = keyIsTaken(event.target, event.key) && !(/** @type {Element} */ (event.target).matches("[type=range], [type=radio]"));
-    if (!(event.key === "Escape" ? isOn() : event.key.toLowerCase() === "w" && !typing && lettersAreOn())) return;
+    if (event.defaultPrevented || event.key !== "Escape" || fixed || !isOn()) return;
     event.preventDefault();
     event.stopPropagation();
     toggle();

@@ -115,14 +115,16 @@ export function watchRoom(root, changed) {
     const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || (win.parent === win ? win.innerHeight : Infinity);
     const pixel = designPixel(root);
     const width = (root.clientWidth || 1198) / pixel;
-    changed({ mode: layoutMode(width / DESIGN_FONT_PX), width, height: (seen - AIR_PX) / pixel, task: (steps?.offsetHeight ?? 0) / pixel });
+    changed({ mode: root.classList.contains("is-presenting") ? "one" : layoutMode(width / DESIGN_FONT_PX), width, height: (seen - AIR_PX) / pixel, task: (steps?.offsetHeight ?? 0) / pixel });
   }
   measure();
   observer?.observe(root);
   win.addEventListener("resize", measure);
+  root.addEventListener("dslab-presenting", measure);
   return () => {
     observer?.disconnect();
     win.removeEventListener("resize", measure);
+    root.removeEventListener("dslab-presenting", measure);
   };
 }
 

@@ -10,12 +10,13 @@ const LETTER_KEYS = {
 };
 
 /** The action of a key, or null. Letters can be switched off; keys with a modifier belong to the host. */
-export function keyAction(event, { shortcuts, grouping }) {
+export function keyAction(event, { shortcuts, grouping, panels = false }) {
   const { key } = event;
   if ((event.ctrlKey || event.metaKey) && key.toLowerCase() === "z") return event.shiftKey ? "redo" : "undo";
   if (event.ctrlKey || event.metaKey || event.altKey) return null;
   if (key === "Escape") return "escape";
   if (grouping && /^[1-9]$/.test(key)) return `group${key}`;
+  if (panels && /^[1-9]$/.test(key)) return `panel${key}`;
   return PLAIN_KEYS[key] ?? (shortcuts ? LETTER_KEYS[key] ?? LETTER_KEYS[key.toLowerCase()] ?? null : null);
 }
 

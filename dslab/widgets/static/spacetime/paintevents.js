@@ -118,7 +118,7 @@ function paintBead({ pen, draw, colours }, words, x, y) {
   pen.strokeStyle = colours.mark;
   pen.lineWidth = 1.25;
   pen.stroke();
-  draw.text(words, x, y + 0.5, { fill: colours.ink2, weight: 600, font: colours.font });
+  draw.text(words, x, y + 0.5, { fill: colours.ink2, weight: 600, font: colours.font, size: colours.size });
 }
 
 /** @type {(painting: Painting, all: PlacedEvent[]) => void} */
@@ -138,6 +138,6 @@ export function paintChosen({ pen, draw, look, colours, point }, all) {
     pen.roundRect(x + 9, y - 16, 15, 15, 3);
     pen.fillStyle = colours.ink;
     pen.fill();
-    draw.text(letter, x + 16.5, y - 8, { fill: colours.bg, weight: 600, font: colours.font });
+    draw.text(letter, x + 16.5, y - 8, { fill: colours.bg, weight: 600, font: colours.font, size: colours.size });
   }
 }

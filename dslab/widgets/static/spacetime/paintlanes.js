@@ -79,7 +79,7 @@ export function paintSpans({ pen, draw, d, look, colours, point, span, start }) 
  * @param {Painting} painting
  */
 export function paintTerms({ pen, draw, d, colours, point, span, start }) {
-  const { font } = colours;
+  const { font, size } = colours;
   for (const { kind, term, from, lane } of d.spans) {
     if (kind !== "leads" && kind !== "stands") continue;
     const [u, v] = [d.at(from), d.lane(lane)];
@@ -89,6 +89,6 @@ export function paintTerms({ pen, draw, d, colours, point, span, start }) {
     if (kind === "stands") pen.setLineDash([3, 2.2]);
     draw.discs([[x, y]], 9, fill, colours.ink, 1.25);
     pen.setLineDash([]);
-    draw.text(String(term), x, y + 0.5, { fill: text, weight: 600, font });
+    draw.text(String(term), x, y + 0.5, { fill: text, weight: 600, font, size });
   }
 }

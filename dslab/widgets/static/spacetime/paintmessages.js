@@ -132,7 +132,7 @@ function paintCross({ draw, colours }, x, y) {
 
 /** @param {Painting} painting */
 function paintGlyph({ pen, draw, colours }, { klass, term }, x, y) {
-  const { font } = colours;
+  const { font, size } = colours;
   switch (klass) {
     case "heartbeat": return draw.discs([[x, y]], 2.6, colours.ink);
     case "marker": return paintMarker(pen, x, y, 6, colours);
@@ -145,7 +145,7 @@ function paintGlyph({ pen, draw, colours }, { klass, term }, x, y) {
       pen.strokeStyle = colours.ink;
       pen.lineWidth = 1.25;
       pen.stroke();
-      return draw.text(String(term || ""), x, y + 0.5, { fill: text, weight: 600, font });
+      return draw.text(String(term || ""), x, y + 0.5, { fill: text, weight: 600, font, size });
     }
     case "forged":
       pen.beginPath();

@@ -18,6 +18,7 @@ export function spaceColours(doc, el) {
   const colours = Object.fromEntries(Object.entries(SPACE_TOKENS).map(([key, name]) => [key, read(name)]));
   colours.terms = [1, 2, 3, 4, 5, 6].map((i) => read(`--ds-t${i}`));
   colours.font = doc.defaultView.getComputedStyle(el).fontFamily;
+  colours.size = el.closest(".is-presenting") ? 12 : 11;
   probe.remove();
   colours.hatch = hatchOf(doc, colours.mark);
   colours.hatchDanger = hatchOf(doc, colours.danger);
@@ -86,7 +87,7 @@ export function strokesOf(pen, point) {
       pen.beginPath();
       pen.roundRect(Math.min(x1, x2), Math.min(y1, y2), Math.abs(x2 - x1), Math.abs(y2 - y1), round);
     },
-    text(words, x, y, { fill, size = 11, weight = 400, align = "center", halo = null, font }) {
+    text(words, x, y, { fill, size, weight = 400, align = "center", halo = null, font }) {
       pen.font = `${weight} ${size}px ${font}`;
       pen.textAlign = align;
       pen.textBaseline = "middle";

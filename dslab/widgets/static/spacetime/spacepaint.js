@@ -116,7 +116,7 @@ export function paintFaults(pen, faults, window, colours) {
     pen.stroke();
     pen.setLineDash([]);
     const [x, y] = window.point(u1, window.breadth - 6);
-    Object.assign(pen, { font: `400 11px ${colours.font}`, textAlign: window.vertical ? "right" : "left", textBaseline: "middle", fillStyle: colours.danger, strokeStyle: colours.bg, lineWidth: 4, lineJoin: "round" });
+    Object.assign(pen, { font: `400 ${colours.size}px ${colours.font}`, textAlign: window.vertical ? "right" : "left", textBaseline: "middle", fillStyle: colours.danger, strokeStyle: colours.bg, lineWidth: 4, lineJoin: "round" });
     const place = window.vertical ? [x, y + 9] : [x + 5, y - 2];
     pen.strokeText(label, ...place);
     pen.fillText(label, ...place);
@@ -133,6 +133,6 @@ export function paintAxis(pen, ticks, window, colours) {
     pen.lineTo(...window.point(u, window.breadth));
   }
   pen.stroke();
-  Object.assign(pen, { font: `400 11px ${colours.font}`, fillStyle: colours.ink2, textBaseline: "middle", textAlign: window.vertical ? "right" : "center" });
+  Object.assign(pen, { font: `400 ${colours.size}px ${colours.font}`, fillStyle: colours.ink2, textBaseline: "middle", textAlign: window.vertical ? "right" : "center" });
   for (const { u, text } of ticks) pen.fillText(text, ...window.point(u, window.label));
 }

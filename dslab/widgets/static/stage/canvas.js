@@ -78,7 +78,7 @@ export function createMessageCanvas(ctx) {
     strokeReplies(pen, flights.filter(isReply), size, colours);
     for (const { x, y, klass } of flights) if (klass === "marker") paintMarker(pen, x, y, 8 * size, colours);
     const numbered = flights.length <= TAILS_UP_TO;
-    fillEntries(pen, flights.filter((f) => f.klass === "entry"), numbered ? Math.max(size, 11 / 12) : size, colours, numbered);
+    fillEntries(pen, flights.filter((f) => f.klass === "entry"), numbered ? 1 : size, colours, numbered);
     for (const flight of flying) if (flight.mark.held || flight.mark.delayUs || flight.twin) drawFate(pen, flight, colours);
     writeCounts(pen, flying.filter(({ count }) => count > 1), colours);
     const selected = flights.find((f) => f.k === chosen);

@@ -41,7 +41,7 @@ export function stageLayout(spec, size) {
 }
 
 /** Many servers leave no corner free for the tools and tabs of a lab in one column. */
-export const standsBelowTools = (spec, { mode, guided = false }) => mode === "one" && !guided && !spec.places && spec.servers.length > 12;
+export const standsBelowTools = (spec, { mode, guided = false, bare = false }) => mode === "one" && !guided && !bare && !spec.places && spec.servers.length > 12;
 
 /** The least width in which the nodes stand as they do in `size`, seen from the middle. */
 export function leastStageWidth(spec, size) {
@@ -55,12 +55,12 @@ export function leastStageWidth(spec, size) {
   return width;
 }
 
-function stageFrame({ width, mode, height: most = null, guided = false }, low, below) {
+function stageFrame({ width, mode, height: most = null, guided = false, bare = false }, low, below) {
   if (guided) return { width: 320, height: LEAST_STAGE_HEIGHT, floor: LEAST_STAGE_HEIGHT, mode: "small", guided, tools: null };
   const full = low ? 0 : { wide: 374, one: 352, small: 316 }[mode];
   const height = Math.max(SQUEEZED_STAGE_HEIGHT, Math.min(most ?? Infinity, Math.max(LEAST_STAGE_HEIGHT, full)));
-  const tools = mode === "small" || below ? null : { x: 0, y: 0, w: Math.min(mode === "wide" ? 270 : 190, width / 2 - 50), h: 40 };
-  return { width, height, floor: height - (mode === "small" ? 2 : LEGEND_HEIGHT), mode, guided, tools };
+  const tools = mode === "small" || below || bare ? null : { x: 0, y: 0, w: Math.min(mode === "wide" ? 270 : 190, width / 2 - 50), h: 40 };
+  return { width, height, floor: height - (mode === "small" || bare ? 2 : LEGEND_HEIGHT), mode, guided, tools };
 }
 
 const nearestPair = (at) => Math.min(...at.flatMap((a, i) => at.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));

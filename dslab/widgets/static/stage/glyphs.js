@@ -317,7 +317,7 @@ export function buildNode(doc, node, scale) {
     tick: s(doc, "g", { transform: "translate(25 -25)" }),
     group: s(doc, "g", { transform: "translate(-21.9 -21.9)" }),
   };
-  const sized = (kids) => s(doc, "g", { transform: scale === 1 ? null : `scale(${fix(scale * 100) / 100})` }, kids);
+  const sized = (kids) => s(doc, "g", { transform: scale === 1 ? null : `scale(${fix(scale * 100) / 100})`, style: `--ds-scale:${scale}` }, kids);
   const { text, group, ...shapes } = parts;
   const g = s(doc, "g", {
     class: "dslab-node", role: "button", tabindex: "-1", "data-node": node.id, "data-kind": node.kind,
@@ -350,6 +350,7 @@ export function paintNode(doc, built, view, layout, selected, live) {
   if (parts.text.textContent !== view.text) parts.text.textContent = view.text;
   const letters = view.text.length > 3 ? 13 : Math.max(16, Math.min(12 / built.scale, view.text.length > 2 ? 20 : 26));      // 12 px on a small node, if that fits
   parts.text.style.fontSize = `${fix(letters)}px`;
+  setAttrs(parts.text, { "data-small": letters * built.scale > 12.1 ? null : 4 + 6 * view.text.length > 2 * NODE.body * built.scale ? "too" : "" });
   parts.text.setAttribute("y", fix(0.36 * letters));
   show(parts.text, !down);
   show(parts.cross, down);

@@ -55,6 +55,8 @@ export interface StageSize {
   height?: number | null;
   /** The small stage of a guide. */
   guided?: boolean;
+  /** Without tools and legend, as in presenter mode. */
+  bare?: boolean;
   /** ring or rows */
   shape?: string;
 }

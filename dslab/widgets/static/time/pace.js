@@ -11,13 +11,14 @@ const paces = new WeakMap();
 /** What the store holds for a speed, which is a number or "auto". */
 export const speedState = (speed) => ({ autoSpeed: speed === "auto", speed: speed === "auto" ? MESSAGE_SPEED : speed });
 
+export const changesState = (trace, event) => trace.statePatch(event).some(([name]) => name[0] !== "@");
+
 /** For each event, whether it has a sentence that tells more than a heartbeat which changes nothing. */
-function newsEvents(trace) {
+export function newsEvents(trace) {
   const { messages } = trace;
   const beats = (k) => k !== null && messages.klass(k) === "heartbeat";
   const beating = new Set(trace.messageColumns.sentEvent.filter((_, k) => beats(k)));
-  const changes = (i) => trace.statePatch(i).some(([name]) => name[0] !== "@");
-  return trace.events.says.map((says, i) => Boolean(says) && (changes(i) || !(beats(trace.message(i)) || beating.has(i))));
+  return trace.events.says.map((says, i) => Boolean(says) && (changesState(trace, i) || !(beats(trace.message(i)) || beating.has(i))));
 }
 
 /** The run as pieces `{to, speed}` in order of time. A message is routine if its link has had its type before and it brings no news. */

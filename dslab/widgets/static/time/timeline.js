@@ -3,6 +3,7 @@
 import { h, s, setAttrs, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
 import { createFaultBars } from "./faultbars.js";
+import { mainEvents } from "./moments.js";
 import { clusterThumbnail } from "./thumbnail.js";
 import { timelinePicture } from "./timepicture.js";
 import { followWindow, growingWindow, timelineScale } from "./timescale.js";
@@ -74,7 +75,7 @@ export function createTimeline(ctx, handlers) {
   const thumb = h(doc, "div", { class: "ds-thumb", hidden: true, "aria-hidden": "true" });
   const faults = createFaultBars(ctx, handlers.move);
   const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
-  let size = { width: 1168, height: Infinity, mode: "wide", span: null };       // with a span, it shows just the first so many µs
+  let size = { width: 1168, height: Infinity, mode: "wide", span: null, presenting: false };       // with a span, it shows just the first so many µs
   let view = null;
   let growing = false;
   /** @type {TimelineScale} */
@@ -88,6 +89,10 @@ export function createTimeline(ctx, handlers) {
     const end = endUs();
     const told = spec.predict && Math.max(spec.predict.reveal_us, store.cursor.time_us);      // from the beginning to the outcome
     if (told) return { from: 0, to: end <= 4 * told ? end : 2 * told };
+    if (size.presenting) {
+      const last = mainEvents(store.branch, store.trace, -1).at(-1) ?? 0;
+      return { from: 0, to: Math.min(end, 1.25 * Math.max(store.trace.time(last), store.cursor.time_us) || end) };
+    }
     if (spec.guide) return { from: 0, to: size.span ? end : Math.min(end, Math.max(DEFAULT_WINDOW_US, 1.25 * store.cursor.time_us)) };
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
     const start = Math.max(0, Math.min(Math.floor((spec.start_us ?? 0) / 100_000) * 100_000, end - DEFAULT_WINDOW_US));
@@ -96,6 +101,7 @@ export function createTimeline(ctx, handlers) {
 
   /** Draw everything; needed after a new branch, size or window. */
   function rebuild(next = {}) {
+    if ((next.presenting ?? size.presenting) !== size.presenting) view = null;
     size = { ...size, ...next };
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
     if (!view || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();

@@ -114,7 +114,7 @@ export function timelineScale(store, size, view, endUs) {
   const { bar, axis } = stack;
   const letters = Math.max(TAG_LETTERS, ...store.branches.map(({ label }) => label.length));
   const tag = Math.max(TAG_PX, Math.min(TAG_PX + (letters - TAG_LETTERS) * LABEL_CHAR, size.width / 3));
-  const plot = { left: size.mode === "small" ? 56 : tag + 20, right: size.width - 26, axis };
+  const plot = { left: store.presenting ? (store.branches.length > stack.lanes.length ? 84 : 46) : size.mode === "small" ? 56 : tag + 20, right: size.width - 26, axis };
   const x = (us) => plot.left + ((us - view.from) / (view.to - view.from)) * (plot.right - plot.left);
   const timeAt = (px) => view.from + ((px - plot.left) / (plot.right - plot.left)) * (view.to - view.from);
 

@@ -17,11 +17,11 @@ const round = (value) => Math.round(value * 10) / 10;
  * the sorted parts of its leaves, which then stand evenly apart with `tiers` rows of labels under them.
  * Below `height` and down to `whole` stands the legend. A ring with its names `inside` has the legend `beside` it
  * instead, if that makes it larger.
- * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, named?: boolean, inside?: boolean, stops?: number[]}} wish
+ * @param {{width: number, height?: number, mode: string, shape: string, histogram?: boolean, lens?: boolean, named?: boolean, inside?: boolean, bare?: boolean, stops?: number[]}} wish
  */
-export function ringRoom({ width, height: given, mode, shape, histogram, lens, named = true, inside = false, stops = [] }) {
+export function ringRoom({ width, height: given, mode, shape, histogram, lens, named = true, inside = false, bare = false, stops = [] }) {
   const whole = Math.min(given || Infinity, RING_HEIGHTS[mode]);
-  const height = whole - (mode === "small" ? 0 : width < 380 ? 48 : width < 680 ? 34 : 20);
+  const height = whole - (mode === "small" || bare ? 0 : width < 380 ? 48 : width < 680 ? 34 : 20);
   const cy = height / 2 - (lens ? LENS_ROOM : 0);
   const r = Math.min(cy - RING_MARGIN.top, width / 2 - (named ? RING_MARGIN.side : RING_MARGIN.top));
   const pitch = (width - 24) / Math.max(1, stops.length);

@@ -25,8 +25,10 @@ export function createThreadFitting(root, lines) {
       root.classList.remove("asks-beside", "has-brief-memory", "has-low-lanes");
       showLines(lines);
     }
-    const tooHigh = () => room.mode !== "small" && root.scrollHeight + 2 * root.clientTop > Math.ceil(room.height * designPixel(root));
-    if (tooHigh()) root.classList.add("asks-beside");
+    const body = root.querySelector(".is-presenting > .ds-th-body");
+    const tooHigh = () => (body ? body.scrollHeight > body.clientHeight
+      : room.mode !== "small" && root.scrollHeight + 2 * root.clientTop > Math.ceil(room.height * designPixel(root)));
+    if (body || tooHigh()) root.classList.add("asks-beside");
     if (tooHigh() && memoryRows > FEW_MEMORY_ROWS) root.classList.add("has-brief-memory");
     for (let count = shown - 1; count > 0 && tooHigh(); count--) showLines(count);
     if (tooHigh()) root.classList.add("has-brief-memory");

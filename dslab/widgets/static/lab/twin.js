@@ -1,0 +1,43 @@
+// In presenter mode: a second branch beside the open one, with a sentence and a stage of its own, at the same time.
+
+import { createChips } from "../panels/chips.js";
+import { h, setAttrs } from "../shared/format.js";
+import { parts } from "../shared/parts.js";
+import { createStage } from "../stage/stage.js";
+import { createNarration } from "./narration.js";
+/** @import { Context } from "../shared/context.js" */
+
+/** The branch that the open one came from, or the first that came from it. */
+export const relatedBranch = ({ branch, branches }) => branches.find(({ id }) => id === branch.parent) ?? branches.find(({ parent }) => parent === branch.id);
+
+/**
+ * It is only looked at: whatever is done, is done to the open branch.
+ * @param {Context} lab
+ * @param {string} id of its branch
+ */
+export function createTwin(lab, id) {
+  const { doc } = lab;
+  const store = { ...lab.store };
+  const ctx = { ...lab, store };
+  const deaf = { openNode() {}, openMessage() {}, partition() {}, focused() {}, drafted() {} };
+  const stage = parts.ring?.stage(ctx, deaf) ?? createStage(ctx, deaf);
+  const narration = createNarration(ctx);
+  const chips = createChips(ctx);
+  const head = h(doc, "div", { class: "ds-head" }, narration.el, h(doc, "div", { class: "ds-head-end", inert: true }, chips.el));
+  const el = h(doc, "div", { class: "ds-twin", role: "group", "aria-label": `Branch ${id}` }, head, stage.el);
+  const branch = () => lab.store.branches.find((each) => each.id === id);
+  setAttrs(stage.el, { inert: "" });
+
+  function update() {
+    const trace = lab.traceOf(id);
+    const us = lab.store.cursor.time_us;
+    Object.assign(store, lab.store, { trace, branch: branch(), selection: null, cursor: { branch: id, time_us: us, event: trace.eventAt(us) } });
+    stage.update(trace.frameAt(store.cursor.event, us));
+    narration.update();
+    chips.update();
+  }
+
+  const tick = (us) => (store.trace.eventAt(us) === store.cursor.event ? stage.tick(us) : update());
+
+  return { el, head, stage, branch, update, tick };
+}
