@@ -62,7 +62,6 @@ export function createLab(model, doc, outgrown = () => {}, presenting = false) {
     selection: (chosen) => selection.apply(chosen), cursor: (cursor) => playback.followCursor(cursor),
   });
   const { store, spec } = session;
-  store.presenting = presenting;
   const settings = firstSettings(spec, win);
   const layoutMemory = rememberedLayout(win);
   const narration = createNarration({ doc, store, spec });
@@ -99,10 +98,8 @@ export function createLab(model, doc, outgrown = () => {}, presenting = false) {
   if (spec.predict) addQuestion(ctx, { transport: transport.el, openBranch: commands.openBranch });
   listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover: selection.popover, shownFrame, fill: () => fill });
   const foresee = watchLikely(ctx, root, { stage, shownFrame, foresee: session.foresee });
-  const fill = createPresenter(root, {
-    presenting, changed: setPresenting, lettersAreOn: () => settings.shortcuts,
-    turn: createRemote(session, playback, { onSlide: presenting, beside: arrangement.beside, notice: narration.notice }),
-  });
+  const turn = createRemote(session, playback, { onSlide: presenting, beside: arrangement.beside, notice: narration.notice });
+  const fill = createPresenter(root, { presenting, turn, changed: setPresenting, lettersAreOn: () => settings.shortcuts });
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(spec.servers.length, "server")}`);
   root.append(...labRows(doc, { narration, arrangement, panels, controls, paper, fill }));
   const guide = parts.guide?.create(ctx, root, { model, controls, stage, headline: narration.headline, light: panels.glossary.light });
@@ -179,13 +176,6 @@ export function createLab(model, doc, outgrown = () => {}, presenting = false) {
     transport.update();
   }
 
-  // On paper: the paused frame and what led to it.
-  function print() {
-    pause();
-    closePopover();
-    paper.fill();
-  }
-
   function retheme() {
     stage.retheme();
     tabs.spacetime.retheme();
@@ -195,9 +185,9 @@ export function createLab(model, doc, outgrown = () => {}, presenting = false) {
     session.openBranch(store.cursor.branch);
     if (store.cursor.event !== null && model.get("cursor")?.event != null) session.placeCursor({ us: store.cursor.time_us });
     root.classList.toggle("is-reduced", settings.reducedMotion);
-    stops = [watchTheme(root, spec.theme ?? null, retheme), watchRoom(root, arrangement.onRoom), watchPrint(win, print, paper.clear), warmTrace(win, store)];
-    playback.start();
     if (presenting) setPresenting(true);
+    stops = [watchTheme(root, spec.theme ?? null, retheme), watchRoom(root, arrangement.onRoom), watchPrint(win, [pause, closePopover, paper.fill], paper.clear), warmTrace(win, store)];
+    playback.start();
   }
 
   function destroy() {
@@ -251,7 +241,9 @@ function markRoot(root, store) {
   });
 }
 
-function watchPrint(win, before, after) {
+// On paper: the paused frame and what led to it.
+function watchPrint(win, steps, after) {
+  const before = () => steps.forEach((step) => step());
   win.addEventListener("beforeprint", before);
   win.addEventListener("afterprint", after);
   return () => {

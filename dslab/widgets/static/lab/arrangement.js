@@ -1,18 +1,19 @@
 // What stands where in the room that the lab has, and where the focus goes when its element is gone.
 
 import { createTableView } from "../panels/events.js";
-import { h, icon, setAttrs } from "../shared/format.js";
+import { h, icon } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { USUAL_ROWS, createFitting } from "./fitting.js";
 import { headButton } from "./panels.js";
 import { createTabs } from "./tabs.js";
-import { createTwin } from "./twin.js";
+import { createTwinPlace } from "./twin.js";
 /** @import { Context, Refresh } from "../shared/context.js" */
 /** @import { Cluster } from "./cluster.js" */
 /** @import { Controls } from "./controls.js" */
 
 const PANEL_PX = 280, VIEW_PX = 430;       // the column beside the stage
 const BESIDE_TIME_PX = 92;       // in presenter mode: the play button and the tools
+const EDGE_PX = 12;              // and between the clients of a narrow stage and the edge of the screen
 const SHARED_FROM_PX = 800;      // from this width on, a protocol's own view has room beside the stage
 const NARROW_STAGE_PX = 400;     // below, the tools are always icons
 const TIGHT_STAGE_PX = 600;      // below, Heal would stand on the uppermost node: the other tools fold to icons
@@ -42,12 +43,13 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   const body = h(doc, "div", { class: "ds-body" }, stageArea, tabs.row, tabs.side);
   const remarks = h(doc, "div", { class: "ds-remarks" });
   const fitting = createFitting(root, { head, body, tabRow: tabs.row, remarks }, timeline, { room: () => room, relayout, tall: Boolean(stage.tall) });
+  const twin = createTwinPlace(ctx, root, fitting.watch);
+  const { holdFocus, keepingFocus } = createFocusKeeper(root, focusHome);
   let laidOut = "";
   let tableMode = false;
   let room = { mode: "wide", width: 1198, height: Infinity };
   let measured = false;
   let drawn = null;              // the frame on show
-  let twin = null;               // a second branch, in presenter mode
   table.el.hidden = true;
 
   function showTab(id) {
@@ -78,30 +80,14 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
 
   /** Shows this branch beside the open one; null ends that. */
   function showBeside(id) {
-    twin?.el.remove();
-    twin = id && createTwin(ctx, id);
-    if (twin) {
-      body.after(twin.el);
-      twin.stage.retheme();
-      fitting.watch(twin.head);
-    }
+    twin.show(id);
     laidOut = "";
     showTab("cluster");
   }
 
-  // It gives way to a panel, and ends when its branch is opened or deleted.
-  function placeTwin() {
-    const [at, open] = [twin?.branch(), store.branch].map((branch) => store.branches.indexOf(branch));
-    if (twin && (!store.presenting || !tabs.side.hidden || at < 0 || at === open)) {
-      twin.el.remove();
-      twin = null;
-    }
-    setAttrs(root, { "data-twin": twin ? (at < open ? "left" : "right") : null });
-  }
-
   function arrange() {
     tabs.arrange(room.width >= SHARED_FROM_PX);
-    if (twin || root.dataset.twin) placeTwin();
+    twin.arrange(tabs.side.hidden);
     if (store.presenting) fitting.soon();
     if (under) under.view.el.hidden = fitting.stageHeight() < STACKED_STAGE_PX || tabs.shownView() === tabs.views[under.tab];
     const home = store.presenting ? root : { wide: stageArea, one: tabs.row, small: transport.panel }[store.layout];
@@ -134,18 +120,19 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
   function relayout() {
     const column = stageColumn();
     const alone = room.mode === "one" && tabs.side.hidden && !(remarks.parentNode === body && remarks.offsetHeight);
-    const size = { width: twin ? room.width / 2 : alone ? room.width : column, height: fitting.stageHeight(), mode: room.mode, shape: shape(), bare: store.presenting };
+    const size = { width: twin.shown() ? room.width / 2 : alone ? room.width : column, height: fitting.stageHeight(), mode: room.mode, shape: shape(), bare: store.presenting };
     const keepsPlace = room.mode === "one" && !alone && !store.presenting && tabs.cameFromStage();
     const look = JSON.stringify([size, column, keepsPlace]);
     if (laidOut === look) return;
     laidOut = look;
     store.sideHeight = size.height - (store.presenting ? 0 : USUAL_ROWS.tabs);
     if (keepsPlace) size.width = Math.min(column, Math.max(2 * column - room.width, stage.leastWidth({ ...size, width: room.width })));
+    if (store.presenting && (!alone || twin.shown())) size.width -= EDGE_PX;
     body.classList.toggle("is-alone", alone);
     body.style.setProperty("--ds-stage", `${(100 * column) / room.width}%`);
     stage.el.style.setProperty("--ds-inset", `${alone ? 0 : (column - size.width) / 13}em`);
     stage.relayout(size);
-    twin?.stage.relayout(size);
+    twin.shown()?.stage.relayout(size);
   }
 
   function toggleTable() {
@@ -159,19 +146,10 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     else stage.focusNode();
   }
 
-  // What had the focus may be gone, or hidden: a lost message, Heal, a form. Then the node that had it last takes it.
-  function holdFocus() {
-    const active = doc.activeElement;
-    if (active === root || (root.contains(active) && !active.closest("[hidden]"))) return;
+  function focusHome() {
     if (store.presenting) root.focus();
     else if (!stageArea.hidden && !tableMode) stage.focusNode();
     else tabs.focus();
-  }
-
-  function keepingFocus(change) {
-    const inside = root.contains(doc.activeElement);
-    change();
-    if (inside) holdFocus();
   }
 
   /** Draws the views that are on show. */
@@ -186,16 +164,34 @@ export function createArrangement(ctx, root, { cluster, controls, refresh, shape
     tabs.keptView()?.update(frame, why);
     if (tableMode) table.update(frame);
     else stage.update(frame);
-    twin?.update();
+    twin.shown()?.update();
     tools.update(frame);
     if (under && !under.view.el.hidden) under.view.update(frame, why);
   }
 
   function tick(us, stageDone) {
     if (!stageDone && !tableMode) stage.tick(us);
-    if (!stageDone) twin?.tick(us);
+    if (!stageDone) twin.shown()?.tick(us);
     tabs.shownView()?.tick?.(us);
   }
 
-  return { head, body, remarks, stageArea, tableButton, tabs, showTab, showBeside, beside: () => twin?.branch(), addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
+  return { head, body, remarks, stageArea, tableButton, tabs, showTab, showBeside, beside: () => twin.shown()?.branch(), addPanel, removePanel, arrange, onRoom, relayout, toggleTable, holdFocus, keepingFocus, update, tick };
+}
+
+/** What had the focus may be gone, or hidden: a lost message, Heal, a form. Then `focusHome` gives it to something else. */
+function createFocusKeeper(root, focusHome) {
+  const doc = root.ownerDocument;
+
+  function holdFocus() {
+    const active = doc.activeElement;
+    if (active !== root && (!root.contains(active) || active.closest("[hidden]"))) focusHome();
+  }
+
+  function keepingFocus(change) {
+    const inside = root.contains(doc.activeElement);
+    change();
+    if (inside) holdFocus();
+  }
+
+  return { holdFocus, keepingFocus };
 }

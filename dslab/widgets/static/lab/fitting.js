@@ -76,8 +76,7 @@ export function createFitting(root, { head, body, tabRow, remarks }, timeline, {
   function fitPresented() {
     timeline.fit(PRESENTED_TIMELINE);
     root.querySelectorAll(".ds-head").forEach(fitSentence);
-    const values = body.querySelector(".ds-values");
-    presentedHeight = Math.floor(heightOf(body) - (values ? heightOf(values) : 0));
+    presentedHeight = Math.floor(heightOf(body));
     relayout();
   }
 

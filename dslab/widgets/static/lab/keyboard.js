@@ -105,6 +105,7 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     if (tools.isOpen()) return tools.closeForm();
     if (popover()) return ctx.close();
     if (panels.closeOne()) return;
+    if (store.presenting && transport.panel.contains(focused)) return root.focus();
     if (fill().isOn()) return fill().toggle(false);
     /** @type {HTMLElement} */
     const around = root.parentElement?.closest("[tabindex]");

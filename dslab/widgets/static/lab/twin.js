@@ -15,7 +15,7 @@ export const relatedBranch = ({ branch, branches }) => branches.find(({ id }) =>
  * @param {Context} lab
  * @param {string} id of its branch
  */
-export function createTwin(lab, id) {
+function createTwin(lab, id) {
   const { doc } = lab;
   const store = { ...lab.store };
   const ctx = { ...lab, store };
@@ -40,4 +40,32 @@ export function createTwin(lab, id) {
   const tick = (us) => (store.trace.eventAt(us) === store.cursor.event ? stage.tick(us) : update());
 
   return { el, head, stage, branch, update, tick };
+}
+
+/**
+ * The half of a lab in which a second branch may stand.
+ * @param {Context} ctx
+ * @param {HTMLElement} root
+ * @param {(head: HTMLElement) => void} keepFitted
+ */
+export function createTwinPlace(ctx, root, keepFitted) {
+  const { store } = ctx;
+  let twin = null;
+
+  function show(id) {
+    twin?.el.remove();
+    twin = id && createTwin(ctx, id);
+    if (!twin) return;
+    root.append(twin.el);
+    keepFitted(twin.head);
+  }
+
+  // It gives way to a panel, and ends when its branch is opened or deleted.
+  function arrange(hasRoom) {
+    const [at, open] = [twin?.branch()?.id, store.cursor.branch].map((id) => store.branches.findIndex((branch) => branch.id === id));
+    if (!store.presenting || !hasRoom || at < 0 || at === open) show(null);
+    setAttrs(root, { "data-twin": twin && (at < open ? "left" : "right") });
+  }
+
+  return { show, arrange, shown: () => twin };
 }

@@ -60,7 +60,7 @@ function stageFrame({ width, mode, height: most = null, guided = false, bare = f
   const full = low ? 0 : { wide: 374, one: 352, small: 316 }[mode];
   const height = Math.max(SQUEEZED_STAGE_HEIGHT, Math.min(most ?? Infinity, Math.max(LEAST_STAGE_HEIGHT, full)));
   const tools = mode === "small" || below || bare ? null : { x: 0, y: 0, w: Math.min(mode === "wide" ? 270 : 190, width / 2 - 50), h: 40 };
-  return { width, height, floor: height - (mode === "small" || bare ? 2 : LEGEND_HEIGHT), mode, guided, tools };
+  return { width, height, floor: height - (bare ? 8 : mode === "small" ? 2 : LEGEND_HEIGHT), mode, guided, tools };
 }
 
 const nearestPair = (at) => Math.min(...at.flatMap((a, i) => at.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));

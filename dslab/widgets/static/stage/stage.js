@@ -16,6 +16,7 @@ import { besideValue, createValueList, valueLine } from "./values.js";
 /** @import { Frame, Layout, Scene, Stage, StageHandlers } from "./types.js" */
 
 const TOOL_ROW_PX = 38;          // as in lab.css
+const VALUES_ASIDE_FROM_PX = 700;
 
 /**
  * @param {Context} ctx
@@ -40,7 +41,7 @@ export function createStage(ctx, handlers) {
     links.defs, links.lines, links.bands, nodes.el, messages.el, labels.el, partition.el);
   const el = h(doc, "div", { class: "ds-stage" }, svg, messages.canvas, values.el, legend.el);
 
-  let size = { width: 640, mode: "wide", shape: "ring" };
+  let size = { width: 640, mode: "wide", shape: "ring", bare: false };
   /** @type {Frame | null} */
   let frame = null;
   /** @type {Layout | null} */
@@ -53,8 +54,14 @@ export function createStage(ctx, handlers) {
   function relayout(next) {
     if (layout && Object.keys(next).every((name) => next[name] === size[name])) return;
     size = { ...size, ...next };
+    arrange(false);
+  }
+
+  /** In presenter mode the list of values has no room below the diagram, so it takes half of a wide stage. */
+  function arrange(aside) {
+    el.classList.toggle("has-values-aside", aside);
     const below = el.classList.toggle("is-below-tools", standsBelowTools(spec, size));
-    layout = stageLayout(spec, below && size.height ? { ...size, height: size.height - TOOL_ROW_PX } : size);
+    layout = stageLayout(spec, below && size.height ? { ...size, height: size.height - TOOL_ROW_PX } : aside ? { ...size, width: size.width / 2 } : size);
     labelRoom = null;
     el.classList.toggle("is-many", layout.many);
     fitSvg(svg, layout);
@@ -79,7 +86,8 @@ export function createStage(ctx, handlers) {
     links.draw(scene);
     labels.draw(scene);
     values.draw(scene, nodes.focused());
-    tick(frame.time_us);
+    if (size.bare && !values.el.hidden && !layout.many && layout.width > VALUES_ASIDE_FROM_PX) arrange(true);
+    else tick(frame.time_us);
   }
 
   // A screen reader hears the chosen field in the node's name.

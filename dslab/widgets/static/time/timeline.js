@@ -90,8 +90,8 @@ export function createTimeline(ctx, handlers) {
     const told = spec.predict && Math.max(spec.predict.reveal_us, store.cursor.time_us);      // from the beginning to the outcome
     if (told) return { from: 0, to: end <= 4 * told ? end : 2 * told };
     if (size.presenting) {
-      const last = mainEvents(store.branch, store.trace, -1).at(-1) ?? 0;
-      return { from: 0, to: Math.min(end, 1.25 * Math.max(store.trace.time(last), store.cursor.time_us) || end) };
+      const story = 1.25 * store.trace.time(mainEvents(store.branch, store.trace, -1).at(-1) ?? 0);
+      return { from: 0, to: Math.min(end, (story < store.cursor.time_us ? 2 * store.cursor.time_us : story) || end) };
     }
     if (spec.guide) return { from: 0, to: size.span ? end : Math.min(end, Math.max(DEFAULT_WINDOW_US, 1.25 * store.cursor.time_us)) };
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
@@ -101,7 +101,7 @@ export function createTimeline(ctx, handlers) {
 
   /** Draw everything; needed after a new branch, size or window. */
   function rebuild(next = {}) {
-    if ((next.presenting ?? size.presenting) !== size.presenting) view = null;
+    if (size.presenting || next.presenting) view = null;      // the audience sees the run from its beginning
     size = { ...size, ...next };
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
     if (!view || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();

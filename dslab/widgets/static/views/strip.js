@@ -1,6 +1,5 @@
 // The lab of a system of threads. It has steps in place of time and orders in place of faults, so it replaces the lab of servers.
 
-import { fitSentence } from "../lab/fitting.js";
 import { createNarration } from "../lab/narration.js";
 import { headButton } from "../lab/panels.js";
 import { lockReason } from "../lab/playback.js";
@@ -12,18 +11,16 @@ import { parts } from "../shared/parts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { NO_KERNEL } from "../shared/requests.js";
 import { createSession } from "../shared/session.js";
-import { evenlyApart, violationsOf } from "../time/moments.js";
 import { codeRows, createThreadCode } from "./strip/code.js";
 import { createThreadFoot, threadKey, threadKeyRows } from "./strip/foot.js";
 import { createOrdering } from "./strip/order.js";
+import { createThreadRemote } from "./strip/remote.js";
 import { createOrderResults, threadVerdicts } from "./strip/results.js";
 import { createThreadFitting } from "./strip/room.js";
 import { createThreadSteps } from "./strip/steps.js";
 /** @import { Shown } from "./strip/types.js" */
 
 const STEP_PLAYS_MS = 16;        // at speed 1; at a lab's usual speed that is 0.8 s
-const MAIN_STEPS = 8;
-const LONGEST_STEPS_MS = 4000;   // from one main step to the next
 
 parts.strip = { tabs: () => [], views: () => ({}), lab: (model, ...rest) => model.get("branches")[0].strip && createThreadLab(model, ...rest) };
 
@@ -49,7 +46,6 @@ function createThreadLab(model, root, uid, presenting) {
   let tableWanted = false;
   let room = {};
   let timer = 0;
-  const firstStep = presenting ? shown().step : 0;
   let stops = [];
 
   const narration = createNarration({ doc, store, spec }, () => store.branch.strip.moments[shown().step].says);
@@ -58,6 +54,7 @@ function createThreadLab(model, root, uid, presenting) {
   const fixed = () => (spec.verbs.includes("timeout") ? null : "this lab shows one order only")
     ?? noKernel() ?? lockReason(store);
   const { choose, move } = createOrdering(session, { shown, seek, pause, notice, fixed });
+  const turn = createThreadRemote(store, { shown, seek, stepOn: () => go.step(), onSlide: presenting });
   const fill = createPresenter(root, { presenting, turn, lettersAreOn: () => spec.shortcuts !== false });
   const help = createKeyList(root, fill, threadKeyRows);
   const go = {
@@ -82,12 +79,11 @@ function createThreadLab(model, root, uid, presenting) {
   const chips = h(doc, "div", { class: "ds-chips" });
   const violations = h(doc, "div", { class: "ds-th-violations" });
   const tableButton = headButton(doc, "Table view", icon(doc, "table"), go.table);
-  const sizes = `--threads:${threads.length}`;
   const fit = createThreadFitting(root, codeRows(threads));
   root.classList.add("ds-th");
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(threads.length, "thread")}`);
   root.append(h(doc, "div", { class: "ds-head" }, narration.el, h(doc, "div", { class: "ds-head-end" }, chips, narration.run, tableButton, help.button, fill.presentButton, fill.button)),
-    predict.el, h(doc, "div", { class: "ds-th-body", style: sizes }, code.el, steps.el, results.el, code.brief, help.el), foot.el, narration.noticeBar, violations, narration.live);
+    predict.el, h(doc, "div", { class: "ds-th-body", style: `--threads:${threads.length}` }, code.el, steps.el, results.el, code.brief, help.el), foot.el, narration.noticeBar, violations, narration.live);
   root.addEventListener("keydown", (event) => {
     const action = go[threadKey(event, spec.shortcuts)];
     if (!action) return;
@@ -121,7 +117,6 @@ function createThreadLab(model, root, uid, presenting) {
     steps.update(now, asTable);
     foot.update(now, store, !fixed());
     fit(room, now.strip.rows.length);
-    if (fill.isPresenting()) fitSentence(root);
     code.scroll();
     if (focused && (!root.contains(doc.activeElement) || doc.activeElement.closest("[hidden]"))) foot.focus();
   }
@@ -138,7 +133,7 @@ function createThreadLab(model, root, uid, presenting) {
     return { ok: true };
   }
 
-  function seek(wanted, playOn = false, goal = Infinity, ms = STEP_PLAYS_MS / store.speed) {
+  function seek(wanted, playOn = false, goal = Infinity, longestMs = Infinity) {
     if (store.locked && (playOn || wanted >= store.branch.strip.moments.length)) return notice("Answer first.");
     const { moments } = store.branch.strip;
     const step = Math.max(0, Math.min(moments.length - 1, wanted));
@@ -146,24 +141,11 @@ function createThreadLab(model, root, uid, presenting) {
     session.placeCursor({ event: moments[step].event });
     win.clearTimeout(timer);
     store.playing = Number(playOn && step < Math.min(goal, moments.length - 1) && asking === store.asking);
-    if (store.playing) timer = win.setTimeout(() => seek(step + 1, true, goal, ms), ms);
+    if (store.playing) timer = win.setTimeout(() => seek(step + 1, true, goal, longestMs), Math.min(longestMs, STEP_PLAYS_MS / store.speed));
     session.shareCursor();
     notice("");
     say(plainText(`${step ? `Step ${step}` : "Start"}: ${moments[step].says.slice(0, store.playing || store.asking ? 1 : 2).join(". ")}`));
     refresh();
-  }
-
-  /** The remote stops at each step of a short order, at some of a long one, and where a property breaks. */
-  function turn(way) {
-    const { step, strip: { moments } } = shown();
-    const broken = violationsOf(store.branch).map(({ time_us }) => moments.findIndex(({ us }) => us >= time_us)).filter((at) => at > firstStep);
-    const main = [firstStep, ...broken, ...evenlyApart([...moments.keys()].slice(firstStep + 1), MAIN_STEPS)].sort((a, b) => way * (a - b));
-    const goal = main.find((at) => way * (at - step) > 0);
-    if (way > 0 && store.asking) go.step();
-    else if (goal === undefined) return false;
-    else if (way < 0 || store.playing) seek(goal);
-    else seek(step + 1, true, goal, Math.min(STEP_PLAYS_MS / store.speed, LONGEST_STEPS_MS / (goal - step)));
-    return true;
   }
 
   function play() {

@@ -1,5 +1,6 @@
 // What the lab of threads gives up where the page is too low for it. The classes are those of strip.css.
 
+import { fitSentence } from "../../lab/fitting.js";
 import { designPixel } from "../../shared/host.js";
 
 const FEW_MEMORY_ROWS = 3;
@@ -28,6 +29,7 @@ export function createThreadFitting(root, lines) {
     const body = root.querySelector(".is-presenting > .ds-th-body");
     const tooHigh = () => (body ? body.scrollHeight > body.clientHeight
       : room.mode !== "small" && root.scrollHeight + 2 * root.clientTop > Math.ceil(room.height * designPixel(root)));
+    if (body) fitSentence(root);
     if (body || tooHigh()) root.classList.add("asks-beside");
     if (tooHigh() && memoryRows > FEW_MEMORY_ROWS) root.classList.add("has-brief-memory");
     for (let count = shown - 1; count > 0 && tooHigh(); count--) showLines(count);
