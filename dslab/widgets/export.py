@@ -1,7 +1,13 @@
-"""One HTML page that plays a Lab's branches: the widget, what it would read from the kernel, and nothing else.
+"""One HTML page that plays a lab or a chart: the widget, what it would read from the kernel, and nothing else.
 
 No kernel and no network: the page works from a file, and in a frame that may do nothing but run scripts. What
 people have typed stands in data blocks only, so the page's one script is always the same and its policy names it.
+
+In a frame, the end of its address says what the page shows. It posts {dslab: "ready"} to its parent in both cases.
+
+    #embedded  The widget alone. It posts {dslab: "height", px} whenever its height changes.
+    #present   The widget in presenter mode, light. It takes {dslab: "key", key} as a key that is pressed, and posts
+               {dslab: "beyond", by: 1 or -1} when PageDown or PageUp has nowhere to go.
 """
 
 from __future__ import annotations
@@ -15,7 +21,7 @@ from collections.abc import Mapping
 from functools import cache
 from html import escape
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.view.colours import DARK, LIGHT
 from dslab.view.storyboard import Storyboard
@@ -29,17 +35,6 @@ _NOT_PLAIN = re.compile(r"[<>&\x7f-\U0010ffff]")
 _UNSEEN = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ud800-\udfff"
                      "\ufffe\uffff]")
 
-_MODEL = """
-const state = JSON.parse(document.getElementById("dslab-state").textContent);
-const blocks = [...document.querySelectorAll("[data-chunk]")];
-state.chunks = Object.fromEntries(blocks.map((block) => [block.dataset.chunk, block.textContent]));
-const model = {
-  get: (name) => state[name], set(name, value) { state[name] = value; },
-  on() {}, off() {}, save_changes() {},
-};
-render({ model, el: document.getElementById("dslab-lab") });
-"""
-
 _STYLE = f"""
 :root {{ color-scheme: light dark; }}
 body {{ margin: 0; padding: 12px; background: {LIGHT.background}; color: {LIGHT.grey("ink")}; }}
@@ -50,7 +45,14 @@ h1 {{ margin: 0 0 8px; font-size: 16px; line-height: 20px; font-weight: 650; ove
 body {{ background: {DARK.background}; color: {DARK.grey("ink")}; }}
 .note {{ color: {DARK.grey("ink2")}; }}
 }}
+[data-framed] body {{ padding: 0; }}
+[data-framed] main > :is(h1, .note) {{ display: none; }}
+:root[data-framed="present"] {{
+color-scheme: light; --jp-layout-color0: {LIGHT.background}; --jp-ui-font-color0: {LIGHT.foreground};
+}}
 """
+_POLICY = "default-src 'none'; script-src {}; style-src {}; form-action 'none'; base-uri 'none'"
+_BESIDE = "'self' file:"  # not every browser takes a file's neighbours for 'self'
 
 _PAGE = """<!doctype html>
 <html lang="en">
@@ -82,18 +84,28 @@ NOTE = (
     "To crash a server or cut a link, open the notebook."
 )
 THREADS_NOTE = "This is a recording: play it or step through it. To try another order, open the notebook."
+CHART_NOTE = "This is a recording. To change it, open the notebook."
+
+
+class Player(NamedTuple):
+    """What plays one kind of widget: its modules, the function that draws it, its style, and the note below it."""
+
+    modules: tuple[str, ...]
+    entry: str
+    style: str
+    note: str = CHART_NOTE
 
 
 @cache
-def _script(parts: tuple[str, ...]) -> str:
-    return source(modules_of(parts)).removesuffix("\nexport default { render };\n") + _MODEL
+def _script(modules: tuple[str, ...], entry: str) -> str:
+    joined = source((*modules, "exported")).removesuffix("\nexport default { render };\n")
+    return f"{joined}\nrunExported(window, {entry});\n"
 
 
 @cache
-def _policy(parts: tuple[str, ...]) -> str:
-    digest = base64.b64encode(hashlib.sha256(_script(parts).encode()).digest()).decode("ascii")
-    script = f"script-src 'sha256-{digest}'"
-    return f"default-src 'none'; {script}; style-src 'unsafe-inline'; form-action 'none'; base-uri 'none'"
+def _policy(script: str) -> str:
+    digest = base64.b64encode(hashlib.sha256(script.encode()).digest()).decode("ascii")
+    return _POLICY.format(f"'sha256-{digest}'", "'unsafe-inline'")
 
 
 def _escaped(found: re.Match[str]) -> str:
@@ -110,17 +122,22 @@ def _seen(text: str) -> str:
     return _UNSEEN.sub("\N{REPLACEMENT CHARACTER}", text)
 
 
+def written(text: str, path: str | os.PathLike[str] | None) -> str:
+    """The text, also written to `path` if there is one."""
+    if path is not None:
+        Path(path).write_text(text, encoding="utf-8", newline="\n")
+    return text
+
+
 def picture(svg: str, path: str | os.PathLike[str] | None) -> str:
     """An SVG that any program can open, also written to `path` if there is one."""
-    if path is not None:
-        Path(path).write_text(_seen(svg), encoding="utf-8", newline="\n")
-    return _seen(svg)
+    return written(_seen(svg), path)
 
 
 def page(
     state: Mapping[str, Any], chunks: Mapping[str, bytes], title: str, board: Storyboard, parts: tuple[str, ...]
 ) -> str:
-    """The page.
+    """The page of a lab.
 
     Args:
         state: the traits that the widget reads, without `chunks`; plain data.
@@ -133,15 +150,39 @@ def page(
         HTML; equal arguments give equal text.
     """
     state = {**state, "spec": {**state["spec"], "definitions": ""}}     # they may be the solution of an exercise
+    player = Player(modules_of(parts), "render", css(), THREADS_NOTE if "strip" in parts else NOTE)
+    return widget_page(player, state, title, board.svg, board.text, chunks)
+
+
+def widget_page(player: Player, state: Mapping[str, Any], title: str, svg: str, words: str,
+                chunks: Mapping[str, bytes] = {}) -> str:
+    """The page of any widget whose traits are `state`. Where scripts do not run, it shows `svg` and `words`."""
+    script = _script(player.modules, player.entry)
     blocks = [_block('id="dslab-state"', json.dumps(state, separators=(",", ":"), ensure_ascii=False))]
     blocks += [_block(f'data-chunk="{escape(name)}"', chunk.decode()) for name, chunk in chunks.items()]
     return _PAGE.format(
-        policy=_policy(parts),
+        policy=_policy(script),
         title=escape(_seen(title)),
-        style=css() + _STYLE,
-        note=THREADS_NOTE if "strip" in parts else NOTE,
-        picture=_seen(board.svg),
-        words=escape(_seen(board.text)),
+        style=player.style + _STYLE,
+        note=player.note,
+        picture=_seen(svg),
+        words=escape(_seen(words)),
         data="\n".join(blocks),
-        script=_script(parts),
+        script=script,
     )
+
+
+def apart(page: str) -> tuple[str, dict[str, str]]:
+    """The page without its script and style, and these by the names of the files that must lie beside it.
+
+    A name follows from the text, so pages share their files. The script is no module, which a file could not load.
+    """
+    head, _, rest = page.partition("<style>")
+    style, _, rest = rest.partition("</style>")
+    body, _, rest = rest.partition('<script type="module">')
+    script, _, end = rest.rpartition("</script>")
+    files = {f"player-{hashlib.sha256(text.encode()).hexdigest()[:12]}.{kind}": text
+             for kind, text in (("css", style), ("js", f'(() => {{"use strict";\n{script}}})();\n'))}
+    sheet, program = files
+    head = head.replace(_policy(script), _POLICY.format(_BESIDE, f"{_BESIDE} 'unsafe-inline'"), 1)
+    return f'{head}<link rel="stylesheet" href="{sheet}">{body}<script src="{program}"></script>{end}', files

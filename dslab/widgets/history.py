@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -16,9 +17,11 @@ from dslab.view.historypicture import history_picture
 from dslab.view.words import plain_value
 
 from .bundle import HISTORY, HISTORY_STYLES, css, program
+from .export import Player, widget_page, written
 from .onpage import OnPage
 from .saved import saved
 
+STYLES = (*HISTORY_STYLES, "chart", "chartpresenter")
 MOST_PLACED, MOST_STATES, MOST_LETTERS = 12, 600, 26
 MOST_STEPS = 300_000  # of the checker, each time that a run is drawn: less than a second
 REAL_TIME, PROGRAM, ANY_ORDER = "interval", "program", "any"
@@ -79,7 +82,7 @@ class HistoryChart(OnPage):
         chart = _lettered(chart_of(found, self.verdict, kind))
         if puzzle:
             chart = {**chart, "table": placing_table(found, kind, consistency)}
-        self._run_in_page(program(HISTORY, "render: renderHistory"), css(HISTORY_STYLES))
+        self._run_in_page(program(HISTORY, "render: renderHistory"), css(STYLES))
         super().__init__(title=title, chart=chart)           # whole when it opens: a page may draw it at once
         self.on_msg(lambda *_: self._catch_up())              # a page asks for nothing else
 
@@ -144,6 +147,27 @@ class HistoryChart(OnPage):
         """Whether the points explain every answer."""
         return bool(self.judge()["done"])
 
+    def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
+        """One HTML page that shows the history without a kernel or a network. A puzzle can be solved there.
+
+        Args:
+            path: a file that gets the page, too.
+
+        Returns:
+            The page; an equal chart gives equal text.
+
+        Raises:
+            OSError: the file cannot be written.
+        """
+        shown = self._still()
+        state = {"chart": {**shown, "verdict": self.chart["verdict"]}, "placed": self.placed,
+                 "selected": self.selected, "title": self.title}
+        return written(widget_page(Player(HISTORY, "renderHistory", css(STYLES)), state, "A history",
+                                   history_picture(shown, self.title), history_words(shown)), path)
+
+    def _still(self) -> Chart:
+        return hidden_order(self.chart) if "table" in self.chart else self.chart
+
     def _put(self, placed: Mapping[str, float]) -> str:
         self.placed = dict(placed)
         return str(self.judge()["text"])
@@ -170,7 +194,7 @@ class HistoryChart(OnPage):
 
     def _repr_mimebundle_(self, **kwargs: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         """The live widget, and for places without one a picture and a paragraph."""
-        shown = hidden_order(self.chart) if "table" in self.chart else self.chart
+        shown = self._still()
         made = super()._repr_mimebundle_(**kwargs)
         return saved(made, history_words(shown), history_picture(shown, self.title))
 

@@ -15,6 +15,7 @@ from dslab.check.consistency.history import Operation
 from dslab.check.consistency.properties import linearizable
 from dslab.protocols import chain, crdt, local_reads, primary_backup, quorum
 from dslab.widgets import bundle
+from dslab.widgets.history import STYLES
 
 from .tabs import open_tab
 
@@ -68,7 +69,7 @@ def pages(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for name, puzzle in (("puzzle", True), ("order", False)):
         chart = HistoryChart(OPERATIONS, puzzle=puzzle, title="A register and three clients")
         state = json.dumps({"chart": chart.chart, "placed": {}, "selected": None, "title": chart.title})
-        page = PAGE.format(css=bundle.css(bundle.HISTORY_STYLES), script=script, state=state)
+        page = PAGE.format(css=bundle.css(STYLES), script=script, state=state)
         (folder / f"{name}.html").write_text(page, encoding="utf-8")
     case = next(case for case in vars(local_reads.cases).values() if getattr(case, "catalogue", "") == "S1")
     system = local_reads.cluster(case.nodes, clients=case.clients)
@@ -98,7 +99,7 @@ def test_a_history_fills_the_window_and_grows(page: Page, pages: Path):
     root = page.locator(".dslab-history")
     assert root.bounding_box() == {"x": 0, "y": 0, **page.viewport_size}
     expect(root).not_to_have_css("font-size", "13px")
-    page.keyboard.press("w")
+    page.keyboard.press("Escape")
     expect(root).to_have_css("font-size", "13px")
 
 

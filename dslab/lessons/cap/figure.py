@@ -6,7 +6,7 @@ import math
 
 from dslab.protocols.shop.record import FRESH, MISSING, OLD, WRONG, Compared, Cut, Outcome, Store
 from dslab.sim.wording import count
-from dslab.view.charts.drawing import SMALL, Caption, Chip, Drawing, Grip, Playhead, during, frames
+from dslab.view.charts.drawing import BACK_ROW, SMALL, Caption, Chip, Drawing, Grip, Playhead, during, frames
 from dslab.view.charts.marks import HATCH_DANGER, client, cross, curve, line, note, pip, server, text_width
 from dslab.view.charts.scales import Scale, duration, x_axis
 from dslab.view.svg import DANGER, INK2, LINE, MARK, WASH2, circle, n, path, rect
@@ -23,8 +23,10 @@ def draw_cut(compared: Compared, width: float, asking: bool) -> Drawing:
     cut, left = compared.cut, 0 if width < SMALL else max(200, 0.3 * width)
     t = Scale(0, compared.until, left + 44, width - 14)
     top, block = 10 if left else 32, 96 if asking else 142
-    bottom = top + 18 + 2 * block
-    height, marks, grips = bottom + 46, [], []
+    close = width == BACK_ROW and not asking
+    top, block, pitch = (0, 130, 14) if close else (top, block, ROW)
+    bottom = top + 18 + 2 * block - 4 * close
+    height, marks, grips = bottom + 46 - 4 * close, [], []
     if left:
         marks += [*_cities(compared, left, height), line(left, 0, left, height, LINE)]
     else:
@@ -36,14 +38,15 @@ def draw_cut(compared: Compared, width: float, asking: bool) -> Drawing:
         grips = [Grip("begin", t(cut.begin), top + 10, t), Grip("end", t(cut.end), top + 10, t)]
     playheads = []
     for place, store in enumerate(compared.stores):
-        y = top + 36 + place * block
+        y = top + 36 - 4 * close + place * block
+        under = y + 19 + 3 * pitch
         rows = [[one for one in store.outcomes if one.client == name] for name in compared.homes]
         marks += [note(left + 12, y, f"{store.name} {'' if asking else store.rule}".strip(), bold=True, size=13),
-                  *_rows(rows, t, y + 19, asking)]
+                  *_rows(rows, t, y + 19, pitch, asking)]
         if not asking:
-            marks += [*_curves(rows, t, y + 70), *_totals(store, left + 12, y + 116)]
-        playheads.append(Playhead(t, y + 8, y + (62 if asking else 100)))
-    marks += [x_axis(t, bottom + 14), *_legend(compared, left + 18, height - 13, asking)]
+            marks += [*_curves(rows, t, under), *_totals(store, left + 12, under + 46)]
+        playheads.append(Playhead(t, y + 8, under + (-8 if asking else 30)))
+    marks += [x_axis(t, bottom + 14), *_legend(compared, left + 18, height - 13 + 3 * close, asking)]
     if asking:
         return Drawing(height, marks, _captions(compared)[:1], "Three clients send the same requests to two stores.",
                        until=compared.until, playheads=playheads)
@@ -95,10 +98,10 @@ def _mark(x: float, y: float, kind: str, size: float = 1) -> str:
     return f'<g transform="translate({n(x)} {n(y)}) scale({n(size)})">{shape}</g>'
 
 
-def _rows(rows: list[list[Outcome]], t: Scale, top: float, asking: bool) -> list[str]:
+def _rows(rows: list[list[Outcome]], t: Scale, top: float, pitch: float, asking: bool) -> list[str]:
     marks = []
     for place, row in enumerate(rows):
-        y, size = top + place * ROW, min(1, (t(row[1].sent) - t(row[0].sent)) / 15)
+        y, size = top + place * pitch, min(1, (t(row[1].sent) - t(row[0].sent)) / 15)
         marks += [note(t(0) - 6, y + 4, row[0].client, anchor="end"), line(t(0), y, t.end, y, LINE)]
         for one in row:
             waits = _mark(t(one.sent), y, "", size)

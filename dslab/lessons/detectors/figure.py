@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from dslab.view.charts.drawing import SMALL, Drawing, Grip, Playhead, during
+from dslab.view.charts.drawing import BACK_ROW, SMALL, Drawing, Grip, Playhead, during
 from dslab.view.charts.marks import (
     HATCH_DANGER,
     arrow,
@@ -32,7 +32,7 @@ def draw_detector(run: Detection, width: float, asking: bool) -> Drawing:
     right = round(width * 0.64) if beside and not asking else width
     time = Scale(0, run.end, 64 if small else 112, right - 18)
     top = 34 if small else 122
-    zero = top + (110 if beside else 142)      # a prediction and its replies need room below the curve
+    zero = top + (102 if width == BACK_ROW else 110 if beside else 142)  # a prediction needs room below the curve
     silence = Scale(0, run.longest, zero, top)
     said = captions(run)
     until = min(said[1].at - 1, run.end / 6) if asking else run.end

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from dslab.protocols.retries.record import Run
 from dslab.sim.wording import count
-from dslab.view.charts.drawing import SMALL, Caption, Chip, Drawing, Grip, Playhead, during, frames
+from dslab.view.charts.drawing import BACK_ROW, SMALL, Caption, Chip, Drawing, Grip, Playhead, during, frames
 from dslab.view.charts.marks import area, curve, fault_bar, line, note, paragraph, pip, server, threshold
 from dslab.view.charts.scales import Scale, duration, x_axis, y_axis
 from dslab.view.svg import INK2, LINE
@@ -55,7 +55,7 @@ def draw_storm(runs: Sequence[Run], width: int, asking: bool) -> Drawing:
     start, end = run.slow
     series = [[one for one in moments(run) if one.at <= start]] if asking else [moments(one) for one in runs]
     own = series[0]
-    top, bottom = 72 if width < SMALL else 54, 200 if asking or not wide else 270
+    top, bottom = 72 if width < SMALL else 54, 200 if asking or not wide else 248 if width == BACK_ROW else 270
     right = width - 24 - PANEL * wide
     x = Scale(0, run.until, 48, right)
     y = Scale(0, max(1.3 * run.capacity if asking else 2.2 * run.capacity, *(one.sent for one in own)), bottom, top)

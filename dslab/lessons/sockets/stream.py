@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 from typing import Any
 
@@ -14,13 +15,14 @@ from dslab.lessons.sockets.stream_data import Chart, Step, stream_chart, stream_
 from dslab.lessons.sockets.stream_picture import stream_picture
 from dslab.view.words import UNANSWERED
 from dslab.widgets.bundle import css, program, with_imports
+from dslab.widgets.export import Player, widget_page, written
 from dslab.widgets.onpage import OnPage
 from dslab.widgets.predict import Prediction
 from dslab.widgets.saved import Bundle, saved
 
 from .connections import StreamError, checked_pieces, deliver
 
-MODULES, STYLES = with_imports(["streamwidget"]), ("lab", "panels", "predict", "stream")
+MODULES, STYLES = with_imports(["streamwidget"]), ("lab", "panels", "predict", "stream", "chart", "chartpresenter")
 MOST_BYTES, MOST_CUTS = 60, 4
 
 
@@ -39,6 +41,12 @@ class StreamChart(OnPage):
         super().__init__(cuts=cuts, chart=self._chart(cuts, None))
         self.observe(self._draw, ["cuts", "prediction"])
         self.on_msg(lambda *_: self._catch_up())
+
+    def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
+        """One HTML page that shows these reads without a kernel or a network; also written to `path`, if given."""
+        state = {**self.get_state(["chart", "cuts", "prediction"]), "recorded": True}
+        return written(widget_page(Player(MODULES, "renderStream", css(STYLES)), state, "Bytes on a TCP connection",
+                                   stream_picture(self.chart), repr(self)), path)
 
     @traitlets.validate("cuts")
     def _checked_cuts(self, proposal: Any) -> list[int]:

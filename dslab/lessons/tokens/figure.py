@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
-from dslab.view.charts.drawing import SMALL, Caption, Drawing, TextBox
+from dslab.view.charts.drawing import BACK_ROW, CLICK_TO_EDIT, SMALL, Caption, Drawing, TextBox
 from dslab.view.charts.marks import cross, line, note, wrapped
 from dslab.view.svg import DANGER, INK, INK2, MARK, MONO, PAPER, WASH2, circle, label, n, path, rect
 from dslab.view.words import shorten
@@ -65,8 +65,8 @@ class _Columns(NamedTuple):
 
 def draw_token(seen: Inspection, width: int, asking: bool) -> Drawing:
     """Three columns. A narrower chart puts the raw text above each part, and a small one each check under its value."""
-    at = _columns(width)
-    heading = "what it says" if asking else "what it says (click to edit)"
+    at, close = _columns(width), width == BACK_ROW
+    heading = "what it says" if asking else f"what it says{CLICK_TO_EDIT}"
     marks, boxes, y = [note(at.name, 21, heading, INK2)] if asking or width >= SMALL else [], [], 30.0
     marks += [note(PAD, 21, "as it travels", INK2)] if width >= WIDE else []
     marks += [] if asking else [note(at.check, 21, seen.title, INK2)]
@@ -78,9 +78,9 @@ def draw_token(seen: Inspection, width: int, asking: bool) -> Drawing:
             marks.append(mark)
             if entry.key:
                 boxes.append(TextBox(EDITS, entry.key, entry.name, entry.first, at.value, y + 2, at.room))
-            y += height
+            y += height - 3 * close
         marks.append(_raw(part, top, y, at))
-        y += 10
+        y += 4 if close else 10
     entries = [entry for part in seen.parts for entry in part.entries]
     says = "The token says: " + ", ".join(f"{one.name} {shorten(one.value, 60)}" for one in entries if one.value) + "."
     if asking:
@@ -100,7 +100,8 @@ def _told(check: Check) -> str:
 def _columns(width: int) -> _Columns:
     if width < SMALL:
         return _Columns(PAD, PAD + 72, width - 2 * PAD - 72, PAD, width)
-    name, room = round(0.29 * width) if width >= WIDE else PAD, max(140, round(0.17 * width))
+    share = 0.22 if width == BACK_ROW else 0.29
+    name, room = round(share * width) if width >= WIDE else PAD, max(140, round(0.17 * width))
     return _Columns(name, name + 72, room, name + 72 + room + 22, width)
 
 

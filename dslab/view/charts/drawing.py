@@ -14,6 +14,9 @@ from dslab.view.svg import n
 from .scales import Scale
 
 SMALL, USUAL = 560, 846  # px: below this, a chart has its small layout; its width in a notebook on a laptop
+# Presenter mode asks for this width, at which a figure moves closer together. One that is still higher is scrolled.
+BACK_ROW, BACK_ROW_HEIGHT = 762, 316
+CLICK_TO_EDIT = " (click to edit)"  # ends a heading over text boxes; an exported page has none, and leaves it out
 _NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ud800-\udfff\ufffe\uffff]")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import threading
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -15,12 +16,13 @@ from dslab.check.exercises.calls import Raised, outcome_of
 from dslab.check.exercises.printed import captured, held_back
 from dslab.sim import DslabError
 from dslab.sim.watchdog import HandlerTimeout, watched
-from dslab.view.charts.drawing import USUAL, Caption, Drawing, still, valid_xml
+from dslab.view.charts.drawing import BACK_ROW, CLICK_TO_EDIT, USUAL, Caption, Drawing, still, valid_xml
 from dslab.view.charts.marks import PATTERNS
 from dslab.view.charts.picture import chart_picture, chart_words
 from dslab.view.colours import css_for_pictures
 from dslab.view.words import UNANSWERED, shorten
 from dslab.widgets.bundle import css, program, with_imports
+from dslab.widgets.export import Player, widget_page, written
 from dslab.widgets.onpage import OnPage
 from dslab.widgets.predict import Prediction
 from dslab.widgets.saved import Bundle, saved
@@ -28,8 +30,9 @@ from dslab.widgets.saved import Bundle, saved
 from .controls import ChartError, Control
 
 MODULES, ENTRY = with_imports(["chartwidget"]), "render: renderChart"
-STYLE = css(("lab", "panels", "predict", "chart")) + css_for_pictures(".ds-chart-marks")
+STYLE = css(("lab", "panels", "predict", "chart", "chartpresenter")) + css_for_pictures(".ds-chart-marks")
 NARROWEST, WIDEST = 280, 1400
+EXPORTED_WIDTHS = (320, 440, 560, 660, BACK_ROW, USUAL)  # a page without Python takes the one that fits best
 EVEN_STEPS = 20
 NO_RUN = "There is no run to show"
 
@@ -92,6 +95,19 @@ class Chart(OnPage):
             self.buttons, self._on_press = list(buttons), on_press
             self.chart = {**self.chart, "buttons": self.buttons}
 
+    def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
+        """One HTML page that plays this run without a kernel or a network; also written to `path`, if given.
+
+        The controls stand there as their values. While a prediction is open, the page has the first picture only.
+        """
+        with self._lock:
+            drawn = {width: _read_only(self._drawn(self.data, width)) for width in EXPORTED_WIDTHS}
+            drawings = [{**_plain(drawing), "width": width} for width, drawing in drawn.items()]
+            chart = {**self.chart, **drawings[-1], "svg": "", "granted": None, "live": False, "buttons": []}
+        state, usual = {"chart": chart, "drawings": drawings, "prediction": self.prediction}, drawn[USUAL]
+        return written(widget_page(Player(MODULES, "renderChart", STYLE), state, "A recorded run",
+                                   chart_picture(usual), chart_words(usual)), path)
+
     @property
     def asking(self) -> bool:
         """Whether its question waits for an answer."""
@@ -151,6 +167,10 @@ class Chart(OnPage):
 
     def __repr__(self) -> str:
         return chart_words(self._for_saving())
+
+
+def _read_only(drawing: Drawing) -> Drawing:
+    return replace(drawing, marks=[mark.replace(CLICK_TO_EDIT, "") for mark in drawing.marks], grips=(), boxes=())
 
 
 def _plain(drawing: Drawing) -> dict[str, Any]:

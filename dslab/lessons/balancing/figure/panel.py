@@ -29,13 +29,16 @@ def thinned(run: Served) -> list[Moment]:
 
 
 class Panel:
-    """Where everything stands in a panel of this width; `tight` if panels stand one above the other."""
+    """Where everything stands in a panel of this width; `tight` if panels stand one above the other.
 
-    def __init__(self, run: Served, width: float, until: float, tight: bool) -> None:
+    `room` is the height that the servers share, where less than usual is wanted.
+    """
+
+    def __init__(self, run: Served, width: float, until: float, tight: bool, room: int = 0) -> None:
         self.run, self.width, self.until, self.moments = run, width, until, thinned(run)
         names = list(dict.fromkeys(one.name for moment in self.moments for one in moment.servers))
-        self.pitch = max(28, min(44 if tight else 54, 226 // max(1, len(names))))
-        self.r = min(16, self.pitch * 0.37)
+        self.pitch = max(24 if room else 28, min(44 if tight else 54, (room or 226) // max(1, len(names))))
+        self.r = max(10, min(16, self.pitch * 0.37))
         self.balancers = min(run.balancers, MOST_BALANCERS)
         inner = max(self.pitch * len(names), 34 * self.balancers + 20, 100)
         self.middle, self.height = TITLE + inner / 2, TITLE + inner + COUNTS

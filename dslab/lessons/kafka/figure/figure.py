@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from dslab.view.charts.drawing import Caption, Drawing, frames
+from dslab.view.charts.drawing import BACK_ROW, BACK_ROW_HEIGHT, Caption, Drawing, frames
 from dslab.view.charts.marks import badge, client, line, note, server, text_width
 from dslab.view.charts.scales import duration
 from dslab.view.svg import DANGER, INK, INK2, LINE, PAPER, rect
@@ -28,18 +28,25 @@ def draw_cluster(recording: Recording, width: float, asking: bool) -> Drawing:
                                        note=recording.note or "The clients are starting.")
     moments = recording.moments or (_NOT_BEGUN,)
     last, layouts = moments[-1], _layouts(moments, width)
-    bottom = max((one.top + one.height for one in layouts.values()), default=0)
     has_work = bool(last.shipped or last.database)
+    if width == BACK_ROW and sum(one.height for one in layouts.values()) + _WORK * has_work + _STRIP > BACK_ROW_HEIGHT:
+        layouts = _layouts(moments, width, low=True)
+    bottom = max((one.top + one.height for one in layouts.values()), default=0)
     parties = bottom + _WORK * has_work
     in_two_rows = 32 + 130 + _PARTY * (len(last.brokers) + len(last.clients)) > width
     height = parties + _STRIP * (1 + (in_two_rows and bool(last.clients))) + 18
+    # For the back row the strip is lower, and holds the name of the system too if that has room.
+    lift = 7 * (width == BACK_ROW)
+    if lift:
+        free = width - 190 - _PARTY * (len(last.brokers) + len(last.clients))
+        height -= 10 + 18 * (text_width(recording.system, 13) <= free)
 
     def picture(now: Moment) -> Iterator[str]:
         for name, one in now.partitions.items():
             yield from draw_row(now, one, layouts[name])
         if has_work:
             yield from _work(now, bool(last.database), bottom, width)
-        yield from _parties(now, parties, width, in_two_rows)
+        yield from _parties(now, parties - lift, width, in_two_rows)
 
     is_real = recording.system.startswith("Kafka")
     edges = [*(one.top for one in layouts.values()), bottom, parties]
@@ -58,7 +65,7 @@ def draw_cluster(recording: Recording, width: float, asking: bool) -> Drawing:
                    until if asking else None, [one.at for one in said], seconds=max(4, until / 1000, len(said) / 2))
 
 
-def _layouts(moments: tuple[Moment, ...], width: float) -> dict[str, Layout]:
+def _layouts(moments: tuple[Moment, ...], width: float, low: bool = False) -> dict[str, Layout]:
     """The partitions of a topic have cells of one size, and all of them or none has room for readers."""
     labels: dict[str, dict[str, None]] = {}
     followers: dict[str, int] = {}
@@ -72,7 +79,9 @@ def _layouts(moments: tuple[Moment, ...], width: float) -> dict[str, Layout]:
     layouts, top = {}, 0.0
     for name in sorted(followers, key=lambda name: list(labels).index(name.rpartition(" ")[0])):
         topic = name.rpartition(" ")[0]
-        layouts[name] = Layout(top, width, width >= WIDE, pitch_for(labels[topic]), followers[name], topic in read)
+        is_low = low and all(len(now.readers(now.partitions[name])) < 2 for now in moments if name in now.partitions)
+        layouts[name] = Layout(top, width, width >= WIDE, pitch_for(labels[topic]), followers[name], topic in read,
+                               is_low)
         top += layouts[name].height
     return layouts
 

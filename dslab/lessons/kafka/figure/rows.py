@@ -13,11 +13,15 @@ from .words import behind, short
 
 SIDE, READERS, HEAD = 168, 170, 46  # px: the leader at the left, the readers at the right; or both above the log
 _CELL, _TAB, _PIP, _LONGEST = 26, 7, 16, 13
+_LOW, _LIFT = 68, 5  # px of a low row, and by which its marks move up
 FAULTS = {"crashed": "crashed", "paused": "frozen"}
 
 
 class Layout(NamedTuple):
-    """Of one partition's row, for the whole run. `pitch` is the distance of two cells."""
+    """Of one partition's row, for the whole run. `pitch` is the distance of two cells.
+
+    A `low` row only counts its followers, and has room for one reader.
+    """
 
     top: float
     width: float
@@ -25,10 +29,13 @@ class Layout(NamedTuple):
     pitch: float
     followers: int
     has_readers: bool
+    low: bool = False
 
     @property
     def height(self) -> float:
         """Of the row."""
+        if self.low:
+            return _LOW
         return HEAD * (not self.wide) + max(76 * self.wide, 58 + _PIP * self.followers + 20 * self.has_readers) + (
             22 * (self.has_readers and not self.wide))
 
@@ -40,6 +47,8 @@ def pitch_for(labels: Iterable[str]) -> float:
 
 def draw_row(now: Moment, one: Partition, layout: Layout) -> Iterator[str]:
     """The last entries that have room; or, if a consumer is further back, those from its offset on."""
+    if layout.low:
+        layout = layout._replace(top=layout.top - _LIFT, followers=0)
     left = SIDE + 28 if layout.wide else 40
     right = layout.width - (READERS if layout.wide and layout.has_readers else 12)
     top = layout.top + HEAD * (not layout.wide)
@@ -86,7 +95,7 @@ def _leader(now: Moment, one: Partition, layout: Layout) -> Iterator[str]:
         x, y = (x + 30, y + 24) if layout.wide else (layout.width - 112, y - 8)
         yield note(x, y, f"{len(one.in_sync)} of {len(one.copies)} in sync", INK2 if len(one.in_sync) == len(one.copies)
                    else INK, len(one.in_sync) < len(one.copies))
-        if one.needs > 1:
+        if one.needs > 1 and not layout.low:
             yield note(x, y + 16, f"needs {one.needs}", INK2)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from dslab.view.charts.drawing import Caption, Drawing, frames
+from dslab.view.charts.drawing import BACK_ROW, BACK_ROW_HEIGHT, Caption, Drawing, frames
 from dslab.view.charts.marks import line, note
 from dslab.view.charts.scales import duration
 from dslab.view.svg import INK, INK2, LINE
@@ -30,15 +30,17 @@ def draw_ensemble(recording: Recording, width: float, asking: bool) -> Drawing:
     clients, beside = max(len(one.clients) for one in moments), width >= BESIDE
     has_file = any(client.working for one in moments for client in one.clients)
     left = width - sessions.WIDTH if beside else width
-    left_height = 50 + tree.ROW * min(tree.MOST_ROWS, max(1, *(len(one.znodes) for one in moments)))
+    rows = min(tree.MOST_ROWS, max(1, *(len(one.znodes) for one in moments)))
     right_height = sessions.height(clients, len(moments[-1].servers), beside or width >= sessions.WIDTH)
     below = tree.FILE_HEIGHT * has_file
+    pitch = max(tree.CLOSEST, min(tree.ROW, (BACK_ROW_HEIGHT - 50 - below) // rows)) if width == BACK_ROW else tree.ROW
+    left_height = 50 + pitch * rows
     split = max(left_height + below, right_height + 18) if beside else left_height + below
     height = split if beside else split + right_height + 18
     right: tuple[float, float, float] = (left, 0, sessions.WIDTH) if beside else (0, split, width)
 
     def picture(now: Moment, at: float) -> Iterator[str]:
-        yield from tree.draw_tree(now, left)
+        yield from tree.draw_tree(now, left, pitch)
         if has_file:
             yield from tree.draw_file(recording.lines, now.written, split - tree.FILE_HEIGHT - 2, left)
         yield from sessions.draw_sessions(now, at, *right, clients)

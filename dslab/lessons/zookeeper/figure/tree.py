@@ -11,7 +11,7 @@ from dslab.view.svg import INK, INK2, MARK, MONO, PAPER, circle, n, path, rect, 
 from .moments import Line, Moment, Znode
 from .words import short
 
-ROW, MOST_ROWS, FILE_HEIGHT = 38, 8, 66
+ROW, CLOSEST, MOST_ROWS, FILE_HEIGHT = 38, 30, 8, 66
 _LEFT, _INDENT, _BOX, _TAB, _LETTER = 16, 24, 28, 30, 7.3
 _CELL = 34
 
@@ -27,11 +27,11 @@ def rows(now: Moment) -> list[Znode]:
     return sorted(now.znodes, key=places)
 
 
-def draw_tree(now: Moment, width: float) -> Iterator[str]:
+def draw_tree(now: Moment, width: float, pitch: float = ROW) -> Iterator[str]:
     """A dashed box vanishes with the session of the client in its tab."""
     nodes = rows(now)
     shown = nodes[:MOST_ROWS - 1] if len(nodes) > MOST_ROWS else nodes
-    middle = {"/": 26.0} | {one.path: 26.0 + ROW * row for row, one in enumerate(shown, 1)}
+    middle = {"/": 26.0} | {one.path: 26.0 + pitch * row for row, one in enumerate(shown, 1)}
     yield _box(_LEFT, 26, 28, "/", "") + _eye(now, "/", _LEFT + 46, 26, width)
     ends: dict[str, float] = {}
     for node in shown:
@@ -54,7 +54,7 @@ def draw_tree(now: Moment, width: float) -> Iterator[str]:
             eye, start = ends[watched] + 24, middle[own[0]] - 9
             yield path(f"M{n(ends[own[0]])} {n(start)}Q{n(eye)} {n(start)} {n(eye)} {n(middle[watched] + 10)}", INK2)
     if more := len(nodes) - len(shown):
-        yield note(_LEFT + _INDENT, 30 + ROW * MOST_ROWS, f"and {more} more", INK2)
+        yield note(_LEFT + _INDENT, 30 + pitch * MOST_ROWS, f"and {more} more", INK2)
 
 
 def _box(x: float, y: float, width: float, name: str, owner: str) -> str:

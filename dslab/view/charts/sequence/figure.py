@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dslab.sim.conversation import Check, Conversation, Note, Send, Step
 from dslab.sim.knowledge import Knowledge, knowledge
-from dslab.view.charts.drawing import Drawing, during, frames, seeking
+from dslab.view.charts.drawing import BACK_ROW, BACK_ROW_HEIGHT, Drawing, during, frames, seeking
 from dslab.view.charts.marks import line, note, text_width
 from dslab.view.svg import INK2, LINE, PAPER, WASH2, n, rect
 
@@ -31,6 +31,8 @@ def draw_sequence(conversation: Conversation, width: float, asking: bool, low: b
         conversation = Conversation(conversation.lanes, steps, conversation.keys)
     states, last = knowledge(conversation), len(conversation.steps)
     bottom, lowest = (HEIGHT_ASKING, LOWEST_ROW) if asking else (LOW_HEIGHT, LOW_ROW) if low else (HEIGHT, LOWEST_ROW)
+    if width == BACK_ROW:
+        bottom, lowest = min(bottom, BACK_ROW_HEIGHT), LOW_ROW
     left, height, marks = width, float(bottom), []
     if conversation.fields or conversation.note:
         if width >= SIDE_BY_SIDE:

@@ -2,9 +2,12 @@
 import { clockText, h, setAttrs, setText } from "../shared/format.js";
 import { onePlays, watchVisible } from "../shared/host.js";
 import { basicPlayButtons, showPlaying } from "../time/playbuttons.js";
+import { chartMoments } from "./chartmoments.js";
 import { clamped } from "./chartscale.js";
 
 const LONGEST_FRAME_MS = 250;      // a page that was held up goes on where it was
+const LONGEST_LEG_MS = 4000;      // from one press of a remote to the moment at which it stops
+export const CHART_ARROWS = { ArrowLeft: "stepback", ArrowRight: "step" };
 
 /** `moved` is called whenever the time has changed. */
 export function createChartClock(root, first, moved) {
@@ -14,6 +17,7 @@ export function createChartClock(root, first, moved) {
   let chart = first;
   let now = chart.live && !chart.asking ? chart.until : chart.at;
   let frame = 0;
+  let goal = null;      // where the remote has sent it
   const actions = {
     play: () => (frame ? seek(now) : play()),
     stepback: () => seek(chart.stops.findLast((stop) => stop < now) ?? 0),
@@ -26,7 +30,7 @@ export function createChartClock(root, first, moved) {
   const el = h(doc, "div", { class: "ds-chart-clock", role: "group", "aria-label": "Time controls" },
     Object.values(buttons), h(doc, "p", { class: "ds-clock" }, h(doc, "span", {}, digits, unit), live));
   const track = h(doc, "input", { type: "range", class: "ds-chart-track", "aria-label": "Playhead", oninput: () => seek(Number(track.value)) });
-  const turn = onePlays(root, () => seek(now));
+  const alone = onePlays(root, () => seek(now));
   const sight = watchVisible(root, () => {});
 
   function show() {
@@ -47,7 +51,7 @@ export function createChartClock(root, first, moved) {
 
   function stop() {
     win.cancelAnimationFrame(frame);
-    frame = 0;
+    [frame, goal] = [0, null];
   }
 
   function seek(to) {
@@ -60,17 +64,33 @@ export function createChartClock(root, first, moved) {
     if (!chart.until || frame) return;
     if (now >= chart.until) now = 0;
     let [exact, last] = [now, win.performance.now()];
+    const least = goal === null ? 0 : (goal - now) / LONGEST_LEG_MS;
     function tick(time) {
-      exact += (clamped(time - last, 0, LONGEST_FRAME_MS) * chart.until) / (chart.seconds * 1000);
+      exact += clamped(time - last, 0, LONGEST_FRAME_MS) * Math.max(least, chart.until / (chart.seconds * 1000));
       last = time;
+      if (goal !== null && exact >= goal) return seek(goal);
       if (exact >= chart.until || !sight.seen()) return seek(exact);
       now = reduced() || chart.counts_steps ? Math.max(now, chart.stops.findLast((each) => each <= exact)) : exact;
       frame = win.requestAnimationFrame(tick);
       return show();
     }
-    turn.announce();
+    alone.announce();
     frame = win.requestAnimationFrame(tick);
     show();
+  }
+
+  /** The remote: plays on to the next main moment, or goes back to the last one. Returns whether there is one. */
+  function turn(way) {
+    const moments = [0, ...chartMoments(chart)];
+    const to = way > 0 ? goal ?? moments.find((at) => at > now) : moments.findLast((at) => at < now || (frame && at === now));
+    if (!chart.until || to === undefined) return false;
+    const jumps = way < 0 || frame || reduced();
+    seek(jumps ? to : now + Number(chart.counts_steps));
+    if (!jumps && now < to) {
+      goal = to;
+      play();
+    }
+    return true;
   }
 
   /** A clock at the end of a run stays at the end, and any other stays where it is. */
@@ -86,10 +106,10 @@ export function createChartClock(root, first, moved) {
   }
 
   return {
-    el, track, actions, seek, draw, now: () => now, playButton: buttons.play,
+    el, track, actions, seek, turn, draw, now: () => now, playButton: buttons.play,
     destroy() {
       stop();
-      turn.destroy();
+      alone.destroy();
       sight.destroy();
     },
   };

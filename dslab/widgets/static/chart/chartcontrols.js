@@ -52,6 +52,14 @@ export function createChartControls(doc, controls, wishes) {
   };
 }
 
+/** In place of the controls, where no Python could follow them: what they are set to. */
+export function chartSettings(doc, { controls, values }) {
+  const words = { Slider: sliderText, Switch: (_, on) => (on ? "on" : "off"), Choice: (_, option) => option };
+  const shown = controls.filter(({ kind }) => words[kind]).map((control) =>
+    h(doc, "p", {}, `${control.label}: `, h(doc, "b", {}, words[control.kind](control, values[control.name]))));
+  return { el: h(doc, "div", { class: "ds-chart-controls ds-chart-settings", hidden: !shown.length }, shown), update() {} };
+}
+
 /** The buttons of a live run. One that changes its words keeps the focus. */
 export function createChartButtons(doc, wishes) {
   const el = h(doc, "fieldset", { class: "ds-chart-controls ds-chart-buttons", "aria-label": "Actions" });

@@ -154,15 +154,19 @@ export function createChartFigure(doc, wishes, seek) {
     setAttrs(marks, { "aria-label": plainText(chart.words) });
   }
 
+  /** Returns the marks that have appeared, but for those that move. */
   function showAt(now) {
+    const fresh = [];
     for (const each of timed) {
       const { mark, from, until, move } = each;
       const shown = from <= now && now < until;
       if (shown !== each.shown) mark.style.display = shown ? "" : "none";
+      if (shown && !each.shown && !move) fresh.push(mark);
       each.shown = shown;
       if (shown && move) mark.setAttribute("transform", `translate(${move.map((whole) => (whole * (now - from)) / (until - from))})`);
     }
     playheads.update(chart.playheads, now);
+    return fresh;
   }
 
   function showControls(usable) {

@@ -2,40 +2,63 @@
 import { createKeyList } from "../panels/keylist.js";
 import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
-import { createFill } from "../shared/fill.js";
 import { h, setAttrs } from "../shared/format.js";
 import { designPixel, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../shared/keys.js";
+import { createPresenter } from "../shared/presenter.js";
 import { BASIC_PLAY_CONTROLS, controlButton } from "../time/playbuttons.js";
-import { createChartClock } from "./chartclock.js";
-import { controlsUntouched, createChartButtons, createChartControls } from "./chartcontrols.js";
+import { CHART_ARROWS, createChartClock } from "./chartclock.js";
+import { chartSettings, controlsUntouched, createChartButtons, createChartControls } from "./chartcontrols.js";
 import { createChartFigure } from "./chartfigure.js";
+import { createChartPanels, followMarks, leafThrough } from "./chartpanels.js";
 import { clamped } from "./chartscale.js";
 import { createChartWishes } from "./chartwishes.js";
 import { chartTable, createChartBusy, createChartHead } from "./chartwords.js";
 
 const LEAST_ZOOM = 0.85, ZOOMS_FROM_PX = 760;      // a wide figure shrinks a little, so that all of the chart is in sight
 const FILLING_PX = 960;      // a chart that fills the window is drawn no wider, and then enlarged
-const CHART_ARROWS = { ArrowLeft: "stepback", ArrowRight: "step" };
+const BACK_ROW_PX = 762;      // BACK_ROW of view/charts/drawing.py
+
+function chartKeyRows(chart, presenting) {
+  return [...(chart.until ? [...playKeyRows(BASIC_PLAY_CONTROLS), ["← →", "step back, step"]] : []),
+    ...(chart.controls.length ? [[null, "reset the settings", "undo"]] : []), ["T", "table view", "table"],
+    ...(presenting ? [["1, 2, 3", "table, settings, question"]] : [])];
+}
+
+/** Makes room for the figure in `body`, and returns by how much it is to be enlarged. */
+function chartZoom(root, body, chart, room, fill) {
+  const wanted = () => (room.height - (root.scrollHeight + 2 * root.clientTop - body.clientHeight) / designPixel(root) - 1) / (chart.height || 1);
+  const zooms = !fill.isPresenting() && room.width >= ZOOMS_FROM_PX, asked = root.querySelector(".ds-reply") && root.querySelector(".ds-question");
+  root.classList.remove("is-cramped");
+  if (asked) {      // where the least zoom is not enough, the question gives way to its replies
+    asked.hidden = false;
+    asked.hidden = zooms && wanted() < LEAST_ZOOM;
+  }
+  root.classList.toggle("is-cramped", zooms && wanted() < LEAST_ZOOM);
+  return zooms ? clamped(wanted(), LEAST_ZOOM, fill.isOn() ? Infinity : 1) : 1;
+}
 
 /** anywidget's entry; the returned function stops and removes what was drawn. */
-export function renderChart({ model, el }) {
+export function renderChart({ model, el, presenting = false }) {
   const doc = el.ownerDocument;
   let chart = model.get("chart");
+  const drawings = model.get("drawings");      // of an exported page, the narrowest first
   let room = { width: chart.width, height: Infinity };
+  let drawnFor = drawings ? 0 : chart.width;
   let early = Boolean(chart.asking);      // this is the run that was predicted, and the clock has not reached its outcome
   let asTable = false;
   const root = h(doc, "div", { class: "ds dslab-lab dslab-chart", role: "group", tabindex: -1, "data-lm-suppress-shortcuts": "true", onkeydown });
-  const fill = createFill(root);
-  const help = createKeyList(root, fill, keyRows);
+  const fill = createPresenter(root, { presenting, turn, changed: () => resized(room) });
+  const panels = createChartPanels(root);
+  const help = createKeyList(root, fill, () => chartKeyRows(chart, fill.isPresenting()));
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
   const speaker = createSpeaker(live, doc.defaultView);
   const wishes = createChartWishes(model, showWishes);
   const head = createChartHead(root, speaker.say);
-  const clock = createChartClock(root, chart, showTime);
+  const clock = createChartClock(root, presenting ? { ...chart, at: 0 } : chart, showTime);
   const figure = createChartFigure(doc, wishes, clock.seek);
-  const controls = createChartControls(doc, chart.controls, wishes);
+  const controls = drawings ? chartSettings(doc, chart) : createChartControls(doc, chart.controls, wishes);
   const buttons = createChartButtons(doc, wishes);
   const question = questionInTrait(doc, model, speaker.say, () => early);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
@@ -44,13 +67,21 @@ export function renderChart({ model, el }) {
   const body = h(doc, "div", { class: "ds-chart-figure", role: "group", "aria-label": "Figure", tabindex: 0 }, figure.el, table, busy.el, help.el);
   const tableButton = controlButton(doc, "table", ["Table view", "T"], toggleTable);
   const foot = h(doc, "div", { class: "ds-chart-foot" }, clock.track, clock.el, controls.el, buttons.el);
-  head.el.append(h(doc, "div", { class: "ds-chart-tools" }, tableButton, help.button, fill.button));
+  head.el.append(h(doc, "div", { class: "ds-chart-tools" }, panels.buttons, tableButton, help.button, fill.presentButton, fill.button));
   root.append(head.el, over, body, foot, question.el, live);
   el.append(root);
+  if (drawings) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
+
+  /** What does not fit into the window is leafed through: a table before the clock moves on, a figure after its run. */
+  function turn(way) {
+    if (chart.asking) return panels.show("question", way > 0);
+    return (asTable && leafThrough(body, way)) || clock.turn(way) || leafThrough(body, way);
+  }
 
   function onkeydown(event) {
     const { target, key } = event;
-    const name = (!event.altKey && CHART_ARROWS[key]) || keyAction(event, { shortcuts: true, grouping: false });
+    const first = key === "1" && fill.isPresenting() && !event.ctrlKey && !event.metaKey;
+    const name = (!event.altKey && (first ? "table" : CHART_ARROWS[key])) || keyAction(event, { shortcuts: true, grouping: false });
     if (event.defaultPrevented || (chart.asking && name !== "escape")) return;
     const scrolls = target === help.el || (asTable && target === body);
     const taken = name in clock.actions ? scrolls || (target !== clock.track && keyIsTaken(target, key)) : target.matches("select, [type=text]") && name !== "escape";
@@ -58,11 +89,6 @@ export function renderChart({ model, el }) {
     if (taken || !action) return;
     event.preventDefault();
     action();
-  }
-
-  function keyRows() {
-    return [...(chart.until ? [...playKeyRows(BASIC_PLAY_CONTROLS), ["← →", "step back, step"]] : []),
-      ...(chart.controls.length ? [[null, "reset the settings", "undo"]] : []), ["T", "table view", "table"]];
   }
 
   function toggleTable() {
@@ -80,8 +106,9 @@ export function renderChart({ model, el }) {
   function showTime() {
     // What shows only at the very end sums up the run, and a live run has not ended.
     const now = chart.live && chart.until ? Math.min(clock.now(), chart.until - 0.001) : clock.now();
-    figure.showAt(now);
-    head.update(chart.captions.findLast(({ at }) => at <= now) ?? chart.captions[0]);
+    const fresh = figure.showAt(now);
+    const news = head.update(chart.captions.findLast(({ at }) => at <= now) ?? chart.captions[0]);
+    if (news && fill.isPresenting() && !asTable) followMarks(body, fresh);
     if (chart.feedback) {
       early &&= controlsUntouched(chart.controls, chart.values);
       early &&= now < Math.min(chart.predict.reveal_us / 1000, chart.live ? Infinity : chart.until);
@@ -97,16 +124,7 @@ export function renderChart({ model, el }) {
   }
 
   function fit() {
-    const wanted = () => (room.height - (root.scrollHeight + 2 * root.clientTop - body.clientHeight) / designPixel(root) - 1) / (chart.height || 1);
-    const zooms = room.width >= ZOOMS_FROM_PX, asked = root.querySelector(".ds-reply") && root.querySelector(".ds-question");
-    root.classList.remove("is-cramped");
-    if (asked) {      // where the least zoom is not enough, the question gives way to its replies
-      asked.hidden = false;
-      asked.hidden = zooms && wanted() < LEAST_ZOOM;
-    }
-    root.classList.toggle("is-cramped", zooms && wanted() < LEAST_ZOOM);
-    const zoom = zooms ? clamped(wanted(), LEAST_ZOOM, fill.isOn() ? Infinity : 1) : 1;
-    figure.el.style.maxWidth = `${(chart.width * zoom) / 13}em`;
+    figure.el.style.maxWidth = `${(chart.width * chartZoom(root, body, chart, room, fill)) / 13}em`;
   }
 
   function draw() {
@@ -119,6 +137,8 @@ export function renderChart({ model, el }) {
     help.button.hidden = tableButton.hidden;
     foot.hidden = chart.asking || !(chart.until || chart.live || chart.controls.length || chart.buttons?.length);
     buttons.update(chart.buttons ?? []);
+    panels.offer({ settings: !chart.asking && !controls.el.hidden, question: chart.predict });
+    if (answering && !chart.asking) panels.show("question", false);
     figure.draw(chart);
     clock.draw(chart);
     showWishes();
@@ -127,12 +147,17 @@ export function renderChart({ model, el }) {
     if (answering && !chart.asking) (chart.until ? clock.playButton : body).focus({ preventScroll: true });
   }
 
+  function takeDrawing(width) {
+    model.set("chart", { ...chart, ...drawings.findLast((each) => each.width <= width) ?? drawings[0] });
+    draw();
+  }
+
   function resized({ width, height }) {
     if (!root.clientWidth) return;
-    if (Math.round(width) !== room.width) {
-      head.shrink();
-      if (over.hidden) wishes.resize(Math.round(fill.isOn() ? Math.min(width, FILLING_PX) : width));
-    }
+    const wanted = fill.isPresenting() ? BACK_ROW_PX : Math.round(fill.isOn() ? Math.min(width, FILLING_PX) : width);
+    if (Math.round(width) !== room.width) head.shrink();
+    if (wanted !== drawnFor && over.hidden) (drawings ? takeDrawing : wishes.resize)(wanted);
+    drawnFor = wanted;
     room = { width: Math.round(width), height };
     showWishes();
     doc.defaultView.requestAnimationFrame(fit);

@@ -3,6 +3,7 @@ import { chipFace } from "../panels/chipface.js";
 import { h, markup, plainText } from "../shared/format.js";
 
 const CHART_BUSY_AFTER_MS = 1000;
+const LONG_HEADLINE = 54, LONG_REASON = 200;      // letters, from which presenter mode takes smaller type
 
 function chartChip(doc, { words, holds }) {
   return h(doc, "span", { class: `ds-chip ${holds ? "" : "is-violated"}` }, chipFace(doc, holds ? "kept" : "violated", words));
@@ -17,15 +18,18 @@ export function createChartHead(root, say) {
   return {
     el,
     shrink: () => el.style.removeProperty("min-height"),
+    /** Returns whether it says something new. */
     update(caption) {
       const look = JSON.stringify({ ...caption, at: 0 });
-      if (look === shown) return;
+      if (look === shown) return false;
       if (shown) say(plainText(`${caption.headline.replace(/\.$/, "")}. ${caption.reason}`).trim());
       if (shown) el.style.minHeight = `${el.getBoundingClientRect().height}px`;      // so that the controls below do not jump up and down
       shown = look;
       root.setAttribute("aria-label", plainText(caption.headline));
+      words.classList.toggle("is-long", caption.headline.length > LONG_HEADLINE || caption.reason.length > LONG_REASON);
       words.replaceChildren(h(doc, "div", { class: "ds-headline" }, markup(doc, caption.headline)), h(doc, "p", {}, markup(doc, caption.reason)));
       chips.replaceChildren(...caption.chips.map((chip) => chartChip(doc, chip)));
+      return true;
     },
   };
 }

@@ -27,6 +27,7 @@ import { historyPicture } from "./historypicture.js";
  * @typedef {object} HistoryLook
  * @property {number} [width] px
  * @property {boolean} [small]
+ * @property {boolean} [banded] keep room for values that are not shown yet
  * @property {boolean} [quiet] no verdict stands above the picture
  * @property {number | null} [selected] an operation
  * @property {number | null} [cursor] in the chart's units

@@ -37,7 +37,7 @@ export function historyPicture(doc, shown, view, focused) {
       const span = Math.min(next ? next.from - op.from : Infinity, Math.max((op.to ?? width) - op.from, 0.6) + 1);
       unit = Math.max(unit, Math.min(UNIT.most, (op.label.length * CHAR + 12) / span));
     });
-    const banded = placing || (points && values.length > 0);
+    const banded = placing || view.banded || (points && values.length > 0);
     return { head: left, left: 8, unit, top: TOP + (banded ? VALUE_BAND : 0), banded, width: width * unit + 24, height: TOP + (banded ? VALUE_BAND : 0) + lanes.length * LANE_PX + (shown.clock ? 22 : 6) };
   }
 

@@ -1,15 +1,23 @@
 // A history by itself: to be looked at, or a puzzle in which each operation is given its moment.
 
-import { createFill } from "../shared/fill.js";
-import { h, icon } from "../shared/format.js";
+import { createReveal } from "../chart/chartreveal.js";
+import { h, icon, setAttrs } from "../shared/format.js";
 import { layoutMode, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker } from "../shared/keys.js";
+import { isPresenting } from "../shared/presenter.js";
 import { createHistoryChart } from "./historychart.js";
-import { judgePoints } from "./historydata.js";
+import { judgePoints, placeWord } from "./historydata.js";
+
+/** For presenter mode: the question, or the first `count` operations of the order. */
+function historyUpTo(whole, count) {
+  const [order, points, values] = [whole.order, whole.points, whole.values].map((list) => list && list.slice(0, count));
+  const why = count ? `The ${placeWord(count)} in the order: ${whole.operations[order.at(-1)].says}.` : `Is this history ${whole.consistency}?`;
+  return { ...whole, order, points, values, why, verdict: "unknown", stuck: null, smallest: [] };
+}
 
 /** anywidget's entry; the returned function stops and removes what was drawn. */
-export function renderHistory({ model, el }) {
+export function renderHistory({ model, el, presenting = false }) {
   const doc = el.ownerDocument;
   const win = doc.defaultView;
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
@@ -25,8 +33,9 @@ export function renderHistory({ model, el }) {
   const tools = h(doc, "div", { class: "ds-hist-tools", hidden: !puzzle() }, none, clear, hint);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
   const answer = h(doc, "p", { class: "ds-hist-answer", hidden: true });
-  const fill = createFill(root);
-  root.append(fill.button, ...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, live);
+  const steps = () => (puzzle() ? 0 : model.get("chart").order.length + 1);      // a puzzle keeps its answer
+  const reveal = createReveal(root, presenting, steps, draw);
+  root.append(reveal.tools, ...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, live);
   el.append(root);
   let width = 640;
   let mode = "wide";
@@ -58,29 +67,31 @@ export function renderHistory({ model, el }) {
 
   function draw() {
     const whole = model.get("chart");
+    setAttrs(root, { "data-layout": isPresenting(root) ? null : mode });      // by which a lab's presenter.css would take it for a lab
     const right = claimed && whole.verdict === "violation";
     answer.hidden = !claimed;
     answer.replaceChildren(...right ? [icon(doc, "check"), h(doc, "span", {}, h(doc, "b", {}, "Right: no order fits."), " To prove it, find the operations that cannot all have happened.")]
       : ["There is an order that fits. Keep looking."]);
     const look = { width: width - 30, small: mode === "small", selected: model.get("selected") ?? null };
     if (puzzle()) Object.assign(look, { placed: right ? {} : { ...model.get("placed") }, quiet: right });
-    chart.update(whole, look);
+    const partly = reveal.now() < steps() && historyUpTo(whole, reveal.now());
+    if (partly) Object.assign(look, { follow: true, banded: Boolean(whole.points && whole.values.length), cursor: partly.points?.at(-1) });
+    chart.update(partly || whole, look);
     root.setAttribute("data-done", String(right || (puzzle() && judgePoints(whole, model.get("placed") ?? {}).done)));
   }
 
   const stops = [
-    fill.destroy,
+    reveal.destroy,
     watchTheme(root, null, () => {}),
     watchRoom(root, (room) => {
       width = room.width;
       mode = room.mode ?? layoutMode(room.width / 13);
-      root.setAttribute("data-layout", mode);
       draw();
     }),
   ];
   const changes = ["change:chart", "change:placed", "change:selected"];
-  for (const change of changes) model.on(change, draw);
-  draw();
+  for (const change of changes) model.on(change, reveal.update);
+  reveal.update();
   const python = reachPython(model, (sentence) => {
     over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
     over.hidden = false;
@@ -89,7 +100,7 @@ export function renderHistory({ model, el }) {
   return () => {
     python?.stop();
     for (const stop of stops) stop();
-    for (const change of changes) model.off?.(change, draw);
+    for (const change of changes) model.off?.(change, reveal.update);
     speaker.destroy();
     root.remove();
   };

@@ -48,7 +48,8 @@ export function createStreamCuts(doc, model, size) {
       lines.replaceChildren(...made.map(({ line }) => line));
       foot.replaceChildren(...made.map(({ label }) => label), random);
     }
-    foot.hidden = !cuts.length;
+    lines.inert = Boolean(model.get("recorded"));
+    foot.hidden = !cuts.length || lines.inert;
     for (const [i, { line, slider, value }] of made.entries()) {
       line.style.left = `${(100 * cuts[i]) / size}%`;
       slider.value = value.textContent = String(cuts[i]);

@@ -1,8 +1,9 @@
 // Bytes on a TCP stream: as sent, on their way and as read, above what servers make of each read.
 // See lessons/sockets/stream.py.
 
+import { createChartPanels, followMarks } from "../chart/chartpanels.js";
+import { createReveal } from "../chart/chartreveal.js";
 import { questionInTrait } from "../panels/standalone.js";
-import { createFill } from "../shared/fill.js";
 import { h, icon } from "../shared/format.js";
 import { watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
@@ -30,7 +31,7 @@ function serverRow(doc, server, sizes) {
 }
 
 /** anywidget's entry; the returned function stops and removes what was drawn. */
-export function renderStream({ model, el }) {
+export function renderStream({ model, el, presenting = false }) {
   const doc = el.ownerDocument;
   const size = model.get("chart").signs.length;
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
@@ -40,11 +41,14 @@ export function renderStream({ model, el }) {
   const [head, sent, read, servers] = ["ds-say", null, null, "ds-stream-servers"].map((name) => h(doc, "div", { class: name }));
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
   const root = h(doc, "div", { class: "ds dslab-lab dslab-stream", role: "group", tabindex: -1, style: `--ds-bytes: ${size}`, "data-lm-suppress-shortcuts": "true" });
-  const fill = createFill(root);
-  root.append(h(doc, "div", { class: "ds-head" }, head, fill.button), over,
-    h(doc, "div", { class: "ds-stream-figure" }, sent, h(doc, "div", { class: "ds-stream-cuttable" }, read, cuts.lines), servers),
-    question.el, cuts.foot, live);
+  const steps = () => (model.get("chart").read ? 2 + model.get("chart").servers.length : 0);      // one for each row after the first
+  const reveal = createReveal(root, presenting, steps, uncover);
+  const panels = createChartPanels(root);
+  const figure = h(doc, "div", { class: "ds-stream-figure" }, sent, h(doc, "div", { class: "ds-stream-cuttable" }, read, cuts.lines), servers);
+  reveal.tools.prepend(...panels.buttons);
+  root.append(h(doc, "div", { class: "ds-head" }, head, reveal.tools), over, figure, question.el, cuts.foot, live);
   el.append(root);
+  if (model.get("recorded")) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
 
   function drawCuts() {
     const chart = model.get("chart");
@@ -52,16 +56,28 @@ export function renderStream({ model, el }) {
     root.classList.toggle("is-behind", String(chart.cuts) !== String(model.get("cuts")));
   }
 
+  function uncover() {
+    const [chart, now, rows] = [model.get("chart"), reveal.now(), [...figure.querySelectorAll(".ds-stream-row")]];
+    const told = now ? chart.read : chart.sent;
+    const early = now === 1 ? "The stream has the same bytes, without borders" : `${told.name} ${told.words}`;
+    const [headline, reason] = now < steps() ? [early, ""] : [chart.headline, chart.reason];
+    head.replaceChildren(h(doc, "div", { class: "ds-headline" }, headline), h(doc, "p", {}, reason));
+    rows.forEach((row, i) => row.classList.toggle("is-covered", i > now));
+    cuts.lines.classList.toggle("is-covered", now < 2);
+    followMarks(figure, [rows[now]]);
+  }
+
   function draw() {
     const chart = model.get("chart");
     const stream = { name: "The stream", about: "bytes without borders", sizes: [], words: "The same bytes in one row" };
     root.setAttribute("aria-label", chart.headline);
-    head.replaceChildren(h(doc, "div", { class: "ds-headline" }, chart.headline), h(doc, "p", {}, chart.reason));
     sent.replaceChildren(byteRow(doc, chart.sent, chart.signs, "is-boxed"));
     read.replaceChildren(...(chart.read ? [byteRow(doc, stream, chart.signs, "is-band"), byteRow(doc, chart.read, chart.signs, "is-boxed")] : []));
     servers.replaceChildren(...chart.servers.map((server) => serverRow(doc, server, chart.read.sizes)));
     if (chart.feedback && question.el.contains(doc.activeElement)) root.focus({ preventScroll: true });
     if (chart.feedback) question.update();
+    panels.offer({ question: chart.feedback });
+    reveal.update();
     drawCuts();
   }
 
@@ -72,7 +88,7 @@ export function renderStream({ model, el }) {
   }
 
   const stops = [
-    fill.destroy,
+    reveal.destroy,
     watchTheme(root, null, () => {}),
     watchRoom(root, ({ mode, width }) => root.classList.toggle("is-wrapped", mode === "small" || width < STREAM_MARGINS + LEAST_PITCH * size)),
   ];
