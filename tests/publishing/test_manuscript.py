@@ -30,7 +30,7 @@ def words(text):
 
 def test_every_passage_is_found_and_none_needs_the_notebook(parts, capsys):
     for part in parts.values():
-        assert not re.findall(r"(?i)\b(?:the (?:next )?cell|press play|next lab|keep=True)\b", text_of(part))
+        assert not re.findall(r"(?i)\b(?:the (?:next )?cell|press play|next lab|keep=True)\b|#lab-", text_of(part))
     assert capsys.readouterr() == ("", "")
 
 

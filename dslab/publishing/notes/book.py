@@ -25,7 +25,7 @@ def book(course: Course) -> bytes:
 
 
 def _source(course: Course) -> Iterator[str]:
-    notes = notes_of(course, "--to", "typst")
+    notes = notes_of(course, "--to", "typst-smart")
     yield Path(__file__).with_suffix(".typ").read_text("utf-8")
     yield f"#show: book.with({_string(course.title)}, {_string(course.lecturer)})"
     solutions = []
@@ -33,7 +33,7 @@ def _source(course: Course) -> Iterator[str]:
         yield f"#chapter({_string(chapter.number)}, {_string(chapter.title)}, {_content(chapter.opening.text)})"
         for lecture, blocks in chapter.parts:
             name = f"{_string(lecture.part.number)}, {_string(lecture.part.title)}"
-            yield f"#part({name})"
+            yield f"#part({name}, {str(lecture is chapter.parts[0][0]).lower()})"
             yield from (f"#(looks.{block.kind})({_fields(block)})\n" for block in blocks)
             if problems := [block for block in blocks if block.kind == "problem" and block.more]:
                 solutions.append(f"({name}, {_array(problems)}),")

@@ -22,7 +22,7 @@
 
 #let book(title, lecturer, body) = {
   set document(title: title, author: lecturer, date: none)
-  set text(11pt, font: ("Libertinus Serif", "New Computer Modern Math", "DejaVu Sans"), lang: "en")
+  set text(10.5pt, font: ("Libertinus Serif", "New Computer Modern Math", "DejaVu Sans"), lang: "en")
   set page(paper: "a4", margin: (x: 2.5cm, top: 2.7cm, bottom: 2.4cm))
   page({
     show regex("\S{22,}"): it => it.text.clusters().map(box).join()
@@ -49,6 +49,7 @@
     let factor = calc.min(1, size.width / measure(it).width)
     align(center, scale(factor * 100%, reflow: true, box(width: measure(it).width, it)))
   })
+  show math.equation.where(block: false): it => context if measure(it).width < 6cm { box(it) } else { it }
   show link: it => if type(it.dest) == str [#it#footnote(text(hyphenate: false, it.dest))] else { it }
   show footnote.entry: set par(justify: false)
   show heading: set text(fill: accent)
@@ -74,7 +75,11 @@
   heading(numbering: if number != none { (..) => number }, title)
   if opening != [] { block(below: 1.4em, emph(opening)) }
 }
-#let part(number, title) = [#heading(level: 2, numbering: (..) => number, title)#label(number)]
+// A part can be handed out alone.
+#let part(number, title, first) = {
+  if not first { pagebreak(weak: true) }
+  [#heading(level: 2, numbering: (..) => number, title)#label(number)]
+}
 
 #let drawn(b, ..size) = image(bytes(b.svg), format: "svg", ..size)
 #let caption(b) = align(left, par(justify: false, text(9.5pt)[#text(fill: accent)[*#b.label.*] #b.text]))
@@ -95,12 +100,13 @@
 
 #let still(b) = context {
   let size = measure(drawn(b))
-  let width = calc.min(17.6cm, size.width * 0.72, 19.5cm * (size.width / size.height))
-  place(auto, float: true, block(width: 100%, pad(x: -0.8cm, align(center, drawn(b, width: width))) + caption(b)))
+  let width = calc.min(17.6cm, size.width * 0.95, 18.5cm * (size.width / size.height))
+  place(bottom, float: true, block(width: 100%, pad(x: -0.8cm, align(center, drawn(b, width: width))) + caption(b)))
 }
 
 #let looks = (
   text: b => b.text,
+  lead: b => block(sticky: true, b.text),
   heading: b => heading(level: 3, b.title),
   divider: b => block(width: 100%, above: 2em, sticky: true, stroke: (bottom: 0.7pt + accent), inset: (bottom: 6pt),
     text(14pt, fill: accent, style: "italic", b.title)),
@@ -126,7 +132,7 @@
     ..b.inner.map(row => (row.title, row.text, row.more)).flatten())),
   problem: b => block(width: 100%, breakable: false, below: 1.2em)[
     #mark(b.anchor)#b.text
-    #if b.more != [] [#h(1fr)#sym.wj#box(text(9.5pt, fill: grey)[_Solution on page #page-of(b.anchor + "-solution")_])]
+    #if b.more != [] [#box()#h(1fr)#sym.wj#box(inset: (left: 1em), text(9.5pt, fill: grey)[_Solution on page #page-of(b.anchor + "-solution")_])]
   ],
 )
 

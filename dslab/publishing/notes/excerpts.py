@@ -15,7 +15,7 @@ _SENTENCE_END = r"(?:(?<=[.?!])|(?<=[.?!][\")])) (?=[A-Z(`*\"]|[a-z]+\d|kazoo)"
 _NOTEBOOK = re.compile(r"\b(?:cells?|labs?|charts?|tab|slider|[Pp]ress play|Click|Switch on|Answer the question|"
                        r"Work out both|You start from)\b")
 _TASK = re.compile(r"^(?:In this part,?|Then|You) (?:you )?will (?!study)")
-_POINTER = re.compile(r"^(?:Below|When the (?:next )?lab opens|In the next lab), (\w+)")
+_POINTER = re.compile(r"^(?:Below|When the (?:next )?lab opens|In the next lab), ")
 
 
 def choices(part: Part) -> dict[str, Any]:
@@ -39,6 +39,7 @@ def choices(part: Part) -> dict[str, Any]:
 def paragraphs(text: str) -> list[str]:
     """Each on one line, or a line for each item or row. Code stays as it is, and folded text is unfolded."""
     text = re.sub(r"<a id=.*?</a>|<!--.*?-->", "", FOLDED.sub(r"\2", text))
+    text = re.sub(r'\[([^\[\]]*)\]\(#lab-[\w-]+(?:\s+"[^"]*")?\)', r"\1", text)
     found = []
     for at, piece in enumerate(re.split(r"(^```.*?^```)", text, flags=re.M | re.S)):
         for one in [piece] if at % 2 else re.split(r"\n\n+", re.sub(r"(?m)^(#+ .*)", r"\n\1\n", piece)):
@@ -60,8 +61,7 @@ def on_paper(text: str) -> str:
     """Paragraphs without their sentences about the notebook and its exercises."""
     lines = []
     for line in text.split("\n"):
-        sentences = [_POINTER.sub(lambda word: word[1].capitalize() if word[1].isalpha() else word[1], one)
-                     for one in re.split(_SENTENCE_END, line)]
+        sentences = [_POINTER.sub("In our example, ", one) for one in re.split(_SENTENCE_END, line)]
         kept = [one for one in sentences
                 if not _NOTEBOOK.search(re.sub(r"\]\([^)]*", "", one)) and not _TASK.match(one)]
         lines.append(line if line.startswith("|") else " ".join(kept))
@@ -74,6 +74,11 @@ def _text(part: Part, texts: list[str]) -> str:
         old, _, new = change.partition(" → ")
         text = text.replace(old, new)
     return text
+
+
+def dropped(part: Part) -> dict[str, tuple[str, str]]:
+    """`Part.without`, reworded where a row leans on the column that tells what to do in the notebook."""
+    return {label: (_text(part, [what]), line) for label, (what, line) in part.without.items()}
 
 
 def story(part: Part) -> str:

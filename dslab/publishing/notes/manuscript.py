@@ -11,7 +11,6 @@ from dslab.publishing.course import Lecture
 from dslab.publishing.notes import excerpts
 from dslab.publishing.parts import CLAIM, PROOF, Part
 from dslab.publishing.pictures import picture
-from dslab.publishing.plans import Slide
 from dslab.view.storyboard import FRAME_H, FRAME_W, PAD, sheet
 
 
@@ -60,8 +59,11 @@ def blocks_of(lecture: Lecture) -> list[Block]:
         blocks.append(Block("problem", re.sub(r"^\*\*Problem \d+", f"**Problem {label}", question), more=solution,
                             label=label, anchor=anchor(part, f"problem {number}")))
     blocks += [_heading(part, one) if one[0] == "#" else Block("text", one)
-               for one in excerpts.paragraphs("\n\n".join(part.texts("reading")))]
+               for one in excerpts.paragraphs("\n\n".join(part.texts("reading")))
+               if one[0] in "#-" or not re.search("next part|notebook", one)]
     _add_drawings(lecture, blocks)
+    last = max((at + 1 for at, block in enumerate(blocks) if block.svg or block.inner), default=0)
+    blocks[last:last] = _still(lecture)     # it floats in the book, so no figure may follow it
     for number, figure in enumerate((one for one in flat(blocks) if one.svg), start=1):
         figure.label, figure.anchor = f"Figure {part.number}.{number}", anchor(part, f"figure {number}")
     taken = {part.number}
@@ -114,8 +116,7 @@ def _notes(lecture: Lecture) -> Iterator[Block]:
             yield Block("proof", text.replace(" ∎", "\N{NO-BREAK SPACE}∎"))
         elif text.startswith("| without |"):
             yield Block("dropped", inner=[Block("row", what, more=line, label=label, title=label)
-                                          for label, (what, line) in part.without.items()])
-            yield from _still(lecture)
+                                          for label, (what, line) in excerpts.dropped(part).items()])
         elif re.match(r"- \*\*[AG]\d", text) or defined.keys() & text.split("\n"):
             for item in re.split(r"\n(?=- )", text):
                 if found := re.match(r"- \*\*([AG]\d+)\.\*\* ", item):
@@ -125,15 +126,16 @@ def _notes(lecture: Lecture) -> Iterator[Block]:
                 else:
                     yield Block("text", item)
         else:
-            yield Block("text", text)
+            yield Block("lead" if rest and rest[0][0] == "|" else "text", text)
 
 
 def _still(lecture: Lecture) -> list[Block]:
     """The picture of one run without an assumption, if possible of one that the lecture shows."""
-    for label in (*lecture.plan.named("without"), *lecture.part.without):
+    rows = excerpts.dropped(lecture.part)
+    for label in (*lecture.plan.named("without"), *rows):
         if (run := lecture.runs.get(label)) and run.shown:
-            caption = f"The run without {label}. {lecture.part.without[label][0]} {literal(' '.join(run.notes))}"
-            return [Block("still", caption, svg=_upright(run.shown[0].svg))]
+            caption = f"The run without {label}. {rows[label][0]} {literal(' '.join(run.notes))}"
+            return [Block("still", caption, svg=_upright(run.shown[0].svg.replace(" (click to edit)", "")))]
     return []
 
 
@@ -142,8 +144,11 @@ def _upright(svg: str) -> str:
     moments = [one for one in ElementTree.fromstring(svg) if one.find("{*}g[@transform='translate(0 74)']") is not None]
     if len(moments) < 3:
         return svg
+    if len(moments) % 2 and "0.000 s" in moments[0].itertext():
+        del moments[0]      # the bare start is not worth another row
     for at, moment in enumerate(moments):
         moment.set("transform", f"translate({PAD + at % 2 * (FRAME_W + PAD)} {PAD + at // 2 * (FRAME_H + 10)})")
+        moment.findall("{*}text")[0].text = str(at + 1)
         for element in moment.iter():
             element.tag = element.tag.rpartition("}")[2]
     return sheet(2 * FRAME_W + 3 * PAD, PAD + (len(moments) + 1) // 2 * (FRAME_H + 10), "",
@@ -160,23 +165,25 @@ def _add_drawings(lecture: Lecture, blocks: list[Block]) -> None:
         if proof := next((one for one in blocks if one.kind == "proof" and one.text.split()[:20] in proofs), None):
             proof.inner.append(figure)
         else:
-            late = any({"assume", "claim"} & one.uses.keys() for one in slides[:slides.index(slide) + 1])
-            blocks.insert(_place(blocks, slide, drawn.caption, late), figure)
+            late = any("proof" in one.uses for one in slides[:slides.index(slide)])
+            told = [cell.text for cell in part.cells if cell.name in slide.uses.get("notes", ())]
+            blocks.insert(_place(blocks, [f"{slide.title} {slide.text}", drawn.caption, *told], late), figure)
 
 
-def _place(blocks: list[Block], slide: Slide, caption: str, late: bool) -> int:
-    """After the text that has most words in common with a slide: in the notes if it is late, or else before them."""
+def _place(blocks: list[Block], texts: list[str], late: bool) -> int:
+    """After the block that shares most words with a slide's texts. A late slide leans to the notes, not the lesson."""
     def words(text: str) -> set[str]:
         return {word[:6] for word in re.findall(r"\w{4,}|\w\d", text.lower())}
 
-    def likeness(at: int) -> tuple[bool, float]:
-        own = words(blocks[at].text)
-        return (at > divider) == late, len(own & wanted) / (len(own) + 20) ** 0.5
+    def likeness(at: int) -> float:
+        own = words(f"{blocks[at].text} {blocks[at].more}")
+        shared = sum(len(own & one) / (len(one) + 5) for one in wanted) / (len(own) + 20) ** 0.3
+        return float(shared * (1.4 if (at > divider) == late else 1))
 
     kinds = [block.kind for block in blocks] + ["divider", "problem"]
-    divider, wanted = kinds.index("divider"), words(f"{slide.title} {slide.text} {caption}")
+    divider, wanted = kinds.index("divider"), [words(text) for text in texts]
     at = max((at for at, kind in enumerate(kinds[:kinds.index("problem")])
-              if kind in ("text", "definition", "assumption", "proof")), key=likeness) + 1
-    while kinds[at] in ("definition", "assumption", "question", "drawing", "dropped"):
+              if kind in ("text", "question", "definition", "assumption", "proof")), key=likeness) + 1
+    while kinds[at] in ("definition", "assumption", "drawing", "dropped"):
         at += 1
     return at
