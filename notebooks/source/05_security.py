@@ -448,7 +448,7 @@ for what, identity in attacker_has.items():
 # %% [markdown] name="tls-notes-limits" tags=["notes"]
 # #### What the theorem does not say
 #
-# The shop learns nothing about who the client is. The client learns only that it talks to the owner of a name, who may
+# The shop gets no proof of who the client is. The client learns only that it talks to the owner of a name, who may
 # be a cheat. A user who asks for a similar name gets a secure connection to the wrong shop.
 #
 # The attacker can still block the connection. It sees the addresses, the sizes and times of messages, and usually the
