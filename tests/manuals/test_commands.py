@@ -34,6 +34,7 @@ ONLY_PARSED = {
     "test": ("dslab.commands.test.test", "It would start this suite again."),
     "lab": ("dslab.commands.lab.lab", "It serves until it is stopped; test_cli.py starts it and asks for a page."),
     "fetch": ("dslab.commands.fetch.provide", "It needs the network; services/test_jars.py gives it a local mirror."),
+    "publish": ("dslab.publishing.cli.publish", "It takes minutes; publishing/test_publish.py builds two parts."),
 }
 OF_OTHER_PROGRAMS = {"--nthreads", "--nbval-lax", "--no-deps", "--collect-only"}
 WORKSHOP = '# %% [markdown] name="topic-title"\n# # My topic\n\n# %% name="topic-sum" tags=["explain"]\n1 + 1\n'

@@ -9,6 +9,7 @@ from html import escape
 
 from dslab.authoring.cells import BuildError
 from dslab.publishing.course import Lecture, Run
+from dslab.publishing.notes.excerpts import dropped
 from dslab.publishing.pictures import picture
 from dslab.publishing.plans import Slide
 from dslab.publishing.slides.markup import Pieces, box, image
@@ -156,10 +157,10 @@ class Heading:
     def _without(self, name: str, first: Screen) -> Iterator[Screen]:
         if name not in self._runs:
             raise self._mistake(f"the part has no run without {name}: add a block ```python run={name}")
-        what, line = self._part.without[name]
+        what, line = dropped(self._part)[name]
         label, happens = f"Without {name}", self._html(what)
-        dropped = self._card("assumption dropped", name, self._part.assumptions[name])
-        yield replace(first, label=label, text=dropped + first.text + self._about(name))
+        assumption = self._card("assumption dropped", name, self._part.assumptions[name])
+        yield replace(first, label=label, text=assumption + first.text + self._about(name))
         yield from self._played(name, happens)
         yield replace(self._empty, label=f"{label}: what has happened",
                       text=happens + self._false_line(line))

@@ -1,0 +1,67 @@
+"""The drawings of the lectures. Their files say only what stands where; lectures.md lists their classes."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+from dslab.authoring.cells import BuildError
+
+_COLOURS = {"blue": ("#0063a0", "#d6eaf8"), "orange": ("#9a5b00", "#fde9c4"), "green": ("#00704f", "#d3f1e4"),
+            "red": ("#b3261e", "#fbdcd9"), "grey": ("#62666d", "#eceef0")}
+_INK = "#1c1e21"
+_FONT = "'Segoe UI', 'Helvetica Neue', Arial, 'Liberation Sans', 'DejaVu Sans', sans-serif"
+_CLASSES = {"dashed": {"stroke-dasharray": "8 6"}, "thick": {"stroke-width": "5"}, "open": {"fill": "none"},
+            "left": {"text-anchor": "start"}, "right": {"text-anchor": "end"}, "bold": {"font-weight": "700"},
+            "symbol": {"font-style": "italic"}}
+_HEAD = ('<marker id="head-{0}" viewBox="0 0 10 10" refX="8" refY="5" markerWidth="15" markerHeight="15" '
+         'markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0L10 5L0 10z" fill="#{0}"/></marker>')
+
+
+class Picture(NamedTuple):
+    """An SVG on white that needs no style sheet, and the sentence that stands below it."""
+
+    svg: str
+    caption: str
+
+
+def picture(path: Path, step: int | None = None) -> Picture:
+    """A drawing as it is at a step of its proof, or else whole.
+
+    Raises:
+        BuildError: the file is no SVG with a viewBox and a title.
+    """
+    try:
+        root = ElementTree.fromstring(path.read_bytes())
+        _, _, width, height = root.attrib["viewBox"].split()
+        _dress(root, set(), step)
+        caption = " ".join("".join(root.findall("title")[0].itertext()).split())
+    except (ElementTree.ParseError, KeyError, IndexError, ValueError) as error:
+        raise BuildError(path, getattr(error, "position", (1,))[0], "a picture must be well-formed SVG with a viewBox, "
+                         "a <title>, and whole numbers in data-step: correct it") from None
+    heads = "".join(_HEAD.format(colour[1:]) for colour in (_INK, *(strong for strong, _ in _COLOURS.values())))
+    body = "".join(ElementTree.tostring(one, "unicode") for one in root)
+    return Picture(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" '
+                   f'height="{height}" font-family="{_FONT}" font-size="22" text-anchor="middle"><defs>{heads}</defs>'
+                   f'<rect width="{width}" height="{height}" fill="#fff"/>{body}</svg>', caption)
+
+
+def _dress(element: ElementTree.Element, outer: set[str], step: int | None) -> None:
+    element.tag = tag = element.tag.rpartition("}")[2]
+    own = set(element.attrib.pop("class", "").split())
+    classes = own | (outer - _COLOURS.keys() if own & _COLOURS.keys() else outer)
+    strong, pale = next((pair for name, pair in _COLOURS.items() if name in classes), (_INK, "#fff"))
+    if tag not in ("svg", "g", "title"):
+        fill = strong if "solid" in classes else "none" if tag in ("line", "path", "polyline") else pale
+        look = {"fill": strong} if tag in ("text", "tspan") else {"stroke": strong, "stroke-width": "2.5", "fill": fill}
+        for name in sorted(classes & _CLASSES.keys() - ({"open"} if tag in ("text", "tspan") else set())):
+            look |= _CLASSES[name]
+        if "arrow" in classes:
+            look["marker-end"] = f"url(#head-{strong[1:]})"
+        element.attrib = look | element.attrib
+    for child in list(element):
+        if (first := int(child.attrib.pop("data-step", 0))) and step is not None and first > step:
+            element.remove(child)
+        else:
+            _dress(child, classes, step)

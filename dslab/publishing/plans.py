@@ -1,0 +1,104 @@
+"""Reads the plan of a lecture, which says what each slide shows; lectures.md has the format."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from dslab.authoring.cells import BuildError
+from dslab.publishing.parts import Part
+
+SEVERAL = ("define", "assume", "notes")
+_RUN = re.compile(r"```python +run=([\w-]+) *")
+
+
+@dataclass
+class Slide:
+    """A heading of a plan, with all below it.
+
+    Attributes:
+        uses: the names after each word with an `@`, such as {"assume": ["A1", "A2"]}.
+        text, said: its own lines and its own speaker's notes, as Markdown.
+    """
+
+    title: str
+    line: int
+    uses: dict[str, list[str]] = field(default_factory=dict)
+    text: str = ""
+    said: str = ""
+
+
+@dataclass
+class Plan:
+    """The slides of a part, and its own runs by name, each with its line and code."""
+
+    path: Path
+    slides: list[Slide] = field(default_factory=list)
+    code: dict[str, tuple[int, str]] = field(default_factory=dict)
+
+    def picture(self, name: str) -> Path:
+        """The file that `@picture NAME` means."""
+        return self.path.with_name(f"{self.path.stem}-{name}.svg")
+
+    def named(self, *words: str) -> list[str]:
+        """What its slides name after these words, each once."""
+        return [*{name: None for slide in self.slides for word in words for name in slide.uses.get(word, ())}]
+
+
+def plan_of(part: Part) -> Plan:
+    """Its plan, which has no slides if there is no file.
+
+    Raises:
+        BuildError: it can't be read, or names something that the part lacks.
+    """
+    plan = Plan(part.path.with_name("lectures") / f"{part.number}.md")
+    try:
+        _read(plan, plan.path.read_text("utf-8-sig") if plan.path.exists() else "")
+    except UnicodeDecodeError:
+        raise BuildError(plan.path, 1, "the file is not UTF-8 text: save it as UTF-8") from None
+    runs = [*plan.code, *(cell.name for cell in part.cells if cell.kind == "code")]
+    known: dict[str, Collection[str]] = {
+        "notes": [cell.name for cell in part.cells if cell.kind == "markdown"], "run": runs, "question": runs,
+        "define": part.definitions, "assume": part.assumptions, "claim": part.claims, "proof": part.claims,
+        "without": part.without, "problem": [*map(str, part.problems)],
+        "picture": sorted(one.stem.partition("-")[2] for one in plan.path.parent.glob(f"{part.number}-*.svg"))}
+    for slide in plan.slides:
+        for word, names in slide.uses.items():
+            if word not in known:
+                raise BuildError(plan.path, slide.line, f"there is no @{word}: choose from {', '.join(known)}")
+            if len(names) > 1 and word not in SEVERAL:
+                raise BuildError(plan.path, slide.line, f"a slide has only one @{word}: begin another slide")
+            if unknown := [name for name in names if name not in known[word]]:
+                raise BuildError(plan.path, slide.line, f'@{word} finds no "{unknown[0]}" in part {part.number}: '
+                                 f"it has {', '.join(known[word]) or 'none'}")
+    return plan
+
+
+def _read(plan: Plan, text: str) -> None:
+    run, fence = "", 0
+    for at, line in enumerate(text.splitlines(), start=1):
+        if line.startswith("```"):
+            fence = 0 if fence else at
+        if found := _RUN.fullmatch(line):
+            run, plan.code[found[1]] = found[1], (at, "")
+        elif run and fence:
+            plan.code[run] = fence, f"{plan.code[run][1]}{line}\n"
+        elif run:
+            run = ""
+        elif line.startswith("## ") and not fence:
+            plan.slides.append(Slide(line[3:].strip(), at))
+        elif not plan.slides:
+            if line.strip():
+                raise BuildError(plan.path, at, 'this line belongs to no slide: write "## " and a title above it')
+        elif line.startswith("@") and not fence:
+            word, _, names = line[1:].partition(" ")
+            listed = (names.lower() if word == "define" else names).split(",")
+            plan.slides[-1].uses.setdefault(word, []).extend(map(str.strip, listed))
+        elif line.startswith(">") and not fence:
+            plan.slides[-1].said += f"{line[1:].removeprefix(' ')}\n"
+        else:
+            plan.slides[-1].text += f"{line}\n"
+    if fence:
+        raise BuildError(plan.path, fence, "this block of code has no end: close it with ```")

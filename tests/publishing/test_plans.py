@@ -1,0 +1,86 @@
+"""Every part has a whole lecture, and a mistake in a plan, a picture or the command is told with its place."""
+
+from dataclasses import replace
+
+import pytest
+
+from dslab.authoring.cells import BuildError
+from dslab.commands.environment import SetupError
+from dslab.commands.main import main
+from dslab.publishing.parts import parts_in
+from dslab.publishing.pictures import picture
+from dslab.publishing.plans import plan_of
+from dslab.publishing.runs import jobs_of, record
+from dslab.publishing.tools import unpack_reveal
+
+
+@pytest.fixture(scope="module")
+def parts():
+    return {part.number: part for part in parts_in()}
+
+
+@pytest.fixture
+def planned(parts, tmp_path):
+    def with_plan(text):
+        (folder := tmp_path / "source" / "lectures").mkdir(parents=True)
+        (folder / "2.4.md").write_text(text, "utf-8-sig", newline="\r\n")
+        return replace(parts["2.4"], path=folder.with_name("02_consensus.py"))
+    return with_plan
+
+
+def test_every_part_has_a_whole_lecture(parts):
+    for part in parts.values():
+        plan = plan_of(part)
+        assert all(map(plan.named, ("question", "define", "claim", "proof", "without", "problem"))), part.number
+        assert part.without and part.without.keys() <= jobs_of(part, plan).keys(), part.number
+        assert all("picture" in slide.uses for slide in plan.slides if "proof" in slide.uses), part.number
+        assert all(picture(plan.picture(name)).caption for name in plan.named("picture"))
+
+
+@pytest.mark.parametrize(("text", "said"), [
+    ("Hello", "line 1: this line belongs to no slide"), ("\n## A\n@prof Theorem", "line 2: there is no @prof"),
+    ("## A\n@claim Lemma 3", 'finds no "Lemma 3" in part 2.4: it has Lemma 1, Lemma 2, Theorem'),
+    ("## A\n@without A1, A2", "only one @without"), ("## A\n```python run=a\n1", "line 2: this block of code has no"),
+    ("## A\n@problem 4", "it has 1, 2, 3$"), ("## A\n@notes commit-problem-last-term", "finds no"),
+    ("## A\n@run raft-commit-hidden", "finds no"), ("## A\n@picture ../x", "it has none")])
+def test_a_mistake_in_a_plan(planned, text, said):
+    with pytest.raises(BuildError, match=rf"^2\.4\.md, .*{said}"):
+        plan_of(planned(text))
+
+
+@pytest.mark.slow
+def test_a_run_cannot_reach_a_model_answer(planned):
+    part = planned("## A\n```python run=mine\nnew_commit_index(*[None] * new_commit_index.__code__.co_argcount)\n```")
+    with pytest.raises(BuildError, match='line 2: the run "mine" raises NotImplementedError'):
+        record(part, {"mine": jobs_of(part, plan_of(part))["mine"]})
+
+
+def test_a_picture_grows_with_its_proof(tmp_path):
+    (file := tmp_path / "a.svg").write_text('<svg viewBox="0 0 9 9"><title>T</title><text data-step="2">v</text></svg>')
+    assert [">v<" in picture(file, step).svg for step in (1, 2, 3, None)] == [False, True, True, True]
+    file.write_text("<svg>\n<text>1 < 2</text></svg>")
+    with pytest.raises(BuildError, match=r"a\.svg, line 2"):
+        picture(file)
+
+
+def test_without_the_sources_it_says_one_sentence(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr("dslab.commands.main.PACKAGE", tmp_path / "dslab")
+    monkeypatch.setattr("dslab.commands.main.present", lambda _: True)
+    assert main(["publish", str(tmp_path / "site")]) == 1
+    (line,) = capsys.readouterr().err.splitlines()
+    assert "needs the course's repository" in line and not list(tmp_path.iterdir())
+
+
+def test_an_unknown_part_and_a_foreign_file_are_refused(tmp_path, capsys):
+    with pytest.raises(SystemExit):
+        main(["publish", str(tmp_path), "--parts", "2.9"])
+    assert "no part or section '2.9'" in capsys.readouterr().err
+    (tmp_path / "index.html").write_text("mine")
+    assert main(["publish", str(tmp_path), "--parts", "02"]) == 2
+    assert (tmp_path / "index.html").read_text() == "mine"
+
+
+def test_other_bytes_are_not_unpacked(tmp_path):
+    (tmp_path / "a.tgz").write_text("Please log in")
+    with pytest.raises(SetupError, match="other bytes"):
+        unpack_reveal(tmp_path / "a.tgz", tmp_path / "reveal")

@@ -1,0 +1,119 @@
+"""The real command builds two parts: its links lead somewhere, nothing in it is secret, and it plays offline."""
+
+import html
+import re
+from html.parser import HTMLParser
+from urllib.parse import unquote, urlsplit
+
+import pypdf
+import pytest
+from playwright.sync_api import sync_playwright
+
+from dslab.authoring.folders import NOTEBOOKS, sources_in
+from dslab.authoring.source import read_source
+from dslab.commands.main import main
+from dslab.outputs import Output
+from tests.browser.conftest import CHROMIUM, FLAGS
+from tests.publishing import lecture, reader
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.notebook("02-consensus", "04-fault-tolerance")]
+COURSE, LECTURER = 'Systems <b>&amp; #1 $x$ "*II*"', "Zoë O'Brien </title> \\ @ref ]"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("a site")
+    with Output(folder, "notes and slides") as earlier:
+        earlier.write("slides/1.1.html", "")
+    (folder / "mine.txt").write_text("mine")
+    assert main(["publish", str(folder), "--parts", "4.2,", "2.4", "--course", COURSE, "--lecturer", LECTURER]) == 0
+    return folder
+
+
+class Page(HTMLParser):
+    def __init__(self, path):
+        super().__init__()
+        self.links, self.ids, self.text = [], {"", "embedded", "present"}, ""
+        self.feed(path.read_text("utf-8"))
+
+    def handle_starttag(self, tag, attrs):
+        self.links += [(tag, value) for name, value in attrs if name.endswith(("href", "src")) and value]
+        self.ids.add(dict(attrs).get("id"))
+
+    def handle_data(self, data):
+        self.text += data
+
+
+def dead_links(site):
+    pages = {path: Page(path) for path in site.resolve().rglob("*.html")}
+    for path, page in pages.items():
+        for tag, link in page.links:
+            scheme, host, place, _, anchor = urlsplit(link)
+            target = (path.parent / unquote(place)).resolve() if place else path
+            if scheme != "data" and (tag != "a" if host else not target.is_file() or (
+                    target in pages and unquote(anchor) not in pages[target].ids)):
+                yield path.name, link
+
+
+def words_in(text):
+    return re.findall(r"[a-z0-9_]+", html.unescape(re.sub(r"</?[a-z][^<>\n]*>|\\n", " ", text)).lower())
+
+
+def phrases(text):
+    words = words_in(text)
+    return set(zip(*(words[at:] for at in range(9))))
+
+
+def printed(site):
+    return "\n".join(page.extract_text() for page in pypdf.PdfReader(site / "notes.pdf").pages)
+
+
+def leaks(texts):
+    """The cells of the sources of which these have nine words in a row that no students' notebook has."""
+    found = set().union(*map(phrases, texts))
+    found = found.difference(*(phrases(path.read_text("utf-8")) for path in NOTEBOOKS.glob("*.ipynb")))
+    return {cell.name: shared for path in sources_in() if path.name[0].isdigit() for cell in read_source(path).cells
+            if ({"solution", "hidden", "mutant"} & set(cell.tags) or cell.is_code("exercise"))
+            and (shared := phrases(cell.text) & found)}
+
+
+def texts_of(site):
+    files = (path for path in site.rglob("*") if path.is_file() and path.suffix != ".pdf")
+    return [printed(site), *(path.read_text("utf-8", "replace") for path in files)]
+
+
+def test_it_holds_the_chosen_parts_and_keeps_other_files(site):
+    assert sorted(path.stem for path in site.glob("slides/[0-9]*.html")) == ["2.4", "4.2"]
+    assert (site / "mine.txt").read_text() == "mine"
+
+
+def test_every_link_leads_somewhere(site, tmp_path):
+    assert list(dead_links(site)) == []
+    (tmp_path / "a.html").write_text('<a href="b.html"></a><a href="#c"></a><script src="//d.test/e.js"></script>')
+    assert len(list(dead_links(tmp_path))) == 3
+
+
+def test_nothing_is_secret(site):
+    texts = texts_of(site)
+    assert leaks(texts) == {}
+    assert not any(str(NOTEBOOKS.parent) in text for text in texts)
+    planted = {"raft-commit-exercise", "raft-commit-hidden", "commit-problem-last-term"}
+    cells = read_source(NOTEBOOKS / "source" / "02_consensus.py").cells
+    assert planted <= leaks(html.escape(cell.text) for cell in cells if cell.name in planted).keys()
+
+
+def test_names_stay_text(site):
+    for text in (Page(site / "index.html").text, Page(site / "slides" / "2.4.html").text, printed(site)):
+        assert all("".join(name.split()) in "".join(text.split()) for name in (COURSE, LECTURER))
+
+
+@pytest.mark.needs("chromium")
+@pytest.mark.parametrize("visitor", [lecture, reader], ids=["lecture", "reader"])
+def test_in_a_browser_without_a_network(site, visitor):
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS)
+        page, failed = browser.new_context(viewport={"width": 1280, "height": 720}, offline=True).new_page(), []
+        page.on("pageerror", lambda error: failed.append(error))
+        page.on("request", lambda request: request.url.startswith("http") and failed.append(request.url))
+        visitor.check(site, page)
+        assert failed == []
