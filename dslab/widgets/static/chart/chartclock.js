@@ -50,7 +50,7 @@ export function createChartClock(root, first, moved) {
   }
 
   function stop() {
-    win.cancelAnimationFrame(frame);
+    if (frame) win.cancelAnimationFrame(frame);
     [frame, goal] = [0, null];
   }
 
