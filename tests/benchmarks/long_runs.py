@@ -44,6 +44,7 @@ def digest():
 def ping():
     import sim
 
+    sim.dslab(False)    # reads the class, which sim.py leaves out too
     simpy = timed(sim.simpy_idiomatic)[0]
     return {f"time beside simpy's, {name}": timed(partial(sim.dslab, record))[0] / simpy
             for name, record in (("untraced", False), ("traced", True))}
