@@ -1,15 +1,16 @@
 """What the book and the pages take from the sources of all parts."""
 
 import re
+from collections import defaultdict
 from dataclasses import replace
 
 import pytest
 
 from dslab.authoring.cells import BuildError
-from dslab.publishing.course import Lecture
+from dslab.publishing.course import Lecture, Run, Shown
 from dslab.publishing.notes.manuscript import blocks_of, flat
 from dslab.publishing.parts import parts_in
-from dslab.publishing.plans import Plan
+from dslab.publishing.plans import Plan, plan_of
 
 pytestmark = pytest.mark.slow
 
@@ -39,6 +40,18 @@ def test_models_claims_and_proofs_are_whole_and_in_order(parts):
         argued = part.notes.partition("#### System model")[2].partition("#### Drop an assumption")[0]
         assert argued
         assert words(argued) in words(text_of(part)), part.number
+
+
+def test_a_drawing_stands_once_and_where_it_is_named(parts):
+    blocks = blocks_of(Lecture(parts["5.5"], plan := plan_of(parts["5.5"]), defaultdict(lambda: Run("", (), ()))))
+    assert sum(bool(one.svg) for one in flat(blocks)) == len(plan.named("picture"))
+    assert blocks[[one.kind for one in blocks].index("drawing") - 1].text.startswith("With the defence")
+
+
+def test_the_chosen_run_is_printed(parts):
+    runs = {label: Run("", (), (Shown("", f"<svg>{label}</svg>", ""),)) for label in ("A1", "A2", "A3")}
+    blocks = blocks_of(Lecture(parts["7.3"], Plan(parts["7.3"].path), runs))
+    assert [one.svg for one in blocks if one.kind == "still"] == ["<svg>A3</svg>"]
 
 
 def test_a_lecturer_changes_the_choice(parts, tmp_path, capsys):

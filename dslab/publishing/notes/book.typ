@@ -63,7 +63,8 @@
   v(1fr)
   heading(level: 3, outlined: false)[How to read these notes]
   [Each part begins with a story and explains a mechanism. Then it states a model and numbered assumptions, argues from
-    them, and shows what happens when one is dropped. Assumptions (A1), guarantees (G1) and claims are counted within
+    them, and shows what happens when one is dropped: the _first false line_ is the first step or claim that fails in
+    that run. Assumptions (A1), guarantees (G1) and claims are counted within
     their part. To cite a claim from elsewhere, use the full number at its right. The labs, exercises and workshops that
     the text mentions are in the course's notebooks.]
   page(text(10pt, outline(depth: 2)))

@@ -10,7 +10,7 @@ from dslab.authoring.cells import BuildError
 from dslab.commands.environment import say
 from dslab.publishing.parts import FOLDED, Part
 
-QUESTION = "?"
+QUESTION, DRAWING = "?", "@"
 _SENTENCE_END = r"(?:(?<=[.?!])|(?<=[.?!][\")])) (?=[A-Z(`*\"]|[a-z]+\d|kazoo)"
 _NOTEBOOK = re.compile(r"\b(?:cells?|labs?|charts?|tab|slider|[Pp]ress play|Click|Switch on|Answer the question|"
                        r"Work out both|You start from)\b")
@@ -100,10 +100,17 @@ def lesson(part: Part) -> dict[str, list[str]]:
         explained = paragraphs(FOLDED.sub("", "\n\n".join(part.texts("explain"))))
         chosen = {"How it works": [one for one in explained if one[0] != "#" and not _NOTEBOOK.search(one)]}
     else:
-        chosen = {heading: [one if one == QUESTION else on_paper(_passage(part, text, one)) for one in passages]
-                  for heading, passages in own.items() if heading not in ("omit", "reword")}
+        chosen = {heading: [one if one == QUESTION or one.startswith(DRAWING) else on_paper(_passage(part, text, one))
+                            for one in passages]
+                  for heading, passages in own.items() if heading not in ("omit", "reword", "still")}
     summaries = re.findall(r"^### In short\n\n(.*?)(?=\n\n#|\Z)", text, re.M | re.S)
     return chosen | {"In short": [re.sub(r"\n\n.*\b(?:next part|notebook).*", "", one) for one in summaries]}
+
+
+def reading(part: Part) -> list[str]:
+    """The paragraphs of its reading list, without those that lead on through the notebook."""
+    return [one for one in paragraphs(_text(part, [*part.texts("reading")]))
+            if one[0] in "#-" or not re.search("next part|notebook", one)]
 
 
 def notes(part: Part) -> list[str]:

@@ -58,9 +58,7 @@ def blocks_of(lecture: Lecture) -> list[Block]:
         label = f"{part.number}.{number}"
         blocks.append(Block("problem", re.sub(r"^\*\*Problem \d+", f"**Problem {label}", question), more=solution,
                             label=label, anchor=anchor(part, f"problem {number}")))
-    blocks += [_heading(part, one) if one[0] == "#" else Block("text", one)
-               for one in excerpts.paragraphs("\n\n".join(part.texts("reading")))
-               if one[0] in "#-" or not re.search("next part|notebook", one)]
+    blocks += [_heading(part, one) if one[0] == "#" else Block("text", one) for one in excerpts.reading(part)]
     _add_drawings(lecture, blocks)
     last = max((at + 1 for at, block in enumerate(blocks) if block.svg or block.inner), default=0)
     blocks[last:last] = _still(lecture)     # it floats in the book, so no figure may follow it
@@ -90,7 +88,9 @@ def _lesson(lecture: Lecture) -> Iterator[Block]:
         if any(passages):
             yield _heading(lecture.part, title)
         for passage in filter(None, passages):
-            if passage != excerpts.QUESTION:
+            if passage.startswith(excerpts.DRAWING):
+                yield from (_drawing(lecture, name) for name in lecture.plan.named("picture") if name == passage[1:])
+            elif passage != excerpts.QUESTION:
                 yield Block("text", passage)
             elif asked and (prediction := asked.pop(0)):
                 _, answer, why, *_ = next(one for one in prediction["options"] if one[0] == prediction["right"])
@@ -132,8 +132,9 @@ def _notes(lecture: Lecture) -> Iterator[Block]:
 def _still(lecture: Lecture) -> list[Block]:
     """The picture of one run without an assumption, if possible of one that the lecture shows."""
     rows = excerpts.dropped(lecture.part)
-    for label in (*lecture.plan.named("without"), *rows):
-        if (run := lecture.runs.get(label)) and run.shown:
+    own = excerpts.choices(lecture.part).get(lecture.part.number, {})
+    for label in own.get("still", (*lecture.plan.named("without"), *rows)):
+        if label in rows and (run := lecture.runs.get(label)) and run.shown:
             caption = f"The run without {label}. {rows[label][0]} {literal(' '.join(run.notes))}"
             return [Block("still", caption, svg=_upright(run.shown[0].svg.replace(" (click to edit)", "")))]
     return []
@@ -155,19 +156,24 @@ def _upright(svg: str) -> str:
                  "".join(ElementTree.tostring(moment, "unicode") for moment in moments))
 
 
+def _drawing(lecture: Lecture, name: str) -> Block:
+    drawn = picture(lecture.plan.picture(name))
+    return Block("drawing", literal(drawn.caption), svg=drawn.svg)
+
+
 def _add_drawings(lecture: Lecture, blocks: list[Block]) -> None:
     part, slides = lecture.part, lecture.plan.slides
     for name in lecture.plan.named("picture"):
         slide = max((one for one in slides if name in one.uses.get("picture", ())), key=lambda one: "proof" in one.uses)
-        drawn = picture(lecture.plan.picture(name))
-        figure = Block("drawing", literal(drawn.caption), svg=drawn.svg)
+        if (figure := _drawing(lecture, name)) in blocks:
+            continue
         proofs = [part.claims[label].proof.split()[:20] for label in slide.uses.get("proof", ())]
         if proof := next((one for one in blocks if one.kind == "proof" and one.text.split()[:20] in proofs), None):
             proof.inner.append(figure)
         else:
             late = any("proof" in one.uses for one in slides[:slides.index(slide)])
             told = [cell.text for cell in part.cells if cell.name in slide.uses.get("notes", ())]
-            blocks.insert(_place(blocks, [f"{slide.title} {slide.text}", drawn.caption, *told], late), figure)
+            blocks.insert(_place(blocks, [f"{slide.title} {slide.text}", figure.text, *told], late), figure)
 
 
 def _place(blocks: list[Block], texts: list[str], late: bool) -> int:

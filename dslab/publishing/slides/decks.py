@@ -9,9 +9,11 @@ from pathlib import Path
 from urllib.parse import quote
 
 from dslab.publishing.course import Course, Files, Lecture
+from dslab.publishing.notes import excerpts
 from dslab.publishing.slides.markup import Pieces, box
 from dslab.publishing.slides.screens import Heading, Screen
 
+_NOTEBOOK_LINK = re.compile(r"\[([^\[\]]*)\]\((?!https?:)[^)]*\.ipynb[^)]*\)")
 _SCRIPTS = ("divide.js", "frames.js", "speaker.js", "deck.js")
 _KEYS = ("<span><kbd>←</kbd> <kbd>→</kbd> or the remote</span> <span><kbd>N</kbd> or a long press skips a run</span> "
          "<span><kbd>F</kbd> full screen</span> <span><kbd>S</kbd> speaker’s view</span>")
@@ -55,7 +57,7 @@ def _deck(course: Course, lecture: Lecture) -> str:
 
 def _screens(course: Course, lecture: Lecture, pieces: Pieces) -> Iterator[Screen]:
     part = lecture.part
-    reading = "".join(pieces(re.sub(r"^#+ .*\n", "", text)) for text in part.texts("reading"))
+    reading = "".join(pieces(_NOTEBOOK_LINK.sub(r'"\1"', one)) for one in excerpts.reading(part) if one[0] != "#")
     yield Screen("title", f"<h1>{escape(part.title)}</h1>", label=escape(f"{part.section} · Lecture {part.number}"),
                  text=box("course", escape(course.title)) + box("lecturer", escape(course.lecturer)))
     for slide in lecture.plan.slides:

@@ -195,7 +195,7 @@ def _paragraph(text: str) -> str:
 
 def _remarks(run: Run) -> str:
     return "".join(_table(note) if "  \n" in note else box("remarks", _paragraph(f"From the recording: {note}"))
-                   for note in run.notes)
+                   for note in (one.replace("This cell", "This run") for one in run.notes))
 
 
 def _table(note: str) -> str:
