@@ -112,6 +112,9 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> Noteboo
             raise ExecutionError(_last_cell(notebook), f"takes more than {timeout} seconds") from None
         except DeadKernelError:
             raise ExecutionError(_last_cell(notebook), "ends the kernel") from None
+        finally:
+            if hasattr(client, "_async_cleanup_kernel_future"):  # nbclient has caught Ctrl-C, and ended the kernel
+                raise KeyboardInterrupt
     _strip(notebook)
     _withhold_answers(notebook)
     _check_addresses(notebook)
