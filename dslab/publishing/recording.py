@@ -73,7 +73,7 @@ class Recording:
         with capture_output() as captured:
             if (value := self._value(code)) is not None:
                 display(value)
-        printed, notes, shown = captured.stdout, [], []
+        printed, notes, shown = captured.stdout, list[str](), list[tuple[str, str, str]]()
         for data in (output.data for output in captured.outputs):
             widget = WIDGET in data and widget_serialization["from_json"](f"IPY_MODEL_{data[WIDGET]['model_id']}", None)
             if isinstance(widget, HTML):

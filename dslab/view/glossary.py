@@ -79,7 +79,7 @@ GLOSSARY = {
     "next": Entry("next", "is the entry that the leader sends next"),
     "leaderless": Entry("dotted time line", "means that no server leads"),
     "property-held": Entry("holds", "means that nothing has broken it yet"),
-    "property-pending": Entry("not judged yet", "the kernel has still to judge this long run"),
+    "property-pending": Entry("not judged yet", "the kernel has yet to judge this run"),
     "property-waiting": Entry("not yet", "should happen, and has not happened yet"),
     "property-violated": Entry("broken", "is false here; click to see where"),
     "property-unknown": Entry("cannot be judged", "it is unknown; click to see why"),

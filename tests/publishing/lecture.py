@@ -23,7 +23,9 @@ SETTLED = """(frame) => new Promise((done) => {
 def check(site, page):
     page.add_init_script(ECHO)
     deck = site / "slides" / "2.4.html"
+    page.emulate_media(reduced_motion="reduce")     # a lab then stands at its next moment as soon as it has the key
     there_and_back(deck, page)
+    page.emulate_media(reduced_motion="no-preference")
     the_speakers_window_leads(page)
     for one in sorted(site.glob("slides/*.html")):
         open_deck(page, one)
