@@ -48,11 +48,13 @@ def nested(code: types.CodeType) -> Iterator[types.CodeType]:
 
 
 def function_of(member: Any) -> types.FunctionType | None:
-    """The function behind a member of a class, unless it has none or a dataclass has written it."""
+    """The function behind a member of a class, unless it has none or Python or a dataclass has written it."""
     function: Any = member.fget if isinstance(member, property) else member
     if type(function) in (staticmethod, classmethod, types.MethodType):
         function = function.__func__
     if type(function) is not types.FunctionType:
+        return None
+    if function.__code__.co_name == "__annotate__":     # from Python 3.14 on, it computes the class's annotations
         return None
     written = getattr(function, "__wrapped__", function)
     made = "__create_fn__" in getattr(written, "__code__", function.__code__).co_qualname

@@ -111,7 +111,8 @@ class Tripwire:
 
     def _arm_function(self, found: Any, place: str) -> None:
         function = inspect.unwrap(getattr(found, "fget", found))
-        if isinstance(function, FunctionType):
+        # From Python 3.14 on, reading a class's annotations calls a function in it, which is no solution.
+        if isinstance(function, FunctionType) and function.__code__.co_name != "__annotate__":
             code = function.__code__
             real = FunctionType(code, function.__globals__, closure=function.__closure__)
             self._put(function, "__code__", _calling(partial(self._reached, place, real), code))
