@@ -18,6 +18,7 @@ import re
 import signal
 import socket
 import struct
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from time import monotonic  # by name: the simulator forbids the module's clocks in a handler
@@ -111,7 +112,9 @@ class Enclosure:
         caller = os.getpid()
         try:
             with theirs:
-                self._keeper = os.fork()
+                # Python warns of a fork beside threads. Where warnings are errors, 3.15 would lose the child's id.
+                with warnings.catch_warnings(action="ignore", category=DeprecationWarning):
+                    self._keeper = os.fork()
                 if self._keeper == 0:
                     _keep(job, room, scratch, theirs, caller)
             said, sender, _, _ = self._told.recvmsg(2000, socket.CMSG_SPACE(12))

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from os.path import commonprefix
+from itertools import takewhile
 from typing import Any
 
 from dslab.marks.platforms.times import time_of
@@ -79,7 +79,8 @@ def _called(platform: str, written: Sequence[str]) -> dict[str, tuple[str, ...]]
         return tuple(sign.join(pieces[first:]) for first in range(len(pieces)))
 
     if platform == "blackboard":  # the rest of the title, which all share; both it and a login may have underscores
-        shared = commonprefix(list(written)).count("_")  # noqa: RUF071 - these are no paths
+        prefix = takewhile(lambda letters: len(set(letters)) == 1, zip(*written))
+        shared = sum(letters[0] == "_" for letters in prefix)
         return {name: endings(name, "_")[: shared + 1] for name in written}
     if platform == "moodle" and all("-" in name for name in written):  # groups before version 4.1: "Team 1-Anna Ek"
         return {name: endings(name, "-") for name in written}
