@@ -62,6 +62,25 @@ from `dslab`. The workshop `your-own-protocol` introduces them step by step.
 A run is a pure function of a system, a seed and a schedule. Times are simulated milliseconds in arguments, and whole
 microseconds in traces. Each example runs by itself, and a test runs them all. Many use one of the course's protocols,
 such as `raft` or `echo`, which `dslab` offers by their names too.
+[More names are public](#what-is-public) than this page explains.
+"""
+PUBLIC = """\
+## What is public
+
+A program that uses only the following keeps working in later editions, with the same import paths and arguments.
+
+- The names on this page, and all others in `__all__` of `dslab`, `dslab.sim`, `dslab.live`, `dslab.widgets` and
+  `dslab.programs`.
+- What `dslab.protocols`, `dslab.experiments` and `dslab.services` define, and the modules and packages directly in
+  them. The same holds for `dslab.live.downtime` and `dslab.lessons.quorums.half_write`.
+- Whatever a notebook of any edition imports from the package or reaches with dots, in solutions and hidden checks too.
+  That includes parts of `dslab.lessons`.
+- The methods of all these classes.
+- [The commands and their flags](commands.md).
+
+What was public in one edition stays public when its module moves, and the old import path keeps working.
+Other names, and those that begin with an underscore, are internal and may change in any edition.
+[The changelog](changelog.md) says what to do when you take a new one.
 """
 
 
@@ -88,7 +107,7 @@ def page() -> str:
         blocks.append(f"## {group}")
         for name in names:
             blocks += _entry(name, getattr(dslab, name))
-    return "\n\n".join(blocks) + "\n"
+    return "\n\n".join([*blocks, PUBLIC])
 
 
 def _link(heading: str) -> str:
