@@ -51,16 +51,22 @@ def is_newer(version: str, other: str) -> bool:
     return bool(second) and first > second
 
 
-def warn_if_older(folder: Path | None = None) -> None:
-    """Says in one sentence if the notebooks of a course, by default the one around here, need a newer package."""
+def _upgrade_advice(folder: Path | None = None) -> str:
+    """Returns the sentence that asks for a newer package; "" if this one is new enough for the course."""
     with contextlib.suppress(OSError):
         folder = folder or course_around(Path.cwd())
         if folder and folder != ROOT and is_newer(version_at(folder), installed_version()):
-            print(
+            return (
                 f"These notebooks need dslab {version_at(folder)}, but this Python has {installed_version()}:"
-                " install the newer course, or on a hub ask your lecturer to do so.",
-                file=sys.stderr,
+                " install the newer course, or on a hub ask your lecturer to do so."
             )
+    return ""
+
+
+def warn_if_older(folder: Path | None = None) -> None:
+    """Says in one sentence if the notebooks of a course, by default the one around here, need a newer package."""
+    if advice := _upgrade_advice(folder):
+        print(advice, file=sys.stderr)
 
 
 def missing() -> list[str]:
@@ -77,5 +83,7 @@ def ready() -> None:
             f"Not here: {', '.join(lacking)}. Close this and run `python3 -m dslab lab` in the course's "
             "folder; it installs everything."
         )
+    elif advice := _upgrade_advice():
+        print(advice)
     else:
         print("Ready: this Python has everything that the notebooks need.")

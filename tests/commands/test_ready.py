@@ -16,3 +16,12 @@ def test_names_what_is_missing_and_what_to_do(capsys, monkeypatch):
     ready()
     said = capsys.readouterr().out
     assert said.startswith("Not here: no_such_package. ") and "`python3 -m dslab lab`" in said
+
+
+def test_is_not_ready_for_newer_notebooks(tmp_path, capsys, monkeypatch):
+    (tmp_path / "notebooks").mkdir()
+    (tmp_path / module.VERSION).write_text("2999.1")
+    monkeypatch.chdir(tmp_path)
+    ready()
+    (said,) = capsys.readouterr().out.splitlines()
+    assert said.startswith("These notebooks need dslab 2999.1")
