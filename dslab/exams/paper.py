@@ -43,8 +43,12 @@ def _pieces(title: str, bodies: Iterable[str], *, numbered: bool = False, progra
     yield tail
 
 
-def print_pieces(exams: Iterable[Data]) -> Iterator[str]:
-    """A page with these exams, one at a time. Each has its own page numbers, from its cover to its answer sheet."""
+def print_pieces(exams: Iterable[Data], *, numbered: bool = False) -> Iterator[str]:
+    """A page with these exams, one at a time. Each has its own page numbers, from its cover to its answer sheet.
+
+    Args:
+        numbered: is accepted for older scripts. Pages are numbered either way.
+    """
     bodies = (_macros().paper(exam) + _macros().sheet(exam) for exam in map(pages.without_solutions, exams))
     return _pieces("Exams to print", bodies, program=(pages.STATIC / "paper.js").read_text("utf-8"))
 

@@ -18,6 +18,7 @@ toolchains twins whole_answer wire worker written zygote
 # Names that have left their modules since.
 NAMES = """
 from dslab.grading.assignment import AUTOMATIC_ID, Assignment, Cell, Points, number, total
+from dslab.grading.by_hand import read_marks
 from dslab.grading.gradebook import read_results
 from dslab.grading.handins import file_names
 from dslab.grading.intake import flag
