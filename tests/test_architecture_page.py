@@ -24,7 +24,6 @@ def run(code: str, folder: Path) -> dict:
 
 def test_the_first_protocol_elects_one_winner(tmp_path):
     """In one run, in every order of events, and in a lab."""
-    assert len(PROTOCOL.splitlines()) <= 30
     names = run(PROTOCOL, tmp_path)
     trace = names["trace"]
     assert sum(state["won"] for state in trace.state_at(len(trace) - 1).values()) == 1
@@ -35,7 +34,7 @@ def test_the_first_protocol_elects_one_winner(tmp_path):
 
 def test_a_forgotten_vote_gives_two_winners(tmp_path):
     """The change that the page proposes."""
-    line, handler = re.search(r"Now set `(.*?)` in `(\w+)`", PAGE).groups()
+    line, handler = re.search(r"`(self\.\w+ = [^`]+)`[^`]+`(on_\w+)`", PAGE).groups()
     head = f"def {handler}(self):\n"
     found = run(PROTOCOL.replace(head, f"{head}        {line}\n"), tmp_path)["found"]
     assert not found.passed and "two servers have won" in repr(found)

@@ -348,7 +348,7 @@ def test_modules_for_another_python_are_left_behind(tmp_path, monkeypatch):
         "x86_64-unknown-linux-musl",
     ],
 )
-@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14"])
+@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14", "3.15"])
 def test_pins_are_ready_made(system, python, tmp_path):
     """No student needs a compiler: the index has every package that the course installs, built for these machines."""
     (tmp_path / "pins.txt").write_text("\n".join(read_pins(ROOT / "requirements.txt")), "utf-8")
@@ -437,7 +437,8 @@ def test_pip_of_an_old_python_says_so(tmp_path):
             pip = [found.path, "-m", "pip", "--disable-pip-version-check", *command, "--target", tmp_path]
             done = subprocess.run(pip, cwd=ROOT, capture_output=True, text=True, timeout=120)
             leave_out_without_index(done.returncode, reason_of(done.stderr))
-            assert re.search(r"from pip: `(.*?)`", manual)[1] in done.stderr
+            message = "require a different python version"  # pip's own words
+            assert message in done.stderr and message in manual
 
 
 # The real thing, small: the pins that the package itself is built with, and nothing else.

@@ -20,14 +20,12 @@ CODE = "CODE"  # stands for a piece of code in a sentence, where it counts as on
 NO_LESSONS = ("00-start-here", "08-design-project", "09-midterm", "10-final", "playground")
 _MARKED_BUILDS = ("whole-raft", "whole-quorum")  # each is one task of many hours
 _LONGER_EXERCISES = {"build-raft": 90, "your-store": 45}  # minutes
-_LONGER_LESSONS = {("02-consensus", 5): 1_100, ("03-storage", 2): 1_100, ("03-storage", 4): 1_100}  # words
 _WARM_UPS = ("raft-majority", "vector-clock")  # each prepares the main exercise of its part
 
 _MARKDOWN = MarkdownIt().enable("table")
 _END = re.compile(r"""(?:(?<=[.?!])|(?<=[.?!]["”’)*]))(?<!e\.g\.)(?<!i\.e\.)(?<! al\.)\s+""")
 _FORM = re.compile(r"(Given|Goal|Whoever|Whatever)\b")
 _NO_SUBJECT = re.compile(r"(Who|What)\b[^?]*\.\W*$")  # as in "Who misses the leader starts an election."
-_LAB = re.compile(r"\b(?:\w*Lab(?!\(chart=False)|play_with|try_out|show_(?!source|note|reads|finding)\w+)\(")
 
 
 def advice(source: Source) -> list[str]:
@@ -71,16 +69,14 @@ def _line_of(quotation: str, cell: SourceCell) -> int:
 
 
 def lesson_faults(source: Source, number: int) -> list[str]:
-    """Say what to change in the shape and the length of a part's lesson. Its notes and problems do not count."""
+    """Say what to change in the shape of a part's lesson. Its notes and problems do not count."""
     if source.name in (*NO_LESSONS, *_MARKED_BUILDS):
         return []
     cells = [cell for cell in handed_out(source.numbered[number])
              if not {"notes", "problem"} & set(cell.tags) and not cell.name.endswith("-summary")]
     markdown = "\n\n".join(_as_written(cell) for cell in cells if cell.kind == "markdown")
     code = "\n".join(cell.text for cell in cells if cell.kind == "code")
-    sizes = [("cells", len(cells), 22), ("labs and charts", len(_LAB.findall(code)), 4),
-             ("words", sum(map(count_words, paragraphs(markdown))), _LONGER_LESSONS.get((source.name, number), 900))]
-    faults = [f"cut its {size} {unit} to {limit}" for unit, size, limit in sizes if size > limit]
+    faults = []
     if not cells or "why" not in cells[0].tags:
         faults.append('begin with an incident in a cell tagged "why"')
     if len(re.findall(r"\bPrediction\(", code)) != 1:

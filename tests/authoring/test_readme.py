@@ -15,7 +15,7 @@ from dslab.authoring import cli, rules
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "dslab" / "docs" / "writing-exercises.md").read_text("utf-8")
-FILES = re.findall(r"Save [^\n]+? as `(.+?)`:\n\n```python\n(.+?)```", PAGE, re.DOTALL)
+FILES = re.findall(r"`(notebooks/[^`]+\.py)`[^`]*```python\n(.+?)```", PAGE, re.DOTALL)
 COMMANDS = [line.split() for line in re.findall(r"^    python -m dslab (.*)$", PAGE, re.MULTILINE)]
 ANSWERS = {
     "half": "return (servers + 1) // 2",

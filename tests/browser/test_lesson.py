@@ -15,9 +15,7 @@ from playwright.sync_api import Locator, Page, expect
 
 import dslab
 from dslab.authoring.course import sources_in
-from dslab.authoring.folders import notebook_name
-from dslab.authoring.source import read_source
-from tests.sections import section, shipped
+from dslab.authoring.folders import NOTEBOOKS, notebook_name
 from tests.thorough import each_notebook
 
 from .tabs import open_tab
@@ -30,10 +28,10 @@ ADD_CELL = """async (source) => {
   const outputs = panel.content.model.sharedModel.cells.at(-1).toJSON().outputs;
   return outputs.map(o => o.text ?? JSON.stringify(o.data ?? o.evalue)).join('');
 }"""
-COUNT_LABS = """() => window.jupyterapp.shell.currentWidget.content.model.sharedModel.cells
-  .flatMap(cell => cell.toJSON().outputs ?? [])
-  .filter(output => 'application/vnd.jupyter.widget-view+json' in (output.data ?? {})).length"""
-LABS = {"00-start-here": 1, "02-consensus": 34, "03-storage": 32}
+COUNT_LABS = """() => Object.fromEntries(window.jupyterapp.shell.currentWidget.content.model.sharedModel.cells
+  .map(cell => [cell.id, (cell.toJSON().outputs ?? [])
+    .filter(output => 'application/vnd.jupyter.widget-view+json' in (output.data ?? {})).length]))"""
+WITH_LABS = ("00-start-here", "02-consensus", "03-storage")
 OPEN_LAB = "from dslab import Lab\nfrom dslab.protocols import raft\nlab = Lab(raft.cluster(5), seed=7)\nlab"
 
 
@@ -88,7 +86,7 @@ def python(page: Page, source: str) -> str:
     return page.evaluate(ADD_CELL, source)
 
 
-@pytest.mark.parametrize("source", each_notebook([one for one in sources_in() if notebook_name(one) in LABS],
+@pytest.mark.parametrize("source", each_notebook([one for one in sources_in() if notebook_name(one) in WITH_LABS],
                                                  "00-start-here"))
 def test_run_all_reaches_the_end_of_a_notebook(page: Page, run_notebook, source):
     """An untouched notebook runs from top to bottom and shows all its labs and charts."""
@@ -96,8 +94,13 @@ def test_run_all_reaches_the_end_of_a_notebook(page: Page, run_notebook, source)
     cells = run_notebook(f"{name}.ipynb")
     assert cells and all(count and not errors for _, count, errors in cells), cells
     expect(page.locator(".dslab-lab").first).to_be_visible()
-    if read_source(source).numbered.keys() == shipped(section(name)).numbered.keys():  # other parts have other labs
-        assert page.evaluate(COUNT_LABS) == LABS[name]
+    shown = page.evaluate(COUNT_LABS)
+    for cell in json.loads((NOTEBOOKS / f"{name}.ipynb").read_bytes())["cells"]:
+        pictures = sum("image/svg+xml" in output.get("data", {}) for output in cell.get("outputs", ()))
+        if pictures:
+            assert shown[cell["id"]] == pictures, cell["id"]
+        elif cell["cell_type"] == "code" and any(re.match(r"Lab\b", line) for line in cell["source"]):
+            assert shown[cell["id"]] == 1, cell["id"]  # a real run, or a prediction's answer, saves no picture
 
 
 def test_the_lesson_with_the_mouse(lesson: Page):

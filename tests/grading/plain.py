@@ -7,6 +7,7 @@ import io
 import json
 import linecache
 import os
+import re
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping
@@ -85,3 +86,8 @@ def graded(assignment: Assignment, data: bytes, exercise: str, beside: Beside = 
     task = worker.Task(replace(assignment, cells=cells), "mutant", data, 30.0, layers, beside.key)
     result = worker.grade_task(task, beside)
     return [check["id"] for check in result["json"]["checks"] if check["status"] == "passed"]
+
+
+def lines_with_points(printed: str) -> list[str]:
+    """Return the lines of `grade` that give a student's points."""
+    return re.findall(r"(?m)^\S+: [\d.]+ of .*", printed)

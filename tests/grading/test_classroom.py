@@ -11,6 +11,8 @@ from collections import Counter
 
 import pytest
 
+from tests.grading.plain import lines_with_points
+
 pytestmark = pytest.mark.slow
 
 NAMES = [f"s{number:03}" for number in range(200)]
@@ -20,7 +22,7 @@ def test_two_hundred_hand_ins_are_graded_once_each(make, ended):
     """By as many processes as were asked for, which are gone at the end, with nothing left behind."""
     school = make(*NAMES)
     said, _ = school.grade("--workers", "3")
-    assert said.splitlines()[:-1] == [f"{name}: 9 of 9" for name in NAMES]
+    assert lines_with_points(said) == [f"{name}: 9 of 9" for name in NAMES]
     assert school.count("end") == Counter(NAMES) and school.count("begin") == Counter(NAMES)
     assert len(school.pids()) <= 3 and school.count("close") == {"-": len(school.pids())}
     assert all(map(ended, school.pids())) and list(school.temp.iterdir()) == []
@@ -120,7 +122,7 @@ def test_an_interrupt_keeps_what_is_finished(make, how, wait_until, ended):
     assert process.returncode == 130 and err == "stopped: 2 of 6 hand-ins are in the reports\n"
     assert all(map(ended, school.pids())) and school.count("close") == {"-": 2}
     assert list(school.temp.iterdir()) == [] and list(school.results()) == names[:2]
-    assert out.splitlines()[:-1] == [f"{name}: 9 of 9" for name in names[:2]]
+    assert lines_with_points(out) == [f"{name}: 9 of 9" for name in names[:2]]
     school.release(*names[2:])
     school.grade()
     assert school.count("end") == Counter(names)

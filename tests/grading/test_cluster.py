@@ -14,6 +14,7 @@ import pytest
 
 from dslab.grading.running.dask_executor import Cluster
 from dslab.grading.running.executors import ClassroomError
+from tests.grading.plain import lines_with_points
 from tests.thorough import sampled
 
 pytestmark = pytest.mark.slow
@@ -135,7 +136,7 @@ def test_a_killed_worker_of_a_cluster_loses_nothing(make_dask, wait_until, ended
     school.release(*names[:2])
     said, wrong = run.communicate(timeout=120)
     assert (run.returncode, wrong) == (0, "")
-    assert said.splitlines()[:-1] == [f"{name}: 9 of 9" for name in names]
+    assert lines_with_points(said) == [f"{name}: 9 of 9" for name in names]
     assert school.count("end") == Counter(names) and school.count("begin")["s0"] >= 2
     assert all(map(ended, school.pids()))
 

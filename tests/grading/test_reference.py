@@ -18,6 +18,7 @@ from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.grading.reading.support_files import read_beside
 from dslab.grading.running import worker
 from dslab.sandbox import confinement
+from tests.grading.plain import lines_with_points
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("one_grader")]
 
@@ -80,7 +81,7 @@ def test_an_assignment_with_files_beside_it(folder, capsys):
     """Set-up, checks and answers read them, nobody changes them, and a hidden test's own is not there for answers."""
     assert grade(folder) == 0
     said = capsys.readouterr()
-    assert said.out.splitlines()[:-3] == ["anna: 4 of 6", "ben: 4 of 6", "cleo: 0 of 6", "dan: 0 of 6"]
+    assert lines_with_points(said.out) == ["anna: 4 of 6", "ben: 4 of 6", "cleo: 0 of 6", "dan: 0 of 6"]
     assert all(page in said.out for page in ("by-hand.html", "mistakes.html", "summary.html"))
     assert said.err == "" and (folder / "table.csv").read_text() == "1\n2\n3\n"
     assert len(json.loads((folder / "out" / "results.json").read_text())["hand_ins"]) == 4

@@ -5,8 +5,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.new_part import write_new_part
 from dslab.authoring.source import parse_source, read_source
@@ -37,10 +35,9 @@ def test_advice_names_the_file_and_the_line(tmp_path):
     assert sentence.endswith(': "Given … euros, we must decide."')
 
 
-@pytest.mark.parametrize(("text", "fault"), [("It is long. " * 300, "words to 900"),
-                                             ("1. " + "Click on it. " * 15, "shorten this step")], ids=["part", "step"])
-def test_what_is_too_long_gets_advice(tmp_path, text, fault):
-    assert fault in "\n".join(advice(own_section(tmp_path, f"{OWN}#\n# {text}\n")))
+def test_a_step_that_does_not_fit_its_lab_gets_advice(tmp_path):
+    step = "Click on it. " * 15
+    assert "shorten this step" in "\n".join(advice(own_section(tmp_path, f"{OWN}#\n# 1. {step}\n")))
 
 
 def test_advice_is_no_flood(tmp_path):

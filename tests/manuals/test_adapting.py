@@ -44,13 +44,15 @@ def run(folder: Path, *lines: str, status: int = 0) -> str:
 
 def steps(recipe: str) -> list[list[str]]:
     """Return the lines of each block of commands."""
-    return [block.splitlines() for block in blocks(recipe)]
+    return [block.splitlines() for block in blocks(recipe, "")]
 
 
-def quoted(pattern: str, recipe: str) -> tuple[str, ...]:
-    found = re.search(pattern, " ".join(recipe.split()))
-    assert found, f"the page no longer says: {pattern}"
-    return found.groups()
+def apply_diff(clone: Path, recipe: str) -> tuple[str, str]:
+    """Make the edit that a recipe shows, and return the old and the new text."""
+    (diff,) = blocks(recipe, "diff")
+    file, old, new = re.fullmatch(r"--- (.+)\n-(.+)\n(?:\+(.+)\n)?", diff).groups("")
+    edit(clone, file, old, new)
+    return old, new
 
 
 def write(folder: Path, name: str, text: str) -> None:
@@ -104,8 +106,7 @@ def write_small_course(edition: Path) -> None:
 
 
 def fix_a_sentence(clone: Path) -> str:
-    file, old, new = quoted(r'In `(\S+)`, change "(.+?)" to "(.+?)"', FIX)
-    edit(clone, file, old, new)
+    old, new = apply_diff(clone, FIX)
     (build,) = steps(FIX)
     run(clone, *build)
     assert new in notebook(clone) and old not in notebook(clone)
@@ -113,20 +114,19 @@ def fix_a_sentence(clone: Path) -> str:
 
 
 def drop_a_part(clone: Path) -> None:
-    file, name, warning = quoted(r"In `(\S+)`, delete `(.+?)`.* warns that `(.+?)`", DROP)
-    edit(clone, file, name, "")
+    apply_diff(clone, DROP)
+    (warning,) = [span for span in spans(DROP) if span.startswith("3.6 ")]
     (build,) = steps(DROP)
     assert run(clone, *build).count(warning) == 1
     assert numbers(clone) == "3.1 3.2 3.3 3.4 3.6"
 
 
 def add_a_part(clone: Path) -> None:
-    file, name, neighbour, number = quoted(r"In `(\S+)`, add `(.+?)` after `(.+?)`.* the number (\d\.\d)", ADD)
     start, build = steps(ADD)
     run(clone, *start)
-    edit(clone, file, neighbour, f"{neighbour}, {name}")
+    apply_diff(clone, ADD)
     assert "1 exercise and 2 mutants proved" in run(clone, *build)
-    assert numbers(clone) == f"3.1 3.2 3.3 3.4 3.6 {number}"
+    assert numbers(clone) == "3.1 3.2 3.3 3.4 3.6 3.7"
 
 
 def write_next_edition(edition: Path) -> None:
@@ -151,9 +151,8 @@ def take_the_corrections(clone: Path) -> None:
     assert re.fullmatch(r".*course\.toml\D+3\b.*Git has left two versions.*\n", run(clone, build, status=1))
     write(clone, "course.toml", choice.replace('"spanner"', '"spanner", "backups"'))
 
-    number, key, file = quoted(r"its own (\d\.\d), the build stops\. Delete `(\w+)` from your `(.+?)`", MERGE)
-    assert f"both have the number {number}" in run(clone, build, status=1)
-    edit(clone, f"03_storage/caches/{file}", f'{key} = "{number}"', "")
+    assert "both have the number 3.7" in run(clone, build, status=1)
+    apply_diff(clone, MERGE)
     run(clone, build, *finish)
     run(clone, "git grep -E '^(<{7}|>{7}) '", status=1)
     assert run(clone, "git rev-parse HEAD^2") == run(clone, "git -C EDITION rev-parse HEAD")
