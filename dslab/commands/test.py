@@ -20,6 +20,7 @@ from dslab.commands.components import find, why_missing
 from dslab.commands.environment import ROOT, SetupError, say
 from dslab.commands.outcomes import Outcome, print_slowest, read_report, summary
 from dslab.commands.outcomes import first_and_count as first_and_count  # released under this module's name too
+from dslab.commands.stages import paths_of
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
 JS_TESTS = ROOT / "tests" / "js"
@@ -30,7 +31,8 @@ NO_TESTS_COLLECTED = 5  # pytest's exit status
 BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "-rfE")  # the summary has what was skipped
 IN_BROWSER = (".js", ".ts", ".css")
 LAST_WORDS = {
-    "quick": "Left out: mypy, the slow tests, JavaScript, browsers, real services, and all notebooks but the first.\n"
+    "quick": "Left out: mypy, the slow tests, JavaScript's tests, browsers, real services,"
+    " and all notebooks but the first.\n"
     "`python3 -m dslab test --all` runs them, and `--changed` only those that your changes can affect.",
     "changed": "Left out: the slow tests that these changes can't affect.\n`python3 -m dslab test --all` runs them.",
     "all": "`--thorough` adds the slowest tests, and repeats others for every notebook.",
@@ -172,8 +174,9 @@ def _side_by_side(checkers: Sequence[Step], tests: Sequence[Step]) -> list[Outco
     return [*checked, *tested]
 
 
-def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict: bool, reports: Path) -> list[Outcome]:
-    """Every step that the changed files can affect, or every step."""
+def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict: bool, reports: Path,
+               stage: str | None) -> list[Outcome]:
+    """Every step that the changed files can affect, or every step. With a stage, only those that belong to it."""
     for name in PRODUCTS:  # now, or a notebook would fetch it when other tests have been left out for its sake
         with suppress(NotInstalledError):
             provide(name)
@@ -191,13 +194,15 @@ def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict:
         checkers += [partial(npm_script, "lint"), partial(npm_script, "types"), javascript]
     # Kafka's tests run apart, because on a busy machine brokers give each other up. Many of the others wait for a
     # browser or a service, so two workers would leave a third of two processors idle.
-    return _side_by_side(
-        checkers, [brokers, partial(pytest, "pytest", ["-n", "3", *chosen, "-m", f"{marks}not kafka"], strict, reports)]
-    )
+    tests: list[Step] = [brokers] if stage in (None, "kafka") else []
+    if stage not in ("checks", "kafka"):
+        arguments = ["-n", "3", *chosen, "-m", f"{marks}not kafka", *paths_of(stage)]
+        tests.append(partial(pytest, stage or "pytest", arguments, strict, reports))
+    return _side_by_side(checkers if stage in (None, "checks") else [], tests)
 
 
 def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str | None = None,
-         rest: bool = False) -> int:
+         rest: bool = False, stage: str | None = None) -> int:
     """Run the tests: the quick run, unless an argument asks for more. Returns 0 if all that was run passed.
 
     Args:
@@ -206,12 +211,15 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
         thorough: also the tests with that marker. Among those that `extra` selects, they are always run.
         since: also the tests that the changes since this commit can affect; see `changed_files`.
         rest: as `strict`, without ruff and the tests that the last quick run passed. Those it skipped are run.
+        stage: as `strict`, but only this one of `stages.STAGES`.
     """
+    if stage and (extra or since is not None):
+        raise SetupError("--stage chooses the tests itself: give it without --changed and without pytest's arguments")
     os.environ.setdefault("MPLBACKEND", "Agg")
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # the workers fill the cores, and its idle threads spin
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter
     changed = None if since is None else changed_files(since)
-    strict = strict or rest
+    strict = strict or rest or stage is not None
     kinds = {"chosen": extra, "changed": since is not None, "rest": rest, "thorough": thorough, "all": strict,
              "quick": True}
     kind = next(name for name, asked in kinds.items() if asked)
@@ -223,7 +231,7 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     if rest and QUICK_REPORT.is_file():
         chosen.append(f"--passed-in={QUICK_REPORT}")
     outcomes = []
-    if not (extra or rest):
+    if not (extra or rest) and stage in (None, "checks"):
         outcomes.append(_timed(partial(tool, "ruff", "ruff", "check", "--output-format=concise", ".")))
         print(outcomes[0].said, end="")
     if extra:
@@ -232,7 +240,8 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     elif kind == "quick":
         outcomes.append(_timed(partial(pytest, "pytest", ["-n", "2", *BY_FILE, "-m", QUICK], strict, reports)))
     else:
-        outcomes += _all_steps([*BY_FILE, *chosen], "" if thorough else "not thorough and ", changed, strict, reports)
+        marks = "" if thorough else "not thorough and "
+        outcomes += _all_steps([*BY_FILE, *chosen], marks, changed, strict, reports, stage)
     print_slowest(outcomes, reports.relative_to(ROOT))
     status = summary(outcomes, strict)
     if kind in LAST_WORDS:

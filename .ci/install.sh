@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# Installs the programs that the stages of .ci/run need, unless they are there already.
+
+TOOLS=${DSLAB_CI_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/dslab-ci}
+PYTHON=$(python3 -c 'import sys; print(sys.executable)')  # uv takes a version manager's stub for something else
+
+has() { command -v "$1" >/dev/null 2>&1; }
+
+install_debian_packages() {
+    local program packages=()
+    for program in chromium chromium-headless-shell git npm openssl; do
+        has "$program" || packages+=("$program")
+    done
+    has cc || packages+=(gcc libc6-dev)
+    has node || packages+=(nodejs)
+    has nc.openbsd || packages+=(netcat-openbsd)
+    has etcd || packages+=(etcd-server)
+    has haproxy || has /usr/sbin/haproxy || packages+=(haproxy)
+    fc-list 2>/dev/null | grep -i dejavu >/dev/null || packages+=(fontconfig fonts-dejavu-core)
+
+    if [ ${#packages[@]} -eq 0 ]; then return; fi
+    if [ "$EUID" -ne 0 ] || ! has apt-get; then
+        echo "Tests that need these packages of Debian will fail until you install them: ${packages[*]}" >&2
+        return
+    fi
+    echo "Installing ${packages[*]}"
+    apt-get update -qq
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+}
+
+# One test sets up with uv, another without.
+install_uv() {
+    export PATH=$TOOLS/bin:$PATH:$HOME/.local/bin
+    if uv --version >/dev/null 2>&1; then return; fi
+    "$PYTHON" -m venv --clear "$TOOLS/uv"
+    "$TOOLS/uv/bin/pip" install --quiet --disable-pip-version-check uv
+    mkdir -p "$TOOLS/bin"
+    ln -sf "$TOOLS/uv/bin/uv" "$TOOLS/bin/uv"
+    hash -r
+}
+
+# install_command NAME VERSION gives a command an environment of its own. The link comes last, and marks it as whole.
+install_command() {
+    local folder=$TOOLS/$1-$2
+    export PATH=$PATH:$folder/bin
+    if has "$1"; then return; fi
+    echo "Installing $1 $2"
+    rm -rf "$folder"
+    uv venv --quiet --python "$PYTHON" "$folder/environment"
+    uv pip install --quiet --python "$folder/environment" "$1==$2"
+    uv pip uninstall --quiet --python "$folder/environment" rfc3987-syntax  # optional; a second for each start
+    mkdir "$folder/bin"
+    ln -s "$folder/environment/bin/$1" "$folder/bin/$1"
+}
+
+# install_python VERSION provides $TOOLS/pythonVERSION/bin/python.
+install_python() {
+    local folder=$TOOLS/python$1
+    if [ -e "$folder/installed" ] && [ -x "$folder/bin/python" ]; then return; fi
+    echo "Installing Python $1"
+    rm -rf "$folder"
+    if has micromamba; then
+        micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "python=$1"
+    else
+        uv venv --quiet --no-project --python "$1" "$folder"
+    fi
+    touch "$folder/installed"
+}
+
+install_test_programs() {
+    local version
+    install_debian_packages
+    install_uv
+    install_command nbgrader 0.9.6  # our grader must agree with it, and it pins other versions
+    install_command sslyze 6.3.1    # scans our TLS server; it is under the AGPL, and is only called as a command
+    for version in 3.12 3.13; do    # a run has one digest on every Python
+        "$PYTHON" -c "from dslab.commands.components import pythons; raise SystemExit('$version' not in pythons())" ||
+            uv python install "$version" || true
+    done
+}

@@ -1,0 +1,86 @@
+"""Every test belongs to a stage, and CI runs every stage."""
+
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+
+from dslab.commands.course.files import is_for_students
+from dslab.commands.stages import FOLDERS, STAGES, paths_of
+from tests.places import ROOT
+
+WORKFLOW = ".github/workflows/ci.yml"
+needs_linux = pytest.mark.skipif(sys.platform != "linux", reason=".ci/run is for Linux")
+
+
+@pytest.mark.slow
+def test_each_folder_is_collected_once_even_a_new_one(tmp_path):
+    listed = [folder for folders in FOLDERS.values() for folder in folders]
+    assert all((ROOT / "tests" / folder).is_dir() for folder in listed)
+    files = {f"tests/{folder}/test_it.py" for folder in [*listed, "new", "grading/new", "grading_new", "new/browser"]}
+    for file in files:
+        (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / file).write_text("def test_it(): pass")
+    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    collected = []
+    for stage in [*FOLDERS, "library"]:
+        command = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "--co", "-q", *paths_of(stage)]
+        lines = subprocess.check_output(command, cwd=tmp_path, text=True).splitlines()
+        collected += [line.partition("::")[0] for line in lines if "::" in line]
+    assert sorted(collected) == sorted(files)
+
+
+@pytest.fixture
+def ci(tmp_path):
+    """Run the script with stand-ins that print their calls, and fail at the one that ends in `failing`."""
+    (tmp_path / ".ci").mkdir()
+    script = shutil.copy(ROOT / ".ci/run", tmp_path / ".ci")
+    (tmp_path / ".ci/install.sh").write_text("""
+        call() { echo "call $*"; [[ "$*" != *"$FAILING" ]]; }
+        python3() { call "$@"; }
+        install_test_programs() { call install; }
+        install_uv() { call newest-python; exit; }
+    """)
+
+    def run(*stages, failing="nothing"):
+        variables = os.environ | {"FAILING": failing}
+        return subprocess.run(["bash", script, *stages], env=variables, capture_output=True, text=True)
+
+    return run
+
+
+@needs_linux
+@pytest.mark.parametrize("failing", ["nothing", "newcomer", "browser", "notebooks", "newest-python", "checks"])
+def test_all_stages_run_and_any_failure_fails_the_whole(ci, failing):
+    done = ci(failing=failing)
+    results = dict(line.split()[:2] for line in done.stdout.rpartition("===")[2].splitlines()[1:])
+    hosted = yaml.safe_load((ROOT / WORKFLOW).read_bytes())["jobs"]["linux"]["strategy"]["matrix"]["stage"]
+    assert results == {stage: "FAILED" if stage == failing else "passed" for stage in hosted}
+    assert done.returncode == (failing != "nothing")
+    assert "call -m dslab test\n" in done.stdout
+    for stage in STAGES:
+        assert done.stdout.count(f"--rest --stage {stage}\n") == 1
+
+
+@needs_linux
+def test_a_stage_alone_trusts_no_earlier_quick_run(ci):
+    ci("quick")
+    assert "--all --stage grading" in ci("grading").stdout
+
+
+@needs_linux
+def test_a_failed_installation_fails_its_stage(ci):
+    assert ci("grading", failing="install").returncode == 1
+
+
+@needs_linux
+def test_a_misspelt_stage_is_refused_before_any_runs(ci):
+    done = ci("quick", "browsr")
+    assert (done.returncode, done.stdout) == (2, "") and "browser" in done.stderr
+
+
+def test_students_do_not_get_the_workflow():
+    assert not is_for_students(WORKFLOW, package=True)
