@@ -1,4 +1,7 @@
-"""How large an input may be. Each limit is above what a real class brings, and applies before a file is parsed."""
+"""How large an input may be, and how much time and memory an answer may use.
+
+Each limit is above what a real class brings. A limit on a file applies before it is parsed.
+"""
 
 MB = 1_000_000
 
@@ -19,6 +22,11 @@ CLASS_SIZE = 5_000
 HAND_IN_BYTES = 100 * MB
 HAND_IN_TEXT_BYTES = 20 * MB    # a notebook without its saved outputs
 ANSWER_SECONDS = 10.0           # that an answer may use in one cell, unless --timeout says otherwise
+ANSWER_MEMORY = 768 * MB        # of an answer's process, above what the imports have
+CHECK_MEMORY = 1_500 * MB       # that a check may take in the grader's process
+PROGRAM_MEMORY = 400 * MB       # of a graded program in any language
+COMPILER_MEMORY = 1_500 * MB    # for building it
+HAPROXY_MEMORY = 256 * MB       # of HAProxy with a student's configuration
 MODULE_BYTES = 200_000          # of the modules that the answers of one notebook import
 MODULE_FILES = 100
 ZIP_FILES = 100_000

@@ -19,9 +19,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from dslab.limits import HAPROXY_MEMORY
 from dslab.sandbox import confinement, landlock, namespaces, private_network, privileges
 
-LIMITS = privileges.Limits(memory_bytes=256_000_000, cpu_seconds=30, file_bytes=1_000_000, open_files=1024)
+LIMITS = privileges.Limits(memory_bytes=HAPROXY_MEMORY, cpu_seconds=30, file_bytes=1_000_000, open_files=1024)
 _NOT_EXECUTED = 127  # the exit status that shells and the dynamic loader use for this
 _MAX_DESCRIPTORS = 16
 

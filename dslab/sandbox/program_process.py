@@ -25,7 +25,7 @@ from time import monotonic  # by name: the simulator forbids the module's clocks
 from typing import NamedTuple, NoReturn
 
 from dslab.children import die_with_parent
-from dslab.limits import MB
+from dslab.limits import COMPILER_MEMORY, MB, PROGRAM_MEMORY
 from dslab.sandbox import c_library, confinement, landlock, privileges
 from dslab.services.confined import MachineError
 
@@ -60,8 +60,8 @@ class Profile(NamedTuple):
     files: int
 
 
-BUILD = Profile("build", 1500 * MB, 90, 240, processes=48, threads=256, file_bytes=500 * MB, files=20_000)
-RUN = Profile("run", 400 * MB, 60, None, processes=16, threads=256, file_bytes=32 * MB, files=1_000)
+BUILD = Profile("build", COMPILER_MEMORY, 90, 240, processes=48, threads=256, file_bytes=500 * MB, files=20_000)
+RUN = Profile("run", PROGRAM_MEMORY, 60, None, processes=16, threads=256, file_bytes=32 * MB, files=1_000)
 
 
 class Room(NamedTuple):

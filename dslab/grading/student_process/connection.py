@@ -18,8 +18,8 @@ from dslab.check.exercises.feedback import AnswerLine
 from dslab.check.exercises.modules import Modules
 from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
-from dslab.grading.student_process.fork_server import MEMORY_BYTES
 from dslab.grading.student_process.idle_events import Idle
+from dslab.limits import ANSWER_MEMORY
 from dslab.sim import errors as sim_errors
 
 # The simulator replaces `time.monotonic` while a node's code runs; these stay what they are.
@@ -230,7 +230,7 @@ class Connection:
             threads = len(list(Path(f"/proc/{self.pid}/task").iterdir()))
         except OSError:
             return False
-        return threads > 1 or self._space() - self._space_before > MEMORY_BYTES // 2
+        return threads > 1 or self._space() - self._space_before > ANSWER_MEMORY // 2
 
     def _space(self) -> int:
         """The bytes of its address space."""

@@ -23,13 +23,13 @@ from typing import Any
 from dslab.grading.running.kernel_environment import clean_environment
 from dslab.grading.student_process.answer_server import Student
 from dslab.grading.student_process.channel import Channel, ClosedError
+from dslab.limits import ANSWER_MEMORY
 from dslab.locks import take_lock
 from dslab.sandbox import audit, confinement, private_network, privileges
 from dslab.services.student.process import DOORS
 
 LOCK = "grading-worker.lock"  # in a worker's folder
 GIVEN = "given"  # there too: the files beside the assignment that students have
-MEMORY_BYTES = 768_000_000  # above what the imports have
 FILE_BYTES = 16_000_000
 OPEN_FILES = 64
 SERVER_OPEN_FILES = 512
@@ -204,7 +204,7 @@ class Zygote:
     def _start(self, run: Callable[[], None], serves: bool = False, **options: Any) -> int:
         scratch = Path(tempfile.mkdtemp(dir=self.folder))
         open_files = SERVER_OPEN_FILES if serves else OPEN_FILES
-        limits = privileges.Limits(MEMORY_BYTES, self.cpu_seconds, FILE_BYTES, open_files)
+        limits = privileges.Limits(ANSWER_MEMORY, self.cpu_seconds, FILE_BYTES, open_files)
         pid = confinement.start(run, scratch=scratch, limits=limits, serves=serves, **options)
         self.scratch[pid] = scratch
         return pid

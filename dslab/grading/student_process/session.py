@@ -39,7 +39,7 @@ from dslab.grading.student_process.mocks import Replaced
 from dslab.grading.student_process.node_proxies import Made
 from dslab.grading.student_process.process_table import ProcessTable
 from dslab.grading.student_process.value_codec import ValueCodec
-from dslab.limits import ANSWER_SECONDS
+from dslab.limits import ANSWER_SECONDS, CHECK_MEMORY
 from dslab.sandbox import audit
 from dslab.services.confined import after_hand_in
 from dslab.services.student.launch import Server
@@ -47,7 +47,6 @@ from dslab.services.student.launch import Server
 if TYPE_CHECKING:
     from dslab.grading.student_process.program_session import Programs
 
-CHECK_MEMORY_BYTES = 1_500_000_000  # that a check may take in the grader's process
 YOUNG_OBJECTS = 20_000  # between two collections: most traces of a check are garbage before one is looked through
 BUDGET_CELLS = 24  # a hand-in may use this many times the limit of a cell
 MAX_NODE_PROCESSES = 16  # nodes n1 to n9 have one each
@@ -305,7 +304,7 @@ class Session:
 
             pages = int(Path("/proc/self/statm").read_text("ascii").split()[0])
             _, hard = resource.getrlimit(resource.RLIMIT_AS)
-            resource.setrlimit(resource.RLIMIT_AS, (pages * resource.getpagesize() + CHECK_MEMORY_BYTES, hard))
+            resource.setrlimit(resource.RLIMIT_AS, (pages * resource.getpagesize() + CHECK_MEMORY, hard))
 
     # ---- processes
 
