@@ -19,6 +19,7 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import share
 from dslab.exams.templates import topic_of
 from dslab.exams.written_sources import SHOWN
+from dslab.joiner import join
 from dslab.limits import SAVED_EXAM_BYTES
 from dslab.marks.results import MARK_HERE, REMARK_HERE
 from dslab.marks.text import LONGEST_PAGE
@@ -36,14 +37,9 @@ def script() -> str:
 
 
 @cache
-def _modules(*names: str) -> str:
-    """Join scripts that follow `script()` in one module, where they need no imports."""
-    return re.sub(r"(?m)^import .*\n", "", "".join((STATIC / f"{name}.js").read_text("utf-8") for name in names))
-
-
 def practice_script() -> str:
     """Return the program of practice; it exports `Practice` and the widget's `render`."""
-    return script() + _modules("scores", "questions", "practice")
+    return join(STATIC / "practice.js") + "export { Practice, render };\n"
 
 
 def practice_style() -> str:
@@ -89,8 +85,8 @@ def environment() -> Environment:
 
 @cache
 def _program(is_sat: bool) -> str:
-    more, start = (_modules("sitting"), "sit") if is_sat else ("", "attach")
-    return f'{script()}\n{more}\n{start}(document.querySelector(".dslab-exam"));\n'
+    entry, start = ("sitting.js", "sit") if is_sat else ("exam.js", "attach")
+    return f'{join(STATIC / entry)}{start}(document.querySelector(".dslab-exam"));\n'
 
 
 def page(title: str, body: str, *, is_sat: bool = False, more_style: str = "", program: str = "") -> str:

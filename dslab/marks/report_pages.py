@@ -15,6 +15,7 @@ from typing import Any
 from jinja2 import Environment
 from markupsafe import Markup
 
+from dslab.joiner import join
 from dslab.marks.assignment import Assignment
 from dslab.marks.feedback_text import adjustments, exercise_title, first_thing, replay, second_run, shown
 from dslab.marks.marking.answers import Answer, answers_in, digest, is_oral
@@ -259,14 +260,20 @@ def _answer(answer: Answer, result: Result) -> Data:
             "source": visible(source, len(source))}
 
 
-def marking_page(assignment: Assignment, results: Sequence[Result], key: str,
-                 schemes: Mapping[str, Any] | None = None) -> str:
+def marking_page(assignment: Assignment | str, results: Sequence[Result], key: str | Mapping[str, str] = "",
+                 schemes: Mapping[str, Any] | None = None, *, files: Mapping[str, str] | None = None) -> str:
     """The page in which written answers are marked: question by question, shuffled, and without names.
 
     Args:
+        assignment: or only its name; the page then lacks the guides for markers.
         key: tells two sittings of one exam apart.
         schemes: of an exam, its written problems by their "page". Their answers are shown as they were typed.
+        files: older scripts give the students' files, here or in place of `key`. A page without names needs none.
     """
+    if isinstance(assignment, str):
+        assignment = Assignment(assignment, (), {}, {}, 0, ())
+    if not isinstance(key, str):
+        key = ""
     guides = {check.id: check.guide for check in assignment.checks}
     questions: dict[str, Data] = {}
     answers: dict[str, dict[str, Data]] = defaultdict(dict)
@@ -279,11 +286,14 @@ def marking_page(assignment: Assignment, results: Sequence[Result], key: str,
     data = {"format": "dslab-marking", "schema": 1, "assignment": assignment.name, "key": digest(assignment.name, key),
             "questions": list(questions.values()),
             "answers": [by_id[name] for by_id in answers.values() for name in sorted(by_id, key=digest)]}
-    script, style = ("\n".join(path.read_text("utf-8") for path in sorted(TEMPLATES.glob(pattern)))
-                     for pattern in ("marking/*.js", "marking/*.css"))
-    script = re.sub(r"(?m)^import .*\n", "", script)
+    style = "\n".join(path.read_text("utf-8") for path in sorted(TEMPLATES.glob("marking/*.css")))
+    script = _marking_script()
     return page_from(TEMPLATES, "by-hand.html", style, [script], assignment=assignment.name, schemes=schemes,
                      data=Markup(_escaped_json(data)), script=Markup(script))
+
+
+def _marking_script() -> str:
+    return join(TEMPLATES / "marking" / "main.js")
 
 
 def table_page(title: str, about: str, head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:

@@ -26,7 +26,7 @@ from typing import Any, NamedTuple
 from dslab.view.colours import DARK, LIGHT
 from dslab.view.storyboard import Storyboard
 
-from .bundle import css, modules_of, source, with_imports
+from .bundle import code, css, modules_of, with_imports
 
 # In JSON these stand only inside texts, where an escape means the same.
 _NOT_PLAIN = re.compile(r"[<>&\x7f-\U0010ffff]")
@@ -98,7 +98,7 @@ class Player(NamedTuple):
 
 @cache
 def _script(modules: tuple[str, ...], entry: str) -> str:
-    joined = source(with_imports((*modules, "exported"))).removesuffix("\nexport default { render };\n")
+    joined = code(with_imports((*modules, "exported")))
     return f"{joined}\nrunExported(window, {entry});\n"
 
 

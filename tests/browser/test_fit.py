@@ -12,7 +12,7 @@ from playwright.sync_api import Page, expect
 
 from dslab import Lab
 from dslab.protocols import raft, shared_memory
-from dslab.widgets.bundle import css, modules_of, source
+from dslab.widgets.bundle import code, css, modules_of
 from dslab.widgets.charts.chart import Chart
 
 from . import charts
@@ -46,7 +46,7 @@ CLICK = """selector => [...document.querySelectorAll(selector)]
 def draw(page: Page, lab: Lab, width: int = 848, height: int = 600) -> None:
     state = {name: getattr(lab, name) for name in ("spec", "branches", "cursor", "prediction", "feedback")}
     state["chunks"] = {name: chunk.decode() for name, chunk in lab.chunks.items()}
-    program = source(modules_of(lab._parts)).removesuffix("export default { render };\n")
+    program = code(modules_of(lab._parts))
     page.evaluate("window.undraw?.()")
     page.set_viewport_size({"width": width, "height": height})
     page.set_content(f"<!doctype html><style>{css()}</style><body style='margin: 0'>")

@@ -7,6 +7,7 @@ import re
 from playwright.sync_api import Page, expect
 
 from dslab import Lab, at, raft
+from dslab.joiner import join
 from dslab.protocols import quorum, ring
 from dslab.widgets.bundle import STATIC
 
@@ -19,8 +20,7 @@ CUT = at(400, "partition", groups=[["n1", "n2"], ["n3", "n4", "n5"]])
 
 def add_steps(page: Page, steps: dict[str, str]) -> None:
     """The extension's row, with these texts and their conditions."""
-    modules = "\n".join((EXTENSION / name).read_text("utf-8") for name in ("cells.js", "steps.js"))
-    page.evaluate("steps => {" + re.sub(r"(?m)^import .*|^export ", "", modules) + """
+    page.evaluate("steps => {" + join(EXTENSION / "steps.js") + """
       const lab = document.querySelector(".dslab-lab"), texts = Object.keys(steps).map(t => element("div", {}, t));
       document.head.append(element("style", {}, STYLE));
       lab.prepend(createRow(lab, texts, { at: 0, done: new Set() }, Object.values(steps)));

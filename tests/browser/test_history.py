@@ -66,7 +66,7 @@ def pages(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A puzzle, an order, a read that comes too late, a read that repairs, and replicas that are apart."""
     folder = tmp_path_factory.mktemp("history")
     modules = bundle.with_imports(["historywidget"])
-    script = bundle.source(modules, "render: renderHistory").partition("\nexport default")[0]
+    script = bundle.code(modules)
     for name, puzzle in (("puzzle", True), ("order", False)):
         chart = HistoryChart(OPERATIONS, puzzle=puzzle, title="A register and three clients")
         state = json.dumps({"chart": chart.chart, "placed": {}, "selected": None, "title": chart.title})

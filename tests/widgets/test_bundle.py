@@ -1,35 +1,16 @@
 """A lab carries the modules that it needs, and they can stand in one scope."""
 
 import gzip
-import re
 import subprocess
-from collections import Counter
-from functools import cache
 from itertools import combinations
 
 import pytest
 
 from dslab import Lab, Node, System
+from dslab.joiner.modules import read_module
 from dslab.protocols import chord, crdt, multi_paxos, raft
 from dslab.protocols.quorum import abd
 from dslab.widgets import bundle
-
-NAMES = re.compile(r"^(?:export )?(?:async )?(?:function|const|let|class) (\w+)", re.MULTILINE)
-IMPORTS = re.compile(r'^import \{[^}]*\} from "(\.[-./\w]*\.js)";$', re.MULTILINE)
-
-
-def text(module):
-    return bundle.file_of(module).read_text("utf-8")
-
-
-@cache
-def imported(module):
-    return [(bundle.file_of(module).parent / path).resolve() for path in IMPORTS.findall(text(module))]
-
-
-def test_no_two_modules_share_a_name():
-    names = Counter(name for module in bundle.modules_of() for name in NAMES.findall(text(module)))
-    assert [name for name, times in names.items() if times > 1] == []
 
 
 @pytest.mark.slow
@@ -38,13 +19,8 @@ def test_every_composition_holds_all_that_its_modules_import():
         for parts in combinations(bundle.PARTS, count):
             modules = bundle.modules_of(parts)
             assert len(set(modules)) == len(modules)
-            files = {bundle.file_of(module).resolve() for module in modules}
-            assert {needed for module in modules for needed in imported(module)} <= files, parts
-
-
-def test_import_lines_are_of_the_form_that_is_taken_out():
-    for module in bundle.modules_of():
-        assert len(IMPORTS.findall(text(module))) == len(re.findall("^import ", text(module), re.MULTILINE)), module
+            files = {bundle.file_of(module) for module in modules}
+            assert {needed.path for file in files for needed in read_module(file).imports} <= files, parts
 
 
 @pytest.mark.parametrize(("system", "parts"), [(raft.cluster(3), ("log",)), (chord.cluster(4), ("ring",))])
@@ -73,20 +49,27 @@ def test_labs_of_one_page_share_one_style_sheet():
     assert bundle.css().count(".ds-ring") > 0
 
 
-MOST = 200_000      # bytes, compressed. A saved notebook keeps them, so a library must not get in by accident.
+def test_a_lab_is_made_of_our_own_sources_alone():
+    """A saved notebook keeps the program, so a library must not get in by accident. Minified code has long lines."""
+    for file in map(bundle.file_of, bundle.modules_of()):
+        assert file.is_relative_to(bundle.STATIC) and "node_modules" not in file.parts
+        assert max(map(len, file.read_text("utf-8").splitlines())) < 1000, file
 
 
 @pytest.mark.parametrize("protocol", [raft, chord, crdt, multi_paxos, abd])
-def test_no_lab_carries_more_than_its_budget(protocol):
+def test_a_lab_carries_only_what_the_common_program_lacks(protocol):
     lab = Lab(protocol.cluster(4), until=20)
     programs = [value for value in lab.get_state().values() if isinstance(value, bytes)]
-    assert sum(map(len, programs)) + len(gzip.compress((lab._esm + lab._css).encode())) < MOST
+    carried = b"".join(map(gzip.decompress, programs)).decode() + lab._esm
+    own = set(bundle.modules_of(lab._parts)) - set(bundle.modules_of(()))
+    for module in bundle.modules_of():
+        assert carried.count(read_module(bundle.file_of(module)).code) == int(module in own), module
 
 
-def test_labs_share_one_copy_of_the_common_program_which_has_the_same_budget():
+def test_labs_share_one_copy_of_the_common_program():
     ring, plain = Lab(chord.cluster(4), until=20), Lab(raft.cluster(3), until=20)
     assert ring.get_state()["_common"] == plain.get_state()["_common"] == f"IPY_MODEL_{ring._common.model_id}"
-    assert len(ring._common.program) < MOST
+    assert gzip.decompress(ring._common.program).decode() == bundle.source(bundle.modules_of(()))
     ring._leave()
     assert plain._common.comm is not None
     plain._common.close()

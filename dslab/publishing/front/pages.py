@@ -10,6 +10,7 @@ from typing import Any
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.parts import Part
 from dslab.contents import COURSE_DATA, Contents, read_contents
+from dslab.joiner import classic_script, join
 from dslab.playground.page import open_page
 from dslab.publishing.course import Files
 from dslab.publishing.front.runtime import runtime
@@ -62,11 +63,10 @@ def _places(parts: Sequence[Part], contents: Contents) -> dict[str, tuple[str, s
 
 def _lab_program() -> str:
     """A function that makes the whole program of a lab anew, since each lab has its own `parts`."""
-    source = bundle.source().rpartition("export default")[0]
+    source = bundle.code()
     return f"(number) => {{\n{source}labsMade = 100 * number;\nreturn {{ render, parts }};\n}}"
 
 
 def _script(entry: str, site: dict[str, Any], lab_program: str = "null") -> str:
     """A file of this folder with its imports. It is no module, which a page on a disk could not load."""
-    source = bundle.source(bundle.with_imports([f"../../publishing/front/{entry}"])).rpartition("export default")[0]
-    return f'(() => {{"use strict";\n{source}startPage({json.dumps(site)}, {lab_program});\n}})();\n'
+    return classic_script(join(HERE / f"{entry}.js") + f"startPage({json.dumps(site)}, {lab_program});\n")

@@ -10,6 +10,7 @@ from typing import Any
 from markupsafe import Markup
 
 from dslab.authoring.outline import notes_data
+from dslab.joiner import classic_script, join
 from dslab.publishing.course import Course, Files, Lecture
 from dslab.publishing.notes.excerpts import dropped
 from dslab.publishing.notes.manuscript import flat
@@ -32,8 +33,7 @@ def pages(course: Course) -> Files:
     files = {"notes/contents.html": page("contents"), "notes/glossary.html": page("glossary"),
              "notes/search.html": page("search", places=[*_places(notes)]),
              **{f"notes/{name}": (HERE / name).read_text("utf-8") for name in ("notes.css", "search.js")}}
-    script = bundle.source(bundle.with_imports(["proofpage"])).rpartition("export default")[0]
-    files["notes/runs.js"] = f'(() => {{"use strict";\n{script}showRecordedProofs(document);\n}})();\n'
+    files["notes/runs.js"] = _script()
     files["notes/notes.css"] += without.STYLE
     parts = [part for chapter in notes.chapters for part in chapter.parts]
     order = [None, *(lecture.part for lecture in course.lectures), None]
@@ -42,6 +42,10 @@ def pages(course: Course) -> Files:
                                                           after=after, proof=_proof(lecture))
         files |= {f"notes/figures/{block.anchor}.svg": block.svg for block in flat(blocks) if block.svg}
     return {name: text.encode() for name, text in files.items()}
+
+
+def _script() -> str:
+    return classic_script(join(bundle.file_of("proofpage")) + "showRecordedProofs(document);\n")
 
 
 def _proof(lecture: Lecture) -> dict[str, Any]:

@@ -8,13 +8,13 @@ from html import escape
 from pathlib import Path
 from urllib.parse import quote
 
+from dslab.joiner import classic_script, join
 from dslab.publishing.course import Course, Files, Lecture
 from dslab.publishing.notes import excerpts
 from dslab.publishing.slides.markup import Pieces, box
 from dslab.publishing.slides.screens import Heading, Screen
 
 _NOTEBOOK_LINK = re.compile(r"\[([^\[\]]*)\]\((?!https?:)[^)]*\.ipynb[^)]*\)")
-_SCRIPTS = ("divide.js", "frames.js", "speaker.js", "deck.js")
 _KEYS = ("<span><kbd>←</kbd> <kbd>→</kbd> or the remote</span> <span><kbd>N</kbd> or a long press skips a run</span> "
          "<span><kbd>F</kbd> full screen</span> <span><kbd>S</kbd> speaker’s view</span>")
 _PAGE = """<!doctype html>
@@ -40,11 +40,13 @@ def decks(course: Course) -> Files:
             files[f"reveal/{Path(name).name}"] = (course.tools.reveal / name).read_bytes()
         for file in sorted((course.tools.reveal / "css/theme/fonts/source-sans-pro").iterdir()):
             files[f"font/{file.name}"] = file.read_bytes()
-        # A page that is opened as a file may not import modules, so they become one script.
-        script = "\n".join((here / name).read_text("utf-8") for name in _SCRIPTS)
-        files["deck.js"] = ('"use strict";\n{\n' + re.sub(r"(?m)^import .*\n|^export ", "", script) + "}\n").encode()
+        files["deck.js"] = _script().encode()
         files |= {name: (here / name).read_bytes() for name in ("deck.css", "run.css")}
     return {f"slides/{name}": data for name, data in files.items()}
+
+
+def _script() -> str:
+    return classic_script(join(Path(__file__).with_name("deck.js")))
 
 
 def _deck(course: Course, lecture: Lecture) -> str:
