@@ -354,6 +354,8 @@ def test_pins_are_ready_made(system, python, tmp_path):
     (tmp_path / "pins.txt").write_text("\n".join(read_pins(ROOT / "requirements.txt")), "utf-8")
     ask = ["uv", "pip", "compile", "--quiet", "--only-binary", ":all:", "--python-platform", system]
     ask += ["--python", sys.executable, "--python-version", python, "-c", tmp_path / "pins.txt", "-"]
+    if python == "3.15":  # PyYAML has no wheel for it, but installs as plain Python where there is no compiler
+        ask += ["--no-binary", "pyyaml"]
     without = ("browser", "java", "kafka-client") if system.endswith("musl") else ()
     extras = [line for name in EXTRAS if name not in without for line in for_extra(Environment().metadata(), name)]
     wanted = "\n".join([*Environment().packages()["the pinned packages"][2:], *extras])
