@@ -50,6 +50,7 @@ class Node:
         shown_as: the kind of protocol, such as ("election", "log"); a lab chooses its views and sentences by it, and
             subclasses inherit it. `dslab.sim.shown_as.WORDS` lists the words and the attributes that each one reads.
             Without it, a lab tells of messages, timers and changed values, and draws `shows` beside the node.
+        caption: optional; what a lab writes under the node, such as "{role}, term {term}". See `dslab.view.captions`.
         id: this node's name, such as "n1".
         peers: the names of the other servers, in order, those included that are absent (see `System.absent`).
             If the system has a topology, they are only this server's neighbours.

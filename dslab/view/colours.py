@@ -12,6 +12,8 @@ from typing import NamedTuple
 
 GREYS = {"ink": 90, "ink2": 66, "mark": 54, "line2": 22, "line": 12, "wash": 4, "wash2": 8}    # % of foreground
 TERMS = ("#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D55E00")     # white text on the first, else black
+ISLANDS = ("#8793a5", "#8578d8", "#2ba39a", "#c08a4e", "#c9699b")      # a whole network, then the sides of a cut one
+GOLD = "#ffd24d"        # of a crown or a lock
 
 
 class Theme(NamedTuple):
@@ -26,9 +28,18 @@ class Theme(NamedTuple):
 
     def grey(self, name: str) -> str:
         """One of GREYS, mixed as a browser mixes it."""
-        share = GREYS[name] / 100
-        pairs = zip(bytes.fromhex(self.foreground[1:]), bytes.fromhex(self.background[1:]), strict=True)
-        return "#" + bytes(round(fore * share + back * (1 - share)) for fore, back in pairs).hex()
+        return _mix(self.foreground, GREYS[name], self.background)
+
+    def island(self, tint: int) -> tuple[str, str, str]:
+        """The colours of an island's ground, shore and title, as stage.css mixes them."""
+        colour = ISLANDS[tint]
+        return _mix(colour, 12, self.background), _mix(colour, 70, self.background), _mix(colour, 50, self.foreground)
+
+
+def _mix(colour: str, percent: int, other: str) -> str:
+    share = percent / 100
+    pairs = zip(bytes.fromhex(colour[1:]), bytes.fromhex(other[1:]), strict=True)
+    return "#" + bytes(round(first * share + second * (1 - share)) for first, second in pairs).hex()
 
 
 LIGHT = Theme("#ffffff", "#0b0e14", danger="#b3261e", on_danger="#ffffff", focus="#1769c2",
@@ -47,7 +58,8 @@ def css_variables() -> str:
     )
     greys = [f"--ds-{name}: color-mix(in srgb, var(--ds-fg) {share}%, var(--ds-bg));" for name, share in GREYS.items()]
     terms = [f"--ds-t{number}: {colour};" for number, colour in enumerate(TERMS, start=1)]
-    return (f".dslab-lab {{ {' '.join([light, *greys, *terms])} }}\n"
+    islands = [f"--ds-island{tint}: {colour};" for tint, colour in enumerate(ISLANDS)]
+    return (f".dslab-lab {{ {' '.join([light, *greys, *terms, *islands])} --ds-gold: {GOLD}; }}\n"
             f".dslab-lab.dark {{ {dark} }}\n"
             f"@media (prefers-color-scheme: dark) {{ .dslab-lab:not(.light) {{ {dark} }} }}\n")
 

@@ -176,3 +176,10 @@ export interface Traffic {
   hiddenCount: number;
   givenUp: string;
 }
+
+/** Nodes that can reach each other. */
+export interface Side {
+  ids: string[];
+  /** 0 while the network is whole, else 1 to 4. */
+  tint: number;
+}
