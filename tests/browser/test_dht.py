@@ -9,8 +9,10 @@ from playwright.sync_api import Page, expect
 
 from dslab import Lab
 
+from .acts import act
 from .beside_python import answer, show
 from .course_labs import course_labs
+from .tabs import use_control
 from .test_following import add_steps
 
 pytestmark = pytest.mark.notebook("03-storage")
@@ -34,7 +36,7 @@ def skip_ahead(page: Page, lab: Lab, ms: int) -> None:
     root = page.locator(".dslab-lab")
     goal = int(root.get_attribute("data-time-us")) + 1000 * ms
     for _ in range(10):
-        page.locator("[data-control=end]").click()
+        use_control(page, "end")
         if int(root.get_attribute("data-time-us")) >= goal:
             return
         page.locator(".ds-play").click()
@@ -46,8 +48,8 @@ def holders(page: Page, key: str) -> list[str]:
     return page.locator(f"svg [data-key={key}] [data-holder]").evaluate_all("pips => pips.map(p => p.dataset.holder)")
 
 
-def point_of(page: Page, position: float, scale: float = 1) -> tuple[float, float]:
-    box, angle = page.locator(".ds-ring-line").bounding_box(), math.tau * position / 64
+def point_of(page: Page, position: float, scale: float = 1, ring: str = "n1") -> tuple[float, float]:
+    box, angle = page.locator(f"[data-servers~={ring}] .ds-ring-line").bounding_box(), math.tau * position / 64
     radius = box["width"] / 2
     return box["x"] + radius * (1 + scale * math.sin(angle)), box["y"] + radius * (1 - scale * math.cos(angle))
 
@@ -60,8 +62,7 @@ def test_put_crash_get_join_cut_and_heal(page: Page, lab: Lab):
     expect(replies).to_contain_text("put song=1 done", timeout=60_000)
     assert holders(page, "song") == ["n5", "n6"]
 
-    page.locator(".ds-ring-node[data-node=n5]").click()
-    page.locator(".ds-pop-node [data-verb=crash]").click()
+    act(page, "n5", "crash")
     answer(page, lab)
     expect(page.locator(".ds-successor.is-wrong")).to_have_attribute("data-to", "n5")
     expect(page.locator("[data-arc=n5]")).to_have_count(0)
@@ -85,14 +86,21 @@ def test_put_crash_get_join_cut_and_heal(page: Page, lab: Lab):
     page.mouse.move(*point_of(page, 47, 1.1), steps=2)
     page.mouse.up()
     answer(page, lab)
-    expect(page.locator(".ds-stage-svg .ds-ring-wall")).to_have_count(2)
+    islands = page.locator(".ds-ring-picture .ds-land:not(.ds-tint-0)")
+    expect(islands).to_have_count(2)
     skip_ahead(page, lab, 5_000)
-    expect(page.locator(".ds-ring-bands")).to_have_attribute("data-rings", "2")
     expect(status).to_have_text("There are 2 separate rings.")
+    expect(page.locator(".ds-ring-picture [data-key=song]")).to_have_count(2)
+    for ring, owner in ("n1", "n1"), ("n4", "n4"):
+        page.mouse.click(*point_of(page, 0, ring=ring))
+        answer(page, lab)
+        expect(replies).to_contain_text(f"look up 0 → {owner}", timeout=60_000)
 
     press(page, lab, "Heal")
+    expect(islands).to_have_count(0)
     skip_ahead(page, lab, 5_000)
     expect(status).to_have_text("The ring is whole.")
+    expect(page.locator(".ds-one-ring")).to_have_count(1)
     expect(page.locator(".ds-successor:not(.is-wrong)")).to_have_count(7)
     assert holders(page, "song") == ["n6", "n8"]
 

@@ -17,7 +17,7 @@ from dslab.protocols import chain, crdt, local_reads, primary_backup, quorum
 from dslab.widgets import bundle
 from dslab.widgets.history import STYLES
 
-from .tabs import open_tab
+from .tabs import open_tab, use_control
 
 PAGE = """<!doctype html><html lang="en"><head><meta charset="utf-8"><title>A history</title><style>{css}</style></head>
 <body><main><h1>A history</h1><div id="here"></div></main><script type="module">{script}
@@ -145,7 +145,7 @@ def test_the_chip_opens_the_operations_and_they_lead_to_events(page: Page, pages
     open_page(page, pages, "history")
     page.keyboard.press("Home")
     expect(page.locator(".ds-hist-disc")).to_have_count(0)
-    page.locator("[data-control=end]").last.evaluate("e => e.click()")
+    use_control(page, "end")
     open_tab(page, "events")
     page.locator("[data-property=linearizable]").click()
     expect(page.locator("[data-tab=history]")).to_have_attribute("aria-selected", "true")
@@ -165,10 +165,10 @@ def test_the_chip_opens_the_operations_and_they_lead_to_events(page: Page, pages
 def test_the_cursor_moves_through_the_operations(page: Page, pages: Path):
     """Its line stands further right after each event."""
     open_page(page, pages, "quorum")
-    page.locator("[data-tab=history]").click()
+    open_tab(page, "history")
     places = []
     for _ in range(3):
-        page.locator("[data-control=next]").click()
+        use_control(page, "next")
         places.append(float(page.locator(".ds-hist-cursor").get_attribute("x1") or 0))
     assert places == sorted(set(places))
 
@@ -225,7 +225,7 @@ def test_axe_finds_nothing(browser: Browser, pages: Path, axe: Path, name: str, 
     page = context.new_page()
     open_page(page, pages, name)
     if name in ("history", "quorum", "chain", "pair"):
-        page.locator("[data-control=end]").last.evaluate("e => e.click()")
+        use_control(page, "end")
     if name == "puzzle":
         page.locator("[data-op='2']").focus()
         page.keyboard.press("Home")

@@ -12,7 +12,7 @@ from dslab import Lab
 from dslab.protocols import paxos, pbft
 from tests.thorough import only_thorough
 
-from .tabs import open_tab
+from .tabs import choose_item, open_tab, use_control
 
 
 @pytest.fixture(scope="module")
@@ -98,8 +98,8 @@ def test_axe_finds_nothing(browser: Browser, pages: Path, axe: Path, name: str, 
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)
     page = context.new_page()
     open_page(page, pages, name)
-    page.locator("[data-control=end]").last.evaluate("e => e.click()")
-    page.locator("[data-control=more]").click()
+    use_control(page, "end")
+    choose_item(page, "Run until")
     page.add_script_tag(path=axe)
     found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
     assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []

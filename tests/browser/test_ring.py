@@ -12,7 +12,7 @@ from dslab import Lab
 from dslab.protocols import chord
 from tests.thorough import only_thorough
 
-from .tabs import open_tab
+from .tabs import open_tab, use_control
 
 KEY = 300
 
@@ -113,7 +113,7 @@ def test_nodes_by_keyboard(page: Page, address: str):
         seen.add(page.locator(".ds-ring-node:focus").get_attribute("data-node"))
     assert len(seen) == 20, "the absent one too"
     page.keyboard.press("Enter")
-    expect(page.locator(".ds-pop-node")).to_be_visible()
+    expect(page.locator(".ds-server-menu")).to_be_visible()
     page.keyboard.press("Escape")
     expect(page.locator(".ds-ring-node:focus")).to_have_count(1)
 
@@ -121,11 +121,11 @@ def test_nodes_by_keyboard(page: Page, address: str):
 def test_members_and_moved_keys(page: Page, address: str):
     """The join and the crash with their keys; a contact that is down is dashed."""
     open_page(page, address)
-    page.locator("[data-control=end]").click()
-    page.locator("[data-tab=churn]").click()
+    use_control(page, "end")
+    open_tab(page, "churn")
     expect(page.locator(".ds-churn")).to_contain_text("n3 crashes")
     expect(page.locator(".ds-churn")).to_contain_text("n20 joins")
-    page.locator("[data-tab=race]").click()
+    open_tab(page, "race")
     page.locator(".ds-race-steps button").last.click()
     standing = re.compile("fingersthe tables shown ?found in \\d+ hops?; log2 n is 4")
     expect(page.locator(".ds-race")).to_contain_text(standing)
@@ -140,9 +140,9 @@ def test_axe_finds_nothing(browser: Browser, address: str, axe: Path, theme: str
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)
     page = context.new_page()
     open_page(page, address)
-    page.locator("[data-control=end]").last.evaluate("e => e.click()")
+    use_control(page, "end")
     page.add_script_tag(path=axe)
-    for tab in ("lookup", "ringtable", "churn", "race", *(["cluster"] if width < 1000 else [])):
+    for tab in ("lookup", "ringtable", "churn", "race"):
         open_tab(page, tab)
         found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
         assert [f"{tab}, {v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
@@ -157,7 +157,7 @@ def test_without_motion_and_in_forced_colours(browser: Browser, address: str):
     )
     page = context.new_page()
     open_page(page, address)
-    page.locator("[data-control=end]").click()
+    use_control(page, "end")
     page.locator(".ds-hop-row").last.click()
     bar, paper = (page.locator(s).first.evaluate("e => getComputedStyle(e).backgroundColor")
                   for s in (".ds-hop-bar", ".dslab-lab"))

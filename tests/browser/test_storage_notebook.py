@@ -13,6 +13,8 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from dslab import simulate
 from dslab.protocols import chord
 
+from .tabs import open_tab
+
 PLAIN, PUZZLE = "histories-predict-other-client", "history-puzzles-b"
 CHORD, REGISTER = "chord-play-lookup", "sessions-play"
 RUN = """async (wanted) => {
@@ -99,5 +101,5 @@ def test_a_puzzle_opens(notebook):
 def test_what_clients_saw_opens(notebook):
     """The tab Operations of the atomic register, which has a property of histories and so a chart of them."""
     lab = shown(notebook, REGISTER)
-    lab.get_by_role("tab", name="Operations").click()
+    open_tab(lab, "history")
     expect(lab.locator(".ds-history svg[aria-label^='Operations of']")).to_be_visible()

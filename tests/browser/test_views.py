@@ -20,7 +20,8 @@ pytestmark = pytest.mark.notebook("02-consensus", "03-storage", "chord-and-kadem
 
 LABEL_FAULTS = """(picture) => {
   const room = picture.getBoundingClientRect();
-  const labels = [...picture.querySelectorAll("text, .ds-legend > span"), document.querySelector(".ds-ring-switch")]
+  const labels = [...document.querySelectorAll(".ds-ring-picture :is(text, .ds-ring-legend > span), .ds-tools button")]
+    .filter((label) => label.getClientRects().length)
     .map((label) => [label.textContent, label.getBoundingClientRect()]);
   const meet = (a, b) => Math.min(a.right - b.left, b.right - a.left, a.bottom - b.top, b.bottom - a.top) > 1;
   const inside = (a) => Math.min(a.left - room.left, room.right - a.right, a.top - room.top, room.bottom - a.bottom);
@@ -46,7 +47,7 @@ def lab_of(cell: str) -> Lab:
 
 
 @pytest.mark.parametrize(("cell", "ms", "position"), [
-    ("kademlia-play", 140, "166"), ("chord-play-lookup", 200, "n2 at 8"), ("placement-join", 3_500, "0"),
+    ("kademlia-play", 140, "166"), ("chord-play-lookup", 200, "at 8"), ("placement-join", 3_500, "0"),
 ])
 def test_every_server_is_named_and_no_labels_overlap(page: Page, tmp_path: Path, cell: str, ms: int, position: str):
     lab = lab_of(cell)

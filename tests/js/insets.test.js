@@ -139,7 +139,7 @@ test("slots: equal ballots and values are counted, a value that differs from the
   assert.deepEqual(model.rows.map((row) => row.slots.get(2).conflicting), [false, false, true]);
   const it = view(createBallotsView, MULTI, trace);
   assert.deepEqual(it.text(".ds-slots tfoot td"), ["", "3 of 3, a quorum", "2 of 3, a quorum"]);
-  assert.match(it.text(".ds-slot-entry")[5], /c, ballot 1.n1, not chosen, in conflict/);
+  assert.match(it.text(".ds-slot-entry + .ds-vh")[5], /c, ballot 1.n1, not chosen, in conflict/);
 });
 
 const PBFT = specOf({ n1: ["view", "primary", "slots"], n2: ["view", "slots"], n3: ["view", "slots"], n4: ["view", "slots"] });

@@ -5,7 +5,7 @@ import { JSDOM } from "jsdom";
 import { currentLeader, entryText } from "../../dslab/widgets/static/shared/entries.js";
 import { authorityAt, classifyCell, commitNote, logMoments, logServers, termRuns, truncatedEntries } from "../../dslab/widgets/static/views/log/entries.js";
 import { createLogView } from "../../dslab/widgets/static/views/log.js";
-import { frontierPath } from "../../dslab/widgets/static/views/log/cells.js";
+import { logColumns } from "../../dslab/widgets/static/views/log/viewport.js";
 import { SERVERS, branch, entry, fakeContext, frameAt, spec } from "./panels-fixture.js";
 
 const { document } = new JSDOM("<!doctype html><body></body>").window;
@@ -100,8 +100,45 @@ test("commands are shown as a student writes them", () => {
   assert.equal(entryText({ "@": "Op", term: 2, key: "x", value: 1 }), "{key=x, value=1}");
 });
 
-test("the frontier steps at each row's commit index", () => {
-  assert.equal(frontierPath([1, 3], 1, 10, 5, 2, 100), "M10 -3V2H10V7H30V12");
+test("a pair is a term and a command, and a log without a commit index is not judged", () => {
+  const node = { id: "n1", status: "up", fields: { log: [[2, "x=1"], 0] } };
+  assert.deepEqual([1, 2].map((index) => classifyCell(node, index, null)).map(({ kind, entry: item }) => [kind, item.term, entryText(item)]),
+    [["stored", 2, "x=1"], ["stored", undefined, "0"]]);
+  assert.deepEqual(termRuns(node.fields), [[0, 1, 2], [1, 2, undefined]]);
+});
+
+test("a column of 370 px has six entries with their commands, or twelve with their terms", () => {
+  for (const letters of [3, 30]) {
+    const [few, more] = [6, 7].map((used) => logColumns(370, { letters, terms: true }, used, 2));
+    assert.deepEqual([few.worded, few.fit, more.worded, more.fit], [true, 6, false, 12]);
+  }
+});
+
+test("an open question hides what is committed, and the leader's indexes come only with a chosen entry", () => {
+  const { ctx, frame } = at(25);
+  const view = createLogView(ctx);
+  const count = (selector) => view.el.querySelectorAll(selector).length;
+  view.update(frame, "seek");
+  const entries = count(".ds-committed, .ds-uncommitted");
+  assert.ok(count(".ds-committed") > 0 && count(".ds-uncommitted") > 0);
+  assert.equal(count(".ds-marker"), 0);
+  ctx.store.selection = { kind: "entry", id: "n3:1" };
+  view.update(frame, "seek");
+  assert.ok(count(".ds-cell .ds-marker") > 0);
+  ctx.store.asking = true;
+  view.update(frame, "seek");
+  assert.equal(count(".ds-stored"), entries);
+  assert.doesNotMatch(view.el.querySelector("[role=grid]").innerHTML, /commit|applied|conflict/);
+});
+
+test("an entry lands and is committed in view while time steps forward, but not after a jump", () => {
+  const { ctx } = at(25);
+  const moving = (...events) => {
+    const view = createLogView(ctx);
+    for (const event of events) view.update(frameAt(ctx, event), "seek");
+    return view.el.querySelector("[data-cell='n3:7'] .ds-entry").className.match(/is-\w+/)?.[0];
+  };
+  assert.deepEqual([moving(16, 17), moving(20, 21), moving(10, 21)], ["is-landing", "is-committing", undefined]);
 });
 
 test("the minimap draws runs of one term", () => {
@@ -140,7 +177,7 @@ test("only the columns in view are drawn", () => {
   view.update(frame, "seek");
   assert.ok(view.el.querySelectorAll("[role=gridcell]").length < 80);
   assert.equal(view.el.querySelector(".ds-minimap").hidden, false);
-  assert.equal(view.el.querySelector("[role=grid]").getAttribute("aria-colcount"), "5002");
+  assert.equal(view.el.querySelector("[role=grid]").getAttribute("aria-colcount"), "5001");
   view.el.remove();
 });
 

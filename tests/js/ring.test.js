@@ -5,7 +5,8 @@ import { JSDOM } from "jsdom";
 import {
   barLength, contactsOf, dhtOf, distance, distanceText, explainHop, hasRing, hopSentence, hopSign, keyText, loads, lookupsAt, nextOf, ownerIndex, positionFor, race, ringHistory, ringModel, sharedBits, silent,
 } from "../../dslab/widgets/static/views/ring/data.js";
-import { arcLine, between, densityOf, inLens, lensOf, placeOf, pointOn, ringLabels, ringRoom, strokeOf, trieOf, trimmed } from "../../dslab/widgets/static/views/ring/layout.js";
+import { arcLine, between, densityOf, inLens, lensOf, partAt, placeOf, pointOn, ringLabels, ringRoom, strokeOf, trieOf, trimmed, wayOf, withServers } from "../../dslab/widgets/static/views/ring/layout.js";
+import { ringsApart } from "../../dslab/widgets/static/views/ring/apart.js";
 import { churnAt } from "../../dslab/widgets/static/views/ring/churn.js";
 import { createRing } from "../../dslab/widgets/static/views/ring.js";
 import { createChurnView, createLookupView, createRaceView, createRingTable, gridOf } from "../../dslab/widgets/static/views/ring/tabs.js";
@@ -327,18 +328,18 @@ test("fields of another shape are taken as absent; nothing throws, in no view", 
 });
 
 test("places stand on the circle clockwise from the top; strokes join them and can be cut", () => {
-  const room = ringRoom({ width: 640, mode: "wide", shape: "ring", histogram: false });
-  assert.deepEqual([room.r, room.cy], [142, 170]);
+  const room = ringRoom({ width: 560, height: 435, shape: "ring" });
+  assert.ok(2 * room.r >= 300, "the ring is large on a laptop");
   const near = (a, b) => assert.ok(Math.abs(a - b) < 1e-6, `${a} is ${b}`);
-  near(placeOf(room, 0).y, 170 - 142);
-  near(placeOf(room, 0.25).x, 320 + 142);
+  near(placeOf(room, 0).y, room.cy - room.r);
+  near(placeOf(room, 0.25).x, 280 + room.r);
   for (let i = 0; i < 200; i++) {
     const [from, to] = [dice(1000) / 1000, dice(1000) / 1000];
     const curve = strokeOf(room, from, to);
     near(Math.hypot(curve.a.x - room.cx, curve.a.y - room.cy), room.r);
-    // the guide's rule, by the law of cosines rather than by coordinates
+    // bent inward by the shorter way round
     const crossed = (to - from + 1) % 1;
-    near(Math.hypot(curve.c.x - room.cx, curve.c.y - room.cy), room.r * (1 - Math.min(1, 2.4 * crossed + 0.16)));
+    near(Math.hypot(curve.c.x - room.cx, curve.c.y - room.cy), room.r * (1 - Math.min(1, 2.4 * Math.min(crossed, 1 - crossed) + 0.16)));
     if (crossed > 0.02 && crossed < 0.98) {
       const short = trimmed(curve, 6.5, 10);
       assert.ok(Math.hypot(short.a.x - curve.a.x, short.a.y - curve.a.y) <= 6.7);
@@ -352,14 +353,46 @@ test("places stand on the circle clockwise from the top; strokes join them and c
   assert.equal(arcLine(room, 0.1, 0.099).match(/ 0 0 1 /g).length, 3);
 });
 
+test("however a ring is cut, islands and servers keep apart, keys keep their order, and ways end at the shore", () => {
+  const far = (a, b) => Math.hypot(a.x - b.x, a.y - b.y);
+  for (let round = 0; round < 120; round++) {
+    const [width, height] = [[560, 435], [388, 390], [760, 520]][round % 3];
+    const marks = places(3 + dice(7), 6).sort((a, b) => a - b).map((position, i) => ({ id: `n${i}`, position, side: dice(1 + (round % 4)) }));
+    const sides = [...new Set(marks.map(({ side }) => side))].map((side) => marks.filter((mark) => mark.side === side));
+    const whole = withServers(ringRoom({ width, height, shape: "ring", shortNames: true }), marks.map(({ position }) => position / 64), 8.5);
+    const rings = ringsApart(whole, { marks, size: 64 }, sides.map((side, i) => ({ ids: side.map(({ id }) => id), tint: i + 1 })));
+    const room = { ...whole, ringOfPart: new Map(sides.flatMap((side, i) => side.map(({ position }) => [position / 64, rings[i]]))) };
+    rings.forEach((ring, i) => {
+      const [middle, land] = [{ x: ring.cx, y: ring.cy }, ring.r + ring.beach];
+      assert.ok(ring.cx >= land && ring.cx + land <= width && ring.cy >= land && ring.cy + land <= height);
+      for (const other of rings.slice(0, i)) assert.ok(far(middle, { x: other.cx, y: other.cy }) > land + other.r + other.beach);
+      const points = sides[i].map(({ position }) => placeOf(ring, position / 64));
+      points.forEach((point, k) => points.slice(0, k).forEach((other) => assert.ok(far(point, other) > 2 * (ring.disc || 8.5))));
+      for (let key = 0; key < 64; key++) assert.equal(Math.round(64 * partAt(ring, placeOf(ring, key / 64))) % 64, key);
+      if (i) assert.ok(Math.abs(far(wayOf(room, sides[i][0].position / 64, sides[0][0].position / 64).b, middle) - land) < 1e-6);
+    });
+  }
+});
+
+test("the arrow of each hop starts at the server that asks", () => {
+  const ring = stableRing(12, 8);
+  const [from] = ring.ids.toSorted((a, b) => walked(ring, b, 77).path.length - walked(ring, a, 77).path.length);
+  made(ring, walked(ring, from, 77).trace);
+  const point = (text) => text.match(/[\d.]+/g).slice(0, 2).map(Number);
+  const [x, y] = point(document.querySelector(`.ds-ring-node[data-node=${from}]`).getAttribute("transform"));
+  const tails = [...document.querySelectorAll(".ds-ring-paths .ds-hop:not(.is-named)")].map((hop) => point(hop.getAttribute("d")));
+  assert.ok(tails.length >= 2);
+  for (const [a, b] of tails) assert.ok(Math.hypot(a - x, b - y) < 20);
+});
+
 test("names do not cover each other and stay inside", () => {
   for (let round = 0; round < 40; round++) {
-    const room = ringRoom({ width: [640, 698, 318][round % 3], mode: ["wide", "one", "small"][round % 3], shape: round % 2 ? "ring" : "trie", histogram: true });
+    const room = ringRoom({ width: [640, 698, 318][round % 3], shape: round % 2 ? "ring" : "trie", histogram: true });
     const wanted = Array.from({ length: 30 }, (_, i) => ({ part: dice(1000) / 1000, text: `node ${i}`, strong: i < 2 }));
     const boxes = ringLabels(room, wanted).map((label) => {
       const wide = label.text.length * (label.strong ? 7.4 : 6.4) + 4;
-      const left = label.anchor === "start" ? label.x : label.anchor === "end" ? label.x - wide : label.x - wide / 2;
-      return { left, right: left + wide, top: label.y - 13, bottom: label.y + 3 };
+      const left = label.x - wide / 2;
+      return { left, right: left + wide, top: label.y - 11, bottom: label.y + 3 };
     });
     boxes.forEach((a, i) => {
       assert.ok(a.left >= 0 && a.right <= room.width && a.top >= 0 && a.bottom <= room.height);
@@ -486,7 +519,7 @@ test("messages keep moving in the cluster diagram after its room has changed", (
   const [from, to] = ring.ids;
   const trace = buildTrace([...starts(ring), { at: 10, kind: "timer", node: from, send: [{ to, type: "Ask", due: 20 }] }], ring.spec);
   const { stage } = made(ring, trace);
-  stage.el.querySelector(".ds-ring-switch").click();
+  stage.pictures.show("Cluster");
   stage.relayout({ width: 540 });
   const place = () => stage.el.querySelector(".ds-messages .dslab-message").lastChild.getAttribute("transform");
   const sent = place();

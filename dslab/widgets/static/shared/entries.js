@@ -1,6 +1,13 @@
 // An entry of a log as text, and whose word counts. No drawing here.
 import { valueText } from "./format.js";
 
+/** An item of a log as a record. A pair that begins with a whole number is (term, command); any other plain value is a command. */
+export function logEntry(item) {
+  if (item !== null && typeof item === "object" && !Array.isArray(item)) return item;
+  if (Array.isArray(item) && item.length === 2 && Number.isInteger(item[0])) return { term: item[0], command: item[1] };
+  return { command: item };
+}
+
 /** What a cell says: the command, or the entry itself where it has none. */
 export function entryText(entry) {
   if (entry === null || typeof entry !== "object" || Array.isArray(entry)) return valueText(entry);

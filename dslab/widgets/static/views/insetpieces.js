@@ -2,7 +2,9 @@
 
 import { clockText, h, markBelow } from "../shared/format.js";
 import { markMore } from "../shared/sideways.js";
-import { nodeBadge, nodeView } from "../stage/glyphs.js";
+import { emblemIcon } from "../stage/emblems.js";
+import { nodeView } from "../stage/glyphs.js";
+import { sidesAt, tintOfNode } from "../stage/sides.js";
 
 export const unseen = (doc, text) => h(doc, "span", { class: "ds-vh" }, text);
 export const mono = (doc, text) => h(doc, "code", { class: "ds-mono" }, text);
@@ -29,7 +31,7 @@ export function rowHead(ctx, node, frame, extra) {
   return h(doc, "th", { scope: "row" }, h(doc, "button", {
     class: "ds-inset-node", type: "button", "data-row": node.id, "aria-pressed": String(chosen),
     onclick: () => ctx.select({ kind: "node", id: node.id }),
-  }, nodeBadge(doc, view), h(doc, "b", {}, node.id), unseen(doc, view.name.slice(node.id.length)),
+  }, h(doc, "b", {}, node.id), view.emblem && emblemIcon(doc, view.emblem), unseen(doc, view.name.slice(node.id.length)),
   fault && h(doc, "small", { class: "ds-out-of-reach", "aria-hidden": "true" }, fault), extra && h(doc, "small", { "aria-hidden": "true" }, extra)));
 }
 
@@ -45,6 +47,11 @@ export function insetTable(doc, title, head, rows, foot, klass = "") {
   return h(doc, "table", { class: `ds-inset-table ${klass}` }, h(doc, "caption", { class: /[,.]/.test(title) ? null : "ds-vh" }, title),
     h(doc, "thead", {}, h(doc, "tr", {}, head.map((cell) => (cell.tagName === "TH" ? cell : h(doc, "th", { scope: "col" }, cell))))),
     h(doc, "tbody", {}, rows), foot && h(doc, "tfoot", {}, foot));
+}
+
+/** A server's row has the ground of its island. */
+function tintRow(row, tint) {
+  if (tint) row?.classList.add("is-ashore", `ds-tint-${tint}`);
 }
 
 /** One tab stop for the names of all rows; up and down move among them. */
@@ -82,7 +89,8 @@ export function insetView(ctx, klass, read, draw) {
     frame = next;
     const model = read(frame);
     const states = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, ctx.spec).name);
-    const look = JSON.stringify([model, states, store.asking, store.selection, store.layout, store.branch.id, scroller.clientWidth]);
+    const sides = frame.cut ? sidesAt(frame, ctx.spec) : [];
+    const look = JSON.stringify([model, states, sides, store.asking, store.selection, store.layout, store.branch.id, scroller.clientWidth]);
     if (look === shown) return;
     shown = look;
     const active = el.contains(el.getRootNode().activeElement) ? el.getRootNode().activeElement : null;
@@ -100,6 +108,7 @@ export function insetView(ctx, klass, read, draw) {
     note.hidden = !note.childNodes.length;
     const stops = [...el.querySelectorAll("[data-row]")];
     stops.forEach((item, i) => { item.tabIndex = i ? -1 : 0; });
+    for (const item of stops) tintRow(item.closest("tr"), tintOfNode(sides, item.dataset.row));
     if (kept) (el.querySelector(kept) ?? stops[0])?.focus({ preventScroll: true });
   }
 

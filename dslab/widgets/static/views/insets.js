@@ -1,9 +1,10 @@
 // The protocol insets: the ballots of Paxos and Multi-Paxos, the phases of PBFT. Tables that follow the cursor.
 
-import { h, listText, markup, roundel, termClass, valueText } from "../shared/format.js";
+import { h, listText, markup, roundel, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { goTo, insetTable, insetView, meter, mono, roleWords, rowHead, unseen } from "./insetpieces.js";
 import { ballotModel, ballotSentence, insetsOf, phaseModel, slotModel, SLOT_STATES } from "./insetdata.js";
+import { entryBox } from "./log/cells.js";
 
 const COLUMNS = { wide: 5, small: 3 };       // ballots in view
 const MOST_SLOTS = 40;                               // the newest; what has no room is scrolled to
@@ -114,9 +115,8 @@ export function createBallotsView(ctx) {
     if (!slot) return "";
     const conflicting = slot.conflicting && !store.asking;
     const words = [slot.ballot && `, ballot ${slot.ballot.text}`, slot.chosen ? ", chosen" : !store.asking && ", not chosen", conflicting && ", in conflict"].filter(Boolean).join("");
-    return h(doc, "span", { class: `ds-entry ds-slot-entry ${slot.chosen ? "ds-committed" : "ds-uncommitted"}${conflicting ? " ds-conflicting" : ""}` },
-      slot.ballot && h(doc, "span", { class: `ds-entry-term ${termClass(slot.ballot.counter)}`, "aria-hidden": "true" }, String(slot.ballot.counter)),
-      h(doc, "span", { class: "ds-entry-load" }, h(doc, "span", {}, slot.text)), unseen(doc, words));
+    const look = slot.chosen ? "ds-committed" : store.asking ? "ds-stored" : "ds-uncommitted";
+    return [entryBox(doc, { term: slot.ballot?.counter, command: slot.text }, ["ds-slot-entry", look, conflicting && "ds-conflicting"]), unseen(doc, `${slot.text}${words}`)];
   }
 
   return insetView(ctx, "ds-ballots", read, draw);

@@ -30,6 +30,8 @@ export function createLogView(ctx) {
 
   /** @type {Frame | null} */
   let frame = null;
+  /** @type {Frame | null} */
+  let before = null;
   let active = { row: 0, index: 1 };
   let known = [];
 
@@ -59,9 +61,11 @@ export function createLogView(ctx) {
 
   function pick(id, index) {
     active = { row: servers.indexOf(id), index: Number(index) };
-    ctx.select({ kind: "entry", id: `${id}:${index}` });
+    const name = `${id}:${index}`;
+    const again = store.selection?.kind === "entry" && store.selection.id === name;
+    ctx.select(again ? null : { kind: "entry", id: name });
     const words = note.wordsFor(logScene(store, frame, servers), { id, index: Number(index) });
-    ctx.say(plainText(`${words.title} ${words.text}`));
+    ctx.say(again ? "No entry is chosen." : plainText(`${words.title} ${words.text}`));
     draw();
     grid.focusCell(id, index);
   }
@@ -69,14 +73,17 @@ export function createLogView(ctx) {
   function update(next, why) {
     const moving = why === "play" || why === "seek";
     const stale = !moving || changedSince(next);
+    const forward = frame && moving && next.event > frame.event && (why === "play" || next.event === frame.event + 1);
+    before = forward && !ctx.settings?.reducedMotion ? frame : null;
     frame = next;
     if (stale) draw();
+    before = null;
   }
 
   // Most events change a timer or a message, and no log: identity tells, because the trace never changes a state in place.
   function changedSince(next) {
     const nodes = servers.map((id) => next.nodes.get(id));
-    const now = [store.branch, store.asking, store.selection, next.groups, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
+    const now = [store.branch, store.asking, store.selection, next.cut, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
     const same = now.every((item, i) => item === known[i]) && store.selection?.kind !== "property" && nodes.every((node) => node.fields.role !== "candidate");
     known = now;
     return !same;
@@ -84,14 +91,14 @@ export function createLogView(ctx) {
 
   function draw() {
     if (!frame) return;
-    const scene = logScene(store, frame, servers);
+    const scene = logScene(store, frame, servers, before);
     const { nodes } = scene;
-    const view = viewport.fitTo(scene);
-    grid.draw(scene, view, active);
-    minimap.el.hidden = view.columns <= view.fit;
-    if (!minimap.el.hidden) minimap.update(nodes.reduce((a, b) => (lastLogIndex(b) > lastLogIndex(a) ? b : a)).fields, view);
-    legend.draw(scene);
     note.draw(scene);
+    const view = viewport.fitTo(scene, note.el);
+    grid.draw(scene, view, active);
+    minimap.el.hidden = view.used <= view.fit;
+    if (!minimap.el.hidden) minimap.update(nodes.reduce((a, b) => (lastLogIndex(b) > lastLogIndex(a) ? b : a)).fields, view);
+    legend.draw();
   }
 
   return { el, update, focus: grid.focus, destroy: viewport.destroy };
@@ -100,9 +107,10 @@ export function createLogView(ctx) {
 /**
  * @param {Frame} frame
  * @param {string[]} servers
+ * @param {Frame | null} [before]
  * @returns {LogScene}
  */
-function logScene(store, frame, servers) {
+function logScene(store, frame, servers, before = null) {
   const { kind, id } = store.selection ?? {};
   const verdict = kind === "property" ? store.branch.verdicts?.find((item) => item.name === id) : null;
   const violation = verdict?.status === "violated" && verdict.event <= frame.event ? verdict : null;
@@ -113,5 +121,5 @@ function logScene(store, frame, servers) {
     if (servers.includes(server)) mark = { id: server, index: Number(index) };
   }
   const chosen = kind === "node" ? [id] : violation?.nodes ?? [];
-  return { frame, nodes: servers.map((server) => frame.nodes.get(server)), mark, chosen };
+  return { frame, nodes: servers.map((server) => frame.nodes.get(server)), mark, chosen, before };
 }

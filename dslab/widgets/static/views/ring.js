@@ -1,6 +1,6 @@
 // The key ring in the place of the cluster: nodes where their keys are, a lookup hop by hop, messages on their way.
 //
-// It does what the stage does for its lab, and has a switch to the cluster diagram.
+// It does what the stage does for its lab, and can show the cluster diagram instead.
 
 import { h } from "../shared/format.js";
 import { createStage } from "../stage/stage.js";
@@ -30,8 +30,7 @@ export function createRing(ctx, handlers) {
   const { doc, store, spec } = ctx;
   const picture = createRingPicture(ctx, handlers, drawRing);
   const cluster = spec.servers.length <= CLUSTER_UP_TO ? createStage(ctx, handlers) : null;
-  const switcher = cluster && h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out ds-ring-switch", "aria-pressed": "false", onclick: () => showCluster(!clustered) }, "Cluster");
-  const el = h(doc, "div", { class: "ds-stage" }, picture.el, cluster?.el, switcher);
+  const el = h(doc, "div", { class: "ds-stage" }, picture.el, cluster?.el);
   let clustered = false;
   if (cluster) cluster.el.hidden = true;
   /** @type {Frame | null} */
@@ -64,7 +63,6 @@ export function createRing(ctx, handlers) {
     if (drafting) onShow().startDraft();
     picture.show(!on);
     cluster.el.hidden = !on;
-    switcher.setAttribute("aria-pressed", String(on));
     if (frame) update(frame);
   }
 
@@ -77,8 +75,9 @@ export function createRing(ctx, handlers) {
 
   return {
     el, update, relayout, startDraft,
-    title: "Ring", tall: true,
-    leastWidth: ({ width }) => width,
+    title: "Ring",
+    pictures: cluster && { names: ["Ring", "Cluster"], shown: () => (clustered ? "Cluster" : "Ring"), show: (name) => showCluster(name === "Cluster") },
+    preview: (groups) => onShow().preview(groups),
     retheme: () => {
       cluster?.retheme();
       if (picture.retheme()) drawRing();

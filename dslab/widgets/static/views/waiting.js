@@ -1,17 +1,17 @@
-// Mutual exclusion: the wait-for graph with its cycle, and beside it the replies that each server has deferred.
+// Mutual exclusion: the wait-for graph with its cycle, and under it the replies that each server has deferred.
 
 import { h, listText, s, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { emblemMark } from "../stage/emblems.js";
 import { insetTable, insetView, rowHead } from "./insetpieces.js";
 import { lockRows, sharedLockWords, waitForCycle, waitForEdges } from "./waiting/data.js";
 
-const WAIT_GRAPH = { half: 80, ring: 63, node: 14 };      // design pixels
+const WAIT_GRAPH = { across: 88, down: 52, node: 17, margin: 22 };      // design pixels
 const MOST_IN_DETAIL = 4;       // with more servers, a deferred request has room only for its sender
 
 parts.waiting = {
   tabs: (spec) => (spec.words?.mutex ? [["waiting", "Waiting"]] : []),
   views: (ctx) => (ctx.spec.words?.mutex ? { waiting: createWaitingView(ctx) } : {}),
-  underStage: (ctx) => (ctx.spec.words?.mutex ? { tab: "waiting", view: createWaitingView(ctx) } : null),
 };
 
 /** An arrow between two circles. It is bent if another one comes the opposite way. */
@@ -25,25 +25,28 @@ function waitArrow(doc, [x, y], [toX, toY], radius, bent) {
 }
 
 function waitForGraph(doc, { rows, edges, cycle }) {
-  const { half, ring, node } = WAIT_GRAPH;
-  const radius = Math.min(node, (2.2 * ring) / rows.length);
+  const { across, node, margin } = WAIT_GRAPH;
+  const down = rows.length > 5 ? across : WAIT_GRAPH.down;
+  const radius = Math.min(node, (2.2 * down) / Math.max(1, rows.length - 2));
   /** @type {(id: string) => [number, number]} */
   const place = (id) => {
     const angle = (2 * Math.PI * rows.findIndex((row) => row.id === id)) / rows.length - (rows.length === 2 ? Math.PI / 2 : 0);
-    return [ring * Math.sin(angle), -ring * Math.cos(angle)];
+    return [across * Math.sin(angle), -down * Math.cos(angle)];
   };
   const arrows = edges.map(({ from, to, deferred }) => {
     const inCycle = cycle.some((id, at) => id === from && cycle[at + 1] === to);
     return s(doc, "g", { class: inCycle ? "is-cycle" : deferred ? "is-deferred" : "is-lost", "data-edge": `${from} ${to}` },
       waitArrow(doc, place(from), place(to), radius, edges.some((other) => other.from === to && other.to === from)));
   });
-  const circles = rows.map(({ id, down, holds }) => s(doc, "g", { class: down ? "is-down" : holds.length ? "is-holder" : null, transform: `translate(${place(id)})` },
-    s(doc, "circle", { r: radius }), s(doc, "text", { dy: ".35em", "font-size": radius - 1 }, id)));
+  const circles = rows.map(({ id, down: crashed, holds }) => s(doc, "g", { class: crashed ? "is-down" : holds.length ? "is-holder" : null, transform: `translate(${place(id)})` },
+    s(doc, "circle", { r: radius }), s(doc, "text", { dy: ".35em", "font-size": radius - 1 }, id),
+    !crashed && holds.length > 0 && emblemMark(doc, "lock", `translate(${radius} ${-0.25 * radius}) scale(0.85)`)));
   const words = listText(edges.map(({ from, to }) => `${from} waits for ${to}`)) || "no edges";
-  const depth = Math.max(...rows.map(({ id }) => place(id)[1])) + half - ring;
+  const heights = rows.map(({ id }) => place(id)[1]);
+  const [top, half] = [Math.min(...heights) - margin, across + margin + 6];
   return h(doc, "figure", {},
-    s(doc, "svg", { viewBox: `${-half} ${-half} ${2 * half} ${half + depth}`, role: "img", "aria-label": `Wait-for graph: ${words}` }, arrows, circles),
-    h(doc, "figcaption", { class: "ds-quiet" }, h(doc, "small", {}, "● holds a lock"), h(doc, "small", {}, "→ awaits a deferred reply"),
+    s(doc, "svg", { viewBox: `${-half} ${top} ${2 * half} ${Math.max(...heights) + margin - top}`, role: "img", "aria-label": `Wait-for graph: ${words}` }, arrows, circles),
+    h(doc, "figcaption", { class: "ds-quiet" }, h(doc, "small", {}, "→ awaits a deferred reply"),
       edges.some(({ deferred }) => !deferred) && h(doc, "small", {}, "⇢ no reply is coming")));
 }
 

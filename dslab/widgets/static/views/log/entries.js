@@ -1,5 +1,5 @@
 // Logs as data: what an entry is, which one counts, why it is or is not committed. No drawing here.
-import { byTerm, currentLeader, entryText, isUp } from "../../shared/entries.js";
+import { byTerm, currentLeader, entryText, isUp, logEntry } from "../../shared/entries.js";
 import { listText } from "../../shared/format.js";
 import { quorumAt, quorumOf, votersOf } from "../../stage/glyphs.js";
 
@@ -15,7 +15,8 @@ export function lastLogIndex(node) {
 
 /** The entry at `index` (counted from 1), or null. */
 export function entryAt(node, index) {
-  return node.fields.log?.[index - 1 - (node.fields.snapshot_index ?? 0)] ?? null;
+  const item = node.fields.log?.[index - 1 - (node.fields.snapshot_index ?? 0)];
+  return item === undefined ? null : logEntry(item);
 }
 
 /** Two entries at one index are the same entry when their terms agree (Raft's log matching property). */
@@ -31,14 +32,15 @@ export function authorityAt(nodes, index) {
   return holder ? { entry: entryAt(holder, index), committed: Boolean(committer), node: holder.id } : null;
 }
 
-/** What to draw for one server at one index. */
-export function classifyCell(node, index, authority) {
+/** What to draw for one server at one index. An entry is merely "stored" while `asking`, or if its server shows no commit index. */
+export function classifyCell(node, index, authority, asking = false) {
   if (index <= (node.fields.snapshot_index ?? 0)) return { kind: "snapshot", entry: null };
   const entry = entryAt(node, index);
   if (!entry) return { kind: "empty", entry: null };
-  const committed = (node.fields.commit_index ?? 0) >= index;
+  if (asking) return { kind: "stored", entry };
+  const commit = node.fields.commit_index;
   return {
-    kind: committed ? "committed" : "uncommitted",
+    kind: commit === undefined ? "stored" : commit >= index ? "committed" : "uncommitted",
     entry,
     applied: (node.fields.last_applied ?? 0) >= index,
     conflicting: Boolean(authority?.entry) && !sameEntry(entry, authority.entry),
@@ -50,7 +52,7 @@ export function truncatedEntries(node) {
   if (!node.changed?.includes("log") || node.changed.includes("snapshot_index")) return [];
   const offset = node.fields.snapshot_index ?? 0;
   return (node.before.log ?? [])
-    .map((entry, i) => [i + 1 + offset, entry])
+    .map((item, i) => [i + 1 + offset, logEntry(item)])
     .filter(([index, entry]) => !sameEntry(entry, entryAt(node, index)));
 }
 
@@ -159,22 +161,25 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
   }
 }
 
-/** Letters of the longest entry that any log of the run ever holds. */
-export function longestEntry(trace) {
-  let most = 0;
+/** The `letters` of the longest command that any log of the run ever holds, and whether its entries have `terms`. */
+export function entrySizes(trace) {
+  const sizes = { letters: 0, terms: false };
   for (let i = 0; i < trace.n; i++) {
     for (const change of trace.patch(i)) {
       if (change[0] !== "log") continue;
-      for (const entry of change.at(-1) ?? []) most = Math.max(most, entryText(entry).length);
+      for (const entry of Array.from(change.at(-1) ?? [], logEntry)) {
+        sizes.letters = Math.max(sizes.letters, entryText(entry).length);
+        sizes.terms ||= entry.term !== undefined;
+      }
     }
   }
-  return most;
+  return sizes;
 }
 
 /** Runs of one term in a log: [[from, to, term], ...], from counted from 0. */
 export function termRuns({ log = [], snapshot_index: offset = 0 }) {
   const runs = [];
-  log.forEach((entry, i) => {
+  Array.from(log, logEntry).forEach((entry, i) => {
     const run = runs.at(-1);
     if (run && run[2] === entry.term) run[1] = offset + i + 1;
     else runs.push([offset + i, offset + i + 1, entry.term]);

@@ -1,4 +1,5 @@
 // The note under the logs: why the chosen entry is committed or not, with buttons to its moments.
+import { entryText } from "../../shared/entries.js";
 import { h } from "../../shared/format.js";
 import { noteParts } from "./cells.js";
 import { authorityAt, commitNote, entryAt, logMoments } from "./entries.js";
@@ -26,7 +27,10 @@ export function createCommitNote(ctx) {
   function wordsFor({ frame, nodes }, { id, index }) {
     const entry = entryAt(frame.nodes.get(id), index) ?? authorityAt(nodes, index)?.entry;
     const found = entry ? momentsOf(id, index, entry.term) : null;
-    return commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking, quorums: ctx.spec.quorums });
+    const words = commitNote(nodes, id, index, { stations: store.branch?.stations, commitTerm: found?.commitTerm ?? null, asking: store.asking, quorums: ctx.spec.quorums });
+    const node = frame.nodes.get(id);
+    const applied = !store.asking && entryAt(node, index) && node.fields.last_applied >= index;
+    return { ...words, command: entry ? entryText(entry) : null, text: applied ? `${words.text} ${id} has applied it.` : words.text };
   }
 
   /** @param {LogScene} scene */
@@ -39,7 +43,7 @@ export function createCommitNote(ctx) {
     const look = JSON.stringify([mark, words, store.branch?.id, store.asking]);
     if (note.dataset.look === look) return;
     note.dataset.look = look;
-    note.replaceChildren(...noteParts(ctx, mark.index, words, entry && !store.asking ? momentsOf(mark.id, mark.index, entry.term) : {}));
+    note.replaceChildren(noteParts(ctx, mark.index, words, entry && !store.asking ? momentsOf(mark.id, mark.index, entry.term) : {}));
   }
 
   return { el: note, draw, wordsFor };

@@ -17,6 +17,8 @@ export interface LogScene {
   readonly mark: LogPlace | null;
   /** The chosen server, or those that broke the chosen property. */
   readonly chosen: string[];
+  /** The frame that was shown a moment ago, while time runs or steps forward: what differs from it is animated. */
+  readonly before: Frame | null;
 }
 
 export interface LogColumns {
@@ -30,6 +32,8 @@ export interface LogColumns {
   readonly fit: number;
   /** How many there are. */
   readonly columns: number;
+  /** Entries show their commands, and not only their terms. */
+  readonly worded: boolean;
 }
 
 /** The indexes and rows in view, both ends included. */
@@ -38,4 +42,6 @@ export interface LogWindow extends LogColumns {
   readonly last: number;
   readonly firstRow: number;
   readonly lastRow: number;
+  /** The highest index of any log. */
+  readonly used: number;
 }

@@ -2,26 +2,25 @@
 
 import { s } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
-import { arcLine, labelBox, placeOf } from "./layout.js";
-import { FEW_MARKS, arrowHead, crossAt, ringText, serverHue } from "./shapes.js";
+import { arcLine, placeOf } from "./layout.js";
+import { FEW_MARKS, arrowHead, crossAt, serverHue } from "./shapes.js";
 /** @import { RingScene } from "./types.js" */
 
-const PIP_PX = 11;
 const LONGEST_KEY_NAME = 10;
 
 /**
- * One band for each ring that the servers form. Where no running server claims the keys, it has a gap.
+ * The band of a ring. Where no running server claims the keys, it has a gap.
  * @param {Document} doc
  * @param {RingScene} scene
  */
-export function ringBandShapes(doc, { room, model, health, asking }) {
-  const gaps = room.lanes.map((out) => s(doc, "circle", { class: asking ? "ds-ring-lane" : "ds-ring-gap", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r + out) }));
+export function ringBandShapes(doc, { room, model, health, asking, sliding }) {
+  const gaps = s(doc, "circle", { class: asking || sliding ? "ds-ring-lane" : "ds-ring-gap", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) });
   const arcs = health.claims.filter(({ served }) => served).sort((a, b) => b.part - a.part).map(({ id, position, part }) => {
     const end = position / model.size;
-    const d = arcLine(room, end - Math.min(part, 0.999), end, room.inset.get(end));
+    const d = arcLine(room, end - Math.min(part, 0.999), end);
     return s(doc, "g", { class: serverHue(model, id), "data-arc": id }, s(doc, "path", { d, class: "ds-arc-case" }), s(doc, "path", { d, class: "ds-arc-fill" }));
   });
-  return [s(doc, "g", { class: `ds-ring-bands${room.disc || model.marks.length <= FEW_MARKS ? "" : " is-thin"}`, "data-rings": room.lanes.length }, gaps, arcs)];
+  return [s(doc, "g", { class: `ds-ring-bands${room.disc || model.marks.length <= FEW_MARKS ? "" : " is-thin"}` }, gaps, arcs)];
 }
 
 /**
@@ -32,7 +31,7 @@ export function ringBandShapes(doc, { room, model, health, asking }) {
 export function successorShapes(doc, { room, health, asking, at }) {
   return health.links.map(({ from, to, fault }) => {
     const crossed = (at(to) - at(from) + 1) % 1;
-    const out = (room.inset.get(at(from)) ?? 0) - (room.disc || 6) - (fault ? 12 : 5);
+    const out = -(room.disc || 6) - (fault ? 12 : 5);
     const margin = Math.min(crossed / 4, 0.8 / Math.max(8, room.r + out));
     const end = placeOf(room, at(to) - margin, out);
     const wrong = fault !== null && !asking;
@@ -55,21 +54,3 @@ export function keyDiamonds(doc, { room, model, keys }) {
 }
 
 export const shortKeyName = (name) => (name.length > LONGEST_KEY_NAME ? `${name.slice(0, LONGEST_KEY_NAME - 1)}…` : name);
-
-/**
- * The labels of the keys, with room for a pip for each replica.
- * @param {RingScene} scene
- */
-export function keyLabelWishes({ model, keys }) {
-  return keys.map((key) => ({ id: ` key ${key.name}`, part: key.position / model.size, text: shortKeyName(key.name), strong: false, key, extra: PIP_PX * Math.max(1, key.replicas.length) }));
-}
-
-/** A key's name, and a pip in the colour of each server that holds it; a cross if none does. */
-export function keyLabelShape(doc, model, label) {
-  const { key, text, y, anchor, extra } = label;
-  const { left, right } = labelBox(label, text, false, anchor, extra);
-  const first = anchor === "end" ? right - extra + 2 : left;
-  const pips = key.replicas.map(({ id }, i) => s(doc, "rect", { class: `ds-replica-pip ${serverHue(model, id)}`, "data-holder": id, x: fix(first + i * PIP_PX), y: fix(y - 8.5), width: 9, height: 9, rx: 2 }));
-  const place = anchor === "end" ? { x: first - 3, y, anchor } : { x: left + extra + 1, y, anchor: "start" };
-  return s(doc, "g", { "data-key": key.name }, pips.length ? pips : crossAt(doc, { x: first + 4, y: y - 4 }, 3.5), ringText(doc, place, text, "ds-halo"));
-}

@@ -321,7 +321,7 @@ function grow(lookup, shown, trace, i, metric) {
   const add = (item, more) => {
     const again = hops.some((hop) => hop.name === item);
     const role = missed ? "replica" : metric !== "xor" && item === shown.owner && !more.walked ? "owner" : again ? "again" : "hop";
-    hops.push({ name: item, role, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, found: null, lost: null, over: null, walked: false, ...more });
+    hops.push({ name: item, role, parent: again && told === null ? lookup.node : parent, round: metric === "xor" ? round : round + added, event: i, told: added && metric !== "xor" ? i : at, again, answered: null, found: null, lost: null, over: null, walked: false, asked: shown.asking.includes(item), ...more });
     added += 1;
     if (metric !== "xor") parent = item;
   };

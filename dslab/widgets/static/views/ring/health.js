@@ -24,8 +24,7 @@ export function ringHealth(model, frame) {
     return [{ from: id, to, fault }];
   });
   const claims = linked ? claimedArcs(model, members, ringOf) : assignedArcs(model, frame, members);
-  const sides = (frame.groups ?? []).map((group) => group.filter((id) => model.nodes.has(id) && model.states.get(id) !== "gone")).filter((group) => group.length);
-  return { serving, members, linked, rings, ringOf, links, claims, sides: sides.length > 1 ? sides : [] };
+  return { serving, members, linked, rings, ringOf, links, claims };
 }
 
 /** The cycles of successors, the largest first, and the index of the cycle to which each member's successors lead. */

@@ -24,7 +24,7 @@ export function ownedArcs({ room, model, health }, server, out = 0) {
  */
 export function ringLaneShapes(doc, scene) {
   const { room, model, focus, health } = scene;
-  const pitch = Math.min(15, (room.r - 30) / model.nodes.size);
+  const pitch = Math.min(17, (room.r - 24) / model.nodes.size);
   const taken = [];
   const lanes = [...model.nodes.keys()].map((id, i) => ({ id, out: -pitch * (i + 1) })).filter(({ id }) => health.claims.some((arc) => arc.id === id));
   const named = lanes.map(({ id, out }) => {

@@ -4,14 +4,36 @@ import { h, s } from "../../shared/format.js";
 import { contactsOf, silent } from "./data.js";
 import { severalTokens } from "./shapes.js";
 import { disputedMembers, hasUnservedKeys } from "./health.js";
-import { hasRingLanes } from "./holdings.js";
-import { sideLetter } from "./sides.js";
+import { scenesOfRings } from "./apart.js";
 /** @import { RingScene } from "./types.js" */
+
+const LEGEND_TYPE = { letter: 6.8, sample: 24, gap: 13, line: 15.5, corner: 150 };
 
 /** @param {RingScene} scene */
 export function ringLegendItems(doc, scene) {
-  const { model, room, many, lookup, focus, race, asking, health, frame } = scene;
-  const sample = (klass, words, d = "M1 6H17") => h(doc, "span", {}, s(doc, "svg", { viewBox: "0 0 18 12", class: "ds-ring-sample", "aria-hidden": "true" }, s(doc, "path", { d, class: klass })), words);
+  return legendEntries(scene).map(({ klass, words, d }) => h(doc, "span", {},
+    d && s(doc, "svg", { viewBox: "0 0 18 12", class: "ds-ring-sample", "aria-hidden": "true" }, s(doc, "path", { d, class: klass })), words));
+}
+
+/**
+ * The room that the legend takes, at most.
+ * @param {RingScene} scene
+ */
+export function ringLegendBox(scene) {
+  const { room } = scene;
+  const { letter, sample, gap, line, corner } = LEGEND_TYPE;
+  const widths = room.tools ? legendEntries(scene).map(({ words, d }) => letter * words.length + (d ? sample : 0)) : [];
+  const sum = (numbers) => numbers.reduce((all, number) => all + number, 0);
+  const lines = room.corner ? sum(widths.map((wide) => Math.ceil(wide / corner))) : Math.ceil(sum(widths.map((wide) => wide + gap)) / (room.width - 60));
+  return { left: 0, right: room.corner ? 13 + Math.min(corner, Math.max(0, ...widths)) : room.width, top: room.whole - 5 - lines * line, bottom: room.whole };
+}
+
+/** @param {RingScene} scene */
+function legendEntries(scene) {
+  const { model, room, many, lookup, focus, race, asking, health, frame, sides, laned } = scene;
+  const sample = (klass, words, d = "M1 6H17") => ({ klass, words, d });
+  const rings = scenesOfRings(scene);
+  const here = rings.length > 1 ? " here" : "";
   const stored = !scene.keys.length && [...model.nodes.values()].some(({ keys }) => keys.length);
   const several = severalTokens(model);
   const contacts = focus ? contactsOf(model.nodes.get(focus), focus) : [];
@@ -19,29 +41,31 @@ export function ringLegendItems(doc, scene) {
   const repairs = [...health.members].some((id) => Object.keys(frame.nodes.get(id).timers).some((timer) => timer !== "patience"));
   const wrong = banded && !asking && health.links.some(({ fault }) => fault);
   const unreached = health.links.some(({ fault, to }) => fault === "silent" && health.members.has(to));
-  const within = (link) => !frame.groups || frame.groups.some((group) => link.split(">").every((id) => group.includes(id)));
-  const cuts = [...frame.cut].filter(within);
+  const cuts = many && sides.length > 1 ? [] : [...frame.cut].filter((link) => sides.some(({ ids }) => link.split(">").every((id) => ids.includes(id))));
   const disputed = asking ? [] : disputedMembers(frame, health);
   const items = [
     banded && health.links.length && sample("ds-successor-line", "successor", "M1 6H17m-5 -3l5 3l-5 3"),
     wrong && sample("ds-successor-line is-wrong", unreached ? "wrong or cut off" : "wrong successor"),
-    wrong && !repairs && h(doc, "span", {}, "Repair is switched off."),
-    banded && !asking && model.marks.length && hasUnservedKeys(model, health) && sample("ds-ring-gap", "no running owner"),
+    wrong && !repairs && { words: "Repair is switched off." },
+    banded && !asking && model.marks.length && rings.some((ring) => hasUnservedKeys(model, ring.health)) && sample("ds-ring-gap", here ? "no owner here" : "no running owner"),
     scene.keys.length && sample("ds-key-diamond", "key", "M9 1l5 5l-5 5l-5 -5z"),
-    scene.keys.length && sample("ds-replica-pip ds-hue-2", "replica, by server", "M4 1h10v10h-10z"),
-    ...(several ? scene.sides.map((side, i) => h(doc, "span", {}, `side ${sideLetter(i)}: ${side.join(" ")}`)) : [health.sides.length && sample("ds-ring-wall", "partition")]),
-    disputed.length && h(doc, "span", {}, `Some servers place keys without ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.`),
-    cuts.length && h(doc, "span", {}, cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}`),
+    scene.keys.length && sample("ds-replica-pip ds-hue-2", "replica", "M4 1h10v10h-10z"),
+    banded && rings.some(({ keys }) => keys.some(({ replicas }) => !replicas.length)) && sample("ds-x-small", `no replica${here}`, "M5 2l8 8m0 -8l-8 8"),
+    many && sides.length > 1 && { words: `The network has ${sides.length} sides.` },
+    here && sides.length === 1 && !asking && !scene.sliding && { words: "The rings can reach each other." },
+    disputed.length && { words: `Some servers place keys without ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.` },
+    cuts.length && { words: cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}` },
     stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its replicas" : "key", "M12 1V11"),
     several && !many && sample("ds-dn", "point of a server", "M9 6a3 3 0 1 0 0 -.01"),
-    hasRingLanes(scene) && sample("ds-token-arc", "what the server of this circle owns"),
-    several && !hasRingLanes(scene) && h(doc, "span", {}, "An arc has its owner's colour."),
+    laned && sample("ds-token-arc", "what the server of this circle owns"),
+    several && !laned && { words: "An arc has its owner's colour." },
     (many || (stored && !several && !room.disc && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
-    room.shape === "trie" && !many && h(doc, "span", {}, "The bits above a server spell its position."),
+    room.shape === "trie" && !many && { words: "The bits above a server spell its position." },
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
     lookup?.hops.length && scene.examined && !many && !asking && sample("ds-rej is-past", "not chosen"),
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
-    room.beside && lookup?.hops.some((hop) => hop.role === "owner" && hop.found) && h(doc, "span", {}, h(doc, "b", { class: "ds-hopn-dot" }, "="), "named as owner"),
+    lookup?.hops.some((hop) => hop.asked) && sample("ds-hop", `${lookup.node} asks`),
+    room.shape === "ring" && lookup?.hops.some((hop) => hop.parent !== lookup.node && (hop.asked || !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
     contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "contact that is gone"),
   ].filter(Boolean);

@@ -3,13 +3,14 @@
 import { s, setAttrs } from "../../shared/format.js";
 import { operationsAt } from "../../shared/operations.js";
 import { fix } from "../../stage/geometry.js";
-import { messageMark, messageName } from "../../stage/glyphs.js";
+import { messageName } from "../../stage/glyphs.js";
+import { tintOfNode } from "../../stage/sides.js";
 import { knotFraction } from "../../shared/trace.js";
 import { shortKeyName } from "./bands.js";
 import { ringHistory } from "./data.js";
-import { between, curvePath, pointOn, serverPlace, strokeOf, trimmed } from "./layout.js";
+import { between, curvePath, pointOn, serverPlace, strokeOf, trimmed, wayOf } from "./layout.js";
 import { takesLookups } from "./requests.js";
-import { ringText } from "./shapes.js";
+import { crossAt, ringText } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { StageHandlers } from "../../stage/types.js" */
 /** @import { RingScene } from "./types.js" */
@@ -17,6 +18,7 @@ import { ringText } from "./shapes.js";
 const MARKED_MESSAGES = 40;
 const MOST_DOTS = 1500;
 const MOST_RING_CLIENTS = 4;
+const AT_THE_SHORE = 0.7;      // of its flight, a message to another side is on its way; then it is a cross
 
 /**
  * @param {Context} ctx
@@ -39,15 +41,14 @@ export function createRingMessages(ctx, handlers, focusNode) {
    * @param {number} us
    */
   function draw(scene, us) {
-    const { frame, model, room } = scene;
+    const { frame, model } = scene;
     if (scene !== clientsOf) drawClients(scene);
     if (model.marks !== placedFrom) placed = new Map(model.marks.map(({ id, position }) => [id, position / model.size]));
     placedFrom = model.marks;
-    const { messages } = store.trace;
     const flights = [];
     for (const k of frame.flying) {
-      const way = wayBetween(room, messages.from(k), messages.to(k));
-      if (way) flights.push({ k, way: clients.size ? trimmed(way, 18, 18) : way });      // in sight from the moment it is sent
+      const way = wayOfMessage(scene, k);
+      if (way) flights.push({ k, ...way });
       if (flights.length >= MOST_DOTS) break;
     }
     const few = flights.length <= MARKED_MESSAGES;
@@ -58,30 +59,45 @@ export function createRingMessages(ctx, handlers, focusNode) {
   }
 
   /**
-   * Where no lookups cross the ring, the clients that wait stand in its middle.
+   * Where no lookups cross the ring, the clients that wait stand in its middle, or above the islands.
    * @param {RingScene} scene
    */
   function drawClients(scene) {
     const { frame, room, many } = scene;
     const ids = room.shape === "ring" && !many && !takesLookups(ctx.spec) ? (ctx.spec.clients ?? []).slice(0, MOST_RING_CLIENTS) : [];
     const waits = (id) => operationsAt(store.trace, frame.event).some(({ client, status }) => client === id && status === "waiting");
+    const middle = room.rings ? { x: Math.max(room.cx, 0.62 * room.width), y: 24 } : { x: room.cx, y: room.cy };
     clientsOf = scene;
-    clients = new Map(ids.flatMap((id, i) => (waits(id) ? [[id, { x: room.cx + 32 * (i - (ids.length - 1) / 2), y: room.cy }]] : [])));
+    clients = new Map(ids.flatMap((id, i) => (waits(id) ? [[id, { x: middle.x + 32 * (i - (ids.length - 1) / 2), y: middle.y }]] : [])));
     clientMarks.replaceChildren(...[...clients].map(([id, { x, y }]) => s(doc, "g", { class: "ds-ring-client" },
       s(doc, "rect", { x: fix(x - 13), y: fix(y - 12), width: 26, height: 24, rx: 4 }), ringText(doc, { x, y: y + 4 }, id, "ds-b"))));
   }
 
-  function wayBetween(room, from, to) {
-    if (placed.has(from) && placed.has(to)) return placed.get(from) === placed.get(to) ? null : strokeOf(room, placed.get(from), placed.get(to));
-    const [a, b] = [from, to].map((id) => (placed.has(id) ? serverPlace(room, placed.get(id)) : clients.get(id)));
-    return a && b && { a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } };
+  /**
+   * A message's `way`, on which it is in sight from the moment it is sent, and whether it `dies` at its end.
+   * @param {RingScene} scene
+   */
+  function wayOfMessage({ room, sides }, k) {
+    const { messages } = store.trace;
+    const [from, to] = [messages.from(k), messages.to(k)];
+    if (!placed.has(from) || !placed.has(to)) {
+      const [a, b] = [from, to].map((id) => (placed.has(id) ? serverPlace(room, placed.get(id)) : clients.get(id)));
+      return a && b && { way: trimmed({ a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } }, 20, 20), dies: false };
+    }
+    if (placed.get(from) === placed.get(to)) return null;
+    const dies = messages.fate(k) === "dropped" && tintOfNode(sides, from) !== tintOfNode(sides, to);
+    const whole = (dies ? wayOf : strokeOf)(room, placed.get(from), placed.get(to));
+    const way = dies && !room.rings ? between(whole, 0, 0.5) : whole;
+    return { way: room.disc && room.shape === "ring" ? trimmed(way, room.disc + 4, dies ? 0 : room.disc + 4) : way, dies };
   }
 
   /** @param {RingScene} scene */
-  function flightAt({ frame }, { k, way }, us) {
-    const fraction = knotFraction(store.trace.motionAt(k, frame.event), us);
+  function flightAt({ frame, asking }, { k, way, dies }, us) {
+    const { messages } = store.trace;
+    const lived = (us - messages.sentUs(k)) / Math.max(1, messages.endUs(k) - messages.sentUs(k));
+    const fraction = dies ? Math.max(0, Math.min(1, lived / AT_THE_SHORE)) : knotFraction(store.trace.motionAt(k, frame.event), us);
     const t = ctx.settings.reducedMotion ? Math.round(fraction * 4) / 4 : fraction;
-    return { t, ...pointOn(way, t) };
+    return { t, dead: dies && t === 1 && !asking, ...pointOn(way, t) };
   }
 
   /** @param {RingScene} scene */
@@ -94,22 +110,26 @@ export function createRingMessages(ctx, handlers, focusNode) {
       g.remove();
       marks.delete(k);
     }
-    for (const { k, x, y, t, way } of wanted) {
-      if (!marks.has(k)) marks.set(k, makeMark(k));
+    for (const { k, x, y, t, way, dead } of wanted) {
+      if (!marks.has(k)) marks.set(k, makeMark(k, many));
       const g = marks.get(k);
       g.lastChild.setAttribute("transform", `translate(${fix(x)} ${fix(y)})`);
       if (!many) g.firstChild.setAttribute("d", t > 0.02 ? curvePath(between(way, Math.max(0, t - 0.16), t)) : "");
       if (!store.playing) setAttrs(g, { "aria-label": messageName(store.trace, k, us, store.trace.motionAt(k, frame.event), false) });
+      g.classList.toggle("is-dead", dead);
       g.classList.toggle("is-selected", store.selection?.kind === "message" && store.selection.id === k);
     }
   }
 
-  function makeMark(k) {
+  function makeMark(k, many) {
     const { messages } = store.trace;
     const cargo = cargoOf(store.trace, k);
-    const g = s(doc, "g", { class: `dslab-message ds-ring-message${!cargo && !store.asking && isUpkeep(store.trace, k) ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": messages.type(k), onclick: () => handlers.openMessage(k),
+    const upkeep = !cargo && !store.asking && isUpkeep(store.trace, k);
+    const words = cargo || (upkeep || many || store.asking ? "" : messages.type(k));
+    const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
-    s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }), cargo ? cargoShapes(doc, cargo) : s(doc, "g", { class: "ds-ring-glyph" }, messageMark(doc, messages.klass(k), messages.term(k)))));
+    s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),
+      s(doc, "g", { class: "ds-ring-glyph" }, words ? cargoShapes(doc, words) : s(doc, "circle", { r: 5.5 })), crossAt(doc, { x: 0, y: 0 }, 5)));
     el.append(g);
     return g;
   }
@@ -130,6 +150,6 @@ function cargoOf(trace, k) {
 }
 
 function cargoShapes(doc, text) {
-  const width = 7.4 * text.length + 12;
-  return [s(doc, "rect", { class: "ds-cargo", x: fix(-width / 2), y: -9, width: fix(width), height: 18, rx: 4 }), ringText(doc, { x: 0, y: 4 }, text, "ds-b ds-on-ink")];
+  const width = 7.8 * text.length + 14;
+  return [s(doc, "rect", { class: "ds-cargo", x: fix(-width / 2), y: -9, width: fix(width), height: 18, rx: 9 }), ringText(doc, { x: 0, y: 4 }, text, "ds-b ds-on-ink")];
 }

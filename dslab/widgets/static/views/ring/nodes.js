@@ -1,16 +1,17 @@
 // The nodes on the key ring as buttons: their marks and names, which one has the keyboard, and the arrow keys.
 
-import { s, setAttrs } from "../../shared/format.js";
+import { listText, s, setAttrs } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
+import { tintOfNode } from "../../stage/sides.js";
 import { keyText, ownerIndex } from "./data.js";
-import { placeOf, serverPlace, trayPlace } from "./layout.js";
-import { FEW_MARKS, MOST_TRAY, NAMES_UP_TO, discShapes, nodeRadius, nodeShapes, pausedBadge, serverHue, severalTokens } from "./shapes.js";
-import { sideIndex, sideLetter, sideTag } from "./sides.js";
+import { placeOf, ringAt, serverPlace, trayPlace } from "./layout.js";
+import { FEW_MARKS, MOST_TRAY, discShapes, nodeRadius, nodeShapes, pausedBadge, serverHue, severalTokens } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Point, StageHandlers } from "../../stage/types.js" */
 /** @import { RingModel, RingScene } from "./types.js" */
 
 const HIT_PX = 14;
+const MOST_NAMED_PEERS = 5;
 
 /**
  * @param {Context} ctx
@@ -24,6 +25,7 @@ export function createRingNodes(ctx, handlers, redraw) {
   let roving = spec.servers[0];
   /** @type {RingModel | null} */
   let model = null;
+  let tray = [];
 
   /**
    * @param {RingScene} scene
@@ -31,7 +33,8 @@ export function createRingNodes(ctx, handlers, redraw) {
    */
   function draw(scene, pendingId) {
     const { room, many } = scene;
-    model = scene.model;
+    ({ model, tray } = scene);
+    if (!many && model.rest.includes(roving) && !tray.includes(roving)) roving = ringOrder()[0] ?? roving;
     const wanted = wantedRingMarks(scene, roving);
     const path = new Set(scene.path);
     const several = severalTokens(model);
@@ -45,18 +48,19 @@ export function createRingNodes(ctx, handlers, redraw) {
       const look = id === scene.owner && isOwnerMark(scene, part) ? "owner" : path.has(id) && (!several || part === scene.at(id)) ? "path" : "";
       const chosen = store.selection?.kind === "node" && store.selection.id === id;
       const point = where ?? serverPlace(room, part);
-      const r = many || where || (room.shape === "trie" && model.marks.length <= FEW_MARKS) ? 4.5 : room.disc || nodeRadius(model.marks.length);
-      const isCrowded = several && model.marks.length > NAMES_UP_TO;      // then the legend lists the sides
-      const side = state === "gone" || (state === "down" && !room.disc) || isCrowded ? -1 : sideIndex(scene.sides, id);
+      const disc = where ? 0 : ringAt(room, part).disc;
+      const r = disc || (many || where || (room.shape === "trie" && model.marks.length <= FEW_MARKS) ? 4.5 : nodeRadius(model.marks.length));
+      const tint = state === "gone" ? 0 : tintOfNode(scene.planned ?? (many ? scene.sides : []), id);
       const paused = first && scene.frame.nodes.get(id).status === "paused";
       const drawn = drawnNodes.get(key) ?? makeNode(key, id, first);
-      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${side} ${paused} ${pendingId === id}`;
+      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${tint} ${paused} ${pendingId === id}`;
       if (drawn.look !== text) {
         drawn.look = text;
         drawn.g.setAttribute("transform", `translate(${fix(point.x)} ${fix(point.y)})`);
         drawn.g.replaceChildren(...[
-          s(doc, "circle", { r: Math.max(9, r + 3), class: "ds-hit" }), chosen && s(doc, "circle", { r: Math.max(12, r + 6), class: "ds-ring-chosen" }),
-          ...(r === room.disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), side >= 0 && sideTag(doc, side, r), paused && pausedBadge(doc, r),
+          tint > 0 && s(doc, "circle", { r: fix(disc ? r + 9 : 2 * r + 1), class: `ds-ring-patch ds-tint-${tint}` }),
+          s(doc, "circle", { r: fix(Math.max(9, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
+          ...(disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), paused && pausedBadge(doc, r),
         ].filter(Boolean));
         if (first) setAttrs(drawn.g, { "aria-pressed": String(chosen) });
         drawn.g.classList.toggle("is-pending", pendingId === id);
@@ -67,7 +71,7 @@ export function createRingNodes(ctx, handlers, redraw) {
   }
 
   function makeNode(key, id, first) {
-    const g = s(doc, "g", first ? { class: "dslab-node ds-ring-node", role: "button", "data-node": id, "data-mark": "server" } : { class: "ds-ring-node", "aria-hidden": "true" });
+    const g = s(doc, "g", first ? { class: "dslab-node ds-ring-node", role: "button", "aria-haspopup": "menu", "data-node": id, "data-mark": "server" } : { class: "ds-ring-node", "aria-hidden": "true" });
     g.classList.add(serverHue(model, id));
     g.addEventListener("click", () => handlers.openNode(id));
     if (first) {
@@ -104,7 +108,7 @@ export function createRingNodes(ctx, handlers, redraw) {
   }
 
   // Round the ring; then those that have no place on it.
-  const ringOrder = () => [...new Set([...model.marks.map(({ id }) => id), ...model.rest.slice(0, MOST_TRAY)])];
+  const ringOrder = () => [...new Set([...model.marks.map(({ id }) => id), ...tray])];
 
   function focus(id = roving) {
     if (id !== roving) focused(id);
@@ -136,7 +140,7 @@ function wantedRingMarks(scene, roving) {
     seen.set(id, i + 1);
     add(id, i, position / model.size, state, null);
   }
-  model.rest.slice(0, MOST_TRAY).forEach((id, i, all) => add(id, 0, null, model.states.get(id), trayPlace(room, i, all.length)));
+  scene.tray.forEach((id, i, all) => add(id, 0, null, model.states.get(id), trayPlace(room, i, all.length)));
   if (many && model.rest.indexOf(roving) >= MOST_TRAY) add(roving, 0, null, model.states.get(roving), { x: 22, y: room.height - 46 });
   return wanted;
 }
@@ -149,7 +153,7 @@ function isOwnerMark({ model, lookup }, part) {
 }
 
 /** @param {RingScene} scene */
-function ringNodeName({ model, health, sides, frame }, id) {
+function ringNodeName({ model, health, sides, planned, frame }, id) {
   const dht = model.nodes.get(id);
   const state = model.states.get(id);
   const words = [id];
@@ -160,9 +164,15 @@ function ringNodeName({ model, health, sides, frame }, id) {
   if (arc && state === "up") words.push(`owns ${keyText(arc.from, model.bits)} to ${keyText(arc.position, model.bits)}`);
   if (frame.nodes.get(id).status === "paused") words.push("paused");
   if (state === "up" && dht.successors.length) words.push(`successor ${dht.successors[0]}`);
-  if (sideIndex(sides, id) >= 0) words.push(`side ${sideLetter(sideIndex(sides, id))}`);
+  if (state !== "gone" && (planned ?? sides).length > 1) words.push(`${planned ? "will be " : ""}${sideWords(model, planned ?? sides, id)}`);
   if (state === "up" && dht.keys.length) words.push(dht.keys.length === 1 ? "1 key" : `${dht.keys.length} keys`);
   return words.join(", ");
+}
+
+function sideWords(model, sides, id) {
+  const peers = (sides.find(({ ids }) => ids.includes(id))?.ids ?? []).filter((other) => other !== id && model.nodes.has(other) && model.states.get(other) !== "gone");
+  if (!peers.length) return "alone on its side";
+  return `on a side with ${peers.length > MOST_NAMED_PEERS ? `${peers.length} others` : listText(peers)}`;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { h, s } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
-import { curvePath, densityOf, isClearOf, labelBox, placeOf, pointOn, strokeOf, trimmed } from "./layout.js";
+import { curvePath, densityOf, isClearOf, labelBox, placeOf, pointOn, ringAt, strokeOf, trimmed, wayOf } from "./layout.js";
 
 export const TICKS_FROM = 300;      // marks: from here on they are ticks on a canvas, and only the path has roundels
 export const BAND_FROM = 10_000;    // above, single marks could not be told apart: a band of density
@@ -52,7 +52,7 @@ function loadBars(room, model, counts) {
 function keyTicks(room, model) {
   const keys = [...new Set([...model.nodes].flatMap(([id, dht]) => (model.states.get(id) === "up" && !dht.stored.length ? dht.keys : [])))];
   if (keys.length > MOST_KEY_TICKS) return "";
-  const reach = room.disc || model.marks.length <= FEW_MARKS ? 14 : 3.5;
+  const reach = room.disc || model.marks.length <= FEW_MARKS ? 11 : 3.5;
   return keys.map((key) => {
     const a = placeOf(room, key / model.size, -reach);
     const b = placeOf(room, key / model.size, reach);
@@ -61,17 +61,18 @@ function keyTicks(room, model) {
 }
 
 /** Where "0" is written: inside the ring, unless lanes are there. */
-export const zeroPlace = (room, model) => placeOf(room, 0, severalTokens(model) ? 16 : -24);
+export const zeroPlace = (room, laned) => placeOf(room, 0, laned ? 15 : -24);
 
 /** The circle with its 0, keys and bars: SVG, for fewer than TICKS_FROM marks. */
-export function circleShapes(doc, room, model, counts, bands) {
+export function circleShapes(doc, { room, model, laned }, counts, bands) {
   const line = (klass, d) => (d ? [s(doc, "path", { class: klass, d })] : []);
-  const { x, y } = zeroPlace(room, model);
-  const clockwise = `M${fix(x + 8)} ${fix(room.cy - room.r + (severalTokens(model) ? (model.marks.length <= NAMES_UP_TO ? 16 : 7) : 24))}l16 2m-4 -4l4 4l-5 3`;
+  const [inner, outer] = [-10, laned ? 7 : 10].map((out) => placeOf(room, 0, out));
+  const tick = `M${fix(inner.x)} ${fix(inner.y)}L${fix(outer.x)} ${fix(outer.y)}`;
   const circle = [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }), ...bands, ...line("ds-ring-keys", keyTicks(room, model))];
-  if (room.disc) return [...circle, ...line("ds-ring-zero", `M${fix(x)} ${fix(room.cy - room.r - 11)}v22`)];
+  if (room.disc) return [...circle, ...line("ds-ring-zero", tick)];
+  const { x, y } = zeroPlace(room, laned);
   return [...circle, ...line("ds-ring-bars", severalTokens(model) ? "" : loadBars(room, model, counts)),
-    ...line("ds-ring-zero", `M${fix(x)} ${fix(room.cy - room.r - 7)}v14${clockwise}`), ringText(doc, { x, y: y + 4 }, "0", "ds-s ds-halo")];
+    ...line("ds-ring-zero", `${tick}M${fix(x + 8)} ${fix(y)}l16 2m-4 -4l4 4l-5 3`), ringText(doc, { x, y: y + 4 }, "0", "ds-s")];
 }
 
 export const severalTokens = (model) => model.marks.length > model.nodes.size - model.rest.length;
@@ -173,11 +174,15 @@ export const serverHue = (model, id) => `ds-hue-${(model.servers.indexOf(id) % S
 
 export const crossAt = (doc, { x, y }, r) => s(doc, "path", { d: `M${fix(x - r)} ${fix(y - r)}l${2 * r} ${2 * r}m0 ${-2 * r}l${-2 * r} ${2 * r}`, class: "ds-x-small" });
 
-/** A server as a disc with its name inside; one that is down has a cross instead. */
+/** A server as a disc with its name inside; one that is down is hollow, with a cross. */
 export function discShapes(doc, id, state, look, r) {
-  if (state === "down") return [s(doc, "circle", { r, class: "ds-dn is-down" }), crossAt(doc, { x: 0, y: 0 }, 7)];
-  return [...(look === "owner" ? [s(doc, "circle", { r: r + 3.5, class: "ds-owner-ring" })] : []),
-    s(doc, "circle", { r, class: `ds-dn ${state === "up" ? "is-disc" : "is-gone"}` }), ringText(doc, { x: 0, y: 4.2 }, id, state === "up" ? "ds-b ds-on-hue" : "ds-s")];
+  const size = r >= 17 ? "is-large" : r < 15.5 && id.length > 2 ? "is-tight" : "";
+  return [
+    look === "owner" && s(doc, "circle", { r: fix(r + 3.5), class: "ds-owner-ring" }),
+    s(doc, "circle", { r: fix(r), class: `ds-dn is-disc${state === "up" ? "" : state === "down" ? " is-down" : " is-gone"}` }),
+    s(doc, "text", { y: r >= 17 ? 5 : 4.2, "text-anchor": "middle", class: `ds-ring-name ${size} ${state === "up" ? "ds-on-hue" : "ds-s"}` }, id),
+    state === "down" && crossAt(doc, { x: 0.8 * r, y: -0.8 * r }, 4.5),
+  ].filter(Boolean);
 }
 
 export function pausedBadge(doc, r) {
@@ -204,14 +209,27 @@ function numberPlace(room, curve, best, text, taken) {
   return at;
 }
 
-/** The stroke of a hop. `look`: "", "silent", "going", "thin"; without a number no roundel. */
+/** The curve between two servers without what their marks cover. */
+function betweenServers(room, way, from, to, gap) {
+  const radius = (part) => (room.shape === "trie" ? 0 : ringAt(room, part).disc) || 6.5;
+  return trimmed(way, radius(from), way.ashore ? 0 : radius(to) + gap);
+}
+
+/** A thin arrow from the server that named another to that one. */
+export function referralShapes(doc, room, from, to) {
+  if (from === to || ringAt(room, from) !== ringAt(room, to)) return [];
+  const curve = betweenServers(room, strokeOf(room, from, to), from, to, 4);
+  return [s(doc, "path", { d: curvePath(curve), class: "ds-referral" }), arrowHead(doc, pointOn(curve, 1), "ds-referral-head")];
+}
+
+/** The stroke of a hop. `look`: "", "silent", "going", "named"; without a number no roundel. */
 export function hopShapes(doc, room, { from, to, look, number = null, selected = false, taken = [] }) {
-  const whole = strokeOf(room, from, to);
+  const whole = wayOf(room, from, to);
   if (Math.hypot(whole.b.x - whole.a.x, whole.b.y - whole.a.y) < 3) return { line: [], mark: [] };
-  const curve = trimmed(whole, room.disc || 6.5, room.disc ? room.disc + 5 : 10);
+  const curve = betweenServers(room, whole, from, to, 5);
   const end = pointOn(curve, 1);
-  const at = number === null ? null : numberPlace(room, whole, 0.5, number, taken);
-  const line = [s(doc, "path", { d: curvePath(curve), class: `ds-hop${look ? ` is-${look}` : ""}` }), arrowHead(doc, end, `ds-hop-head${look === "silent" ? " is-silent" : ""}`)];
+  const at = number === null ? null : numberPlace(ringAt(room, from), whole, whole.ashore ? 0.84 : look === "named" ? 0.5 : 0.66, number, taken);
+  const line = [s(doc, "path", { d: curvePath(curve), class: `ds-hop${look ? ` is-${look}` : ""}` }), arrowHead(doc, end, `ds-hop-head${look ? ` is-${look}` : ""}`)];
   const mark = number === null ? [] : [selected && s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 13.5, class: "ds-hop-focus" }),
     s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 9.5, class: `ds-hopn${look === "silent" ? " is-silent" : ""}` }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.3), "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" }, String(number))].filter(Boolean);
@@ -220,7 +238,7 @@ export function hopShapes(doc, room, { from, to, look, number = null, selected =
 
 /** A contact that was not chosen: dotted, and with a cross where it would have passed the key. */
 export function rejectedShapes(doc, room, from, to, why) {
-  const curve = trimmed(strokeOf(room, from, to), 6.5, 7);
+  const curve = betweenServers(room, wayOf(room, from, to), from, to, 1);
   const at = pointOn(curve, 0.8);
   return [s(doc, "path", { d: curvePath(curve), class: `ds-rej is-${why}` }),
     why === "past" && s(doc, "path", { d: `M${fix(at.x - 3.2)} ${fix(at.y - 3.2)}l6.4 6.4m0 -6.4l-6.4 6.4`, class: "ds-rej-cross" })].filter(Boolean);
@@ -228,8 +246,8 @@ export function rejectedShapes(doc, room, from, to, why) {
 
 /** A chord from a node to one that it knows, with its number; dashed where that node is no member any more. */
 export function chordShapes(doc, room, from, to, text, stale, taken) {
-  const curve = trimmed(strokeOf(room, from, to), 7, 8);
-  const at = numberPlace(room, curve, 0.74, text, taken);
+  const curve = betweenServers(room, wayOf(room, from, to), from, to, 1);
+  const at = numberPlace(ringAt(room, from), curve, 0.74, text, taken);
   const wide = Math.max(17, text.length * 6.6 + 8);
   return [s(doc, "path", { d: curvePath(curve), class: `ds-chord${stale ? " is-stale" : ""}` }),
     s(doc, "rect", { x: fix(at.x - wide / 2), y: fix(at.y - 8), width: fix(wide), height: 16, rx: 8, class: `ds-chordn${stale ? " is-stale" : ""}` }),

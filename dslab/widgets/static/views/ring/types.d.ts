@@ -1,6 +1,6 @@
 // What the layers of the key ring are given. A `part` is a place on the ring, from 0 to 1; a `position` is a key.
 
-import type { Frame, StageSize } from "../../stage/types.js";
+import type { Frame, Side, StageSize } from "../../stage/types.js";
 import type { ringRoom } from "./layout.js";
 
 /** One place of a node on the ring; `state` is up, down, joining or gone. */
@@ -42,7 +42,6 @@ export interface RingHealth {
   /** A `fault` is "silent" if the successor cannot answer, and "skips" if a nearer server could. */
   links: { from: string; to: string; fault: string | null }[];
   claims: { id: string; from: number; position: number; part: number; served: boolean }[];
-  sides: string[][];
 }
 
 export interface Lookup {
@@ -53,7 +52,7 @@ export interface Lookup {
   node: string;
   key: number;
   state: string;
-  hops: { name: string; role: "hop" | "again" | "owner" | "replica"; parent: string; answered: number | null; awaited: boolean; found: boolean }[];
+  hops: { name: string; role: "hop" | "again" | "owner" | "replica"; parent: string; answered: number | null; awaited: boolean; found: boolean; asked: boolean; walked: boolean }[];
 }
 
 export interface Race {
@@ -83,27 +82,51 @@ export interface Subject {
   at(id: string): number | null;
 }
 
+/** One ring, with the servers that stand on it where there are several; `strength` (0 to 1) is that of its island. */
+export type OneRing = ReturnType<typeof ringRoom> & { ids?: string[]; strength?: number };
+
+/** The whole picture. It has `rings` while it is in several parts, or `sliding` from or to them. */
+export type RingRoom = OneRing & { rings?: OneRing[]; ringOfPart?: Map<number, OneRing>; sliding?: boolean };
+
+/** A name that wants a place. A server's label says what it `does`; any other has a `text`, on the ring of `beside`. */
+export interface RingLabel {
+  id: string;
+  part: number | null;
+  strong: boolean;
+  does?: string;
+  solid?: boolean;
+  text?: string;
+  beside?: string;
+}
+
 /** One frame, ready to be drawn. Each update makes a new one, and no layer changes it. */
 export interface RingScene extends Subject {
   readonly frame: Frame;
   readonly model: RingModel;
   readonly size: StageSize;
-  readonly room: Readonly<ReturnType<typeof ringRoom>>;
+  readonly room: Readonly<RingRoom>;
+  readonly trace: object;
   /** So many marks that they are ticks on a canvas. */
   readonly many: boolean;
   readonly health: RingHealth;
   readonly keys: { name: string; position: number; replicas: { id: string; value: string }[] }[];
-  /** The sides of the partition, or of the one that is being drafted. */
-  readonly sides: string[][];
+  readonly sides: Side[];
+  /** The sides of a partition that is being drafted or previewed. */
+  readonly planned: Side[] | null;
+  /** The servers without a place that are drawn beside the ring. */
+  readonly tray: string[];
+  /** Each server's arcs have a circle of their own. */
+  readonly laned: boolean;
+  readonly sliding: boolean;
   readonly drafting: boolean;
   /** Differs whenever servers, arcs, keys or sides must be drawn anew. */
   readonly look: string;
 }
 
-/** Shapes by layer, and the names that want a place; of two labels with one `id` the first counts. Without a `text` it is the name. */
+/** Shapes by layer, and the names that want a place; of two labels with one `id` the first counts. */
 export interface Drawing {
   own?: Element[];
   lines?: Element[];
   numbers?: Element[];
-  labels: { id: string; part: number | null; text?: string; strong: boolean }[];
+  labels: RingLabel[];
 }

@@ -1,0 +1,187 @@
+// The words round the key ring: what a server does and where it stands, and each key above its replicas.
+
+import { s } from "../../shared/format.js";
+import { fix } from "../../stage/geometry.js";
+import { scenesOfRings } from "./apart.js";
+import { shortKeyName } from "./bands.js";
+import { keyText } from "./data.js";
+import { RING_TOOLS, labelBox, ringLabelWidth, placeOf, ringAt, ringLabels, serverPlace, trayPlace } from "./layout.js";
+import { ringLegendBox } from "./legend.js";
+import { NAMES_UP_TO, crossAt, nodeRadius, ringText, serverHue, zeroPlace } from "./shapes.js";
+import { leafLabels } from "./tree.js";
+/** @import { RingLabel, RingModel, RingScene } from "./types.js" */
+
+const WORDY_FROM = 480; // px; in less room, a name beside a dot does not say what its server does
+const NUMBERED_BITS = 10; // longer positions stand only in the table
+const PIP_PX = 11;
+
+/**
+ * What no label or number may cover.
+ * @param {RingScene} scene
+ */
+export function ringObstacles(scene) {
+  const { room, model, laned } = scene;
+  if (room.shape !== "ring") return [{ left: 0, right: room.width, top: 0, bottom: room.hang - 4 }];
+  const marks = model.marks.length <= NAMES_UP_TO ? model.marks : [];
+  const servers = marks.map(({ position }) => {
+    const part = position / model.size;
+    return { ...serverPlace(room, part), r: (ringAt(room, part).disc || nodeRadius(marks.length)) + 2 };
+  });
+  const dotted = (room.rings ?? [room]).filter(({ disc }) => !disc);
+  return [...servers, ...dotted.map((ring) => labelBox(zeroPlace(ring, laned), "0"))];
+}
+
+/**
+ * The node in focus is named first, then keys and the ends of the lines, then on a small ring all others.
+ * @param {Document} doc
+ * @param {RingScene} scene
+ * @param {RingLabel[]} ends
+ * @param {object[]} taken
+ */
+export function ringLabelShapes(doc, scene, ends, taken) {
+  const { model, room, focus } = scene;
+  const tray = trayLabels(scene);
+  const trayNames = tray.map((label) => ringText(doc, { ...label, y: label.y + 4 }, label.text, label.klass));
+  if (room.tiers) return [...trayNames, ...leafLabels(doc, scene)];
+  if (scene.sliding) return trayNames;
+  const marks = model.marks.length <= NAMES_UP_TO ? model.marks : [];
+  const known = new Set();
+  /** @type {RingLabel[]} */
+  const labels = [
+    ...(focus ? [{ id: focus, part: scene.at(focus), strong: true }] : []),
+    ...ends,
+    ...marks.map(({ id, position }) => ({ id, part: position / model.size, strong: false })),
+  ].filter(({ id, part }) => part !== null && !known.has(`${id} ${part}`) && known.add(`${id} ${part}`));
+  const boxes = [
+    ...taken,
+    { left: 0, right: RING_TOOLS.left, top: 0, bottom: room.tools },
+    { left: room.width - RING_TOOLS.right, right: room.width, top: 0, bottom: room.tools },
+    ringLegendBox(scene),
+    ...tray.map((label) => labelBox(label, label.text, false, label.anchor)),
+  ];
+  const placed = scenesOfRings(scene).flatMap((ring) => {
+    const own = labels.filter(({ id, beside }) => ring.model.nodes.has(beside ?? id));
+    const found = placeRingLabels(ring, own, boxes);
+    boxes.push(...found.map(({ box }) => box));
+    return found.map((label) => drawRingLabel(doc, ring, label));
+  });
+  return [...trayNames, ...placed];
+}
+
+/** @param {RingScene} scene */
+function trayLabels({ room, model, tray }) {
+  return tray.flatMap((id, i) => {
+    const { x, y, named } = trayPlace(room, i, tray.length);
+    const spare = room.corner && model.states.get(id) === "gone";
+    const place = room.shape === "rows" ? { x: x + 10, anchor: "start", klass: "ds-b" } : { x: x - 10, anchor: "end" };
+    return named ? [{ klass: "ds-s", ...place, y, text: spare ? `spare ${id}` : id }] : [];
+  });
+}
+
+/**
+ * @param {RingScene} ring
+ * @param {RingLabel[]} labels
+ * @param {object[]} boxes
+ */
+function placeRingLabels(ring, labels, boxes) {
+  const { room, model } = ring;
+  const keys = ring.keys.map((key) => ({
+    part: key.position / model.size,
+    text: shortKeyName(key.name),
+    strong: key.position === ring.key,
+    clear: 8,
+    key,
+    under: { wide: PIP_PX * key.replicas.length, high: 11 },
+  }));
+  const wishes = (numbered) => {
+    const worded = labels.map((label) => {
+      if (label.text) return { ...label, clear: room.disc ? 17 : 13 };
+      return room.disc ? discLabel(ring, label) : dotLabel(ring, label, numbered);
+    });
+    return [...worded.filter(({ strong }) => strong), ...keys, ...worded.filter(({ text, strong }) => text && !strong)];
+  };
+  // Positions give way where they would leave a server without its name.
+  const wanted = wishes(model.bits <= NUMBERED_BITS);
+  const full = ringLabels(room, wanted, boxes);
+  return full.length < wanted.length && !room.disc ? ringLabels(room, wishes(false), boxes) : full;
+}
+
+/**
+ * A disc holds its name, so its label says what it does, or where it stands. On an island, positions have no room.
+ * @param {RingScene} ring
+ * @param {RingLabel} label
+ */
+function discLabel({ room, model }, label) {
+  const position = keyText(label.part * model.size, model.bits);
+  const down = model.states.get(label.id) === "down";
+  const does = down ? "crashed" : label.does;
+  const clear = room.disc + (label.does ? 6 : 3);
+  if (!does) return { ...label, clear, text: room.ids && !label.strong ? "" : position };
+  const under = room.ids ? null : { text: `at ${position}`, wide: ringLabelWidth(`at ${position}`), high: 15 };
+  const solid = label.solid && !down;
+  const shorter = solid ? ["owner"] : [];
+  return { ...label, clear, text: does, shorter, strong: true, down, solid, padding: solid ? 10 : 0, under };
+}
+
+/**
+ * @param {RingScene} ring
+ * @param {RingLabel} label
+ * @param {boolean} numbered
+ */
+function dotLabel({ room, model }, label, numbered) {
+  const placed = numbered && !room.ids ? `${label.id} at ${label.part * model.size}` : label.id;
+  const wordy = label.does && room.width >= WORDY_FROM && `${placed} ${label.does}`;
+  const [text, ...shorter] = new Set([wordy, placed, label.id].filter(Boolean));
+  return { ...label, text, shorter, solid: false, clear: nodeRadius(model.marks.length) + 3 + room.histogram };
+}
+
+/**
+ * @param {Document} doc
+ * @param {RingScene} ring
+ * @param {Record<string, any>} label with its place
+ */
+function drawRingLabel(doc, { room, model }, label) {
+  const { box, x, y, text, key, under } = label;
+  const from = placeOf(room, label.part, room.disc && !key && !label.beside ? 0 : 6);
+  const end = { x: Math.max(box.left, Math.min(box.right, from.x)), y: Math.max(box.top, Math.min(box.bottom, from.y)) };
+  const start = towardsLabel(from, end, key || label.beside ? 0 : room.disc + 1);
+  const wide = ringLabelWidth(text, true) + 10;
+  const pill = { x: fix(x - wide / 2), y: fix(box.top - 1), width: fix(wide), height: 18, rx: 9 };
+  const colour = label.solid ? "ds-on-ink" : label.down ? "ds-danger" : label.strong || key ? "" : "ds-s";
+  const lead = `M${fix(start.x)} ${fix(start.y)}L${fix(end.x)} ${fix(end.y)}`;
+  return s(
+    doc,
+    "g",
+    { "data-key": key?.name },
+    label.moved && s(doc, "path", { class: "ds-ring-zero", d: lead }),
+    label.solid && s(doc, "rect", { class: "ds-ring-caption", ...pill }),
+    ringText(doc, { x, y }, text, `${colour}${label.strong ? " ds-b" : ""}`),
+    under?.text && ringText(doc, { x, y: y + 16.5 }, under.text, "ds-s"),
+    key && replicaPips(doc, model, key.replicas, { x, y: y + 4.5 }),
+  );
+}
+
+/**
+ * @param {{x: number, y: number}} from
+ * @param {{x: number, y: number}} to
+ * @param {number} far
+ */
+function towardsLabel(from, to, far) {
+  const share = Math.min(1, far / (Math.hypot(to.x - from.x, to.y - from.y) || 1));
+  return { x: from.x + share * (to.x - from.x), y: from.y + share * (to.y - from.y) };
+}
+
+/**
+ * A pip in the colour of each server that holds a key; a cross if none does.
+ * @param {Document} doc
+ * @param {RingModel} model
+ * @param {{id: string}[]} replicas
+ * @param {{x: number, y: number}} top
+ */
+function replicaPips(doc, model, replicas, { x, y }) {
+  if (!replicas.length) return crossAt(doc, { x, y: y + 4.5 }, 3.5);
+  return replicas.map(({ id }, i) => {
+    const place = { x: fix(x + 1 + PIP_PX * (i - replicas.length / 2)), y: fix(y), width: 9, height: 9, rx: 2 };
+    return s(doc, "rect", { class: `ds-replica-pip ${serverHue(model, id)}`, "data-holder": id, ...place });
+  });
+}
