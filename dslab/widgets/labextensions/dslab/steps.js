@@ -1,4 +1,4 @@
-// The steps of a task, one at a time, in a row at the top of its lab or chart. They come from the text cell above; see task.js.
+// The steps of a task, one at a time, at the top of the column of its lab, or above its chart. They come from the text cell above; see task.js.
 // A widget says "dslab-placed" when it stands in a notebook (static/shared/host.js), and makes room for the row by itself.
 // With "dslab-steps" a lab gets the conditions of the steps, and reports those that its run shows done (static/lab/progress.js).
 import { element } from "./cells.js";
@@ -7,26 +7,26 @@ import { stepsOf } from "./task.js";
 
 const STYLE = `
 .ds-task {
-  display: flex; gap: .3em; align-items: center; min-height: 2.7em; padding: .15em .5em .15em 1.23em;
-  background: var(--ds-wash); border-bottom: 1px solid var(--ds-line);
+  display: flex; flex-wrap: wrap; gap: 0 .1em; align-items: center; min-height: 2.7em; padding: .3em .5em .2em 1.23em;
+  background: color-mix(in srgb, var(--ds-focus) 8%, var(--ds-bg));
 }
 .is-asking > .ds-task { display: none; }
-.dslab-history > .ds-task { padding-right: 3.2em; } /* its button that fills the window stands there */
 /* All steps lie on each other, so that the row keeps its height and the picture its place. */
-.ds-task-words { display: grid; flex: 1; align-items: center; min-width: 0; margin-right: .5em; font-size: 1.077em; line-height: 1.2; font-weight: 600; }
+.ds-task-words { display: grid; flex: 999 1 30em; min-width: 0; margin-right: .4em; padding-block: .35em .15em; line-height: 1.3; }
 .ds-task-words > * { grid-area: 1 / 1; }
 .ds-task-words > :not(:last-child) { visibility: hidden; }
 .ds-task code { font-family: var(--jp-code-font-family, monospace); font-size: .93em; line-height: 1; }
 .ds-task em > button { padding: 0; border: 0; background: none; cursor: pointer; text-decoration: underline; text-underline-offset: .2em; }
-.ds-task-place { display: grid; flex: none; gap: .15em; justify-items: center; padding: 0 .3em; line-height: 1.2; white-space: nowrap; }
-.ds-task-marks { display: flex; gap: .23em; }
-.ds-task-marks i { width: 1.3em; height: 1.1em; border: 1.25px solid var(--ds-mark); border-radius: 2px; font: 700 .85em/1 sans-serif; text-align: center; forced-color-adjust: none; }
+.ds-task-words:only-child { padding-bottom: .45em; }
+.ds-task-place { display: flex; flex: 1 0 auto; gap: .7em; align-items: center; min-height: 2em; font-size: .923em; color: var(--ds-ink2); white-space: nowrap; }
+.ds-task-marks { display: flex; gap: .2em; }
+.ds-task-marks i { width: 1.25em; height: 1.25em; border: 1px solid var(--ds-mark); border-radius: 50%; font: 700 .8em/1.05 sans-serif; text-align: center; forced-color-adjust: none; }
 .ds-task-marks .is-on { border-color: var(--ds-ink); box-shadow: 0 0 0 1px var(--ds-ink); }
-.ds-task-marks .is-done { background: var(--ds-ink); color: var(--ds-bg); }
+.ds-task-marks .is-done { border-color: var(--ds-ink); background: var(--ds-ink); color: var(--ds-bg); }
 .ds-task-marks .is-done::before { content: "✓"; }
-.ds-task > .ds-btn { flex: none; height: 2em; border-radius: 6px; }
-.dslab-lab .ds-task > .ds-btn.ds-solid[aria-disabled="true"] { background: var(--ds-wash2); color: var(--ds-ink2); }
-@container (max-width: 45.99em) { .ds-task { flex-wrap: wrap; justify-content: end; padding-top: .5em; } .ds-task-words { flex-basis: 100%; } }
+.ds-task > .ds-btn { flex: none; height: 1.9em; padding: 0 .6em; color: color-mix(in srgb, var(--ds-focus) 85%, var(--ds-fg)); font-weight: 650; }
+.ds-task > .ds-btn[aria-disabled="true"]:not(:focus) { visibility: hidden; }
+.ds-task > .ds-btn[aria-disabled="true"] { color: var(--ds-ink2); }
 @media print { .ds-task { display: none; } }`;
 
 const roleOf = (cell) => about(cell).role;
@@ -70,17 +70,13 @@ function openTab(root, step) {
 }
 
 export function createRow(root, steps, place, conditions = []) {
-  const button = (looks, name, sign, onclick) => element("button", { type: "button", className: `ds-btn ${looks}`, title: name, ariaLabel: name, onclick }, sign);
+  const button = (name, sign, onclick) => element("button", { type: "button", className: "ds-btn", title: name, ariaLabel: name, onclick }, sign);
   const words = element("div", { className: "ds-task-words", ariaLive: "polite" }, ...steps);
   const count = element("span", { ariaLive: "polite" }), marks = steps.map(() => element("i"));
-  const back = button("ds-out", "Previous instruction", "‹", () => show(place.at - 1));
-  const next = button("ds-solid", "Next instruction", "Next ›", () => show(place.at + 1));
-  const close = button("", "Hide the instructions", "✕", () => {
-    if (row.contains(document.activeElement)) root.querySelector(".ds-task ~ * :is(button, [tabindex='0']):not([hidden], [hidden] *)")?.focus({ preventScroll: true });
-    row.remove();
-  });
+  const back = button("Previous instruction", "‹", () => show(place.at - 1));
+  const next = button("Next instruction", "Next ›", () => show(place.at + 1));
   const paging = [element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks)), back, next];
-  const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 ? paging : paging.slice(0, conditions.length)), close);
+  const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 ? paging : paging.slice(0, conditions.length)));
 
   function show(wanted) {
     const at = (place.at = Math.max(0, Math.min(steps.length - 1, wanted)));
@@ -112,7 +108,7 @@ export function createRow(root, steps, place, conditions = []) {
 
   function awaited() {
     const step = openFrom(place.at);
-    return row.isConnected && step < steps.length - 1 ? step : null;
+    return row.isConnected && !row.hidden && step < steps.length - 1 ? step : null;
   }
 
   const follow = () => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { conditions: conditions.slice(0, steps.length), begun, done, awaited } }));

@@ -28,7 +28,7 @@ export function createLegend({ doc, store, spec, icon }) {
 
   // The log stands behind this panel and is not drawn meanwhile, so the frame tells what it holds.
   function marksOnShow(frame) {
-    const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-head) [data-mark]")]
+    const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-remarks) [data-mark]")]
       .filter((mark) => mark.style.display !== "none" && !mark.closest("[hidden]"));
     const logs = [...frame.nodes.values()].map(({ fields }) => fields).filter(({ log }) => log?.length);
     return new Set([...[...frame.nodes.values()].map(({ status }) => status), ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...frame.flying.map(store.trace.messages.klass),

@@ -1,4 +1,4 @@
-// The transport bar and the timeline: what each control does, and why it may be unavailable. Keys use the same controls.
+// The row for time: what each control does, and why it may be unavailable. Keys use the same controls.
 
 import { speedState } from "../time/pace.js";
 import { createTimeline } from "../time/timeline.js";
@@ -21,15 +21,14 @@ const CHANGES = new Set(["fork", "bookmark", "undo", "redo", "heal", "rename", "
  * @param {Playback} needs.playback
  * @param {Commands} needs.commands
  * @param {() => string} needs.headline
- * @param {{get: () => string, set: (shape: string) => void}} needs.layout how the nodes stand on the stage
  * @param {(branch: string | null) => void} needs.compare
  */
-export function createControls(ctx, { playback, commands, headline, layout, compare }) {
+export function createControls(ctx, { playback, commands, headline, compare }) {
   const { store } = ctx;
   const { seek, play, pause, interesting, runUntil, forwards } = playback;
   const { ask, send, openBranch, acted } = commands;
   const go = {
-    play: () => (store.playing ? pause() : forwards(() => play(1))), reverse: () => play(-1),
+    play: () => (store.playing ? pause() : forwards(() => play(1))), reverse: () => play(-1), replay: playback.replay,
     step: () => forwards(playback.step), stepback: () => seek({ event: store.cursor.event - 1 }),
     start: () => seek({ us: 0 }), end: () => forwards(playback.toEnd),
     next: () => forwards(() => interesting(1)), prev: () => interesting(-1),
@@ -38,18 +37,16 @@ export function createControls(ctx, { playback, commands, headline, layout, comp
     fork: () => ask("fork", { branch: store.branch.id, at_us: Math.floor(store.cursor.time_us) }),
     compare: () => compareBranch(),
     bookmark: () => ask("bookmark", { branch: store.branch.id, event: store.cursor.event, label: headline().slice(0, 24) }),
-    layout, until: runUntil, rename: (label) => ask("rename", { branch: store.branch.id, label }),
+    until: runUntil, rename: (label) => ask("rename", { branch: store.branch.id, label }),
     pin: () => ask("pin", { branch: store.branch.id, pinned: !store.branch.pinned }), delete: () => ask("delete", { branch: store.branch.id }),
   };
-  for (const name of ["start", "prev", "reverse", "end", "fork", "bookmark", "over"]) go[`${name}2`] = () => go[name]();
-  const transport = createTransport(ctx, go, controlReason);
   const timeline = createTimeline(ctx, {
     seek, branch: openBranch,
     move: (times) => ask("move", { branch: store.branch.id, times_us: times }),
   });
+  const transport = createTransport(ctx, { go, reason: controlReason, timeline: timeline.el, atEnd: playback.atEnd });
 
-  function controlReason(name) {
-    const control = name.replace("2", "");
+  function controlReason(control) {
     if (store.locked && (RUNS_ON.has(control) || (STEPS_ON.has(control) && store.cursor.event === store.trace.n - 1))) return lockReason(store);
     if (ctx.noKernel && CHANGES.has(control)) return ctx.noKernel;
     if (store.asking && (CHANGES.has(control) || control === "over")) return lockReason(store);

@@ -26,7 +26,7 @@ const SLIDER_KEYS = { ArrowRight: "step", ArrowUp: "step", ArrowLeft: "stepback"
  */
 export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels, refresh, popover, shownFrame, fill }) {
   const { doc, store, settings, send, select, notice, showTab } = ctx;
-  const { go, transport, timeline } = controls;
+  const { go, timeline } = controls;
   const { stage, tools, group, assignGroup, cutGroups, stopDraft } = cluster;
   const { views, idle } = arrangement.tabs;
 
@@ -65,8 +65,8 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     code: () => idle("code") || focusTab("code"),
     spacetime: () => focusTab("spacetime"), lookup: () => views.lookup && focusTab(idle("lookup") ? "ringtable" : "lookup"),
     join: () => views.lookup && onNode("join")(), leave: () => views.lookup && onNode("leave")(),
-    table: arrangement.toggleTable, request: () => tools.openForm(true), condition: () => transport.openUntil(),
-    properties: panels.chips.focus, help: () => panels.toggleHelp(),
+    table: arrangement.toggleTable, request: () => tools.openForm(true), condition: () => panels.open("until"),
+    properties: () => panels.chips.focusBanner() || idle("properties") || focusTab("properties"), help: () => panels.toggleHelp(),
     cone: () => {
       store.causalOnly = !store.causalOnly;
       refresh("selection");
@@ -86,13 +86,13 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
   }
 
   function togglePanel(digit) {
-    const { numbered, shown } = arrangement.tabs;
-    const [id] = numbered()[digit - 1] ?? [];
-    const next = id === shown() ? "cluster" : id;
-    if (!next) return;
+    const { question, tabs } = arrangement;
+    const [id] = [...(question ? [["question"]] : []), ...tabs.offered()][digit - 1] ?? [];
+    if (!id) return;
     root.focus();
     ctx.close();
-    showTab(next);
+    if (id === "question") question.show(question.el.hidden);
+    showTab(id === "question" || id === tabs.shown() ? tabs.home : id);
   }
 
   function focusTab(name) {
@@ -106,7 +106,6 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     if (tools.isOpen()) return tools.closeForm();
     if (popover()) return ctx.close();
     if (panels.closeOne()) return;
-    if (store.presenting && transport.panel.contains(focused)) return root.focus();
     if (fill().isOn()) return fill().toggle(false);
     /** @type {HTMLElement} */
     const around = root.parentElement?.closest("[tabindex]");

@@ -1,11 +1,13 @@
-// The panels around the views, and the buttons in the head that open them.
+// The panels that the Menu opens in the column, the properties, and the glossary.
 
 import { createGlossary } from "../glossary/light.js";
+import { createBranchForm } from "../panels/branchform.js";
 import { createChips } from "../panels/chips.js";
 import { createDescription } from "../panels/describe.js";
 import { createHelp } from "../panels/help.js";
 import { createScriptDrawer } from "../panels/script.js";
-import { h, icon } from "../shared/format.js";
+import { h } from "../shared/format.js";
+import { createUntilPanel } from "../time/until.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** @typedef {Readonly<ReturnType<typeof createPanels>>} Panels */
@@ -18,62 +20,52 @@ export function headButton(doc, name, content, onclick) {
  * @param {Context} ctx
  * @param {HTMLElement} root
  * @param {HTMLElement} sentence
- * @param {() => any} shownFrame
+ * @param {import("./controls.js").Controls} controls
  */
-export function createPanels(ctx, root, sentence, shownFrame) {
+export function createPanels(ctx, root, sentence, controls) {
   const { doc } = ctx;
   const chips = createChips(ctx);
-  const drawer = createScriptDrawer(ctx);
   const help = createHelp(ctx, () => toggleHelp(false));
   const glossary = createGlossary(ctx, root, sentence);
-  const description = createDescription(ctx);
-  const describeButton = headButton(doc, "Describe", icon(doc, "words"), () => toggleDescription());
-  const scriptButton = headButton(doc, "Script", icon(doc, "code"), () => toggleDrawer());
-  const helpButton = headButton(doc, "Help and legend", h(doc, "b", {}, "?"), () => toggleHelp());
-  let scriptOpen = false;
-  // The list of properties lies over the views. It may be watched during playback, and gives way to all else.
-  for (const name of ["click", "focusin"]) {
-    root.addEventListener(name, ({ target }) => target === root || /** @type {Element} */ (target).closest(".ds-chips, .ds-transport") || chips.closeList(), true);
+  const panels = {
+    script: { title: "Script", view: createScriptDrawer(ctx) }, description: { title: "Description", view: createDescription(ctx) },
+    until: { title: "Run until", view: createUntilPanel(ctx, controls.go) }, branches: { title: "Branches", view: createBranchForm(ctx, controls) },
+  };
+  let opened = null;             // {id, opener}: one takes the place of the other
+
+  function open(id) {
+    if (opened?.id !== id) close();
+    opened ??= { id, opener: doc.activeElement };
+    ctx.addPanel(id, { ...panels[id], close });
+    panels[id].view.focus();
   }
 
-  function toggleDrawer(open = !scriptOpen) {
-    scriptOpen = open;
-    scriptButton.setAttribute("aria-expanded", String(open));
-    if (open) return ctx.addPanel("script", { title: "Script", view: drawer, close: () => toggleDrawer(false) });
-    scriptButton.focus();
-    return ctx.removePanel("script");
+  function close() {
+    if (!opened) return false;
+    const { id, opener } = opened;
+    opened = null;
+    ctx.removePanel(id);
+    (root.contains(opener) ? opener : root).focus({ preventScroll: true });
+    return true;
   }
 
-  function toggleHelp(open = !help.isOpen()) {
-    helpButton.setAttribute("aria-expanded", String(open));
-    if (open) help.open();
+  function toggleHelp(on = !help.isOpen()) {
+    if (on && help.isOpen()) ctx.showTab("legend");
+    else if (on) help.open();
     else help.close();
-  }
-
-  function toggleDescription(open = description.el.hidden) {
-    const inside = description.el.contains(doc.activeElement);
-    description.el.hidden = !open;
-    describeButton.setAttribute("aria-expanded", String(open));
-    if (open) description.update(shownFrame());
-    if (open) description.focus();
-    else if (inside) describeButton.focus();
   }
 
   /** Closes the innermost panel; false if none is open. */
   function closeOne() {
-    if (chips.closeList()) return true;
-    if (help.isOpen()) toggleHelp(false);
-    else if (!description.el.hidden) toggleDescription(false);
-    else if (scriptOpen) toggleDrawer(false);
-    else return false;
+    if (!help.isOpen()) return close();
+    toggleHelp(false);
     return true;
   }
 
   function update(frame) {
     chips.update();
     if (help.isOpen()) help.update(frame);
-    if (!description.el.hidden) description.update(frame);
   }
 
-  return { chips, glossary, description, buttons: [describeButton, scriptButton, helpButton], toggleHelp, closeOne, update };
+  return { chips, glossary, open, toggleHelp, closeOne, update };
 }

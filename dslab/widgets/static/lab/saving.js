@@ -1,6 +1,6 @@
 // "Save as a page": Python writes the page (widgets/export.py), and the browser downloads it.
 
-import { h, icon, setAttrs } from "../shared/format.js";
+import { h, icon } from "../shared/format.js";
 /** @import { Session } from "../shared/session.js" */
 
 const DOWNLOAD_KEPT_MS = 60_000;
@@ -21,26 +21,31 @@ function downloadPage(doc, name, html) {
 }
 
 /**
+ * Returns the function that saves, or null without a kernel.
  * @param {Document} doc
  * @param {Session} session
  * @param {{pause: () => void, notice: (text: string) => void, view?: () => object}} needs
  */
-export function createSaveButton(doc, session, { pause, notice, view = () => ({}) }) {
+export function createSaver(doc, session, { pause, notice, view = () => ({}) }) {
   const { spec } = session;
-  const label = "Save as a page";
-  const el = h(doc, "button", { type: "button", class: "ds-btn ds-save", "aria-label": label, title: label, onclick: save }, icon(doc, "download"));
+  let saving = false;
 
   async function save() {
-    if (el.hasAttribute("aria-busy")) return;
+    if (saving) return;
     pause();
-    setAttrs(el, { "aria-busy": "true" });
+    saving = true;
     const reply = await session.command("page", { view: JSON.stringify(view()) });      // as text: for Pyodide, null is not None
-    setAttrs(el, { "aria-busy": null });
+    saving = false;
     const words = `${(spec.title ?? spec.system).slice(0, 60)} seed ${spec.seed}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);
     const name = `${words.join("-")}.html`;
     if (reply.ok) downloadPage(doc, name, reply.html);
     notice(reply.ok ? `Your browser downloads ${name}. It plays offline, from this moment.` : `The page was not saved. ${reply.error}`);
   }
 
-  return session.live && el;
+  return session.live ? save : null;
+}
+
+export function createSaveButton(doc, session, needs) {
+  const save = createSaver(doc, session, needs);
+  return save && h(doc, "button", { type: "button", class: "ds-btn ds-save", "aria-label": "Save as a page", onclick: save }, icon(doc, "download"));
 }

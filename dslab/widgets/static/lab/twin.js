@@ -4,6 +4,7 @@ import { createChips } from "../panels/chips.js";
 import { h, setAttrs } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { createStage } from "../stage/stage.js";
+import { keepHeadFitted } from "./fitting.js";
 import { createNarration } from "./narration.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -23,8 +24,10 @@ function createTwin(lab, id) {
   const stage = parts.ring?.stage(ctx, deaf) ?? createStage(ctx, deaf);
   const narration = createNarration(ctx);
   const chips = createChips(ctx);
-  const head = h(doc, "div", { class: "ds-head" }, narration.el, h(doc, "div", { class: "ds-head-end", inert: true }, chips.el));
-  const el = h(doc, "div", { class: "ds-twin", role: "group", "aria-label": `Branch ${id}` }, head, stage.el);
+  const head = h(doc, "div", { class: "ds-head" }, narration.el);
+  const el = h(doc, "div", { class: "ds-twin", role: "group", "aria-label": `Branch ${id}` },
+    h(doc, "div", { class: "ds-column" }, head, h(doc, "div", { class: "ds-remarks", inert: true }, chips.el)), stage.el);
+  const stopFitting = keepHeadFitted(head);
   const branch = () => lab.store.branches.find((each) => each.id === id);
   setAttrs(stage.el, { inert: "" });
 
@@ -39,25 +42,27 @@ function createTwin(lab, id) {
 
   const tick = (us) => (store.trace.eventAt(us) === store.cursor.event ? stage.tick(us) : update());
 
-  return { el, head, stage, branch, update, tick };
+  function remove() {
+    stopFitting();
+    el.remove();
+  }
+
+  return { el, stage, branch, update, tick, remove };
 }
 
 /**
  * The half of a lab in which a second branch may stand.
  * @param {Context} ctx
  * @param {HTMLElement} root
- * @param {(head: HTMLElement) => void} keepFitted
  */
-export function createTwinPlace(ctx, root, keepFitted) {
+export function createTwinPlace(ctx, root) {
   const { store } = ctx;
   let twin = null;
 
   function show(id) {
-    twin?.el.remove();
+    twin?.remove();
     twin = id && createTwin(ctx, id);
-    if (!twin) return;
-    root.append(twin.el);
-    keepFitted(twin.head);
+    if (twin) root.append(twin.el);
   }
 
   // It gives way to a panel, and ends when its branch is opened or deleted.

@@ -1,4 +1,4 @@
-// Properties as chips, and the bar that explains the chosen one.
+// Properties: a red banner for the first that is broken, a view that lists the others, and the bar that explains one.
 import { clockText, h, icon, markup, plainText } from "../shared/format.js";
 import { chipFace, chipIcon } from "./chipface.js";
 import { createMinimiser } from "./minimise.js";
@@ -11,7 +11,6 @@ const CHIP_SENTENCES = {
   held: "This holds so far", unknown: "This cannot be judged", waiting: "This has not happened yet",
   pending: "This has not been judged yet",
 };
-const MOST_CHIP_LETTERS = 36;        // longer titles would crowd the sentence, so they are counted instead
 
 /** The glossary explains a goal that was reached together with what holds. */
 const markOfStatus = (status) => `property-${status === "reached" ? "held" : status}`;
@@ -40,18 +39,19 @@ function failsOnlyCheck({ spec, store }, items) {
 }
 
 function failureChip(doc, { title }) {
-  return h(doc, "span", { class: "ds-chip is-violated ds-chip-failure", title: "The check's message says why." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
+  return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "The check's message says why." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
     h(doc, "span", { class: "ds-chip-words" }, h(doc, "b", {}, "Fails the check"), title && h(doc, "span", { class: "ds-long" }, ` “${title}”`)));
 }
 
 /** @param {Context} ctx */
 export function createChips(ctx) {
   const { doc, store, spec } = ctx;
-  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Properties" });
+  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Broken properties" });
+  const list = h(doc, "div", { class: "ds-chip-list", role: "group", "aria-label": "Properties" });
   const bar = h(doc, "div", { class: "ds-bar-violation", role: "group", "aria-label": "About this property", hidden: true });
   const seen = new Map();        // for each branch, the furthest time and event
   const minimiser = createMinimiser(ctx, bar, draw);
-  let open = "";                 // the status of the chip that has opened the list
+  let explained = "";            // the violation whose explanation has been closed
   let shown = "";
   let openingActions = null;
   const listed = () => (spec.hide_properties || store.asking ? [] : spec.properties ?? []);
@@ -69,37 +69,31 @@ export function createChips(ctx) {
     });
   }
 
-  function chip({ property, verdict, status }) {
+  function chip({ property, verdict, status }, looks = "") {
     return h(doc, "button", {
-      class: `dslab-chip ds-chip is-${status}`, type: "button", "data-property": property.name, "data-status": STATUS_NAMES[status],
+      class: `dslab-chip ds-chip is-${status} ${looks}`, type: "button", "data-property": property.name, "data-status": STATUS_NAMES[status],
       title: `The property “${property.title}”`,
       "data-mark": markOfStatus(status), "aria-pressed": String(chosen() === property.name), onclick: () => activate(property.name),
     }, chipFace(doc, status === "reached" ? "past" : status, property.title, status === "violated" || status === "reached" ? ` at ${clockText(verdict.time_us)} s` : ""));
   }
 
-  // Where there is no room for all: one chip per kind of status, which opens the list of the broken ones, or of the others.
-  function summaries(items) {
-    const countOf = (status) => items.filter((item) => item.status === status).length;
-    const opener = (status, klass, ...face) => h(doc, "button", {
-      class: `ds-chip ${klass}`, type: "button", "data-mark": markOfStatus(status), "data-sum": status,
-      "aria-expanded": String(open === status), onclick: () => { open = open === status ? "" : status; draw(); },
-    }, ...face);
-    const broken = countOf("violated") < 2 ? [] : [opener("violated", "ds-chip-broken", h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
-      h(doc, "b", {}, `${countOf("violated")} broken`, h(doc, "span", { class: "ds-long" }, " properties")))];
-    // Goals that were met from the beginning are no news, and stand only in the list.
-    const isSummed = (status) => countOf(status) && (status !== "reached" || !countOf("held") || items.some((item) => item.status === status && item.verdict.time_us > 0));
-    return [...broken, ...["held", "reached", "unknown", "waiting", "pending"].filter(isSummed).map((status) => opener(status, `ds-chip-sum is-${status}`,
-      ...summaryFace(status, items)))];
+  function banner(first, items) {
+    const breaksUs = comingFailureUs(items);
+    const others = items.filter(({ status }) => status === "violated").length - 1;
+    return [
+      failsOnlyCheck(ctx, items) && failureChip(doc, spec.failure),
+      breaksUs !== null && h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, `Breaks at ${clockText(breaksUs)} s.`), " Press play.")),
+      first && chip(first, "ds-banner"),
+      others > 0 && h(doc, "button", {
+        class: "ds-chip ds-banner ds-chip-broken", type: "button", "data-control": "broken", "aria-label": `${others} more broken: show all properties`, onclick: () => ctx.showTab("properties"),
+      }, `${others} more`),
+    ].filter(Boolean);
   }
 
-  function summaryFace(status, items) {
-    const own = items.filter((item) => item.status === status);
-    const twoLines = (first, second) => h(doc, "span", { class: "ds-chip-words" }, h(doc, "b", {}, first), " ", h(doc, "span", { class: "ds-long" }, second));
-    const breaksUs = status === "held" ? comingFailureUs(items) : null;
-    if (breaksUs !== null) return [icon(doc, "next"), twoLines(`Breaks at ${clockText(breaksUs)} s`, "Press play")];
-    if (status !== "reached") return [chipIcon(doc, status), h(doc, "span", {}, `${own.length} `, countedWords(doc, status, own.length))];
-    const latest = clockText(Math.max(...own.map(({ verdict }) => verdict.time_us)));
-    return [chipIcon(doc, "past"), twoLines(`${own.length} reached`, `${own.length > 1 ? "by" : "at"} ${latest} s`)];
+  /** The broken ones come first. That of the banner is only named here. */
+  function listing(first, items) {
+    const rest = items.filter((item) => item !== first).sort((a, b) => Number(b.status === "violated") - Number(a.status === "violated"));
+    return [...(first ? [h(doc, "span", { class: "ds-chip ds-chip-named" }, chipFace(doc, "violated", first.property.title))] : []), ...rest.map((item) => chip(item))];
   }
 
   /** When the run with which the lab opened first breaks a property, if that lies ahead. Predictions and the reader's own experiments keep their outcome. */
@@ -117,7 +111,6 @@ export function createChips(ctx) {
   function activate(name) {
     const { verdict, status, property } = statuses().find((item) => item.property.name === name);
     if (chosen() === name && status !== "violated") return ctx.select(null);
-    if (status === "violated" || property.consistency) closeList();      // it would cover what these lead to
     ctx.select({ kind: "property", id: name });
     if (property.consistency && ctx.hasTab?.("history")) ctx.showTab("history");
     if (status === "violated") {
@@ -126,62 +119,56 @@ export function createChips(ctx) {
     } else ctx.say(`${property.sentence} ${statusSentence(status, verdict)}.`);
   }
 
-  /** False if it was not open. */
-  function closeList() {
-    if (!open) return false;
-    const opener = el.contains(el.getRootNode().activeElement) && `[data-sum="${open}"]`;
-    open = "";
-    draw();
-    if (opener) el.querySelector(opener)?.focus({ preventScroll: true });
-    return true;
-  }
+  const violationKey = (item) => item && `${store.round} ${store.branch.id} ${item.property.name} ${item.verdict.event}`;
 
   function draw() {
     const items = statuses();
-    const first = items.find((item) => item.status === "violated");
-    if (items.filter((item) => item.status === open).length < (open === "violated" ? 2 : 1)) open = "";
-    const subject = items.find((item) => item.property.name === chosen()) ?? first;
-    const breaksUs = comingFailureUs(items);
-    const fails = failsOnlyCheck(ctx, items);
-    const look = JSON.stringify([fails, isAhead(subject?.verdict), items.map((item) => [item.property, item.status, item.verdict?.time_us]), breaksUs, chosen(), open, store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const [first] = items.filter((item) => item.status === "violated").sort((a, b) => a.verdict.event - b.verdict.event);
+    const subject = items.find((item) => item.property.name === chosen()) ?? (violationKey(first) === explained ? undefined : first);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), isAhead(subject?.verdict), items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
-    const keep = el.contains(el.getRootNode().activeElement) ? el.getRootNode().activeElement.dataset : null;
     shown = look;
-    el.classList.toggle("is-many", Boolean(first) || fails || breaksUs !== null || items.length > 2 || items.map((item) => item.property.title).join("").length > MOST_CHIP_LETTERS);
-    const inList = ({ status }) => Boolean(open) && (status === "violated") === (open === "violated");
-    el.replaceChildren(...items.filter((item) => !inList(item)).map(chip), ...summaries(items));
-    if (fails) el.prepend(failureChip(doc, spec.failure));
-    if (open) el.append(h(doc, "div", { class: "ds-chip-list" }, items.filter(inList).map(chip)));
-    if (keep) (el.querySelector(keep.sum ? `[data-sum="${keep.sum}"]` : `[data-property="${keep.property}"]`) ?? el.querySelector(".ds-chip-sum"))?.focus();
-    const held = bar.contains(bar.getRootNode().activeElement) ? bar.getRootNode().activeElement.dataset.control : null;
-    drawBar(subject);
-    if (held) bar.querySelector(`[data-control="${held}"]`)?.focus();
+    const focused = /** @type {HTMLElement} */ (doc.activeElement);
+    const places = [el, list, bar];
+    const { property, control } = places.some((place) => place.contains(focused)) ? focused.dataset : /** @type {DOMStringMap} */ ({});
+    el.replaceChildren(...banner(first, items));
+    list.replaceChildren(...listing(first, items));
+    drawBar(subject, subject === first);
+    const buttons = places.flatMap((place) => [...place.querySelectorAll("button")]);
+    if (property || control) buttons.find(({ dataset }) => dataset.property === property && dataset.control === control)?.focus();
   }
 
-  function drawBar(item) {
+  function drawBar(item, hasBanner) {
     bar.hidden = !item;
+    bar.classList.toggle("is-chosen", Boolean(chosen()));
     if (!item) return;
+    const closer = h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: () => putAway(item) }, icon(doc, "cross"));
     const { property, verdict, status } = item;
     if (status !== "violated") {
-      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`));
+      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`), closer);
       return;
     }
     bar.replaceChildren(
-      h(doc, "p", {}, h(doc, "span", { class: "ds-which" }, `Broken property: “${property.title}”. `), isAhead(verdict) && `Later, at ${clockText(verdict.time_us)} s: `,
+      h(doc, "p", {}, !hasBanner && `Broken property: “${property.title}”. `, isAhead(verdict) && `Later, at ${clockText(verdict.time_us)} s: `,
         h(doc, "b", {}, markup(doc, asSentence(verdict.text))), " ", expectedWords(doc, verdict)),
       verdict.assumption ? h(doc, "p", { class: "ds-assumption" }, markup(doc, verdict.assumption)) : "",
       h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-control": "violation", onclick: () => activate(property.name) }, `Go to ${clockText(verdict.time_us)} s`),
-      h(doc, "button", { class: "ds-btn ds-lab", type: "button", "data-control": "causal", "aria-pressed": String(Boolean(store.causalOnly)), onclick: toggleCausal }, "Causal past only"),
-      ...minimiser.controls(property.name),
-      chosen() ? h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: putAway }, icon(doc, "cross")) : "");
+      h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-control": "causal", "aria-pressed": String(Boolean(store.causalOnly)), onclick: toggleCausal }, "Causal past only"),
+      ...minimiser.controls(property.name), closer);
   }
 
-  function putAway() {
+  function putAway(item) {
+    if (item.status === "violated") explained = violationKey(item);
     ctx.select(null);
-    focus();
+    [...el.children, ...list.children].find((each) => each.getAttribute("data-property") === item.property.name)?.focus();
   }
 
-  const focus = () => [...el.children].find((chip) => chip.matches("button") && chip.getClientRects().length > 0)?.focus();
+  /** False if no property is broken. */
+  function focusBanner() {
+    const button = el.querySelector("button");
+    button?.focus();
+    return Boolean(button);
+  }
 
   function toggleCausal() {
     store.causalOnly = !store.causalOnly;
@@ -191,15 +178,11 @@ export function createChips(ctx) {
     bar.querySelector("[aria-pressed]").focus();
   }
 
-  return { el, bar, update: draw, closeList, focus };
+  const view = { el: list, update() {}, idle: () => !listed().length, focus: () => list.querySelector("button")?.focus() };
+  return { el, bar, view, update: draw, focusBanner };
 }
 
 const STATUS_NAMES = { held: "held", reached: "reached", violated: "violated", unknown: "not evaluable", waiting: "not yet", pending: "not judged yet" };
-
-function countedWords(doc, status, count) {
-  if (status !== "held") return { waiting: "not yet", unknown: "cannot be judged", pending: "not judged yet" }[status];
-  return h(doc, "span", { class: "ds-long" }, count === 1 ? "property holds" : "properties hold");
-}
 
 function expectedWords(doc, { expected, found }) {
   if (!expected && !found) return [];

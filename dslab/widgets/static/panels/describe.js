@@ -30,12 +30,12 @@ export function describeFrame(frame, store) {
 }
 
 /**
- * The state in words, below the head: kept up to date while it is open.
+ * The state in words, as a panel: kept up to date while it is open.
  * @param {Context} ctx
  */
 export function createDescription(ctx) {
   const { doc, store } = ctx;
-  const el = h(doc, "div", { class: "ds-notice ds-description", role: "region", "aria-label": "Description", tabindex: "-1", hidden: true });
+  const el = h(doc, "div", { class: "ds-description", role: "region", "aria-label": "Description", tabindex: "-1", hidden: true });
   return {
     el,
     update: (frame) => setText(el, describeFrame(frame, store)),

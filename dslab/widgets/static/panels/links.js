@@ -102,8 +102,9 @@ export function createLinksView(ctx) {
   async function apply(name, text) {
     const atUs = store.cursor.time_us;
     // one after the other: the first may fork, the others then join it
-    for (const [verb, args] of actionsOf(name)) {
-      const reply = await ctx.send(verb, args, atUs);
+    const actions = actionsOf(name);
+    for (const [i, [verb, args]] of actions.entries()) {
+      const reply = await ctx.send(verb, args, i < actions.length - 1 ? atUs : undefined);      // the last one plays the consequence
       if (reply?.ok === false) return;
     }
     ctx.say(`${text} applied.`);

@@ -13,7 +13,7 @@
  * @property {(target: {us?: number, event?: number}) => void} playTo plays, and stops there
  * @property {(selection: Selected | null) => void} select
  * @property {(verb: string, node?: string) => string | null} reason why a verb cannot be used now
- * @property {(verb: string, args: Record<string, any>, atUs?: number) => Promise<Reply>} send a verb, at the cursor by default
+ * @property {(verb: string, args: Record<string, any>, atUs?: number) => Promise<Reply>} send a verb, at the cursor by default; without a time, its consequence is played
  * @property {(what: string, args?: object) => Promise<Reply | void>} command another change; see COMMANDS in widgets/served.py
  * @property {(what: string, args: object, tell: (progress: any, id: number) => void) => Promise<Reply>} work a long command
  * @property {(what: string, args?: object) => Promise<Reply>} query a command that changes nothing
@@ -21,9 +21,11 @@
  * @property {(id: string) => void} showTab
  * @property {(id: string) => boolean} hasTab
  * @property {(question: object) => void} showCode opens the tab Code at the line that Python finds; see widgets/debugging.py
- * @property {(id: string, panel: Panel) => void} addPanel puts a tab in front of the others and shows it
+ * @property {(id: string, panel: Panel) => void} addPanel shows a panel in the column: a node or a message above the view, any other in front of it
  * @property {(id: string) => void} removePanel
- * @property {(id: string) => void} openNode opens the panel of a node
+ * @property {(id: string) => void} openNode opens the menu at a node
+ * @property {(id: string, rules?: import("../lab/servermenu.js").MenuRules) => void} openMenu the same, narrowed by a guide
+ * @property {(about: {to?: string, from?: string}) => void} openRequest opens the form for a client request
  * @property {(k: number) => void} openMessage opens the panel of a message
  * @property {() => void} close closes that panel
  * @property {(text: string) => void} say tells a screen reader
@@ -46,8 +48,6 @@
  * @property {boolean} autoSpeed `speed` holds only while messages fly; see time/pace.js
  * @property {string} layout "wide", "one" or "small"
  * @property {boolean} [presenting] it is laid out for the back row
- * @property {number} [sideHeight] design pixels that a view beside the stage can count on
- * @property {number} cutCount how many links are cut at the cursor
  * @property {boolean} causalOnly only the causal past of the selection is shown
  * @property {boolean} locked a prediction is still open
  * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
@@ -71,7 +71,7 @@
  * @property {boolean} [isPicture] it carries the lesson, so presenter mode opens with it too
  * @property {() => any} [keep] the answers of Python that a saved page needs to show it
  * @property {() => boolean} [idle] true while it has nothing to show; then it has no tab
- * @property {boolean} [acts] it has controls that act on the stage: it never hides the stage, and is behind "More" unless named
+ * @property {boolean} [acts] it has controls that act on the stage: it has a tab beside the first view
  * @property {() => void} [focus]
  * @property {() => void} [destroy]
  */
@@ -80,7 +80,6 @@
  * @typedef {object} Panel a view that is there for a while, and is always shown together with the stage
  * @property {string} title
  * @property {View} view
- * @property {boolean} [asks] it gets half of the width; on a phone it stands above the stage
  * @property {() => void} [close] what its button "Close" does
  */
 

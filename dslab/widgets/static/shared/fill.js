@@ -21,7 +21,7 @@ export function createFill(root, { fixed = false, left = () => {} } = {}) {
 
   function toggle(on = !isOn()) {
     if (fixed || on === isOn()) return;
-    const focused = /** @type {HTMLElement} */ (root.contains(doc.activeElement) ? doc.activeElement : button);
+    const focused = /** @type {HTMLElement} */ (root.contains(doc.activeElement) ? doc.activeElement : root);
     gap.style.height = `${root.offsetHeight}px`;
     if (on) root.after(gap);
     else gap.remove();
@@ -31,7 +31,8 @@ export function createFill(root, { fixed = false, left = () => {} } = {}) {
     setAttrs(button, { "aria-pressed": String(on), title: on ? "Back to the page (Esc)" : "Fill the window" });
     button.replaceChildren(icon(doc, on ? "unfill" : "fill"));
     if (on) focused.focus({ preventScroll: true });
-    else left();
+    else if (focused === button) root.focus({ preventScroll: true });      // it shows only while the window is filled
+    if (!on) left();
   }
 
   root.classList.toggle("is-filling", fixed);

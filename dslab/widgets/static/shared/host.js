@@ -4,6 +4,7 @@ export const PLAY_EVENT = "dslab-play";
 const DESIGN_FONT_PX = 13;
 const AIR_PX = 12;               // a lab is so much lower than what scrolls around it
 const SWITCHES_PX = 54;          // above the run of a proof; see proof.css
+const TITLE_PX = 26;             // above a lab that has a neighbour; see row.css
 const PRINTED_PX = 96;           // five printed lines, or a note and four
 
 /** "wide", "one" (column) or "small" by the width in em; the same limits as the container queries of lab.css. */
@@ -117,9 +118,10 @@ export function watchRoom(root, changed) {
     const inNotebook = notebook?.clientHeight && notebook.clientHeight - printedHeight(above) - (controls?.offsetHeight ?? 0) - (inProof ? SWITCHES_PX * designPixel(root) : 0);
     // A frame may grow with what it holds, so only its page can say how much room there is; see exported.js.
     const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || Number(root.ownerDocument.body.dataset.room) || (win.parent === win ? win.innerHeight : Infinity);
+    const title = root.matches(".dslab-row > :not(:only-child) > :not(.is-filling)") ? TITLE_PX : 0;
     const pixel = designPixel(root);
     const width = (root.clientWidth || 1198) / pixel;
-    changed({ mode: root.classList.contains("is-presenting") ? "one" : layoutMode(width / DESIGN_FONT_PX), width, height: (seen - AIR_PX) / pixel, task: (steps?.offsetHeight ?? 0) / pixel });
+    changed({ mode: root.classList.contains("is-presenting") ? "one" : layoutMode(width / DESIGN_FONT_PX), width, height: (seen - AIR_PX - title) / pixel, task: (steps?.offsetHeight ?? 0) / pixel });
   }
   measure();
   observer?.observe(root);

@@ -84,6 +84,7 @@ export function createSpacetimeView(ctx) {
     store.compare = id;
     choice.dropSecond();
     cut.close();
+    ctx.showTab("spacetime");      // two diagrams get more room than one
     relayout({});
     if (model.other) ctx.say(plainText(note.el.textContent));
   }

@@ -26,7 +26,7 @@ export function createFaultBars(ctx, move) {
   const to = input("To, ms");
   const until = h(doc, "span", {}, "to ", to);
   const form = h(doc, "form", {
-    class: "ds-ask ds-fault-form", hidden: true, "aria-label": "Move a fault", onsubmit: submit,
+    class: "ds-until ds-fault-form", hidden: true, "aria-label": "Move a fault", onsubmit: submit,
     onkeydown: (event) => {
       if (event.key !== "Escape") return;
       event.stopPropagation();

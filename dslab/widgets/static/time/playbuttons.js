@@ -35,7 +35,9 @@ export function controlButton(doc, name, [label, key], onclick, look = name) {
   }, icon(doc, look));
 }
 
-/** The basic buttons by name; `go` has a function for each. */
-export function basicPlayButtons(doc, go) {
-  return Object.fromEntries(BASIC_PLAY_CONTROLS.map((name) => [name, controlButton(doc, name, PLAY_CONTROLS[name], () => go[name]())]));
+export function startOverButton(doc, onclick) {
+  const button = controlButton(doc, "over", ["Start over", null], onclick, "restart");
+  button.classList.add("ds-lab", "ds-start-over");
+  button.append(h(doc, "span", {}, "Start over"));
+  return button;
 }

@@ -7,12 +7,12 @@ import { fix } from "../stage/geometry.js";
 const leaderSpans = (branch) => branch.leaders ?? [];
 
 /**
- * Three functions from a lane to its shapes, one for each layer, and one to its stretches without a leader.
+ * Three functions from a lane to its shapes, one for each layer.
  * @param {Context} ctx
  * @param {TimelineScale} scale
  * @param {{hatch: string, past: string, future: string}} ids of the pattern and the two clip paths
  */
-export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, x, clipped, barsOf }, ids) {
+export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clipped, barsOf }, ids) {
   const hasLeaders = Boolean(spec.words?.election) || store.branches.some((branch) => leaderSpans(branch).length);
 
   function stretches(branch) {
@@ -59,19 +59,10 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, 
   }
 
   function faultBars(lane) {
-    return barsOf(lane).flatMap(({ fault, top, a, b }) => {
-      const shapes = [
-        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
-        s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault-edge" }),
-      ];
-      if (named && fault.from_us >= view.from) shapes.push(cap(a, top));
-      if (named && fault.to_us && fault.to_us <= view.to) shapes.push(cap(b, top));
-      return shapes;
-    });
-  }
-
-  function cap(at, top) {
-    return s(doc, "rect", { x: at - 1.5, y: top - 2, width: 3, height: 12, class: "ds-fault-cap" });
+    return barsOf(lane).flatMap(({ fault, top, a, b }) => [
+      s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
+      s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, rx: 1, class: "ds-fault-edge" }),
+    ]);
   }
 
   // Ticks, stations and flags stand on the line and over the playhead.
@@ -80,9 +71,8 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, 
     const begin = branch.parent ? branch.fork_us : 0;
     const inside = (us) => us >= Math.max(view.from, begin) && us <= view.to;
     const shapes = [];
-    if (current) shapes.push(eventTicks(y, Math.max(view.from, begin)));
-    for (const commit of (branch.commits ?? []).filter(({ us }) => inside(us))) {
-      shapes.push(s(doc, "path", { d: `M${fix(x(commit.us))} ${y - 13}v6`, class: "ds-tick-commit" }));
+    for (const commit of (branch.commits ?? []).filter(({ us }) => current && inside(us))) {
+      shapes.push(s(doc, "path", { d: `M${fix(x(commit.us))} ${y - 11}v4`, class: "ds-tick-commit" }));
     }
     shapes.push(...stations([...inForce(branch, begin), ...(branch.stations ?? []).filter(({ us }) => inside(us))], y));
     for (const verdict of (branch.verdicts ?? []).filter((v) => v.status === "violated" && v.time_us != null && inside(v.time_us))) {
@@ -95,19 +85,6 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, 
         s(doc, "circle", { r: 9 }), s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b" }, "?")));
     }
     return shapes;
-  }
-
-  function eventTicks(y, from) {
-    const trace = store.trace;
-    let d = "";
-    let lastPx = -1;
-    for (let i = Math.max(0, trace.eventAt(from)); i < trace.n && trace.time(i) <= view.to; i++) {
-      const px = Math.round(x(trace.time(i)));
-      if (px < lastPx + 3 || trace.time(i) < from) continue;
-      d += `M${px} ${y - 13}v4`;
-      lastPx = px;
-    }
-    return s(doc, "path", { d, class: "ds-tick" });
   }
 
   // Whoever leads already where the window begins gets a station there.
@@ -125,5 +102,5 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, named, 
       s(doc, "text", { y: 4.3, "text-anchor": "middle", class: `ds-t12 ds-b ds-on ${termClass(station.term)}` }, String(station.term))));
   }
 
-  return { faultBars, lineShapes, markShapes, leaderless: ({ branch }) => (hasLeaders ? stretches(branch).gaps : []) };
+  return { faultBars, lineShapes, markShapes };
 }

@@ -12,7 +12,6 @@ import { followWindow, growingWindow, timelineScale } from "./timescale.js";
 
 const DEFAULT_WINDOW_US = 1_000_000;
 const SNAP_PX = 6;
-const TIME_PADDING = 5;          // px below the picture
 
 /** Slider words: "1.250 seconds, event 214 of 900, branch B"; without a count, where the run's length is hidden. */
 export function cursorText(us, event, count, branch) {
@@ -26,6 +25,8 @@ function createBranchTags({ doc, store }, open) {
   /** @param {TimelineScale} scale */
   function draw({ lanes, height, tag: width }) {
     const focused = tags.contains(doc.activeElement) && doc.activeElement.dataset.branch;
+    tags.hidden = store.branches.length < 2;
+    tags.classList.toggle("is-lettered", width < 30);
     tags.style.height = `${fix(height / 13)}em`;
     tags.style.setProperty("--ds-tag", `${fix(width / 13)}em`);
     tags.replaceChildren(...lanes.map(({ branch, y }) => h(doc, "button", {
@@ -75,7 +76,7 @@ export function createTimeline(ctx, handlers) {
   const thumb = h(doc, "div", { class: "ds-thumb", hidden: true, "aria-hidden": "true" });
   const faults = createFaultBars(ctx, handlers.move);
   const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
-  let size = { width: 1168, height: Infinity, mode: "wide", span: null, presenting: false };       // with a span, it shows just the first so many µs
+  let size = { width: 768, lanes: 3, mode: "wide", span: null, presenting: false };       // with a span, it shows just the first so many µs
   let view = null;
   let growing = false;
   /** @type {TimelineScale} */
@@ -103,6 +104,7 @@ export function createTimeline(ctx, handlers) {
   function rebuild(next = {}) {
     if (size.presenting || next.presenting) view = null;      // the audience sees the run from its beginning
     size = { ...size, ...next };
+    if (!store.trace) return;
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
     if (!view || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
     growing = store.asking;
@@ -116,12 +118,6 @@ export function createTimeline(ctx, handlers) {
     const lane = scale.lanes.find(({ branch }) => branch.id === store.branch.id);
     faults.place(scale.barsOf(lane), lane.y);
     picture.movePlayhead(store.cursor.time_us);
-  }
-
-  /** From now on it takes at most `height` px, if it can; returns what it takes. */
-  function fit(height) {
-    if (!scale || size.height !== height - TIME_PADDING) rebuild({ height: height - TIME_PADDING });
-    return scale.height + TIME_PADDING;
   }
 
   /** Move the playhead; turns the page when it leaves the window. */
@@ -156,7 +152,7 @@ export function createTimeline(ctx, handlers) {
     const { px, py } = pointer(event);
     const { plot } = scale;
     const run = endUs();
-    if (scale.overview && py > plot.axis + 18 && view.to - view.from < run) {
+    if (scale.overview && py > plot.axis + 15 && view.to - view.from < run) {
       handlers.seek({ us: Math.max(0, Math.min(run, ((px - plot.left) / (plot.right - plot.left)) * run)) });
       return;
     }
@@ -208,5 +204,5 @@ export function createTimeline(ctx, handlers) {
     thumb.style.left = `${fix(px / 13)}em`;
   }
 
-  return { el, track, rebuild, fit, tick, describe };
+  return { el, track, rebuild, tick, describe };
 }

@@ -1,7 +1,6 @@
 // The picture of the timeline: axis, lanes, bookmarks and overview, with a playhead that moves without a new drawing.
 import { s, iconGroup, setText, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
-import { timelineLabels } from "./timelabels.js";
 import { timelineLayers } from "./timelanes.js";
 import { axisTicks } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
@@ -15,9 +14,8 @@ import { axisTicks } from "./timescale.js";
  */
 export function timelinePicture(ctx, scale, ids) {
   const { doc, store } = ctx;
-  const { size, view, endUs, plot, lanes, marks, x } = scale;
-  const { faultBars, lineShapes, markShapes, leaderless } = timelineLayers(ctx, scale, ids);
-  const words = timelineLabels(ctx, scale, leaderless);
+  const { view, endUs, plot, lanes, x } = scale;
+  const { faultBars, lineShapes, markShapes } = timelineLayers(ctx, scale, ids);
   const overX = (us) => plot.left + (Math.min(us, endUs) / endUs) * (plot.right - plot.left);
   const grid = axis();
   const moving = {
@@ -29,62 +27,61 @@ export function timelinePicture(ctx, scale, ids) {
       s(doc, "pattern", { id: ids.hatch, width: 5, height: 5, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" },
         s(doc, "path", { d: "M0 0V5", class: "ds-hatch-mark" })),
       s(doc, "clipPath", { id: ids.past }, moving.past), s(doc, "clipPath", { id: ids.future }, moving.future)),
-    grid.lines, lanes.flatMap(faultBars), lanes.flatMap(lineShapes), words.el, moving.line, lanes.flatMap(markShapes),
-    marks ? bookmarks() : null, grid.texts, moving.pill.g, scale.overview ? overview() : null,
+    lanes.flatMap(faultBars), lanes.flatMap(lineShapes), moving.line, lanes.flatMap(markShapes),
+    bookmarks(), grid.texts, moving.pill.g, scale.overview ? overview() : null,
   ].flat().filter(Boolean);
 
   function axis() {
-    const count = size.mode === "small" ? 3 : 5;
+    const count = plot.right - plot.left < 340 ? 3 : 5;
     const { ticks: all, decimals } = axisTicks(view.from, view.to, count);
     const ticks = all.filter((us) => us <= endUs);
-    const lines = ticks.map((us) => s(doc, "path", { d: `M${fix(x(us))} ${lanes[0].y - 14}V${plot.axis}`, class: "ds-grid" }));
     const labels = ticks.map((us) => ({
-      us, el: s(doc, "text", { x: fix(x(us)), y: plot.axis + 12, "text-anchor": "middle", class: "ds-t12 ds-s" },
+      us, el: s(doc, "text", { x: fix(x(us)), y: plot.axis + 11.3, "text-anchor": "middle", class: "ds-t12 ds-s" },
         `${(us / 1e6).toFixed(decimals)} s`),
     }));
-    return { lines, labels, texts: labels.map((label) => label.el) };
+    return { labels, texts: labels.map((label) => label.el) };
   }
 
   function pill() {
     const text = s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" });
     const half = view.to < 100e6 ? 25 : 31;
-    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: -half, y: -10, width: 2 * half, height: 20, rx: 10, class: "ds-ph-pill" }), text) };
+    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9, class: "ds-ph-pill" }), text) };
   }
 
   function bookmarks() {
     return lanes.flatMap(({ branch, y }) => (branch.bookmarks ?? []).filter(({ us }) => us >= view.from && us <= view.to).flatMap((mark) => {
       const at = fix(x(mark.us));
+      if (lanes.length > 1) return [s(doc, "g", {}, s(doc, "title", {}, mark.label), iconGroup(doc, "bookmark", at - 6, y - 14, 12))];
+      const side = at > (plot.left + plot.right) / 2 ? -1 : 1;
       return [
-        s(doc, "path", { d: `M${at} 18V${y - 4}`, class: "ds-mark-line" }), iconGroup(doc, "bookmark", at - 7, 4, 14),
-        size.mode === "small" ? null : s(doc, "text", { x: at + 10, y: 15, class: "ds-t12 ds-s ds-halo" }, mark.label),
+        s(doc, "path", { d: `M${at} 13V${y - 4}`, class: "ds-mark-line" }), iconGroup(doc, "bookmark", at - 7, 1, 14),
+        s(doc, "text", { x: at + 10 * side, y: 12, "text-anchor": side < 0 ? "end" : null, class: "ds-t12 ds-s ds-halo" }, mark.label),
       ];
     }));
   }
 
   // The whole run in one thin strip, with the window on show.
   function overview() {
-    const y = plot.axis + 26;
-    const branch = store.branch;
+    const y = plot.axis + 20;
     return [
-      s(doc, "rect", { x: plot.left, y: y - 7, width: plot.right - plot.left, height: 14, class: "ds-over-hit", "data-over": "" }),
+      s(doc, "rect", { x: plot.left, y: y - 5, width: plot.right - plot.left, height: 8, class: "ds-over-hit", "data-over": "" },
+        s(doc, "title", {}, `The whole run, ${clockText(endUs)} s`)),
       s(doc, "path", { d: `M${plot.left} ${y}H${plot.right}`, class: "ds-over-line" }),
-      ...(branch.faults ?? []).map((fault) => s(doc, "path", { d: `M${fix(overX(fault.from_us))} ${y}H${fix(overX(fault.to_us ?? endUs))}`, class: "ds-over-fault" })),
-      s(doc, "path", { d: (branch.stations ?? []).map(({ us }) => `M${fix(overX(us))} ${y - 4}v8`).join(""), class: "ds-over-station" }),
-      s(doc, "rect", { x: fix(overX(view.from)), y: y - 6, width: fix(Math.max(6, overX(view.to) - overX(view.from))), height: 12, rx: 3, class: "ds-over-window" }),
+      s(doc, "path", { d: `M${fix(overX(view.from))} ${y}H${fix(Math.max(overX(view.from) + 4, overX(view.to)))}`, class: "ds-over-window" }),
+      ...(store.branch.faults ?? []).map((fault) => s(doc, "path", { d: `M${fix(overX(fault.from_us))} ${y - 2}v4`, class: "ds-over-fault" })),
       moving.over,
     ];
   }
 
   function movePlayhead(us) {
     const at = fix(x(us));
-    words.avoid(at);
     moving.past.setAttribute("width", Math.max(0, at));
     moving.future.setAttribute("x", at);
-    moving.line.setAttribute("d", `M${at} ${lanes[0].y - 18}V${plot.axis}`);
-    moving.pill.g.setAttribute("transform", `translate(${at} ${plot.axis + 8})`);
+    moving.line.setAttribute("d", `M${at} ${lanes[0].y - 12}V${plot.axis}`);
+    moving.pill.g.setAttribute("transform", `translate(${at} ${plot.axis + 7})`);
     setText(moving.pill.text, clockText(us));
     for (const label of grid.labels) label.el.style.display = Math.abs(x(label.us) - at) < 52 ? "none" : "";
-    moving.over?.setAttribute("d", `M${fix(overX(us))} ${plot.axis + 19}v14`);
+    moving.over?.setAttribute("d", `M${fix(overX(us))} ${plot.axis + 17}v6`);
   }
 
   return { shapes, movePlayhead };

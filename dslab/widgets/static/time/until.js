@@ -2,9 +2,21 @@
 
 import { h, menuOf, setText } from "../shared/format.js";
 import { conditionText } from "../shared/conditions.js";
+import { INTERESTING } from "./transport.js";
 
 const COMPARE = ["==", "!=", ">=", "<=", ">", "<"];
 const HINT = 'Such as: any(role == "leader") and n2.term > 3, count(log[0].term == 1) >= 3, delivered("Vote", "n1").';
+
+/** The panel with this form, and with the kinds of event at which "next interesting" stops. */
+export function createUntilPanel(ctx, go) {
+  const { doc, store } = ctx;
+  const form = createUntilForm(ctx, go);
+  const stops = h(doc, "div", { class: "ds-until", role: "group", "aria-label": "Next interesting stops at" }, h(doc, "b", {}, "Next interesting event stops at"),
+    Object.entries(INTERESTING).map(([kind, text]) => h(doc, "label", { class: "ds-switch" }, h(doc, "input", {
+      type: "checkbox", checked: true, onchange: (event) => (event.target.checked ? store.interesting.add(kind) : store.interesting.delete(kind)),
+    }), text)));
+  return { el: h(doc, "div", { class: "ds-more" }, form.el, stops), update: form.sync, focus: form.focus };
+}
 
 /** `go.until(text)` looks for it and returns what is wrong with the text, or nothing. */
 export function createUntilForm(ctx, go) {
