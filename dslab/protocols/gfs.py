@@ -38,6 +38,7 @@ class Location:
     """The primary of the chunk is {primary}."""
 
     primary: str
+    label = "ask {primary}"
 
 
 @message
@@ -46,6 +47,7 @@ class Append:
 
     number: int
     record: object
+    label = "Append {record}"
 
 
 @message
@@ -54,6 +56,7 @@ class Put:
 
     position: int
     record: object
+    label = "{record} at {position}"
 
 
 @message

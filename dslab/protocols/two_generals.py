@@ -31,6 +31,7 @@ class Acknowledgement:
     """{source} tells {target} that its last message has arrived."""
 
     number: int
+    label = "Ack {number}"
 
 
 class General(Node):

@@ -31,6 +31,7 @@ class ClientRequest:
 
     number: int
     command: object
+    label = "{command}"
 
 
 @message
@@ -54,6 +55,7 @@ class ClientReply:
     ok: bool
     result: object = None
     leader: object = None
+    label = ("{ok?}{result}", "{ok?}done", "try {leader}", "no")
 
 
 class Client(Node):

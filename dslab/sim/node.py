@@ -78,6 +78,7 @@ class Node:
     shows: tuple[str, ...] | None = None
     private: ClassVar[tuple[str, ...]] = ()
     shown_as: ClassVar[tuple[str, ...]] = ()
+    caption: ClassVar[str | tuple[str, ...]]
 
     id: str
     random: Random

@@ -6,10 +6,12 @@ is shown whose fields all have a value; None, False and an empty text, list or d
     {term}              the field's value; of a node, one that it `shows`
     {item.value}        a part of it, by name or number; {versions.*.1} takes that part of every item
     {#votes}            how many items it has, which may be 0
+    {state:held}        the keys of a dict under which it has this value
     {granted?}          writes nothing, but needs a value
     {state=held?}       writes nothing, but needs this value
     [crown], [lock]     in a caption: the node leads, or holds a lock
 
+In little room, a caption keeps only one of its parts between commas: the first if it has an emblem, else the last.
 A message without a label shows the name of its type. The label "" makes it a faint dot, like a heartbeat.
 Declarations are no part of a trace. static/stage/captions.js fills them in by the same rules.
 
@@ -31,7 +33,7 @@ from dslab.sim.node import handler_name
 
 from .scene import NodeScene
 
-FIELD = re.compile(r"\{(#?)([\w.*]+)(?:=([^{}?]*))?(\??)\}")
+FIELD = re.compile(r"\{(#?)([\w.*]+)(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
 BALLOT = re.compile(r"(ballot|promised)$")
 
@@ -72,7 +74,7 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     labels = {kind.__name__: _texts(getattr(kind, "label", None)) for kind in kinds}
     return Wording(
-        {node: texts for node, texts in captions.items() if texts},
+        {node: texts for node, texts in captions.items() if any(texts)},
         {name: texts for name, texts in sorted(labels.items()) if texts},
     )
 
@@ -105,8 +107,10 @@ def fill_in(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
 
 
 def _field_text(field: re.Match[str], values: Mapping[str, Any]) -> str | None:
-    counted, path, wanted, silent = field.groups()
+    counted, path, held, wanted, silent = field.groups()
     value = _part(values, path.split("."))
+    if held:
+        value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
     if counted:
         value = len(value) if isinstance(value, (list, dict)) else None
     if wanted is not None:

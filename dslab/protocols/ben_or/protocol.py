@@ -22,6 +22,7 @@ class Report:
 
     round: int
     value: int
+    label = "Report {value}"
 
 
 @message
@@ -30,6 +31,7 @@ class Proposal:
 
     round: int
     value: int | None
+    label = ("Propose {value}", "Propose ?")
 
 
 class Server(Node):

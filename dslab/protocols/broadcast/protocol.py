@@ -20,6 +20,7 @@ class News:
     """{source} tells {target}: {text}."""
 
     text: str
+    label = "{text}"
 
 
 class Server(Node):

@@ -26,6 +26,7 @@ class Epoch:
     """The store gives {target} the number {epoch}."""
 
     epoch: int
+    label = "epoch {epoch}"
 
 
 @message
@@ -36,6 +37,7 @@ class Write:
     command: object
     client: str
     number: int
+    label = "{command}, epoch {epoch}"
 
 
 @message

@@ -14,6 +14,7 @@ class Ping:
 
     number: int
     since: int
+    label = ""
 
 
 @message
@@ -22,6 +23,7 @@ class Configuration:
 
     number: int
     chain: list
+    label = "chain {number}"
 
 
 @message
@@ -47,6 +49,7 @@ class Master(Node):
     durable = {"number": 0, "chain": []}                 # [[server, number in which it joined], ...], head first
     shows = ("number", "chain", "silent")
     shown_as = ("chain",)
+    caption = "chain {chain.*.0}"
     ping, dead = PING, DEAD
 
     def on_start(self):

@@ -27,6 +27,7 @@ class Update:
     number: int
     place: int
     request: list
+    label = ("{request.2}", "Update {place}")
 
 
 @message
@@ -35,6 +36,7 @@ class Acknowledge:
 
     number: int
     place: int
+    label = "Ack {place}"
 
 
 class Server(Member):

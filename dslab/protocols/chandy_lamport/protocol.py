@@ -24,6 +24,7 @@ class Transfer:
     """{source} pays {amount} to {target}."""
 
     amount: int
+    label = "{amount}"
 
 
 @message
@@ -44,6 +45,7 @@ class Bank(Node):
 
     shown_as = ("snapshot",)
     shows = ("balance", "recorded", "channels", "waiting")
+    caption = ("has {balance}, recorded {recorded}", "has {balance}")
     payments: tuple[tuple[float, str, str, int], ...] = ((130, "n1", "n3", 10), (160, "n2", "n1", 20))
     starts: tuple[tuple[float, str], ...] = ((100, "n1"),)
 

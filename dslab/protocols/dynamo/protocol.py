@@ -44,6 +44,7 @@ class Replica(quorum.Coordinator):
     siblings: dict[str, list]
     durable = {"siblings": {}}
     shows: tuple[str, ...] = ("siblings", "reads", "writes")
+    caption = ("holds {siblings.*.*.1}", "holds nothing")
 
     def on_start(self):
         self.requests = {}

@@ -24,6 +24,7 @@ class Order:
 
     value: str
     path: list[str]      # from the commander on, the last one is the sender
+    label = "{value}"
 
 
 class General(Node):
@@ -31,6 +32,7 @@ class General(Node):
 
     shows = ("role", "order", "heard", "decision")
     shown_as = ("rounds",)
+    caption = ("{role}, {decision}", "{role}")
     m = None                                 # rounds of relaying; None for one for every three lieutenants
     order: Any = ATTACK                      # what the commander wants
 

@@ -24,6 +24,7 @@ class MyNumber:
     """{source} tells {target} that it stands for election with number {number}."""
 
     number: int
+    label = "I am {number}"
 
 
 class Server(Node):

@@ -32,6 +32,7 @@ class Parcel:
     shard: str
     store: dict[str, Any]
     replies: dict[str, Any]
+    label = "shard {shard}"
 
 
 def shard_of(command: Any) -> str | None:
@@ -46,6 +47,7 @@ class ShardService(ReadyService):
 
     shows = ("role", "serves", "store")
     shown_as = ()    # type: ignore[assignment]  # the views of a log would count both groups as one
+    caption = ""
     give: Callable[..., Parcel]
     take: Callable[..., None]
 

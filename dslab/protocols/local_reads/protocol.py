@@ -26,6 +26,7 @@ class Order:
     command: str
     client: str
     number: int
+    label = "{command}"
 
 
 @message

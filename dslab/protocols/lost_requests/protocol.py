@@ -26,6 +26,7 @@ class Request:
 
     number: int
     command: object
+    label = "{command}"
 
 
 @message
@@ -34,6 +35,7 @@ class Reply:
 
     number: int
     result: object
+    label = "{result}"
 
 
 def amount(command: object) -> int | None:

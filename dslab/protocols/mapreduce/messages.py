@@ -27,6 +27,7 @@ class Run:
 
     task: str
     sources: dict[str, str] | None = None        # of a reduce task: {map task: the worker that has its pairs}
+    label = "Run {task}"
 
 
 @message
@@ -34,6 +35,7 @@ class Done:
     """{source} has completed {task}."""
 
     task: str
+    label = "Done {task}"
 
 
 @message
@@ -53,10 +55,14 @@ class Finished:
 class Ping:
     """{source} asks whether {target} is alive."""
 
+    label = ""
+
 
 @message
 class Pong:
     """{source} is alive."""
+
+    label = ""
 
 
 @message

@@ -36,6 +36,7 @@ class Prepare:
 
     ballot: list
     first: int
+    label = "Prepare {ballot.0}"
 
 
 @message
@@ -44,6 +45,7 @@ class Promise:
 
     ballot: list
     accepted: dict
+    label = "Promise {ballot.0}"
 
 
 @message
@@ -54,6 +56,7 @@ class Accept:
     slot: int
     value: Command
     chosen: int
+    label = "Accept {value}"
 
 
 @message
@@ -62,6 +65,7 @@ class Accepted:
 
     ballot: list
     slot: int
+    label = "has slot {slot}"
 
 
 @message
@@ -85,6 +89,7 @@ class Chosen:
 
     slot: int
     value: Command
+    label = "Chosen: {value}"
 
 
 class Server(Node):

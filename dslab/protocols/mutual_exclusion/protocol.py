@@ -22,6 +22,7 @@ class Request:
 
     lock: str
     time: int
+    label = "{lock}? at {time}"
 
 
 @message
@@ -30,6 +31,7 @@ class Reply:
 
     lock: str
     time: int
+    label = "OK for {lock}"
 
 
 class Server(Node):
@@ -37,6 +39,7 @@ class Server(Node):
 
     shown_as = ("mutex",)
     shows: tuple[str, ...] = ("clock", "state", "mine", "awaited", "deferred", "turns_left")
+    caption = ("[lock] holds {state:held}", "wants {state:wanted}", "idle")
     starts: Sequence[float | None] = (10,)  # ms at which n1, n2, ... first ask, or None for never; the list repeats
     orders: Sequence[str] = ("A",)          # the locks that they take, such as ("AB", "BA"); the list repeats
     turns = 1

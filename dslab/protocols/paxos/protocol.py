@@ -25,6 +25,7 @@ class Prepare:
     """{source} asks {target} to accept nothing below ballot {ballot} any more."""
 
     ballot: list
+    label = "Prepare {ballot.0}"
 
 
 @message
@@ -34,6 +35,7 @@ class Promise:
     ballot: list
     accepted_ballot: list | None
     accepted_value: object
+    label = ("Promise {ballot.0}: {accepted_value}", "Promise {ballot.0}")
 
 
 @message
@@ -42,6 +44,7 @@ class Accept:
 
     ballot: list
     value: object
+    label = "Accept {ballot.0}: {value}"
 
 
 @message
@@ -49,6 +52,7 @@ class Accepted:
     """{source} has accepted what {target} proposed under ballot {ballot}."""
 
     ballot: list
+    label = "Accepted {ballot.0}"
 
 
 @message
@@ -56,6 +60,7 @@ class Chosen:
     """{source} tells {target} that {value} is chosen."""
 
     value: object
+    label = "Chosen: {value}"
 
 
 class Acceptor(Node):
@@ -67,6 +72,7 @@ class Acceptor(Node):
     durable = {"promised": None, "accepted_ballot": None, "accepted_value": None}
     shows: tuple[str, ...] = ("promised", "accepted_ballot", "accepted_value")
     shown_as = ("ballots",)
+    caption = ("promised {promised.0}, accepted {accepted_value}", "promised {promised.0}")
 
     def on_prepare(self, sender, m):
         """Promises to accept nothing below this ballot, so what it reports stays the last word (section 2.2)."""

@@ -12,6 +12,7 @@ class Request:
     client: str
     number: int
     command: object
+    label = "{command}"
 
 
 @message
@@ -28,6 +29,7 @@ class Reply:
     view: int
     number: int
     result: object
+    label = "{result}"
 
 
 @message
@@ -40,6 +42,7 @@ class PrePrepare:
     client: str
     number: int
     command: object
+    label = "PrePrepare {sequence}"
 
 
 @message
@@ -49,6 +52,7 @@ class Prepare:
     view: int
     sequence: int
     digest: str
+    label = "Prepare {sequence}"
 
 
 @message
@@ -58,6 +62,7 @@ class Commit:
     view: int
     sequence: int
     digest: str
+    label = "Commit {sequence}"
 
 
 def digest_of(client, number, command):

@@ -25,6 +25,7 @@ class Ping:
     """{source} is alive and at work in view {number}."""
 
     number: int
+    label = ""
 
 
 @message
@@ -34,6 +35,7 @@ class View:
     number: int
     primary: object
     backup: object
+    label = "view {number}"
 
 
 @message
@@ -75,6 +77,7 @@ class ViewService(Node):
     durable = {"view": [0, None, None], "at_work": 0}
     shows = ("view", "at_work", "silent")
     shown_as = ("primary_backup",)
+    caption = ("{view.1?}view {view.0}, primary {view.1}", "no view")
     ping, dead = PING, DEAD
 
     def on_start(self):
@@ -122,6 +125,7 @@ class Server(Node):
     durable = {"store": {}, "done": {}, "run": 0, "tag": [0, 0], "starts": 0}
     shows = ("role", "view", "store", "run", "tag", "ready")
     shown_as = ("primary_backup",)
+    caption = "{role}, view {view.0}"
     ping = PING
     service = "v"
 

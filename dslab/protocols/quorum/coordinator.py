@@ -21,6 +21,7 @@ class Read:
 
     operation: str
     key: str
+    label = "{key}?"
 
 
 @message
@@ -30,6 +31,7 @@ class Held:
     operation: str
     version: object
     value: object
+    label = ("has {value}", "has nothing")
 
 
 @message
@@ -40,6 +42,7 @@ class Write:
     key: str
     version: object
     value: object
+    label = "{key}={value}"
 
 
 @message
@@ -47,6 +50,7 @@ class Stored:
     """{source} now has the version from {target} or a newer one (operation {operation})."""
 
     operation: str
+    label = "stored"
 
 
 class Coordinator(Node):
@@ -65,6 +69,7 @@ class Coordinator(Node):
 
     shows: tuple[str, ...] = ("versions", "reads", "writes")
     shown_as = ("quorum",)
+    caption = ("holds {versions.*.1}", "{#versions=0}holds nothing")
     N, R, W = 3, 2, 2
     resend = RESEND
     tries: int | None = None                             # how often all are asked before it fails; None: no end

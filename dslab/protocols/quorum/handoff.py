@@ -25,6 +25,7 @@ class Hint:
     key: str
     version: object
     value: object
+    label = "{key}={value} for {home}"
 
 
 @message
@@ -41,6 +42,7 @@ class HandOff:
     key: str
     version: object
     value: object
+    label = "{key}={value}"
 
 
 @message

@@ -21,6 +21,7 @@ class SessionRequest:
     number: int
     command: object
     seen: dict
+    label = "{command}"
 
 
 class Traveller(quorum.Customer):

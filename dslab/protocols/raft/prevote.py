@@ -19,6 +19,7 @@ class RequestPreVote:
     term: int
     last_index: int
     last_term: int
+    label = "pre-vote?"
 
 
 @message
@@ -27,6 +28,7 @@ class PreVote:
 
     term: int
     granted: bool
+    label = ("{granted?}pre-vote", "no pre-vote")
 
 
 class Attentive(raft.Server):

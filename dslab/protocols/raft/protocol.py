@@ -32,6 +32,7 @@ class RequestVote:
     term: int
     last_index: int
     last_term: int
+    label = "vote?"
 
 
 @message
@@ -40,6 +41,7 @@ class Vote:
 
     term: int
     granted: bool
+    label = ("{granted?}vote", "no vote")
 
 
 @message
@@ -51,6 +53,7 @@ class AppendEntries:
     prev_term: int
     entries: list[Entry]
     commit_index: int
+    label = "{entries}"
 
 
 @message
@@ -60,6 +63,7 @@ class Appended:
     term: int
     success: bool
     match_index: int
+    label = ("{success?}has {match_index}", "no")
 
 
 class Server(Node):
@@ -71,6 +75,7 @@ class Server(Node):
     shows: tuple[str, ...] = ("role", "term", "voted_for", "votes", "log", "commit_index", "last_applied", "next_index",
                               "match_index", "leader", "store")
     shown_as = ("election", "log")
+    caption = "{role}, term {term}"
     election_timeout, heartbeat = ELECTION_TIMEOUT, HEARTBEAT
     at_rest_after = ELECTION_TIMEOUT[1]                  # ms without a change, after which a check may end a run
 

@@ -24,6 +24,7 @@ class InstallSnapshot:
     last_index: int
     last_term: int
     state: dict[str, object]
+    label = "snapshot {last_index}"
 
 
 class Server(raft.Server):

@@ -24,6 +24,7 @@ class Election:
     """{source} passes number {number} on to {target}."""
 
     number: int
+    label = "Election {number}"
 
 
 @message
@@ -32,6 +33,7 @@ class Elected:
 
     number: int
     leader: str
+    label = "Elected {leader}"
 
 
 @assumes(CRASH_STOP, ONCE)

@@ -31,6 +31,7 @@ class Call:
 
     command: str
     timeout: int
+    label = "{command}"
 
 
 @message
@@ -39,6 +40,7 @@ class Return:
 
     status: object
     result: object = None
+    label = ("{result}", "{status}")
 
 
 @message
@@ -48,6 +50,7 @@ class Reply:
     number: object
     status: str
     result: object = None
+    label = ("{result}", "{status}")
 
 
 @message
@@ -55,6 +58,7 @@ class Page:
     """{source} prints the page {text}."""
 
     text: str
+    label = "{text}"
 
 
 def page_of(command: object) -> str | None:

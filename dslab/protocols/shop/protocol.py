@@ -35,6 +35,7 @@ class Forward:
     command: str
     client: str
     number: int
+    label = "{command}"
 
 
 def parsed(command: object) -> tuple[str, str | None]:

@@ -24,6 +24,7 @@ class Write:
 
     name: str
     writes: dict[str, str]
+    label = "{writes}"
 
 
 @message
@@ -41,6 +42,7 @@ class Read:
     name: str
     key: str
     timestamp: float
+    label = "{key}?"
 
 
 @message
@@ -50,6 +52,7 @@ class Value:
     name: str
     key: str
     value: object
+    label = "{key}={value}"
 
 
 def group_of(key: str) -> str:

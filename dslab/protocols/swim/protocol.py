@@ -35,6 +35,7 @@ class PingRequest:
     """{source} asks {target} to ping {server}."""
 
     server: str
+    label = "ping {server}?"
 
 
 class DirectServer(Node):

@@ -20,6 +20,7 @@ class Update:
 
     stamp: int
     text: str
+    label = "{text}"
 
 
 @message

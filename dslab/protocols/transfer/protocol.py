@@ -24,6 +24,7 @@ class Prepare:
     """{source} asks {target} whether it can change its balance by {change}."""
 
     change: int
+    label = "Prepare {change}"
 
 
 @message
@@ -31,6 +32,7 @@ class Vote:
     """{source} tells {target} whether it can make its change."""
 
     yes: bool
+    label = ("{yes?}vote: yes", "vote: no")
 
 
 @message
@@ -38,6 +40,7 @@ class Decision:
     """{source} tells {target} whether the transfer is committed."""
 
     commit: bool
+    label = ("{commit?}Commit", "Abort")
 
 
 @message

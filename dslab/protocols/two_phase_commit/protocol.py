@@ -40,6 +40,7 @@ class ResourceManager(Node):
     durable = {"state": "working"}
     shows = ("state",)
     shown_as = ("messages",)
+    caption = "{state}"
     manager = "tm"
 
     def on_start(self):
@@ -74,6 +75,7 @@ class TransactionManager(Node):
     durable = {"state": "init", "prepared": {}}      # resource manager -> True
     shows = ("state", "prepared")
     shown_as = ("messages",)
+    caption = ("{state=init?}{#prepared} prepared", "{state}")
 
     def on_start(self):
         if self.state == "init":

@@ -1,97 +1,154 @@
-// The words beside each server of the cluster diagram: its name, the chosen field, its line, its votes, its values.
+// The captions of the cluster diagram: what each node is now, the chosen field, its values, a client's requests.
 
-import { s } from "../shared/format.js";
-import { fix, mostValues } from "./geometry.js";
-import { nodeMarks, quorumAt, quorumMeter, tally } from "./glyphs.js";
-import { LABEL_ROW, labelWidth } from "./labelboxes.js";
-import { VALUE_CHAR, besideValue, chosenLines, hasRoomOf, valueLine, valuesStandBeside, wholeValueLines } from "./values.js";
+import { s, setAttrs } from "../shared/format.js";
+import { requestRows } from "./clients.js";
+import { captionTop } from "./footprints.js";
+import { fix } from "./geometry.js";
+import { nodeMarks } from "./glyphs.js";
+import { standsInGroups } from "./groups.js";
+import { LABEL_ROW, boldWidth, cutToWidth, labelWidth } from "./labelboxes.js";
+import { VALUE_CHAR, besideValue, valueLine, wholeValueLines } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
-/** @import { Layout, Scene } from "./types.js" */
+/** @import { Operation } from "../shared/operations.js" */
+/** @import { Box, CaptionRow, Layout, NodeView, Place, Room, Scene } from "./types.js" */
 
-/**
- * How much room a server's words can use.
- * @param {Layout} layout
- */
-export function labelWishes({ many, kind, pips }, spec, beside) {
-  const values = mostValues(spec);
-  if (many || kind === "graph") return { rows: 2, width: beside ? 96 : 52 };
-  return { rows: 2 + values + Number(pips) + (beside ? 2 : 0), width: values || beside ? 220 : 150 };
-}
+const PILL_PADDING = 6;
+const LEAST_CAPTION_WIDTH = 34;
 
 /** @param {Context} ctx */
 export function createLabelLayer({ doc, store, spec }) {
-  const el = s(doc, "g", { class: "ds-labels", "aria-hidden": "true" });
-  let drawn = { boxes: null, look: "" };
+  const servers = s(doc, "g", {});
+  const clients = s(doc, "g", { class: "ds-client-list" });
+  const el = s(doc, "g", { class: "ds-labels", "aria-hidden": "true" }, servers, clients);
+  const labels = new Map();
+  /** @type {Layout | null} */
+  let placed = null;
 
-  /** @param {Scene} scene */
-  function draw(scene) {
-    const { layout, boxes, views, visible } = scene;
-    const labels = [...boxes.keys()].map((id) => ({ id, marks: nodeMarks(views.get(id)), rows: labelRows(scene, id, store, spec) }));
-    const look = JSON.stringify(labels);
-    if (boxes === drawn.boxes && look === drawn.look) return;
-    drawn = { boxes, look };
-    el.replaceChildren(...labels.map(({ id, marks, rows }) => s(doc, "g", { class: "ds-label", "data-of": id, "data-mark": marks },
-      labelShapes(doc, boxes.get(id), layout.nodes.get(id), rows))));
-    if (layout.kind !== "line" || visible.size !== 2 || spec.servers.length !== 1) return;
-    const { x, y } = layout.places.get(spec.clients[0]);
-    el.append(s(doc, "text", { x, y: fix(y + layout.reach + 12), "text-anchor": "middle", class: "ds-b" }, "client"));
+  /**
+   * @param {Scene} scene
+   * @param {Operation[]} operations
+   */
+  function draw({ frame, layout, views }, operations) {
+    const beside = store.beside || (standsInGroups(spec) && "has");
+    for (const [id, place] of layout.places) {
+      const view = views.get(id);
+      if (!labels.has(id)) {
+        const g = s(doc, "g", { class: view.kind === "client" ? "ds-client-label" : "ds-label", "data-of": id });
+        labels.set(id, { g: (view.kind === "client" ? clients : servers).appendChild(g), look: "", boxes: [] });
+      }
+      const label = labels.get(id);
+      if (layout !== placed) label.g.setAttribute("transform", `translate(${fix(place.x)} ${fix(place.y)})`);
+      const isClient = view.kind === "client";
+      const chosen = isClient || !beside ? null : besideValue(frame.nodes.get(id), beside);
+      const own = isClient ? operations.filter(({ client }) => client === id).slice(-8) : [];
+      const look = JSON.stringify([view.captions, view.status, view.emblem, view.ring, view.listed, chosen, own, place.room, place.scale]);
+      if (look === label.look) continue;
+      const isCrowd = !layout.footprint.rows && !place.room.side;
+      const rows = isClient ? clientRows(view, own, place.room) : serverRows(view, chosen, place.room, isCrowd);
+      label.look = look;
+      label.boxes = rowBoxes(rows, place);
+      setAttrs(label.g, { "data-mark": nodeMarks(view) });
+      label.g.replaceChildren(...rows.flatMap((row, i) => rowShapes(doc, row, label.boxes[i])));
+    }
+    placed = layout;
   }
 
-  return { el, draw };
+  /**
+   * Where the words of a node stand, seen from its middle.
+   * @param {string} id
+   * @returns {Box[]}
+   */
+  const boxesOf = (id) => labels.get(id)?.boxes ?? [];
+
+  return { el, draw, boxesOf };
 }
 
 /**
- * The rows that fit into a server's box, the most important first.
- * @param {Scene} scene
+ * The caption proper: its longest wording that fits into one row, unless the whole of it fits into `most` rows.
+ * @param {NodeView} view
+ * @param {number} width
+ * @param {number} most
+ * @returns {CaptionRow[]}
  */
-function labelRows(scene, id, store, spec) {
-  const { frame, layout, boxes, views, named } = scene;
-  const [view, node, { w, h }] = [views.get(id), frame.nodes.get(id), boxes.get(id)];
+function captionRows({ captions, status, emblem, ring }, width, most) {
+  if (!captions.length) return [];
+  const isSolid = Boolean(emblem) && status === "up";
+  const klass = isSolid ? "ds-b ds-on-ink" : { crashed: "ds-b ds-danger", paused: "ds-b" }[status] ?? (ring ? "" : "ds-s");
+  const widthOf = klass.includes("ds-b") ? boldWidth : labelWidth;
+  const padding = isSolid ? 2 * PILL_PADDING : 0;
+  const fits = (text) => widthOf(text) + padding <= width;
+  const halves = most > 1 && !isSolid && !fits(captions[0]) && twoRows(captions[0], fits);
+  const texts = halves || [captions.find(fits) ?? cutToWidth(captions.at(-1), width - padding, widthOf)];
+  return texts.map((text) => ({ text, klass, isSolid, width: widthOf(text) + padding }));
+}
+
+/** A text broken at a comma, or else at a space, so that both rows fit; null if there is no such place. */
+function twoRows(text, fits) {
+  const breaks = [...text.matchAll(/, /g), ...[...text.matchAll(/ /g)].reverse()].map((match) => match.index + match[0].length);
+  return breaks.map((at) => [text.slice(0, at - 1), text.slice(at)]).find((rows) => rows.every(fits)) ?? null;
+}
+
+/** @returns {CaptionRow} */
+const valueRow = (text, klass) => ({ text, klass: `ds-node-value ${klass}`, width: text.length * VALUE_CHAR });
+
+/**
+ * The rows that fit under a server. The chosen field comes before its caption, unless it does not run.
+ * @param {NodeView} view
+ * @param {[string, string] | null} chosen
+ * @param {Room} room
+ * @param {boolean} isCrowd only what stands out has words
+ * @returns {CaptionRow[]}
+ */
+function serverRows(view, chosen, { w, rows: most }, isCrowd) {
+  const standsOut = Boolean(view.emblem || view.ring) || view.status !== "up";
+  if (w < LEAST_CAPTION_WIDTH || (isCrowd && !standsOut)) return [];
   const letters = Math.floor(w / VALUE_CHAR);
-  const name = view.text !== id ? id : layout.kind === "line" && spec.clients.length && w > 50 ? "server" : "";
-  const chosen = hasRoomOf({ w, h }, 52) && besideValue(node, store.beside || (layout.groups && "has"));
-  const line = lineChoices(view, layout, store.asking).find((words) => labelWidth(words) <= w);
-  const values = valuesStandBeside(scene) ? view.values.filter(([field]) => field !== store.beside) : [];
-  const whole = chosen ? chosenLines(chosen, { w, h }, line ? 2 : 1) ?? chosenLines(chosen, { w, h }) ?? [valueLine(chosen, letters)] : [];
-  const rows = [
-    name && { text: name, klass: !layout.many ? "ds-b" : named.has(id) ? "ds-t12 ds-b" : "ds-t12 ds-s" },
-    ...whole.map((text) => ({ text, klass: `ds-t12 ds-node-value ds-beside ${node.state[store.beside] === true ? "ds-b" : ""}` })),
-    line && { text: line, klass: `ds-t12 ${view.status === "crashed" ? "ds-danger" : "ds-s"}` },
-    view.votes && layout.pips && w > 50 && { votes: [...view.votes], need: store.asking ? null : quorumAt(node, spec) },
-  ].filter(Boolean);
-  values.forEach((value, i) => {
+  const values = view.listed.filter(([name]) => name !== chosen?.[0]);
+  const givesWay = chosen && !isCrowd && view.status === "up" && (most === 1 || view.captions[0] === chosen[1]);
+  const rows = givesWay ? [] : captionRows(view, w, most - (chosen ? 2 : 0) - values.length);
+  if (isCrowd) return rows.filter(({ text }) => !text.endsWith("…"));
+  if (chosen && rows.length < most) {
+    const lines = wholeValueLines(chosen, letters, most - rows.length) ?? [valueLine(chosen, letters)];
+    rows.push(...lines.map((text) => valueRow(text, chosen[1] === "True" ? "ds-beside ds-b" : "ds-beside")));
+  }
+  const free = most - rows.length;
+  const shown = values.length > free && free > 1 ? values.slice(0, free - 1) : values.slice(0, free);
+  shown.forEach((value, i) => {
     const short = valueLine(value, letters);
-    const spare = Math.floor(h / LABEL_ROW) - rows.length - (values.length - i);
+    const spare = most - rows.length - (values.length - i);
     const lines = (short.endsWith("…") && spare > 0 && wholeValueLines(value, letters, spare + 1)) || [short];
-    rows.push(...lines.map((text) => ({ text, klass: "ds-t12 ds-s ds-node-value" })));
+    rows.push(...lines.map((text) => valueRow(text, "ds-s")));
   });
-  const left = rows.splice(h / LABEL_ROW).length;
-  return rows.map((row, i) => ({ ...row, more: !i && name ? Math.min(left, values.length) : 0 }));
+  const more = `+${values.length - shown.length} more`;
+  return shown.length < values.length && rows.length < most ? [...rows, { text: more, klass: "ds-s", width: labelWidth(more) }] : rows;
 }
 
-// A server's line from long to short. Among many, and on a graph, only what its mark cannot say.
-function lineChoices({ line, votes, status }, { many, kind, guided }, asking) {
-  const count = votes && tally(votes).granted;
-  const counted = votes ? [count === 1 ? "1 vote" : `${count} votes`] : [];
-  const parts = line.split(", ");
-  if (many || kind === "graph") return parts[0] === "root" ? [line, "root"] : counted;
-  if (status !== "up") return guided ? [status] : [line, status];
-  if (asking && ["cut off", "no quorum"].includes(parts[1])) return [parts[0]];
-  return [line, parts.at(-1), ...counted, line.replace(/^believes (.*) leads$/, "“$1 leads”").replace(/^voted /, "")];
+/** @returns {CaptionRow[]} */
+function clientRows(view, operations, { w, rows: most }) {
+  if (w < LEAST_CAPTION_WIDTH) return [];
+  const rows = captionRows(view, w, 1);
+  return [...rows, ...requestRows(operations, w, most - rows.length)];
 }
 
-// As near to the node as the box allows.
-function labelShapes(doc, box, place, rows) {
-  const middle = (rows.filter((row) => !row.votes).length * LABEL_ROW) / 2;
-  const top = Math.max(box.y, Math.min(place.y - middle, box.y + box.h - rows.length * LABEL_ROW));
-  const leftOf = (width) => fix(box.x + ((1 - box.side) * (box.w - width)) / 2);
-  return rows.map(({ text, klass, votes, need, more }, i) => {
-    const y = fix(top + i * LABEL_ROW);
-    if (votes) {
-      const room = Math.min(box.w, need && box.w > 120 ? 150 : Math.min(120, 19 * votes.length));
-      return quorumMeter(doc, new Map(votes), leftOf(room), y + 4, need, room);
-    }
-    return s(doc, "text", { x: leftOf(0), y: y + 12, "text-anchor": ["end", "middle", "start"][box.side + 1], class: `ds-halo ${klass}` },
-      text, more > 0 && s(doc, "tspan", { class: "ds-more-values" }, box.w > 120 ? ` (+${more} more)` : ` +${more}`));
+/**
+ * Rows stand below their node, or beside it in the dock.
+ * @param {CaptionRow[]} rows
+ * @param {Place} place
+ * @returns {Box[]}
+ */
+function rowBoxes(rows, { scale, room: { side, gap } }) {
+  let y = side ? (-rows.length * LABEL_ROW) / 2 : captionTop(scale);
+  return rows.map(({ width, isSolid }) => {
+    const box = { x: side * (gap ?? 0) + ((side - 1) * width) / 2, y, w: width, h: LABEL_ROW + (isSolid ? 2 : 0) };
+    y += box.h;
+    return box;
   });
+}
+
+function rowShapes(doc, { text, klass, isSolid, outcome }, { x, y, w, h }) {
+  const isCentred = isSolid || Math.abs(x + w / 2) < 0.01;
+  const place = isCentred ? { x: fix(x + w / 2), "text-anchor": "middle" } : x < 0 ? { x: fix(x + w), "text-anchor": "end" } : { x: fix(x) };
+  const words = s(doc, "text", { ...place, y: fix(y + h / 2 + 4), class: `ds-t12 ${klass}` },
+    text, outcome && s(doc, "tspan", { class: outcome.klass }, outcome.text));
+  return isSolid ? [s(doc, "rect", { x: fix(x), y: fix(y), width: fix(w), height: h, rx: h / 2, class: "ds-pill" }), words] : [words];
 }

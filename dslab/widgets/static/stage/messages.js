@@ -1,78 +1,74 @@
-// The messages of the cluster diagram: in SVG while they are few, on a canvas when they are many. Timer arcs move
-// as often as messages do, so they go to the canvas with them.
+// The messages of the cluster diagram: in SVG while they are few. When they are many, those that do not stand out
+// are dots on a canvas.
 
+import { s, setText } from "../shared/format.js";
 import { createMessageCanvas } from "./canvas.js";
 import { deathOf, flightOf } from "./flights.js";
 import { SVG_MESSAGES, SVG_NODES } from "./geometry.js";
 import { ECONOMIES, mergeParallel } from "./guard.js";
 import { createSvgMessages } from "./svgmessages.js";
 /** @import { Context } from "../shared/context.js" */
-/** @import { Flight, Layout, Point, Scene, StageHandlers, Traffic } from "./types.js" */
+/** @import { Box, Flight, Layout, Point, Scene, StageHandlers } from "./types.js" */
 
 const CANVAS_HIT_PX = 12;
 const DROP_LINGER_US = 12_000;
 const HIDE_HEARTBEATS_ABOVE = 20;
 const FADE_HEARTBEATS_ABOVE = 4;
 const DROP_LINGER_REAL_S = 1;
+const MOST_CHIPS_IN_A_CROWD = 12;
 
 /**
  * @param {Context} ctx
  * @param {Pick<StageHandlers, "openMessage">} handlers
- * @param {{drawTimers(timers: ReturnType<typeof timerArcsAt>): void, hideTimers(on: boolean): void}} nodes
+ * @param {(id: string) => Box[]} captionBoxes
  */
-export function createMessageLayer(ctx, handlers, nodes) {
+export function createMessageLayer(ctx, handlers, captionBoxes) {
   const { store } = ctx;
-  const svg = createSvgMessages(ctx, handlers);
+  const svg = createSvgMessages(ctx, handlers, captionBoxes);
+  const note = s(ctx.doc, "text", { class: "ds-t12 ds-s ds-halo ds-stage-note", "text-anchor": "end" });
   const canvas = createMessageCanvas(ctx);
   let bulk = false;
   let economy = 0;               // how much the canvas gives up for speed
   /** @type {Flight[]} */
   let flights = [];
 
-  /** @param {Layout} layout */
+  /** @param {Pick<Layout, "width" | "height">} layout */
   function relayout(layout) {
     canvas.resize(layout.width, layout.height);
-    svg.clear();
+    note.setAttribute("transform", `translate(${layout.width - 6} ${layout.height - 4})`);
   }
 
   /**
    * @param {Scene} scene
    * @param {number} us
-   * @returns {Traffic}
    */
   function draw(scene, us) {
     const { frame, layout } = scene;
-    const { places, scale } = layout;
+    const { messages } = store.trace;
     const speed = store.playing ? Math.abs(store.speed) : 0;
     const linger = Math.max(DROP_LINGER_US, speed * DROP_LINGER_REAL_S * 1e6);
-    const dropped = store.trace.droppedAt(frame.event, us, linger);
+    const placed = (k) => layout.places.has(messages.from(k)) && layout.places.has(messages.to(k));
+    const dropped = store.trace.droppedAt(frame.event, us, linger).filter(placed);
     const fast = speed > HIDE_HEARTBEATS_ABOVE;
-    const hidden = fast || (bulk && economy >= 2);
-    const flying = hidden ? frame.flying.filter((k) => store.trace.messages.klass(k) !== "heartbeat") : frame.flying;
-    const many = (fast ? flying : frame.flying).length > SVG_MESSAGES || places.size > SVG_NODES;
-    const placed = (k) => places.has(store.trace.messages.from(k)) && places.has(store.trace.messages.to(k));
-    const known = flying.filter(placed);
+    const flying = fast || (bulk && economy >= 2) ? frame.flying.filter((k) => messages.klass(k) !== "heartbeat") : frame.flying;
     const faded = speed > FADE_HEARTBEATS_ABOVE;
-    const timers = timerArcsAt(scene, us);
+    bulk = (fast ? flying : frame.flying).length > SVG_MESSAGES || layout.places.size > SVG_NODES;
+    // A copy made by hand flies with its original, drawn once as a pair.
+    const all = flying.filter(placed).map((k) => flightOf(ctx, scene, k, us, bulk || layout.many))
+      .filter(({ mark }) => mark.twinOf === null || !frame.flying.includes(mark.twinOf));
     svg.el.classList.toggle("is-faded", faded);
-    if (many !== bulk) {
-      bulk = many;
-      svg.clear();
+    setText(note, bulk && economy ? ECONOMIES[economy] : fast && flying.length < frame.flying.length ? "heartbeats hidden at this speed" : "");
+    if (!bulk) {
       canvas.clear();
-      nodes.hideTimers(bulk);
+      svg.draw(scene, all, dropped, us);
+      return;
     }
-    if (bulk) {
-      flights = known.map((k) => flightOf(ctx, scene, k, us)).filter(({ mark }) => mark.twinOf === null || !frame.flying.includes(mark.twinOf));
-      if (economy >= 3) flights = mergeParallel(flights);
-      const chosen = store.selection?.kind === "message" ? store.selection.id : null;
-      const lost = dropped.filter(placed).map((k) => deathOf(store.trace, layout, k));
-      canvas.draw({ flights, lost, timers, scale, many: layout.many, chosen, faded });
-    } else {
-      nodes.drawTimers(timers);
-      svg.draw(scene, known, dropped, us);
-    }
-    const counted = layout.many ? known.filter((k) => store.trace.messages.klass(k) === "heartbeat").length : 0;
-    return { flying: known, dropped: dropped.length, hiddenCount: frame.flying.length - flying.length + counted, givenUp: bulk ? ECONOMIES[economy] : "" };
+    const isChosen = ({ k }) => Number(store.selection?.kind === "message" && store.selection.id === k);
+    const chips = all.filter(({ standsOut }) => standsOut).sort((a, b) => isChosen(b) - isChosen(a)).slice(0, MOST_CHIPS_IN_A_CROWD);
+    flights = all.filter((flight) => !chips.includes(flight));
+    if (economy >= 3) flights = mergeParallel(flights);
+    svg.draw(scene, chips, [], us);
+    canvas.draw(flights, dropped.map((k) => deathOf(store.trace, layout, k)), faded);
   }
 
   /**
@@ -94,16 +90,7 @@ export function createMessageLayer(ctx, handlers, nodes) {
   }
 
   return {
-    el: svg.el, canvas: canvas.el, relayout, draw, openNearest, economize,
+    el: svg.el, note, canvas: canvas.el, relayout, draw, openNearest, economize,
     clear: svg.clear, focus: svg.focus, retheme: canvas.retheme, crowded: () => bulk,
   };
-}
-
-/**
- * The timers with the instant at which each is drawn: those of a paused node stand still.
- * @param {Scene} scene
- */
-function timerArcsAt({ frame, layout: { places }, views }, us) {
-  const timed = [...views.values()].filter((view) => view.timer);
-  return timed.map((view) => ({ view, place: places.get(view.id), at: view.status === "paused" ? frame.nodes.get(view.id).statusSince : us }));
 }

@@ -1,6 +1,6 @@
 // What the lab asks of a stage, and what the layers of the cluster diagram are given.
 
-import type { cutBands, route } from "./geometry.js";
+import type { route } from "./geometry.js";
 import type { nodeView } from "./glyphs.js";
 
 /** The main picture of a lab: the cluster diagram, or the key ring. Messages go by their number in the trace. */
@@ -9,10 +9,10 @@ export interface Stage {
   /** The name of its tab, where that is not "Cluster". */
   title?: string;
   relayout(size: Partial<StageSize>): void;
-  /** The least width in which the picture is the same as in this size. */
-  leastWidth(size: StageSize): number;
-  /** Its picture is hard to read unless it gets all the height there is. */
-  tall?: boolean;
+  /** Tint the ground as a cut into these groups would; null takes that away. */
+  preview?(groups: string[][] | null): void;
+  /** The pictures between which the reader can choose, if there are several. */
+  pictures?: { names: string[]; shown(): string; show(name: string): void };
   /** Draw everything that changes with events. */
   update(frame: Frame): void;
   /** Draw an instant of the present frame: timers and messages. */
@@ -51,11 +51,11 @@ export interface StageSize {
   width: number;
   /** wide, one or small */
   mode: string;
-  /** At most so high, with its legend; null for no limit. */
+  /** The stage fills this height. */
   height?: number | null;
-  /** The small stage of a guide. */
+  /** In a guide, which has no tools. */
   guided?: boolean;
-  /** Without tools and legend, as in presenter mode. */
+  /** Without tools above it, as in presenter mode. */
   bare?: boolean;
   /** ring or rows */
   shape?: string;
@@ -91,90 +91,104 @@ export interface Point {
   y: number;
 }
 
-export interface Place extends Point {
-  /** The direction in which it lies from the middle. */
-  angle?: number;
-  /** The direction in which its label should stand, and how far away if not at the layout's `reach`. */
-  facing?: number;
-  reach?: number;
-  /** The room for its label, where the layout has set some aside. */
-  label?: LabelBox;
-  /** How far from a client its links end. */
-  gap?: number;
-  /** The two servers before which a client stands, and where its way to the others bends. */
-  gate?: Place[];
-  via?: Place;
-}
-
 export interface Box extends Point {
   w: number;
   h: number;
 }
 
-/** The room for a server's words: to its right (`side` 1), left (-1), or above or below (0), on `crossed` routes. */
-export interface LabelBox extends Box {
-  side: number;
-  crossed: number;
+/** The room that a node takes: so wide, and from `head` above its middle to `foot` below it. */
+export interface Footprint {
+  scale: number;
+  /** Of its caption. In a crowd there are none. */
+  rows: number;
+  w: number;
+  head: number;
+  foot: number;
+  /** There is room for its name. */
+  named: boolean;
+  /** Its rows hold values that the lesson is about. */
+  hasValues: boolean;
 }
 
-/** Where things stand. Each relayout makes a new one. */
+/** The room for a node's words: below it (`side` 0), or `gap` to its right (1) or left (-1). */
+export interface Room {
+  w: number;
+  rows: number;
+  side: number;
+  gap?: number;
+}
+
+export interface Place extends Point {
+  scale: number;
+  room: Room;
+  /** During a slide, how much larger than at its end the node is. */
+  zoom?: number;
+}
+
+/** One row of a caption. A solid one stands on a dark pill; a client's has the `outcome` of a request behind its text. */
+export interface CaptionRow {
+  text: string;
+  klass: string;
+  width: number;
+  isSolid?: boolean;
+  outcome?: { text: string; klass: string };
+}
+
+/** An island. During a slide its `strength` is below 1, and it `isLeft` if it is on its way out. */
+export interface Land extends Side {
+  shore: number[];
+  footprint: Footprint;
+  strength: number;
+  isLeft?: boolean;
+}
+
+/** Where things stand. It is the same object until the size or the sides change. */
 export interface Layout {
-  /** A line for 1 or 2 servers, a ring or row up to 12, an ellipse up to 28, then a grid. A guide has a triangle, a topology a graph. */
-  kind: "line" | "ring" | "row" | "ellipse" | "grid" | "triangle" | "graph" | "groups";
-  /** The boxes of Paxos groups. */
-  groups?: (Box & { name: string })[];
   width: number;
   height: number;
-  /** The legend begins here. */
-  floor: number;
-  tools: Box | null;
-  mode: string;
-  guided: boolean;
-  /** So many servers that only what the sentence names is drawn in full. */
-  many: boolean;
-  /** Candidates have a pip for each voter, and a meter. */
-  pips: boolean;
+  footprint: Footprint;
   scale: number;
-  clientScale: number;
-  reach: number;
+  /** The servers have links of their own, so a cut does not move them. */
+  fixed: boolean;
+  /** So many servers that only the messages of which the sentence speaks have words. */
+  many: boolean;
   order: string[];
   nodes: Map<string, Place>;
   /** Servers and clients. */
   places: Map<string, Place>;
+  sides: Side[];
+  lands: Land[];
 }
+
+/** In a draft a node may be `picked`, and `group` is the digit typed for it. In a crowd, `isSet` stands for the chosen field. */
+export type NodeView = ReturnType<typeof nodeView> & { picked?: boolean; isSet?: boolean };
 
 /** One frame, ready to be drawn. Each update makes a new one, and no layer changes it. */
 export interface Scene {
   readonly frame: Frame;
   readonly layout: Layout;
-  readonly views: ReadonlyMap<string, ReturnType<typeof nodeView> & { picked?: boolean }>;
-  readonly boxes: ReadonlyMap<string, LabelBox>;
-  readonly walls: ReturnType<typeof cutBands>;
-  /** The nodes that the sentence speaks of. */
+  readonly views: ReadonlyMap<string, NodeView>;
+  /** The nodes that the sentence speaks of; known only among many. */
   readonly named: ReadonlySet<string>;
-  /** All servers, and the clients that are named or have an operation or a message under way. */
-  readonly visible: ReadonlySet<string>;
 }
+
+/** The straight way of a message. If it leads to another island, the `shore` is at this fraction of it. */
+export type Way = ReturnType<typeof route> & { shore: number | null };
 
 /** A message at one instant of its way; `twin` says that a copy flies with it. */
 export interface Flight extends Point {
   k: number;
   klass: string;
   term: number;
-  way: ReturnType<typeof route>;
+  /** Its words, and the width of their chip. Routine has none. */
+  label: string;
+  width: number;
+  way: Way;
   fraction: number;
   mark: { held: boolean; delayUs: number; twinOf: number | null };
   twin: boolean;
-  /** Among many servers, it is not what the sentence speaks of. */
-  dot: boolean;
-}
-
-/** The messages that were drawn, how many heartbeats were left out or drawn as dots, how many crosses there are, and in words what was given up for speed. */
-export interface Traffic {
-  flying: number[];
-  dropped: number;
-  hiddenCount: number;
-  givenUp: string;
+  /** Somebody has chosen, held, delayed or copied it, or the sentence speaks of it. */
+  standsOut: boolean;
 }
 
 /** Nodes that can reach each other. */

@@ -1,13 +1,11 @@
-// The values of servers whose class declares nothing, and the chosen field: beside each server, or below the diagram where that is too full.
+// The values of servers whose class declares nothing, and the chosen field: the lines under each server.
 
-import { h, valueText } from "../shared/format.js";
+import { valueText } from "../shared/format.js";
 import { valueNames } from "../shared/trace.js";
-import { LABEL_ROW } from "./labelboxes.js";
-/** @import { FrameNode, Scene } from "./types.js" */
+/** @import { FrameNode } from "./types.js" */
 
 export const VALUE_CHAR = 7.3; // px of a letter in a fixed pitch
 const VALUE_LETTERS = 40;      // of a line, at most
-const LONGEST_VALUE = 200;     // letters of the chosen field, below the diagram
 const LISTED_VALUES = 4;       // of one server
 
 /**
@@ -75,11 +73,6 @@ function brokenIntoLines(text, letters) {
   return lines;
 }
 
-/** The lines of the chosen field in a server's box, leaving `kept` rows to its name and its line; null without room. */
-export function chosenLines(value, box, kept = 1) {
-  return hasRoomOf(box, 52) ? wholeValueLines(value, Math.floor(box.w / VALUE_CHAR), Math.floor(box.h / LABEL_ROW) - kept) : null;
-}
-
 /** A text of at most so many letters. */
 export function cutToLetters(text, most) {
   return text.length <= most ? text : `${[...text.slice(0, 2 * most)].slice(0, Math.max(1, most - 1)).join("")}…`;
@@ -89,44 +82,4 @@ export function cutToLetters(text, most) {
 export function valueSummary(values) {
   const more = values.length > LISTED_VALUES ? [`+${values.length - LISTED_VALUES} more`] : [];
   return [...values.slice(0, LISTED_VALUES).map((value) => valueLine(value)), ...more].join(", ");
-}
-
-/** The list below the diagram. A screen reader hears the same in each server's name. */
-export function createValueList({ doc, store }) {
-  const el = h(doc, "div", { class: "ds-values", "aria-hidden": "true", hidden: true });
-
-  /**
-   * @param {Scene} scene
-   * @param {string} focusedId among many servers only this one has a row
-   */
-  function draw(scene, focusedId) {
-    const { frame, layout, views, boxes } = scene;
-    const ids = layout.order.length > 12 ? [focusedId] : valuesStandBeside(scene) ? [] : layout.order;
-    const entry = (id, text) => [h(doc, "b", {}, id), ` ${text}`];
-    const rows = ids.map((id) => frame.nodes.get(id)).filter((node) => node.plain && valueNames(node).length)
-      .map(({ id }) => h(doc, "p", {}, entry(id, valueSummary(views.get(id).values) || views.get(id).line)));
-    const chosen = (id) => besideValue(frame.nodes.get(id), store.beside);
-    const isLong = (id) => !store.presenting && chosen(id) && !chosenLines(chosen(id), boxes.get(id));
-    const cramped = store.beside ? layout.order.filter((id) => !hasRoomOf(boxes.get(id), 52) || isLong(id)) : [];
-    // Values that have outgrown their labels take the legend's place, so that the stage keeps its height.
-    el.classList.toggle("is-for-legend", !rows.length && cramped.length > 0 && cramped.every((id) => hasRoomOf(boxes.get(id), 52)));
-    if (cramped.length) {
-      const texts = cramped.map((id) => cutToLetters(chosen(id)?.[1] ?? "–", layout.many ? 12 : LONGEST_VALUE));
-      const entries = layout.many ? cramped.map((id, i) => entry(id, texts[i]))
-        : [...new Set(texts)].map((text) => entry(cramped.filter((_, i) => texts[i] === text).join(", "), text));
-      rows.unshift(h(doc, "div", {}, `${store.beside}:`, entries.flatMap((words) => [" ", ...words])));
-    }
-    el.hidden = !rows.length;
-    el.replaceChildren(...rows);
-  }
-
-  return { el, draw };
-}
-
-/** Whether a label's box has a row of this width below the name. */
-export const hasRoomOf = (box, width) => box?.w >= width && box.h > LABEL_ROW;
-
-/** @param {Scene} scene */
-export function valuesStandBeside({ layout: { kind, mode, order }, boxes }) {
-  return (kind === "line" || (kind !== "graph" && mode !== "small")) && order.length <= 7 && order.every((id) => hasRoomOf(boxes.get(id), 96));
 }

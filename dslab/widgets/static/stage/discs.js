@@ -1,0 +1,177 @@
+// One node of the cluster diagram: a disc that bears its name, with its emblem, votes, timer and badges.
+
+import { s, setAttrs, setText, termClass } from "../shared/format.js";
+import { emblemMark } from "./emblems.js";
+import { NODE, arcPath, fix } from "./geometry.js";
+import { badgeMark, nodeMarks, starPath, tally, timerFraction } from "./glyphs.js";
+import { boldWidth, shownName } from "./labelboxes.js";
+/** @import { NodeView } from "./types.js" */
+
+/** @typedef {{scale: number, hasName: boolean, isSelected: boolean, isNamed: boolean, isPending: boolean}} NodeLook */
+/** @typedef {ReturnType<typeof buildNode>} BuiltNode */
+
+const BADGE_ICONS = { skew: "clock", disk: "disk" };
+const NAME_PX = { least: 12, most: 17.5 };
+const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
+const MOST_PIPS = 12;
+
+/**
+ * The elements of one node, around the origin.
+ * @param {Document} doc
+ * @param {string} id
+ * @param {string} kind "server" or "client"
+ */
+export function buildNode(doc, id, kind) {
+  const parts = {
+    hit: s(doc, "circle", { class: "ds-hit" }),
+    focus: s(doc, "circle", { r: NODE.focus, class: "ds-focus-ring" }),
+    arc: s(doc, "path", { class: "ds-timer-arc" }),
+    body: s(doc, kind === "client" ? "rect" : "circle", kind === "client" ? { x: -22, y: -22, width: 44, height: 44, rx: 7 } : { r: NODE.body }),
+    star: s(doc, "path", { d: starPath(28, 22), display: "none" }),
+    emblem: s(doc, "g", {}),
+    marks: s(doc, "g", {}),
+  };
+  const tip = s(doc, "title", {});
+  const sized = s(doc, "g", {}, Object.values(parts));
+  const attributes = { class: "dslab-node", role: "button", "aria-haspopup": "menu", "data-node": id, "data-kind": kind };
+  // The name stands beside the button, not in it: the button's own name says the same and more.
+  const caption = s(doc, "g", { class: "ds-caption", "data-of": id, "aria-hidden": "true" });
+  return { g: s(doc, "g", attributes, sized), sized, tip, caption, parts, key: "", emblem: null, step: -1 };
+}
+
+/**
+ * Brings a node's elements to its view.
+ * @param {Document} doc
+ * @param {BuiltNode} built
+ * @param {NodeView} view
+ * @param {NodeLook} look
+ * @param {boolean} isLive whether a new emblem is animated
+ */
+export function paintNode(doc, built, view, look, isLive) {
+  const { g, parts } = built;
+  const { scale } = look;
+  const absence = { crashed: " is-down", absent: " is-ghost", restarting: " is-ghost" }[view.status] ?? "";
+  const fill = view.isSet ? "ds-term-2" : termClass(view.kind === "client" || absence ? 0 : view.term);
+  const marks = nodeMarks(view);
+  setAttrs(g, {
+    "aria-label": view.name,
+    "aria-pressed": String(look.isSelected),
+    "data-status": view.status,
+    "data-role": view.role ?? "",
+    "data-term": view.term ?? "",
+    "data-traitor": view.traitor,
+    "data-mark": marks,
+  });
+  g.classList.toggle("is-named", look.isNamed);
+  g.classList.toggle("is-pending", look.isPending);
+  setAttrs(built.caption, { "data-mark": marks, "data-status": view.status });
+  setAttrs(built.sized, { transform: `scale(${scale.toFixed(3)})` });
+  setAttrs(parts.hit, { r: scale < 0.9 || view.kind === "client" ? NODE.ring : NODE.focus });
+  setAttrs(parts.body, { class: `ds-nf ${fill}${absence}`, display: view.traitor ? "none" : null });
+  setAttrs(parts.star, { class: view.traitor ? `ds-nf ${fill}` : null, display: view.traitor ? null : "none" });
+  setAttrs(parts.arc, { display: view.timer ? null : "none", "data-mark": view.timer ? "timer" : null });
+  if (view.timer) {
+    setText(built.tip, `${view.id} ${view.timer.means}. The arc shows the time that is left.`);
+    if (built.tip.parentNode !== g) g.prepend(built.tip);
+  } else built.tip.remove();
+  if (built.emblem !== view.emblem) {
+    parts.emblem.replaceChildren(...(view.emblem ? emblemShapes(doc, view) : []));
+    parts.emblem.classList.toggle("is-won", isLive);
+    built.emblem = view.emblem;
+  }
+  parts.marks.replaceChildren(...votePips(doc, view, scale));
+  built.caption.replaceChildren(...(look.hasName ? nameShapes(doc, view.id, scale, fill, absence) : []), ...cornerMarks(doc, view, look));
+}
+
+/**
+ * The arc of a timer at `us`; darker in its last sixth.
+ * @param {BuiltNode} built
+ * @param {NodeView["timer"]} timer
+ * @param {number} us
+ */
+export function paintTimer(built, timer, us) {
+  const step = Math.ceil(timerFraction(timer, us) * TIMER_STEPS);
+  if (step === built.step) return;
+  built.step = step;
+  built.parts.arc.setAttribute("d", arcPath(NODE.ring, step / TIMER_STEPS));
+  built.parts.arc.classList.toggle("is-low", step <= TIMER_STEPS / 6);
+}
+
+/**
+ * @param {Document} doc
+ * @param {NodeView} view
+ */
+function emblemShapes(doc, { kind, emblem }) {
+  const r = NODE.ring - 0.5;
+  const ring =
+    kind === "client"
+      ? s(doc, "rect", { x: 2 - r, y: 2 - r, width: 2 * r - 4, height: 2 * r - 4, rx: 11, class: "ds-ring-leader" })
+      : s(doc, "circle", { r, class: "ds-ring-leader" });
+  return [ring, s(doc, "g", { class: "ds-emblem-place" }, emblemMark(doc, emblem, `translate(0 ${-r - 2.5})`))];
+}
+
+/**
+ * A pip for each voter, where the crown will come. Those that are filled come first.
+ * @param {Document} doc
+ * @param {NodeView} view
+ * @param {number} scale
+ */
+function votePips(doc, { votes, ring, emblem }, scale) {
+  if (!votes || votes.size > MOST_PIPS) {
+    return ring === "candidate" && !emblem ? [s(doc, "circle", { r: NODE.ring + 4, class: "ds-ring-cand" })] : [];
+  }
+  const { granted, denied, total } = tally(votes);
+  const r = Math.max(4, 3.2 / scale);
+  const far = NODE.ring + r + 4;
+  return Array.from({ length: total }, (_, i) => {
+    const angle = ((i - (total - 1) / 2) * (2 * r + 2.2)) / far;
+    const vote = i < granted ? "granted" : i >= total - denied ? "denied" : "pending";
+    const place = { cx: fix(far * Math.sin(angle)), cy: fix(-far * Math.cos(angle)), r: fix(r) };
+    return s(doc, "circle", { ...place, class: `ds-pip is-${vote}`, "data-vote": vote, "data-mark": "vote" });
+  });
+}
+
+/**
+ * The name, as large as the disc allows. One that is too long for the disc gets a plate across it.
+ * @param {Document} doc
+ * @param {string} id
+ * @param {number} scale
+ * @param {string} fill
+ * @param {string} absence
+ */
+function nameShapes(doc, id, scale, fill, absence) {
+  const name = shownName(id);
+  const fitting = (12 * (2 * NODE.body * scale - 5)) / boldWidth(name);
+  const size = Math.max(NAME_PX.least, Math.min(NAME_PX.most * scale, 0.92 * fitting));
+  const style = `font-size: ${fix(size)}px`;
+  const text = s(doc, "text", { y: fix(0.35 * size), "text-anchor": "middle", class: `ds-nt ds-on ${fill}`, style }, name);
+  if (fitting >= NAME_PX.least - 2) return [text];
+  const w = boldWidth(name) + 8;
+  return [s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }), text];
+}
+
+/**
+ * What has happened to a node, at its upper right; its part in a draft, at its upper left.
+ * @param {Document} doc
+ * @param {NodeView} view
+ * @param {NodeLook} look
+ */
+function cornerMarks(doc, { status, badge, picked, group }, { scale, hasName }) {
+  const far = hasName ? fix(19 * scale) : 0;
+  const size = (hasName ? Math.max(0.7, Math.min(1, scale)) : 2 * scale).toFixed(2);
+  const [left, right] = [-far, far].map((x) => `translate(${x} ${-far}) scale(${size})`);
+  const marks = [];
+  if (status === "crashed") {
+    const d = "M-7-7L7 7M7-7L-7 7";
+    marks.push(s(doc, "g", { transform: right }, s(doc, "path", { d, class: "ds-x-halo" }), s(doc, "path", { d, class: "ds-x-down" })));
+  } else if (badge) {
+    const pause = [s(doc, "circle", { r: 11, class: "ds-pill" }), s(doc, "path", { d: "M-3.2-4.5v9M3.2-4.5v9", class: "ds-pause-bars" })];
+    marks.push(s(doc, "g", { transform: right, "data-mark": badge }, badge === "paused" ? pause : badgeMark(doc, BADGE_ICONS[badge], 10, 13)));
+  }
+  if (picked) marks.push(s(doc, "g", { transform: left, "data-mark": "picked" }, badgeMark(doc, "check", 10, 13)));
+  if (group) {
+    const digit = s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b" }, String(group));
+    marks.push(s(doc, "g", { transform: left, "data-mark": "side" }, s(doc, "circle", { r: 10, class: "ds-badge" }), digit));
+  }
+  return marks;
+}
