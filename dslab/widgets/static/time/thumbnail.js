@@ -1,7 +1,8 @@
 // The cluster as it was at some time, small: terms, leaders and the dead. The timeline shows it under the pointer.
 import { s, termClass } from "../shared/format.js";
 import { eraOf } from "../stage/glyphs.js";
-import { fix, stageLayout } from "../stage/geometry.js";
+import { fix } from "../stage/geometry.js";
+import { stageLayout } from "../stage/layout.js";
 /** @import { Context } from "../shared/context.js" */
 
 /**
@@ -10,7 +11,7 @@ import { fix, stageLayout } from "../stage/geometry.js";
  */
 export function clusterThumbnail({ doc, store, spec }, us) {
   const past = store.trace.frameAt(store.trace.eventAt(us), us);
-  const layout = stageLayout({ ...spec, clients: [] }, { width: 318, mode: "small" });
+  const layout = stageLayout({ ...spec, clients: [] }, { width: 318, height: 316, bare: true });
   const dots = [...past.nodes.values()].filter((node) => layout.nodes.has(node.id)).map((node) => {
     const at = layout.nodes.get(node.id);
     const down = node.status === "crashed";
