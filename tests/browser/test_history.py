@@ -17,7 +17,7 @@ from dslab.protocols import chain, crdt, local_reads, primary_backup, quorum
 from dslab.widgets import bundle
 from dslab.widgets.history import STYLES
 
-from .tabs import open_tab, use_control
+from .tabs import choose_item, open_tab, use_control
 
 PAGE = """<!doctype html><html lang="en"><head><meta charset="utf-8"><title>A history</title><style>{css}</style></head>
 <body><main><h1>A history</h1><div id="here"></div></main><script type="module">{script}
@@ -96,7 +96,7 @@ def open_page(page: Page, pages: Path, name: str) -> None:
 
 def test_a_history_fills_the_window_and_grows(page: Page, pages: Path):
     open_page(page, pages, "order")
-    page.get_by_role("button", name="Fill the window").click()
+    choose_item(page, "Fill the window")
     root = page.locator(".dslab-history")
     assert root.bounding_box() == {"x": 0, "y": 0, **page.viewport_size}
     expect(root).not_to_have_css("font-size", "13px")

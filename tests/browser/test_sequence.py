@@ -9,6 +9,7 @@ from tests.widgets.conversations import crowded
 
 from . import predictions
 from .charts import seek, settle, show
+from .tabs import choose_item
 
 
 def test_the_clock_counts_steps_and_the_window_follows(page):
@@ -18,7 +19,7 @@ def test_the_clock_counts_steps_and_the_window_follows(page):
     show(page, Chart(crowded, draw_sequence, predict=Prediction("Can Mallory read it?", options, "a", reveal=20)))
     predictions.answer(page, "a")
     settle(page)
-    clock = page.locator(".ds-clock")
+    clock = page.locator(".ds-scrubber-clock")
     expect(clock).to_contain_text("12 of 25")
     page.get_by_role("button", name="Step", exact=True).click()
     expect(clock).to_contain_text("13 of 25")
@@ -30,5 +31,5 @@ def test_the_clock_counts_steps_and_the_window_follows(page):
     assert page.locator(".dslab-chart").bounding_box()["height"] <= 588
     page.locator("text:visible", has_text="16 earlier steps").click()
     expect(clock).to_contain_text("16 of 25")
-    page.get_by_role("button", name="Table view").click()
+    choose_item(page, "Table view")
     expect(page.locator(".ds-chart-table tbody tr")).to_have_count(25)

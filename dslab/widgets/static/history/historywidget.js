@@ -35,7 +35,7 @@ export function renderHistory({ model, el, presenting = false }) {
   const answer = h(doc, "p", { class: "ds-hist-answer", hidden: true });
   const steps = () => (puzzle() ? 0 : model.get("chart").order.length + 1);      // a puzzle keeps its answer
   const reveal = createReveal(root, presenting, steps, draw);
-  root.append(reveal.tools, ...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, live);
+  root.append(...[title && h(doc, "div", { class: "ds-headline ds-hist-head" }, title)].filter(Boolean), over, chart.el, answer, tools, reveal.row, live);
   el.append(root);
   let width = 640;
   let mode = "wide";

@@ -45,7 +45,7 @@ export function chainSentence({ rows, head, tail, obstacle }) {
   return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way to the tail. Clients see an update only once ${tail.id} has it.`;
 }
 
-/** A row per server, head first: solid with a thick lower edge is known to be at the tail, dashed may be sent again. */
+/** A row per server, head first: filled is known to be at the tail, dashed may be sent again. */
 export function createChainView(ctx) {
   const { doc, store, spec } = ctx;
 

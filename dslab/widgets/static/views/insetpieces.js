@@ -102,6 +102,7 @@ export function insetView(ctx, klass, read, draw) {
     for (let fewer = 1; fewer <= 3 && content.querySelector(".ds-acceptors")?.offsetWidth > scroller.clientWidth; fewer++) {
       content.replaceChildren(...draw(model, frame, fewer)[0].filter(Boolean));
     }
+    el.style.setProperty("--ds-rows", String(content.querySelectorAll("tr").length || 1));
     if (atEnd && content.querySelector(".ds-slots")) scroller.scrollLeft = scroller.scrollWidth;      // a log follows its newest slot
     more();
     note.replaceChildren(...store.asking ? [] : said.filter(Boolean));

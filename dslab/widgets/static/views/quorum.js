@@ -63,7 +63,7 @@ export function createQuorumView(ctx) {
     return h(doc, "th", { scope: "col" }, what);
   }
 
-  // The newest version stands solid with a thick lower edge, an older one dashed: as in a log what is safe and what is not.
+  // The newest version is filled, and an older one dashed: as in a log what is safe and what is not.
   function held({ held: items, hints }) {
     if (!items.length) return h(doc, "span", { class: "ds-quiet" }, hints.length ? "only a hint" : "nothing");
     return h(doc, "span", { class: items.length > 1 ? "ds-halves is-split" : null }, items.map(({ version, value, newest }) => h(doc, "span", { class: `ds-version ${newest ? "is-newest" : "is-older"}` },

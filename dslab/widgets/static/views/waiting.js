@@ -6,12 +6,13 @@ import { emblemMark } from "../stage/emblems.js";
 import { insetTable, insetView, rowHead } from "./insetpieces.js";
 import { lockRows, sharedLockWords, waitForCycle, waitForEdges } from "./waiting/data.js";
 
-const WAIT_GRAPH = { across: 88, down: 52, node: 17, margin: 22 };      // design pixels
+const WAIT_GRAPH = { across: 88, down: 44, node: 17, margin: 22 };      // design pixels
 const MOST_IN_DETAIL = 4;       // with more servers, a deferred request has room only for its sender
 
 parts.waiting = {
   tabs: (spec) => (spec.words?.mutex ? [["waiting", "Waiting"]] : []),
   views: (ctx) => (ctx.spec.words?.mutex ? { waiting: createWaitingView(ctx) } : {}),
+  underStage: (ctx) => (ctx.spec.words?.mutex ? { tab: "waiting", view: createWaitingView(ctx) } : null),
 };
 
 /** An arrow between two circles. It is bent if another one comes the opposite way. */
@@ -26,7 +27,7 @@ function waitArrow(doc, [x, y], [toX, toY], radius, bent) {
 
 function waitForGraph(doc, { rows, edges, cycle }) {
   const { across, node, margin } = WAIT_GRAPH;
-  const down = rows.length > 5 ? across : WAIT_GRAPH.down;
+  const down = rows.length > 5 ? across : rows.length > 3 ? 1.25 * WAIT_GRAPH.down : WAIT_GRAPH.down;
   const radius = Math.min(node, (2.2 * down) / Math.max(1, rows.length - 2));
   /** @type {(id: string) => [number, number]} */
   const place = (id) => {
@@ -46,7 +47,7 @@ function waitForGraph(doc, { rows, edges, cycle }) {
   const [top, half] = [Math.min(...heights) - margin, across + margin + 6];
   return h(doc, "figure", {},
     s(doc, "svg", { viewBox: `${-half} ${top} ${2 * half} ${Math.max(...heights) + margin - top}`, role: "img", "aria-label": `Wait-for graph: ${words}` }, arrows, circles),
-    h(doc, "figcaption", { class: "ds-quiet" }, h(doc, "small", {}, "→ awaits a deferred reply"),
+    h(doc, "figcaption", { class: "ds-quiet" }, edges.length > 0 && h(doc, "small", {}, "→ awaits a deferred reply"),
       edges.some(({ deferred }) => !deferred) && h(doc, "small", {}, "⇢ no reply is coming")));
 }
 

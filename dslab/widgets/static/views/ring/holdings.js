@@ -46,6 +46,17 @@ export function ringLaneShapes(doc, scene) {
 }
 
 /**
+ * On one of several rings with lanes, the arcs whose owners are on another.
+ * @param {Document} doc
+ * @param {RingScene} scene
+ * @param {RingScene} ring
+ */
+export function unreachedArcs(doc, scene, { room, model }) {
+  const others = scene.asking || scene.sliding || !room.ids ? [] : [...scene.model.nodes.keys()].filter((id) => !model.nodes.has(id));
+  return others.map((id) => s(doc, "path", { class: "ds-ring-gap", d: ownedArcs({ ...scene, room }, id) }));
+}
+
+/**
  * Without a ring, each server has a row of the keys that it holds. Copies of one key stand above each other.
  * @param {Document} doc
  * @param {RingScene} scene

@@ -13,6 +13,7 @@ import { leafLabels } from "./tree.js";
 
 const WORDY_FROM = 480; // px; in less room, a name beside a dot does not say what its server does
 const NUMBERED_BITS = 10; // longer positions stand only in the table
+const MOST_KEYED_RINGS = 4; // on more islands, only the wanted key has room for its name
 const PIP_PX = 11;
 
 /**
@@ -61,7 +62,10 @@ export function ringLabelShapes(doc, scene, ends, taken) {
   ];
   const placed = scenesOfRings(scene).flatMap((ring) => {
     const own = labels.filter(({ id, beside }) => ring.model.nodes.has(beside ?? id));
-    const found = placeRingLabels(ring, own, boxes);
+    const others = (room.rings ?? []).filter((other) => other !== ring.room);
+    const islands = others.map(({ cx, cy, r, beach }) => ({ x: cx, y: cy, r: r + beach - 4 }));
+    const keys = ring.keys.filter(({ position }) => others.length < MOST_KEYED_RINGS || position === scene.key);
+    const found = placeRingLabels({ ...ring, keys }, own, [...boxes, ...islands]);
     boxes.push(...found.map(({ box }) => box));
     return found.map((label) => drawRingLabel(doc, ring, label));
   });
@@ -93,6 +97,7 @@ function placeRingLabels(ring, labels, boxes) {
     key,
     under: { wide: PIP_PX * key.replicas.length, high: 11 },
   }));
+  /** @param {boolean} numbered */
   const wishes = (numbered) => {
     const worded = labels.map((label) => {
       if (label.text) return { ...label, clear: room.disc ? 17 : 13 };
@@ -119,7 +124,7 @@ function discLabel({ room, model }, label) {
   if (!does) return { ...label, clear, text: room.ids && !label.strong ? "" : position };
   const under = room.ids ? null : { text: `at ${position}`, wide: ringLabelWidth(`at ${position}`), high: 15 };
   const solid = label.solid && !down;
-  const shorter = solid ? ["owner"] : [];
+  const shorter = label.shorter && !down ? label.shorter : [];
   return { ...label, clear, text: does, shorter, strong: true, down, solid, padding: solid ? 10 : 0, under };
 }
 
@@ -143,7 +148,10 @@ function dotLabel({ room, model }, label, numbered) {
 function drawRingLabel(doc, { room, model }, label) {
   const { box, x, y, text, key, under } = label;
   const from = placeOf(room, label.part, room.disc && !key && !label.beside ? 0 : 6);
-  const end = { x: Math.max(box.left, Math.min(box.right, from.x)), y: Math.max(box.top, Math.min(box.bottom, from.y)) };
+  const end = {
+    x: Math.max(box.left, Math.min(box.right, from.x)),
+    y: Math.max(box.top, Math.min(box.bottom, from.y)),
+  };
   const start = towardsLabel(from, end, key || label.beside ? 0 : room.disc + 1);
   const wide = ringLabelWidth(text, true) + 10;
   const pill = { x: fix(x - wide / 2), y: fix(box.top - 1), width: fix(wide), height: 18, rx: 9 };

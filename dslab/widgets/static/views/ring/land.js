@@ -12,12 +12,19 @@ import { placeOf, trayPlace } from "./layout.js";
  */
 export function landShapes(doc, scene) {
   const { room } = scene;
+  /**
+   * @param {number} tint
+   * @param {string} tag
+   * @param {object} attrs
+   * @param {number | null} [opacity]
+   */
   const land = (tint, tag, attrs, opacity = null) =>
     s(doc, "g", { class: `ds-land ds-tint-${tint}`, opacity }, s(doc, tag, attrs));
   if (room.shape !== "ring") {
     const boxes = room.shape === "trie" ? leafGrounds(scene) : rowGrounds(scene);
     return boxes.map((box) => land(box.tint, "path", { d: roundedGround(box) }));
   }
+  /** @param {OneRing} ring */
   const circle = ({ cx, cy, r, beach }) => ({ cx: fix(cx), cy: fix(cy), r: fix(r + beach) });
   const rings = room.rings ?? [room];
   const common = rings.filter(({ tint, strength }) => !tint || strength < 1);
@@ -35,10 +42,15 @@ export function landShapes(doc, scene) {
  * @param {OneRing} b
  */
 function bridgeBetween(a, b) {
+  /** @param {OneRing} ring */
   const radius = ({ r, beach }) => r + beach;
   const direction = Math.atan2(b.cy - a.cy, b.cx - a.cx);
   const slope = (radius(a) - radius(b)) / Math.hypot(b.cx - a.cx, b.cy - a.cy);
   if (!(Math.abs(slope) < 1)) return "";
+  /**
+   * @param {OneRing} ring
+   * @param {number} sign
+   */
   const corner = (ring, sign) => {
     const angle = direction + sign * Math.acos(slope);
     return `${fix(ring.cx + radius(ring) * Math.cos(angle))} ${fix(ring.cy + radius(ring) * Math.sin(angle))}`;
@@ -87,6 +99,10 @@ function joinedGrounds(boxes) {
 /** @param {Ground} box */
 function roundedGround({ left, right, top, bottom }) {
   const r = fix(Math.min(20, (right - left) / 2, (bottom - top) / 2));
+  /**
+   * @param {number} x
+   * @param {number} y
+   */
   const turn = (x, y) => `a${r} ${r} 0 0 1 ${x * r} ${y * r}`;
   const upper = `M${fix(left + r)} ${fix(top)}H${fix(right - r)}${turn(1, 1)}V${fix(bottom - r)}${turn(-1, 1)}`;
   return `${upper}H${fix(left + r)}${turn(-1, -1)}V${fix(top + r)}${turn(1, -1)}z`;

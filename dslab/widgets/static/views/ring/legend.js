@@ -64,8 +64,7 @@ function legendEntries(scene) {
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
     lookup?.hops.length && scene.examined && !many && !asking && sample("ds-rej is-past", "not chosen"),
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
-    lookup?.hops.some((hop) => hop.asked) && sample("ds-hop", `${lookup.node} asks`),
-    room.shape === "ring" && lookup?.hops.some((hop) => hop.parent !== lookup.node && (hop.asked || !hop.walked)) && sample("ds-referral", "names the next"),
+    room.shape === "ring" && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
     contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "contact that is gone"),
   ].filter(Boolean);

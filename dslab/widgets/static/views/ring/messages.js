@@ -2,9 +2,9 @@
 
 import { s, setAttrs } from "../../shared/format.js";
 import { operationsAt } from "../../shared/operations.js";
+import { messageLabel } from "../../stage/captions.js";
 import { fix } from "../../stage/geometry.js";
 import { messageName } from "../../stage/glyphs.js";
-import { tintOfNode } from "../../stage/sides.js";
 import { knotFraction } from "../../shared/trace.js";
 import { shortKeyName } from "./bands.js";
 import { ringHistory } from "./data.js";
@@ -85,7 +85,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
       return a && b && { way: trimmed({ a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } }, 20, 20), dies: false };
     }
     if (placed.get(from) === placed.get(to)) return null;
-    const dies = messages.fate(k) === "dropped" && tintOfNode(sides, from) !== tintOfNode(sides, to);
+    const dies = messages.fate(k) === "dropped" && !sides.some(({ ids }) => ids.includes(from) && ids.includes(to));
     const whole = (dies ? wayOf : strokeOf)(room, placed.get(from), placed.get(to));
     const way = dies && !room.rings ? between(whole, 0, 0.5) : whole;
     return { way: room.disc && room.shape === "ring" ? trimmed(way, room.disc + 4, dies ? 0 : room.disc + 4) : way, dies };
@@ -125,7 +125,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
     const { messages } = store.trace;
     const cargo = cargoOf(store.trace, k);
     const upkeep = !cargo && !store.asking && isUpkeep(store.trace, k);
-    const words = cargo || (upkeep || many || store.asking ? "" : messages.type(k));
+    const words = cargo || (upkeep || many || store.asking ? "" : messageLabel(store.trace, k));
     const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
     s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),

@@ -228,7 +228,7 @@ export function hopShapes(doc, room, { from, to, look, number = null, selected =
   if (Math.hypot(whole.b.x - whole.a.x, whole.b.y - whole.a.y) < 3) return { line: [], mark: [] };
   const curve = betweenServers(room, whole, from, to, 5);
   const end = pointOn(curve, 1);
-  const at = number === null ? null : numberPlace(ringAt(room, from), whole, whole.ashore ? 0.84 : look === "named" ? 0.5 : 0.66, number, taken);
+  const at = number === null ? null : numberPlace(ringAt(room, from), whole, whole.ashore || look === "named" ? 0.5 : 0.66, number, taken);
   const line = [s(doc, "path", { d: curvePath(curve), class: `ds-hop${look ? ` is-${look}` : ""}` }), arrowHead(doc, end, `ds-hop-head${look ? ` is-${look}` : ""}`)];
   const mark = number === null ? [] : [selected && s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 13.5, class: "ds-hop-focus" }),
     s(doc, "circle", { cx: fix(at.x), cy: fix(at.y), r: 9.5, class: `ds-hopn${look === "silent" ? " is-silent" : ""}` }),

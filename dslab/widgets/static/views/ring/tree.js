@@ -19,7 +19,7 @@ export function treeShapes(doc, { room, model: { marks, bits, size }, key, askin
   const positions = [...new Set(marks.map(({ position }) => position))];
   const levels = Math.min(bits, Math.max(TREE_LEVELS, ...positions.slice(1).map((position, i) => sharedBits(positions[i], position, bits) + 1)));
   const spans = trieOf(positions, bits, levels);
-  const step = (room.leaves - (room.disc || 6) - room.top) / levels;
+  const step = (room.leaves - (room.disc ? room.disc + 7 : 6) - room.top) / levels;
   const x = (prefix) => spans.get(prefix).reduce((all, position) => all + placeOf(room, position / size).x / 2, 0);
   const branch = (prefix) => `M${fix(x(prefix.slice(0, -1)))} ${fix(room.top + (prefix.length - 1) * step)}H${fix(x(prefix))}v${fix(step)}`;
   const digits = key === null || asking ? "" : bitsText(key, bits);

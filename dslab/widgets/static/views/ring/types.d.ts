@@ -94,6 +94,7 @@ export interface RingLabel {
   part: number | null;
   strong: boolean;
   does?: string;
+  shorter?: string[];
   solid?: boolean;
   text?: string;
   beside?: string;
