@@ -2,44 +2,32 @@
 
 from __future__ import annotations
 
-import math
 from textwrap import wrap
 
-from .colours import LIGHT
-from .picture import node_mark
+from .captions import Wording
+from .picture import draw_cluster
 from .scene import Scene
+from .still.canvas import Box, Canvas
+from .still.captions import Lettering
 from .storyboard import Storyboard, sheet
-from .svg import INK, INK2, LINE, PAPER, n, path, rect, text
+from .svg import INK, INK2, LINE, n, path, text
 
-WIDTH, STAGE_H, LINE_H, SCALE = 572, 262, 20, 2
+WIDTH, HEIGHT, STAGE_W = 760, 224, 420  # low enough for the first screen of a laptop, under the cell's code
+SCALE, LINE_H, LETTERS = 1.7, 24, 30
 
 
-def first_step_picture(scene: Scene, says: str, task: str, tasks: int) -> Storyboard:
-    """The sentence, the first of this many `tasks`, and the servers."""
-    said, asked = wrap(says, 56), wrap(task, max(20, 56 - 2 * tasks))
-    head, strip = 20 + LINE_H * len(said), 28 + LINE_H * len(asked)
-    shapes = [rect(0.5, head, WIDTH - 1, strip, LIGHT.grey("wash"), LINE, rx=0)]
-    for top, lines in ((26, said), (head + 30, asked)):
-        shapes += [text(16, top + LINE_H * i, line, 16, INK, 650) for i, line in enumerate(lines)]
-    shapes += [rect(WIDTH - 30 - 17 * i, head + 20, 14, 9, PAPER) for i in range(tasks)]
-    shapes.append(f'<g transform="translate({n(WIDTH / 2)} {head + strip + 140}) scale({SCALE})">{_servers(scene)}</g>')
+def first_step_picture(scene: Scene, says: str, task: str, tasks: int, declared: Wording | None = None) -> Storyboard:
+    """The servers, and beside them the sentence and the first of this many `tasks`."""
+    said, asked = wrap(says, LETTERS), wrap(task, LETTERS)
+    words_height = LINE_H * (len(said) + len(asked) + 2)
+    height = max(HEIGHT if len(scene.servers) <= 4 else 1.3 * HEIGHT, words_height + LINE_H)
+    top, left = (height - words_height) / 2 + LINE_H, STAGE_W + 22
+    shapes = [text(left, top + LINE_H * row, line, 17) for row, line in enumerate(said)]
+    top += LINE_H * (len(said) + 0.5)
+    shapes += [text(left, top + LINE_H * row, line, 17, INK, 700) for row, line in enumerate(asked)]
+    shapes.append(text(left, top + LINE_H * len(asked), f"Step 1 of {tasks}", 13, INK2))
+    canvas = Canvas(Box(3, 3, STAGE_W / SCALE - 3, height / SCALE - 3))
+    draw_cluster(canvas, scene, [], Lettering(declared or Wording({}, {})))
+    shapes += [path(f"M{STAGE_W} 1V{n(height - 1)}", LINE), f'<g transform="scale({SCALE})">{canvas.svg()}</g>']
     paragraph = f"{says} {task}"
-    return Storyboard(sheet(WIDTH, head + strip + STAGE_H, paragraph, "".join(shapes)), paragraph)
-
-
-def _servers(scene: Scene) -> str:
-    """A ring around the origin, with names on the outer side."""
-    count = len(scene.servers)
-    size = min(1, 7 / count)
-    at = {server: (54 * math.sin(2 * math.pi * i / count), -42 * math.cos(2 * math.pi * i / count))
-          for i, server in enumerate(scene.servers)}
-    links = "".join(f"M{n(at[a][0])} {n(at[a][1])}L{n(at[b][0])} {n(at[b][1])}"
-                    for a in at for b in at if a < b and (scene.is_open(a, b) or scene.is_open(b, a)))
-    shapes = [path(links, LINE, 0.6)]
-    for server, (x, y) in at.items():
-        node = scene.nodes[server]
-        left, anchor = (x + 24 * size, "start") if x > -1 else (x - 24 * size, "end")
-        role = "crashed" if node.status == "crashed" else str(node.role or "")
-        name = text(left, y - 1, server, 6.5, INK, 600, anchor) + text(left, y + 7, role, 6, INK2, 400, anchor)
-        shapes.append(node_mark(node, x, y, size) + name)
-    return "".join(shapes)
+    return Storyboard(sheet(WIDTH, height, paragraph, "".join(shapes)), paragraph)

@@ -6,6 +6,9 @@ from collections.abc import Sequence
 from html import escape
 from typing import Any, NamedTuple
 
+from dslab.sim import System
+
+from .captions import wording
 from .charts.drawing import valid_xml
 from .charts.marks import note as note_mark
 from .charts.marks import wrapped
@@ -35,7 +38,7 @@ class Storyboard(NamedTuple):
 def storyboard(
     reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
     beside: str | None = None, broken: Sequence[str] = (),
-    facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None,
+    facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -48,6 +51,7 @@ def storyboard(
         beside: a field to write beside every server.
         broken: the titles of the properties that the run breaks.
         facts, says: its survey and its narration, if the caller has them.
+        system: the one that ran, whose classes declare what stands under a server.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -72,14 +76,14 @@ def storyboard(
     columns = max(1, min(len(frames), 2 if len(frames) == 4 else 3))
     gap = (WIDTH - 2 * PAD - 3 * FRAME_W) / 2
     width = 2 * PAD + columns * FRAME_W + (columns - 1) * gap
-    answers = reply_types(reading)
+    answers, declared = reply_types(reading), wording(reading.trace, system)
     body = [text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)]
     for number, (event, scene, caption) in enumerate(zip(frames, scenes, captions, strict=True)):
         x, y = PAD + (number % columns) * (FRAME_W + gap), HEAD + (number // columns) * (FRAME_H + 10)
         time = reading.events[event].time_us
+        picture = cluster(reading, scene, event, answers, " ".join(caption), beside, asking, declared)
         body += [f'<g transform="translate({n(x)} {n(y)})">', _heading(number + 1, time, caption),
-                 '<g transform="translate(0 74)">', cluster(reading, scene, event, answers, " ".join(caption), beside),
-                 "</g></g>"]
+                 '<g transform="translate(0 74)">', picture, "</g></g>"]
     line, height = line_map(reading, facts, frames, HEAD + -(-len(frames) // columns) * (FRAME_H + 10), width)
     return Storyboard(_judged_sheet(width, height, paragraph, "".join([*body, line]), verdict), paragraph)
 

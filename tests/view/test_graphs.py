@@ -30,7 +30,7 @@ def test_servers_stand_apart_and_each_link_is_drawn_once(graph):
     assert all(0 <= value <= 1 for place in places for value in place)
     assert all(math.dist(a, b) > 0.1 for a, b in combinations(places, 2))
     picture = ElementTree.fromstring(f"<g>{cluster(read(trace), scene_at(read(trace), 0), 0, frozenset())}</g>")
-    assert sum(one.get("d").count("L") for one in picture if one.get("stroke") == MARK) == len(graph.edges)
+    assert sum(one.get("d").count("L") for one in picture.iter() if one.get("stroke") == MARK) == len(graph.edges)
 
 
 @pytest.mark.parametrize(("graph", "action", "words"), [

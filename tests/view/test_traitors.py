@@ -15,6 +15,7 @@ from dslab.view.gloss import reply_types
 from dslab.view.picture import cluster
 from dslab.view.scene import scene_at
 from dslab.view.survey import survey
+from dslab.view.svg import DANGER
 
 LIE = {"fields": {"value": "retreat"}}
 
@@ -75,15 +76,15 @@ def test_every_verb_can_be_told_of_a_branch() -> None:
     assert all(verb.did.format(**dict.fromkeys(verb.arguments)) for verb in VERB_TABLE.values())
 
 
-def test_a_picture_shows_a_star_and_a_triangle_while_somebody_lies() -> None:
-    """In the storyboard, too, and a loyal node is round again."""
+def test_a_picture_shows_who_is_faulty_and_what_is_forged_while_somebody_lies() -> None:
+    """In the storyboard, too, and a loyal node looks loyal again."""
     reading = reading_of(traitor(1, "n4", "corrupt", **LIE), {"at": 62, "do": "turn_loyal", "node": "n4"})
     lying = next(e.id for e in reading.events if e.time_us > 40_000)
     answers = reply_types(reading)
     drawn = cluster(reading, scene_at(reading, lying), lying, answers)
     last = reading.events[-1].id
     later = cluster(reading, scene_at(reading, last), last, answers)
-    assert drawn.count(">faulty<") == 1 and drawn.count("h-10z") == 2 and later.count("faulty") == 0
+    assert drawn.count(">faulty<") == 1 and drawn.count(f'stroke="{DANGER}"') == 2 and DANGER not in later
 
 
 def test_a_class_that_declares_no_protocol_gets_everyday_words() -> None:

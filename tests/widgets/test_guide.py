@@ -30,9 +30,9 @@ def test_the_saved_picture_is_the_first_step_whatever_follows():
     lab = guided(json.loads(json.dumps(raft.guides.FIRST_MINUTE)))
     lab.crash("n1", at=900)
     data, _ = lab._repr_mimebundle_()
-    says, task, *rest = re.findall(r">([^<]+)</text>", data["image/svg+xml"])
-    assert data["text/plain"] == f"{says} {task}" == "Three servers keep the same data. One leads. Click the leader."
-    assert set(rest) == {"n1", "n2", "n3", "leader", "follower", "L1", "F1"}
+    says, _, rest = "|".join(re.findall(r">([^<]+)</text>", data["image/svg+xml"])).partition("|Step 1 of ")
+    assert data["text/plain"] == says.replace("|", " ") == "Three servers keep the same data. One leads. Click the leader."
+    assert set(rest.split("|")[1:]) == {"n1", "n2", "n3", "leader, term 1", "follower, term 1"}
 
 
 def test_only_a_guided_lab_carries_the_program_of_guides():
