@@ -93,6 +93,30 @@ class Branches:
             return self._put(replace(base, actions=(*base.actions, action), until=until))
         return self._put(self._child(base, at, action))
 
+    def follow_up(self, branch: str, action: Action, seen_us: int = 0) -> str:
+        """Like `act`, but a branch that an action has forked takes further ones, so a reader's acts make one branch.
+
+        That holds while only the scenario's own actions lie ahead, and nothing of them has been on show.
+        """
+        base, at = self[branch], to_us(action["at"])
+        ahead = [later for later in base.actions if to_us(later["at"]) > at]
+        is_readers = base.cause is not None and not self._in_scenario(base.cause) and not base.pinned
+        if not is_readers or at < max(seen_us, base.fork_us) or action["at"] > base.until:
+            return self.act(branch, action, seen_us)
+        if not all(self._in_scenario(later) and "message" not in later for later in ahead):
+            return self.act(branch, action, seen_us)
+        actions = tuple(sorted([*base.actions, action], key=lambda a: to_us(a["at"])))
+        unnamed = base.label == self._first_acts(base)
+        longer = replace(base, actions=actions)
+        return self._put(replace(longer, label=self._first_acts(longer)) if unnamed else longer)
+
+    def _first_acts(self, branch: Branch) -> str:
+        """Names a branch after all that was done in the moment of its fork: "crash n2, crash n3"."""
+        acts = [a for a in branch.actions if to_us(a["at"]) == branch.fork_us]
+        first = next((i for i, a in enumerate(acts) if a is branch.cause), len(acts))
+        label = ", ".join(dict.fromkeys(map(_label, acts[first:])))
+        return label if len(label) <= 40 else f"{label[:39]}…"
+
     def fork(self, branch: str, at_ms: float, label: str | None = None) -> str:
         """A child that is equal to its parent until something is done in it."""
         base = self[branch]

@@ -6,7 +6,7 @@ A guide is a list of steps, and a step is a dict; protocols/raft/guides.py has a
     task        what the reader is to do
     until       the condition that ends the step; the last step has none
     when        the condition under which `says` is true; always, if left out
-    verb        an action such as "crash": while `when` holds, its button stands beside the chosen server
+    verb        an action such as "crash": while `when` holds, a server's menu offers it, and its consequence plays
     shows       what appears with this step, and stays: "play", "timers", "messages", "timeline"
     hint        a word of the glossary that lights up if the reader does nothing for ten seconds
     otherwise   for a reader who strays: dicts with `when` and `says`, and perhaps their own `task` and `verb`
@@ -31,6 +31,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from dslab.sim import DslabError
+from dslab.view.captions import Wording
 from dslab.view.guidepicture import first_step_picture
 from dslab.view.scene import Reading, Scene, scene_at
 from dslab.view.storyboard import Storyboard
@@ -82,7 +83,8 @@ class Guide:
         self.start_us, event = _opening(first, reading, spec["start_us"])
         scene = scene_at(reading, event)
         says = _BRACES.sub(lambda found: _servers(found[1], scene)[0], first["says"])
-        self.picture: Storyboard = first_step_picture(scene, says, first["task"], len(steps) - 1)
+        declared = Wording(spec["captions"], {})
+        self.picture: Storyboard = first_step_picture(scene, says, first["task"], len(steps) - 1, declared)
 
     def _step(self, step: Any, where: str, last: bool) -> dict[str, Any]:
         _check_keys(step, where, _STEP, ("says", "task") if last else ("says", "task", "until"))

@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from dslab.commands.course.release import release_course
 from dslab.commands.environment import Environment
 from dslab.extras import EXTRAS
-from tests.browser.test_first_minute import GO_BACK, LEADER, button, name, reads
+from tests.browser.test_first_minute import crash_the_leader
 from tests.lite.test_lesson import answer
 from tests.newcomer import FIRST, Terminal, grading_line, try_lab
 from tests.places import ROOT
@@ -53,13 +53,7 @@ def test_nbval_fails_the_exercise_until_it_is_answered_in_the_browser(student, p
         page.get_by_text("Python 3 (ipykernel) | Idle").wait_for()
         page.locator(".jp-CodeCell .cm-content").first.click()
         page.keyboard.press("Control+Enter")
-        lab = page.locator(".jp-Cell .dslab-lab")
-        first = name(lab, LEADER)
-        lab.locator(LEADER).click()
-        button(lab, f"Crash {first}").click()
-        button(lab, "Play").click()
-        reads(lab, "{} leads: two of three voted for it.", GO_BACK)
-        assert name(lab, LEADER) != first
+        crash_the_leader(page.locator(".jp-Cell .dslab-lab"))
         expect(answer(page, "return command").locator(".dc-tick")).to_be_visible()
         file = Path(FIRST).name  # `lab` serves the folder of the notebooks, and the others the one above it
         with page.expect_response(lambda saved: saved.request.method == "PUT" and file in saved.url):

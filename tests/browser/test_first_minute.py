@@ -31,6 +31,20 @@ def button(lab: Locator, words: str) -> Locator:
     return lab.get_by_role("button", name=words, exact=True)
 
 
+def item(lab: Locator, words: str) -> Locator:
+    return lab.get_by_role("menuitem", name=words, exact=True)
+
+
+def crash_the_leader(lab: Locator) -> None:
+    """Two clicks in the guide's first step, and no more, lead to a new leader."""
+    first = name(lab, LEADER)
+    lab.locator(LEADER).click()
+    reads(lab, "{} leads: every change goes through it.", "Crash it.")
+    item(lab, f"Crash {first}").click()
+    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    assert name(lab, LEADER) != first
+
+
 def reads(lab: Locator, says: str, task: str) -> None:
     """Waits for a task; `{}` in the sentence stands for the server that the picture then shows as the leader."""
     expect(lab.locator(".ds-guide-task")).to_have_text(task)
@@ -57,19 +71,16 @@ def with_the_mouse(lab: Locator) -> None:
     assert lab.locator(":is(button, [tabindex='0']):visible").count() == 4
     assert lab.evaluate(AXE) == []
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
-    lab.locator(LEADER).click()
-    reads(lab, "{} leads: every change goes through it.", "Crash it.")
-    button(lab, f"Crash {first}").click()
-    reads(lab, f"{first} is down. Nobody leads.", "Press play: who takes over?")
-    button(lab, "Play").click()
-    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    crash_the_leader(lab)
     expect(lab).to_have_attribute("data-playing", "false")
     click_beside_station(lab, 0, 40)
     reads(lab, f"{first} leads again.", "Crash another server.")
     lab.locator(FOLLOWER).first.click()
     assert lab.evaluate(AXE) == []
-    button(lab, f"Crash {other}").click()
+    item(lab, f"Crash {other}").click()
     reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    expect(lab).to_have_attribute("data-playing", "true")
+    expect(lab).to_have_attribute("data-playing", "false")
     moment = lab.get_attribute("data-time-us")
     button(lab, "Show all controls").click()
     expect(lab.locator("[data-control=step]")).to_be_visible()
@@ -78,23 +89,22 @@ def with_the_mouse(lab: Locator) -> None:
 
 
 def with_the_keyboard(page: Page, lab: Locator) -> None:
-    def enter_on(words: str) -> None:
-        expect(button(lab, words)).to_be_focused()
+    def enter_on(control: Locator) -> None:
+        expect(control).to_be_focused()
         page.keyboard.press("Enter")
 
     first = name(lab, LEADER)
     press_until(page, "Tab", lab.locator(f"{LEADER}:focus"))
     page.keyboard.press("Enter")
-    enter_on(f"Crash {first}")
-    enter_on("Play")
+    enter_on(item(lab, f"Crash {first}"))
     expect(lab.locator(".ds-guide [role=status]")).to_contain_text(GO_BACK)
     press_until(page, "ArrowLeft", lab.get_by_text("Crash another server."))
     press_until(page, "Shift+Tab", lab.locator(f"{FOLLOWER}:focus"))
     other = name(lab, ":focus")
     page.keyboard.press("Enter")
-    enter_on(f"Crash {other}")
+    enter_on(item(lab, f"Crash {other}"))
     reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
-    enter_on("Show all controls")
+    enter_on(button(lab, "Show all controls"))
     expect(lab.locator("[data-control=step]")).to_be_visible()
     expect(lab.locator(".dslab-node:focus")).to_have_count(1)
 
@@ -126,16 +136,19 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     show(page, python)
     lab = page.locator(".dslab-lab")
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
-    lab.locator(".ds-link").first.click(force=True)
+    lab.locator(".ds-stage-svg").click()
     lab.locator(FOLLOWER).first.click()
     for key in ("k", "End", " ", "?", "t"):
         page.keyboard.press(key)
-    reads(lab, f"{other} follows. The leader has a second ring.", "Click the leader.")
+    reads(lab, f"{other} follows. The leader wears the crown.", "Click the leader.")
     lab.locator(LEADER).dblclick()
+    item(lab, "Cut off").click(force=True)
+    expect(lab.locator(".ds-server-menu")).to_contain_text("The others come after this guide.")
+    page.keyboard.press("Escape")
     lab.locator(FOLLOWER).first.click()
-    reads(lab, f"{other} follows. The leader has a second ring.", "Click the leader, and crash it.")
+    reads(lab, f"{other} follows. The leader wears the crown.", "Click the leader, and crash it.")
     lab.locator(LEADER).click()
-    button(lab, f"Crash {first}").dblclick()
+    item(lab, f"Crash {first}").dblclick()
     page.keyboard.press("Enter")
     lab.locator(FOLLOWER).first.click()
     reads(lab, "{} leads: every change goes through it.", "Crash it.")
@@ -143,8 +156,8 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     assert [action["node"] for action in python.schedule()] == [first]
 
     show(page, python)
-    reads(lab, f"{first} is down. Nobody leads.", "Press play: who takes over?")
-    button(lab, "Play").dblclick()
+    reads(lab, f"{first} is down. Nobody leads.", "Let it play. Who takes over?")
+    button(lab, "Play").click()
     reads(lab, "{} leads: two of three voted for it.", GO_BACK)
     click_beside_station(lab, 1, -12)
     reads(lab, f"{first} is down. Nobody leads.", GO_BACK)
@@ -154,12 +167,12 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     reads(lab, f"{first} leads again.", "Crash another server.")
     lab.locator(LEADER).click()
     reads(lab, f"You have seen what happens without {first}.", "Crash another server.")
-    expect(lab.locator(".ds-guide-verb")).to_be_hidden()
+    expect(lab.get_by_role("menu")).to_have_count(0)
     click_beside_station(lab, 1, 20)
     reads(lab, first + " is down, and {} leads.", GO_BACK)
     click_beside_station(lab, 0, 20)
     lab.locator(FOLLOWER).first.click()
-    button(lab, f"Crash {other}").click()
+    item(lab, f"Crash {other}").click()
     click_beside_station(lab, 0, -12)
     answer(page, python)
     reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
@@ -176,7 +189,7 @@ def test_a_guide_on_the_key_ring_hears_the_first_click(page: Page):
     show(page, python)
     lab = page.locator(".dslab-lab")
     lab.locator(".ds-ring-node[data-node=n2]").click()
-    button(lab, "Crash n2").click()
+    item(lab, "Crash n2").click()
     answer(page, python)
     reads(lab, "n2 is down.", "Go on.")
     button(lab, "Show all controls").click()

@@ -10,6 +10,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from .predictions import answer, see_outcome
+from .tabs import use_control
 
 SLOWER = 6
 PATIENCE = 120_000     # ms, for what takes JupyterLab itself longest
@@ -92,7 +93,7 @@ def test_a_kernel_that_is_held_back_then_saving_then_failed_checks(page: Page, w
     try:
         answer(lab, "n1")
         for control in ("step", "end", "play"):
-            lab.locator(f"[data-control={control}]").click()
+            use_control(lab, control)
             expect(lab.locator("p.ds-notice").first).to_contain_text("waiting for the kernel")
             expect(lab).to_have_attribute("data-time-us", "300000")
     finally:

@@ -18,7 +18,8 @@ from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name
 from tests.thorough import each_notebook
 
-from .tabs import open_tab
+from .acts import act, inspect, stay_paused
+from .tabs import choose_item, open_tab, use_control
 
 ADD_CELL = """async (source) => {
   const app = window.jupyterapp, panel = app.shell.currentWidget, cells = panel.content.model.sharedModel;
@@ -73,11 +74,6 @@ def until(page: Page, condition: str) -> None:
     raise AssertionError(f"no event brings {condition}")
 
 
-def act(page: Page, node: str, verb: str) -> None:
-    lab(page).locator(f".dslab-node[data-node={node}]").click()
-    lab(page).locator(f"[data-verb={verb}]:visible").last.click()
-
-
 def branches(page: Page) -> list[str]:
     return [lane.get_attribute("data-branch") for lane in lab(page).locator(".dslab-lane").all()]
 
@@ -108,7 +104,10 @@ def test_the_lesson_with_the_mouse(lesson: Page):
     until(page, ".dslab-node[data-role=leader]")
     first = leader(page)
 
-    act(page, first, "crash")
+    lab(page).locator(f".dslab-node[data-node={first}]").click(button="right")
+    expect(page.get_by_role("menu")).to_have_count(1)  # JupyterLab's own stays shut
+    stay_paused(lab(page))
+    lab(page).get_by_role("menuitem", name=f"Crash {first}").click()
     expect(lab(page).locator(f".dslab-node[data-node={first}]")).to_have_attribute("data-status", "crashed")
     until(page, f".dslab-node[data-role=leader][data-status=up]:not([data-node={first}])")
     second = leader(page)
@@ -127,22 +126,25 @@ def test_the_lesson_with_the_mouse(lesson: Page):
 
     rest = [n for n in ("n1", "n2", "n3", "n4", "n5") if n != second]
     open_tab(lab(page), "links")
+    stay_paused(lab(page))
     lab(page).locator("[data-preset]", has_text=re.compile("Isolate leader")).click()
     expect(lab(page).locator("[data-verb=heal]:visible").first).to_be_visible()
-    lab(page).locator(f".dslab-node[data-node={rest[-1]}]").click()
+    inspect(lab(page), rest[-1])
     lab(page).locator(".ds-pop [data-verb=request]:visible").click()
     command = lab(page).get_by_label("Command", exact=True).and_(page.locator(":visible"))
     command.fill("x=8")
+    stay_paused(lab(page))
     command.press("Enter")
     expect(lab(page)).not_to_have_attribute("data-pending", re.compile("."))
+    stay_paused(lab(page))
     lab(page).locator("[data-verb=heal]:visible").first.click()
     expect(lab(page).locator("[data-verb=heal]:visible")).to_have_count(0)
     assert branches(page) == ["A"], "everything so far happened at the end of what had been seen"
 
-    control(page, "start").click()
+    use_control(lab(page), "start")
     until(page, ".dslab-node[data-role=leader]")
     other = next(n for n in ("n2", "n3", "n4", "n5") if n != first)
-    act(page, other, "crash")
+    act(lab(page), other, "crash")
     expect(lab(page)).to_have_attribute("data-branch", "B")
     assert branches(page) == ["A", "B"]
     lab(page).locator(".dslab-lane[data-branch=A]").click()
@@ -175,7 +177,7 @@ def count_kernel_messages(page: Page):
 
 
 def copied_code(page: Page) -> str:
-    lab(page).get_by_role("button", name=re.compile("script", re.IGNORECASE)).first.click()
+    choose_item(lab(page), "Script")
     lab(page).get_by_role("button", name=re.compile("copy as code", re.IGNORECASE)).click()
     page.wait_for_function("() => navigator.clipboard.readText().then(text => text.includes('Lab('))")
     return page.evaluate("() => navigator.clipboard.readText()")
@@ -258,7 +260,10 @@ def test_axe_finds_nothing_on_the_widget_in_either_theme_of_the_host(lesson: Pag
         open_tab(lab(page), tab)
         assert violations() == [], tab
     lab(page).locator(".dslab-node[data-node=n2]").click()
-    assert violations() == [], "popover"
+    assert violations() == [], "menu"
+    lab(page).get_by_role("menuitem", name="Inspect").click()
+    expect(lab(page).locator("[data-cell]").first).to_be_visible()
+    assert violations() == [], "inspector"
     page.keyboard.press("Escape")
     page.keyboard.press("?")
     assert violations() == [], "help"
@@ -280,10 +285,10 @@ def test_python_and_the_widget_stay_one(lesson: Page):
 def test_a_fork_shows_within_reach_of_the_click(lesson: Page):
     """How long a fork takes is a benchmark; here only that the pending mark comes at once and goes."""
     page = lesson
-    control(page, "end").click()
-    control(page, "start").click()
+    use_control(lab(page), "end")
+    use_control(lab(page), "start")
     until(page, ".dslab-node[data-role=leader]")
-    act(page, "n3", "pause")
+    act(lab(page), "n3", "pause")
     expect(lab(page)).to_have_attribute("data-branch", "B")
     expect(lab(page)).not_to_have_attribute("data-pending", re.compile("."))
 
@@ -307,6 +312,7 @@ def test_minimise_and_watch_in_the_notebook(lesson: Page):
     left = len(json.loads(python(page, "import json; print(json.dumps(broken.schedule()))")))
     assert left < int(python(page, "print(len(broken.schedule('A')))"))
     python(page, "def quiet(world):\n    'Nobody crashes.'\n    return None\nbroken.watch(quiet)")
+    open_tab(second, "properties")
     expect(second.locator("[data-property=quiet]")).to_have_count(1)
 
 

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from .conftest import ROOT
-from .test_first_minute import LEADER, button, name
+from .test_first_minute import crash_the_leader
 
 NOTEBOOK = "seven.ipynb"
 
@@ -30,12 +30,8 @@ def seven(page: Page, lab_url: str) -> Iterator[Page]:
 
 def test_a_saved_lab_plays_a_check_answers_and_the_glossary_opens(seven: Page):
     expect(seven.locator(".dslab-saved img")).to_be_visible()
-    seven.locator(".dslab-saved").get_by_role("button", name="Run").click()
-    lab = seven.locator(".dslab-lab").first
-    first = name(lab, LEADER)
-    lab.locator(LEADER).click()
-    button(lab, f"Crash {first}").click()
-    expect(lab.locator(".ds-guide-says")).to_have_text(f"{first} is down. Nobody leads.")
+    seven.locator(".dslab-saved img").click()
+    crash_the_leader(seven.locator(".dslab-lab").first)
 
     seven.locator(".cm-content", has_text="def echo_back").click()
     seven.keyboard.press("ControlOrMeta+a")

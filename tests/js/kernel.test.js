@@ -96,7 +96,7 @@ test("after a restart the lab says so, takes back what waited, and still plays",
   assert.equal(root.querySelector("[data-commandlinker-command]").dataset.commandlinkerCommand, "notebook:run-cell");
   crash();
   assert.equal(model.sent.length, 1, "nothing is sent any more");
-  assert.match(notice(), /that needs the kernel/);
+  assert.match(root.querySelector(".ds-server-menu").textContent, /That needs the kernel/);
   const before = root.dataset.event;
   root.querySelector("[data-control=step]").click();
   assert.notEqual(root.dataset.event, before);

@@ -95,17 +95,18 @@ test("the history of a field is a stepped line", () => {
 });
 
 test("the node popover offers allowed verbs only, and says why one is not possible", () => {
-  const ctx = fakeContext(document, { spec: { verbs: ["crash", "restart", "request"] }, store: { selection: { kind: "node", id: "n3" } } });
+  const ctx = fakeContext(document, { spec: { verbs: ["crash", "timeout", "lose_disk", "request"] }, store: { selection: { kind: "node", id: "n3" } } });
+  ctx.reason = (verb) => (verb === "timeout" ? "n3 is paused" : null);
   const popover = createNodePopover(ctx);
   document.body.append(popover.el);
   popover.update(frameAt(ctx, 20));
   const verbs = [...popover.el.querySelectorAll("[data-verb]")].map((button) => button.dataset.verb);
-  assert.deepEqual(verbs, ["crash", "request", "step", "restart"]);
-  assert.equal(popover.el.querySelector("[data-verb=crash]").title, "Does it.");
-  assert.match(popover.el.querySelector("[data-verb=restart]").textContent, /Restart unavailable: n3 is running/);
+  assert.deepEqual(verbs, ["request", "step", "lose_disk", "timeout"]);
+  assert.equal(popover.el.querySelector("[data-verb=request]").title, "Does it.");
+  assert.match(popover.el.querySelector("[data-verb=timeout]").textContent, /Time out now unavailable: n3 is paused/);
   assert.match(popover.el.textContent, /commit index6was 5/);
-  click(popover.el, "[data-verb=crash]");
-  assert.deepEqual(ctx.calls.at(-1), ["crash", { node: "n3" }]);
+  click(popover.el, "[data-verb=lose_disk]");
+  assert.deepEqual(ctx.calls.at(-1), ["lose_disk", { node: "n3" }]);
   popover.el.remove();
 });
 

@@ -117,7 +117,7 @@ def with_answers(page, source, counts):
 
 def crash_the_leader(page):
     """With the mouse, in the first notebook. Only Python can say what follows."""
-    for selector in (".dslab-node[data-role=leader]", ".ds-guide-verb"):
+    for selector in (".dslab-node[data-role=leader]", "[role=menuitem][data-verb=crash]"):
         page.click(selector)
     page.wait_for_selector(".dslab-node:not([data-status=up])")
 

@@ -16,6 +16,7 @@ from dslab.playground.controller import Controller
 from dslab.playground.page import open_page
 from dslab.protocols.offers import names
 from dslab.sim import simulate
+from tests.browser.tabs import choose_item
 from tests.lite.front import write_front
 from tests.lite.visit import PLAIN_HOST, opened, served
 from tests.publishing.reader import TOO_WIDE
@@ -83,6 +84,7 @@ def test_a_click_on_a_phone_waits_for_python(server, page):
         trace = simulate(lab._runs.system, seed=1, until=2_000, schedule=[{"at": 500, "do": "crash", "node": leader}])
     expect(page.locator(".dslab-lab")).to_have_attribute("data-digest", trace.digest())
     page.click(CRASHED)
+    page.get_by_role("menuitem", name=f"Restart {leader}").click()
     expect(page.locator(CRASHED)).to_have_count(0)
     assert not page.evaluate(TOO_WIDE)
 
@@ -93,11 +95,12 @@ def test_a_run_made_with_the_mouse_opens_in_a_fresh_profile(server, page, playwr
     page.get_by_role("button", name="Write x").click()
     server.release.set()
     settled(page)
+    page.get_by_role("button", name="Settings").click()
     page.get_by_role("slider", name="Loss").click(position={"x": 30, "y": 8})
     settled(page)
     page.click(".ds-track")
     page.click(".dslab-node[data-node=n2]")
-    page.get_by_role("button", name=re.compile("^Crash")).click()
+    page.get_by_role("menuitem", name="Crash n2").click()
     page.wait_for_selector(f".dslab-lab:not([data-pending]) {CRASHED}")
     link = copied(page, "Copy link")
     request, crash = expect_runs(page, link)
@@ -108,6 +111,8 @@ def test_a_run_made_with_the_mouse_opens_in_a_fresh_profile(server, page, playwr
         settled(friend)
         expect_runs(friend, link)
         assert not friend.evaluate(TOO_WIDE)
+        for selector in ("#protocol", ".ds-stage-area", ".ds-play"):
+            expect(friend.locator(selector)).to_be_in_viewport(ratio=1)
 
     page.goto(link[:-12])       # from here on, only the hash changes
     expect(page.locator("#status.refused")).to_have_text(re.compile(r"^This link [^.]*\.$"))
@@ -123,7 +128,7 @@ def test_a_run_made_with_the_mouse_opens_in_a_fresh_profile(server, page, playwr
     expect(second).to_have_attribute("data-time-us", first.get_attribute("data-time-us"))
     for lab in (first, second):
         expect(lab.get_by_role("button", name="Partition")).to_be_visible()
-    first.get_by_role("button", name="Script", exact=True).click()
+    choose_item(first, "Script")
     expect(first).to_contain_text(MARKUP)
     assert page.locator("img[src=x]").count() == 0
 
@@ -149,6 +154,7 @@ def test_both_work_in_a_page_of_another_origin(site, server, page):
 @pytest.mark.thorough
 def test_the_small_package_runs_every_protocol(server, page):
     page.goto(f"{server.url}playground.html")
+    page.get_by_role("button", name="Settings").click()
     page.check("#load")
     for name in names():
         page.select_option("#protocol", name)

@@ -13,7 +13,7 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.publishing.lab.site import FIRST
 from tests.browser.conftest import IS_CURRENT
-from tests.browser.test_first_minute import GO_BACK, LEADER, button, name, reads
+from tests.browser.test_first_minute import crash_the_leader, reads
 from tests.lite.visit import PLAIN_HOST, opened, run, served, text_of, wait_for_python
 
 pytestmark = [pytest.mark.needs("chromium"), pytest.mark.timeout(900), pytest.mark.notebook("00-start-here")]
@@ -59,13 +59,7 @@ def first_day(page, server):
     lab = page.locator(".jp-Cell .dslab-lab")
     reads(lab, "Three servers keep the same data. One leads.", "Click the leader.")
     expect(page.locator(".dslab-site")).to_contain_text("only in this browser")
-    first = name(lab, LEADER)
-    lab.locator(LEADER).click()
-    button(lab, f"Crash {first}").click()
-    reads(lab, f"{first} is down. Nobody leads.", "Press play: who takes over?")
-    button(lab, "Play").click()
-    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
-    assert name(lab, LEADER) != first
+    crash_the_leader(lab)
 
     expect(answer(page, "return command +")).to_contain_text("Your answer's cell stopped with SyntaxError")
     expect(answer(page, 'return "hello"')).to_contain_text("Not right yet")

@@ -162,3 +162,12 @@ def check(tree: Branches) -> None:
         seen.add(name)
         times = [action["at"] for action in branch.actions]
         assert times == sorted(times) and all(at <= branch.until for at in times)
+
+
+def test_a_readers_further_acts_stay_in_their_branch_unless_its_future_was_seen():
+    tree = Branches([{"at": 900, "do": "heal"}], 1000)
+    n2, n3, n4 = ({"at": at, "do": "crash", "node": node} for at, node in ((100, "n2"), (100, "n3"), (200, "n4")))
+    assert [tree.follow_up("A", n2), tree.follow_up("B", n3), tree.follow_up("B", n4, 200_000)] == ["B"] * 3
+    assert (tree["B"].label, tree["B"].actions[:3]) == ("crash n2, crash n3", (n2, n3, n4))
+    assert tree.follow_up("B", {"at": 300, "do": "heal"}, 400_000) == "C"
+    assert tree.act("B", {"at": 300, "do": "heal"}) == "D"  # a method's call forks before any later action

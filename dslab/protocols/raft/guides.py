@@ -6,7 +6,7 @@ from typing import Any
 
 _GO_BACK = "Go back: click the time line before the crash."
 _FOLLOWS = {"when": "leader and no down and chosen and chosen is not leader",
-            "says": "{chosen} follows. The leader has a second ring."}
+            "says": "{chosen} follows. The leader wears the crown."}
 _NOBODY = {"when": "down and no leader", "says": "{down} is down. Nobody leads."}
 _NOT_YET = {"when": "no down and no leader", "says": "At this moment, nobody leads yet."}
 _REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} leads."}
@@ -31,7 +31,7 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     },
     {
         **_NOBODY,
-        "task": "Press play: who takes over?",
+        "task": "Let it play. Who takes over?",
         "shows": ["play", "timers", "messages"],
         "until": "down and leader",
     },

@@ -1,9 +1,11 @@
-// The cluster of the first page: an ordinary lab in which a click crashes or restarts a server, and the run plays on.
+// The cluster of the first page: an ordinary lab that shows only its picture, and plays by itself.
 
 import { serversByName } from "../../widgets/static/guide/steps.js";
 import { render } from "../../widgets/static/lab.js";
+import { sendTogether, serverVerbs } from "../../widgets/static/lab/serververbs.js";
 import { setAttrs, setText } from "../../widgets/static/shared/format.js";
 import { parts } from "../../widgets/static/shared/parts.js";
+import { sidesAt } from "../../widgets/static/stage/sides.js";
 import { labModel, startPython } from "./python.js";
 /** @import { Context } from "../../widgets/static/shared/context.js" */
 
@@ -11,23 +13,45 @@ const REPEAT_AT_US = 1_400_000;      // an untouched run goes back before it wou
 const REST_AFTER_US = 4_000_000;     // since the last click; a run that grew for ever would make the next one slow
 const STARTING_FRAME_MS = 45;        // 20 frames a second leave the processor to Python
 const onPage = (id) => document.getElementById(id);
+const inWords = (ids) => new Intl.ListFormat("en").format(ids);
+
+/** The running servers that are a majority and can talk, or undefined. */
+function workingMajority(frame, spec) {
+  const running = sidesAt(frame, spec).map(({ ids }) => ids.filter((id) => frame.nodes.get(id).status === "up"));
+  return running.find((ids) => 2 * ids.length > spec.servers.length);
+}
+
+/** Without a majority: why, and the act that brings a server back. */
+function standstillAt(frame, spec, leader) {
+  const down = serversByName(frame, {})("down");
+  const count = spec.servers.length;
+  const cause = 2 * down.length >= count ? `${down.length} of ${count} are down` : "Too few running servers can talk";
+  const says = `${cause}. Without a majority, ${leader ? `${leader} can commit nothing` : "nobody can be elected"}.`;
+  const offers = (id, verb) => serverVerbs(spec, frame, id).some((item) => item.id === verb);
+  for (const [verb, name] of Object.entries({ restart: "Restart", resume: "Resume", reconnect: "Reconnect" })) {
+    const target = spec.servers.find((id) => offers(id, verb));
+    if (target) return { says, label: `${name} ${target}`, verb, target };
+  }
+  return { says, label: "Crash the leader" };
+}
 
 /** The sentence about a moment, and what the large button does then. */
-function situationAt(frame) {
-  const named = serversByName(frame, {});
-  const term = (id) => frame.nodes.get(id).state.term;
-  const [leader] = named("leader").toSorted((a, b) => term(b) - term(a));
-  const down = named("down");
-  const running = frame.nodes.size - down.length;
-  if (running <= down.length) {
-    const outcome = leader ? `${leader} can commit nothing` : "nobody can be elected";
-    return { says: `${down.length} of ${frame.nodes.size} are down. Without a majority, ${outcome}.`, label: `Restart ${down[0]}`, target: down[0] };
-  }
-  const candidates = [...frame.nodes.values()].filter(({ status, fields }) => status === "up" && fields.role === "candidate");
+function situationAt(frame, spec) {
+  const node = (id) => frame.nodes.get(id);
+  const leaders = serversByName(frame, {})("leader").toSorted((a, b) => node(b).state.term - node(a).state.term);
+  const majority = workingMajority(frame, spec);
+  if (!majority) return standstillAt(frame, spec, leaders[0]);
+  const leader = leaders.find((id) => majority.includes(id));
+  const former = leaders.find((id) => !majority.includes(id));
+  const candidates = majority.filter((id) => node(id).fields.role === "candidate");
+  const count = spec.servers.length;
   let says = "Nobody leads. Whose timer runs out first?";
-  if (leader) says = down.length ? `${leader} leads. ${running} of ${frame.nodes.size} are still a majority.` : `${leader} leads, and sends heartbeats to the others.`;
-  else if (candidates.length) says = `${new Intl.ListFormat("en").format(candidates.map(({ id }) => id))} ${candidates.length > 1 ? "ask" : "asks"} for votes.`;
-  return { says, label: "Crash the leader", target: leader };
+  if (leader && former) says = `${leader} leads the majority. ${former} has not heard of that.`;
+  else if (leader && majority.length < count) says = `${leader} leads. ${majority.length} of ${count} are still a majority.`;
+  else if (leader) says = `${leader} leads, and sends heartbeats to the others.`;
+  else if (candidates.length) says = `${inWords(candidates)} ${candidates.length > 1 ? "ask" : "asks"} for votes.`;
+  else if (former) says = `${former} is ${node(former).status === "paused" ? "paused" : "cut off"}. Whose timer runs out first?`;
+  return { says, label: "Crash the leader", verb: "crash", target: leader };
 }
 
 /**
@@ -40,7 +64,6 @@ function createInvitation(ctx, root, { controls: { go }, stage }) {
   const listening = new AbortController();
   let shown = null;
   let restAtUs = 0;
-  let clicks = Promise.resolve();
 
   function playOn() {
     restAtUs = store.cursor.time_us + REST_AFTER_US;
@@ -51,11 +74,23 @@ function createInvitation(ctx, root, { controls: { go }, stage }) {
     if (!ctx.settings.reducedMotion) playOn();
   }
 
+  function act(run, verb, node) {
+    const words = verb === "partition" ? "be cut off" : verb;
+    if (document.body.dataset.python === "starting") setText(onPage("status"), `${node} will ${words} as soon as Python has started…`);
+    restAtUs = store.cursor.time_us + REST_AFTER_US;
+    ctx.select(null);
+    run();
+  }
+
   function choose(node) {
-    if (!node || ctx.noKernel) return;
-    const verb = shown.nodes.get(node).status === "crashed" ? "restart" : "crash";
-    if (document.body.dataset.python === "starting") setText(onPage("status"), `${node} will ${verb} as soon as Python has started…`);
-    clicks = clicks.then(() => (ctx.reason(verb, node) ? null : ctx.send(verb, { node }, store.cursor.time_us))).then(playUnasked);
+    ctx.openMenu(node, { verbsOnly: true, choose: (run, verb) => act(run, verb, node) });
+  }
+
+  function actAsOffered() {
+    const { verb, target } = situationAt(shown, spec);
+    if (!target || root.dataset.pending) return;
+    const { intents } = serverVerbs(spec, shown, target).find(({ id }) => id === verb);
+    act(() => sendTogether(ctx, intents), verb, target);
   }
 
   function keepShort() {
@@ -70,7 +105,7 @@ function createInvitation(ctx, root, { controls: { go }, stage }) {
   function update(frame) {
     shown = frame;
     ctx.settings.leastFrameMs = document.body.dataset.python === "starting" ? STARTING_FRAME_MS : 0;
-    const { says, label, target } = situationAt(frame);
+    const { says, label, target } = situationAt(frame, spec);
     setText(onPage("says"), says);
     setText(onPage("crash"), label);
     setText(onPage("pause"), store.playing ? "Pause" : "Play");
@@ -79,7 +114,7 @@ function createInvitation(ctx, root, { controls: { go }, stage }) {
     queueMicrotask(keepShort);
   }
 
-  const buttons = { crash: () => choose(situationAt(shown).target), pause: () => (store.playing ? go.play() : playOn()), over: () => go.over().then(playUnasked) };
+  const buttons = { crash: actAsOffered, pause: () => (store.playing ? go.play() : playOn()), over: () => go.over().then(playUnasked) };
   for (const [id, pressed] of Object.entries(buttons)) onPage(id).addEventListener("click", pressed, { signal: listening.signal });
   root.addEventListener("keydown", (event) => event.key.length === 1 && event.stopPropagation(), true);      // keys of hidden controls
   store.guided = true;
@@ -103,7 +138,7 @@ export function startPage(site) {
   parts.guide = { tabs: () => [], views: () => ({}), create: createInvitation };
   if (site.worker) {
     const model = labModel(site.first.labs[0], startPython(site.worker, "cluster", {
-      ready: () => setText(onPage("status"), "Click any server to crash or restart it."),
+      ready: () => setText(onPage("status"), "Click any server to crash it, cut it off or pause it."),
       heard: (message) => model.hear(message), failed: showRecording,
     }));
     show(model, "A recording plays while Python starts. You can click already.");

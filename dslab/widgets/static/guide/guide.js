@@ -7,32 +7,35 @@ import { fittingCase, followingStep, serversByName } from "./steps.js";
 
 const HINT_AFTER_MS = 10_000;
 const SHORTEST_SPAN_US = 200_000;
+const LAST_PLAY_US = 300_000;    // how long the consequence of the last task plays
 
 /**
  * @param {Context} ctx
  * @param {HTMLElement} root
  * @param {object} needs
- * @param {() => HTMLElement} needs.saveButton
+ * @param {(() => void) | null} needs.save saves the lab as a page
  * @param {any} needs.model its trait `_guide_place` keeps the reader's place when the page is loaded again
  * @param {import("../lab/controls.js").Controls} needs.controls
  * @param {import("../stage/types.js").Stage} needs.stage
  * @param {() => string} needs.headline the lab's own sentence
  * @param {(word: string | null) => void} needs.light
  */
-function createGuide(ctx, root, { model, controls, stage, saveButton, headline, light }) {
+function createGuide(ctx, root, { model, controls, stage, save, headline, light }) {
   if (!model.get("_guide_place")) return null;
   const { doc, store, spec } = ctx;
   const win = doc.defaultView;
-  const { timeline, go } = controls;
+  const { transport, timeline, go } = controls;
   const steps = spec.guide;
   let { step: at, first } = model.get("_guide_place");
   let shown = null;              // the case on show
   let shows = [];
   let waiting = false;           // for the kernel's answer to a verb
-  let span = 0;
-  let hintTimer = 0;
+  let restAtUs = Infinity;
   const chosen = () => (store.selection?.kind === "node" ? store.selection.id : null);
-  const view = createGuideView(doc, steps.length - 1, { act, leave, play: go.play });
+  const view = createGuideView(doc, steps.length - 1, { leave, save });
+  const fitSpan = createSpanFitter(ctx, timeline);
+  const hint = createHint(win, [light, view.mark]);
+  const awaitHint = () => hint.lightLater(store.guided && steps[at].hint);
   const listeners = Object.entries({ keydown: onKey, pointerdown: awaitHint, focusout: () => win.setTimeout(allTabbable) });
 
   function keep(place) {
@@ -47,15 +50,17 @@ function createGuide(ctx, root, { model, controls, stage, saveButton, headline, 
     const before = shown;
     const fitting = fittingCase(steps[at], named);
     shown = fitting ?? { says: headline(), task: steps[at].cases[0].task };
-    shows = [...steps.slice(0, at + 1).flatMap((step) => step.shows), ...(fitting ? [] : ["play", "timeline"])];
-    const server = shown.verb && chosen() && !store.playing && (waiting || !ctx.reason(shown.verb, chosen())) ? chosen() : null;
+    shows = [...steps.slice(0, at + 1).flatMap((step) => step.shows), ...(fitting ? [] : ["play", "timeline"]), ...(store.branch.actions?.length && first ? ["play"] : [])];
     setAttrs(root, { "data-guide": shows.join(" "), "data-step": at + 1 });
-    view.draw({ ...shown, at, server, waiting, playing: store.playing !== 0 });
-    if (server) placeBeside(view.verb, stage.el, server);
+    root.classList.toggle("has-idle-clients", !store.trace.messageColumns.from.some((id) => spec.clients?.includes(id)));
+    view.draw({ ...shown, at });
     allTabbable();
     fitSpan();
     if (!before) return undefined;
-    if (before.task !== shown.task && store.playing) go.play();
+    if (store.playing && (before.task !== shown.task || store.cursor.time_us > restAtUs)) {
+      restAtUs = Infinity;
+      go.play();
+    }
     if (before.says !== shown.says || before.task !== shown.task) setText(view.live, `${shown.says} ${shown.task}`);
     return undefined;
   }
@@ -69,18 +74,10 @@ function createGuide(ctx, root, { model, controls, stage, saveButton, headline, 
     awaitHint();
     ctx.select(stays ? store.selection : null);
     const fresh = steps[at].shows;
-    const control = !steps[at].until ? view.grow : fresh.includes("timeline") ? timeline.track : fresh.includes("play") && view.play;
+    const control = !steps[at].until ? view.grow : fresh.includes("timeline") ? timeline.track : fresh.includes("play") && transport.el.querySelector("[data-control=play]");
     if (!inside || !control) return;
     control.focus({ preventScroll: true });
-    for (const el of [root, control]) el.scrollIntoView({ block: "nearest" });      // the lab has grown, perhaps past the window's edge
-  }
-
-  // The time line always begins at 0, so that the way back stays in sight.
-  function fitSpan() {
-    let wanted = Math.max(1, Math.ceil((2 * spec.start_us) / SHORTEST_SPAN_US)) * SHORTEST_SPAN_US;
-    while (wanted < store.cursor.time_us) wanted *= 2;
-    if (wanted !== span) timeline.rebuild({ span: wanted });
-    span = wanted;
+    if (control === timeline.track) control.scrollIntoView({ block: "nearest" });
   }
 
   // A beginner does not know yet that the arrow keys move among the servers.
@@ -88,36 +85,34 @@ function createGuide(ctx, root, { model, controls, stage, saveButton, headline, 
     if (store.guided) for (const node of stage.el.querySelectorAll(".dslab-node")) setAttrs(node, { tabindex: "0" });
   }
 
+  // The menu offers the verb of the task. After the last task it offers all, and any of them ends the guide.
   function choose(id) {
     if (waiting) return;
-    if (store.playing && shown.verb) go.play();
     ctx.select({ kind: "node", id });
-    if (!view.verb.hidden) view.verb.focus({ preventScroll: true });
+    const { verb } = shown;
+    if (verb && !ctx.reason(verb, id)) {
+      ctx.openMenu(id, { reason: (item) => (item === verb ? null : "the others come after this guide"), choose: (run) => act(id, run) });
+    } else if (!steps[at].until) {
+      ctx.openMenu(id, { choose: leaveAnd });
+    }
   }
 
-  async function act() {
-    if (waiting) return;
-    const [node, { verb }, earlier] = [chosen(), shown, first];
+  function leaveAnd(run) {
+    leave();
+    run();
+  }
+
+  async function act(node, run) {
+    const [earlier, us] = [first, store.cursor.time_us];
     waiting = true;
     first ??= node;
     keep({ step: at, first });
-    ctx.select(store.selection);
-    const reply = await ctx.send(verb, { node }, store.cursor.time_us);
+    const reply = await run();
     waiting = false;
     if (!reply.ok) first = earlier;
+    else if (!store.playing && store.cursor.time_us !== Math.floor(us)) ctx.seek({ us: Math.floor(us) });      // back from where the reader went meanwhile
+    if (!steps[at].until) restAtUs = us + LAST_PLAY_US;
     ctx.select(store.selection);
-  }
-
-  function awaitHint() {
-    win.clearTimeout(hintTimer);
-    light(null);
-    view.mark(null);
-    const { hint } = steps[at];
-    if (!hint || !store.guided) return;
-    hintTimer = win.setTimeout(() => {
-      light(hint);
-      view.mark(hint);
-    }, HINT_AFTER_MS);
   }
 
   // The keys of controls that have not appeared yet do nothing.
@@ -139,11 +134,13 @@ function createGuide(ctx, root, { model, controls, stage, saveButton, headline, 
     keep(null);
     awaitHint();
     for (const [name, listener] of listeners) root.removeEventListener(name, listener, true);
-    for (const el of [view.head, view.verb, view.foot]) el.remove();
+    for (const el of [view.head, view.foot]) el.remove();
     setAttrs(root, { "data-guide": null, "data-step": null });
+    root.classList.remove("has-idle-clients");
     root.classList.add("is-grown");
     timeline.rebuild({ span: null });
     stage.relayout({ guided: false });
+    ctx.showTab("cluster");
     ctx.select(null);
     stage.focusNode();
     ctx.say("All controls are shown now.");
@@ -153,45 +150,62 @@ function createGuide(ctx, root, { model, controls, stage, saveButton, headline, 
   root.setAttribute("data-guide", "");
   stage.relayout({ guided: true });
   root.prepend(view.head);
-  stage.el.append(view.verb);
-  view.foot.prepend(saveButton() || "");
-  timeline.el.before(view.foot);
+  transport.el.append(view.foot);
   for (const [name, listener] of listeners) root.addEventListener(name, listener, true);
   awaitHint();
-  return { update, choose, leave, destroy: () => win.clearTimeout(hintTimer) };
+  return { update, choose, leave, destroy: hint.cancel };
 }
 
-/** The elements of a guide with `count` tasks; `on` has what its buttons do. */
-function createGuideView(doc, count, on) {
-  // The second click of a double click would undo the first, or hit what has just appeared.
+/** Returns a function that keeps the cursor on the time line. That always begins at 0, so that the way back stays in sight. */
+function createSpanFitter({ store, spec }, timeline) {
+  let span = 0;
+  return () => {
+    let wanted = Math.max(1, Math.ceil((2 * spec.start_us) / SHORTEST_SPAN_US)) * SHORTEST_SPAN_US;
+    while (wanted < store.cursor.time_us) wanted *= 2;
+    if (wanted !== span) timeline.rebuild({ span: wanted });
+    span = wanted;
+  };
+}
+
+/** Lights a word for a reader who does nothing. Each of `lights` takes the word, or null for none. */
+function createHint(win, lights) {
+  let timer = 0;
+  const cancel = () => win.clearTimeout(timer);
+  const light = (word) => lights.forEach((each) => each(word));
+
+  function lightLater(word) {
+    cancel();
+    light(null);
+    if (word) timer = win.setTimeout(() => light(word), HINT_AFTER_MS);
+  }
+
+  return { lightLater, cancel };
+}
+
+/** The elements of a guide with `count` tasks: its words, and its buttons in the row for time. */
+function createGuideView(doc, count, { leave, save }) {
+  // The second click of a double click would hit what has just appeared.
   const button = (looks, does, ...content) => h(doc, "button", { type: "button", class: `ds-btn ${looks}`, onclick: (event) => event.detail > 1 || does() }, content);
   const sentence = h(doc, "p", { class: "ds-guide-says" });
   const asked = h(doc, "p", { class: "ds-guide-task" });
-  const segments = h(doc, "span", { class: "ds-guide-steps", role: "img" }, Array.from({ length: count }, () => h(doc, "i", {})));
+  const place = h(doc, "span", {});
+  const marks = Array.from({ length: count }, () => h(doc, "i", { "aria-hidden": "true" }));
+  const progress = h(doc, "p", { class: "ds-guide-steps" }, place, marks);
+  const timers = h(doc, "p", { class: "ds-guide-timers" }, "The arc around a server shows how long its timer still runs.");
   const live = h(doc, "div", { class: "ds-vh", role: "status" });
-  const grow = button("ds-solid", on.leave, "Show all controls");
-  const skip = button("ds-guide-skip", on.leave, "All controls");
-  const play = button("ds-play", on.play);
-  const verb = button("ds-guide-verb", on.act);
+  const grow = button("ds-solid", leave, "Show all controls");
+  const skip = button("ds-lab ds-out", leave, "All controls");
+  const saveButton = save && button("ds-save", save, icon(doc, "download"));
+  if (saveButton) setAttrs(saveButton, { "aria-label": "Save as a page", title: "Save as a page" });
 
-  function label(el, name, iconName, ...words) {
-    if (el.getAttribute("aria-label") !== name) el.replaceChildren(icon(doc, iconName), ...words);
-    setAttrs(el, { "aria-label": name });
-  }
-
-  function draw({ says, task, verb: does, at, server, waiting, playing }) {
+  function draw({ says, task, at }) {
     setText(sentence, says);
     setText(asked, task);
-    setAttrs(segments, { "aria-label": `Step ${at + 1} of ${count}`, hidden: at === count });
-    [...segments.children].forEach((segment, i) => segment.classList.toggle("is-on", i < at));
+    setText(place, `Step ${at + 1} of ${count}`);
+    marks.forEach((mark, i) => setAttrs(mark, { class: i < at ? "is-done" : i === at ? "is-now" : null }));
+    progress.hidden = at === count;
     skip.hidden = at === count;
     grow.hidden = at < count;
-    label(play, playing ? "Pause" : "Play", playing ? "pause" : "play");
-    verb.hidden = !server;
-    if (!server) return;
-    const name = `${does[0].toUpperCase()}${does.slice(1)} ${server}`;
-    label(verb, name, { pause: "pausenode", resume: "play" }[does] ?? does, name);
-    setAttrs(verb, { "aria-disabled": String(waiting) });
   }
 
   /** Marks a word of the task, or none. */
@@ -202,21 +216,9 @@ function createGuideView(doc, count, on) {
   }
 
   return {
-    head: h(doc, "div", { class: "ds-guide" }, sentence, h(doc, "div", { class: "ds-guide-strip" }, asked, segments, grow), live),
-    foot: h(doc, "div", { class: "ds-guide-foot" }, play, skip), live, grow, play, verb, draw, mark,
+    head: h(doc, "div", { class: "ds-guide" }, sentence, h(doc, "div", { class: "ds-guide-card" }, asked, progress, grow), timers, live),
+    foot: h(doc, "div", { class: "ds-guide-foot" }, saveButton, skip), live, grow, draw, mark,
   };
-}
-
-/** Puts a button where it covers no server: below the name of the uppermost one, and above any other. */
-function placeBeside(button, stage, id) {
-  const room = stage.getBoundingClientRect();
-  const box = [...stage.querySelectorAll(".dslab-node")].find((node) => node.dataset.node === id).getBoundingClientRect();
-  const [x, y] = [box.x + box.width / 2 - room.x, box.y + box.height / 2 - room.y];
-  const { offsetWidth: width, offsetHeight: height } = button;
-  const above = y - box.height / 2 - height;
-  const left = above < 0 ? x + box.width / 2 : x - width * (x < room.width / 2 ? 0.6 : 0.4);
-  button.style.left = `${Math.max(4, Math.min(room.width - width - 4, left))}px`;
-  button.style.top = `${above < 0 ? y + height * 0.75 : above}px`;
 }
 
 parts.guide = { tabs: () => [], views: () => ({}), create: createGuide };

@@ -1,5 +1,6 @@
 // The stage with its tools, and the partition that is drafted on it with the mouse or the keyboard.
 
+import { newlyCutPairs } from "../shared/cuts.js";
 import { parts } from "../shared/parts.js";
 import { createFrameGuard } from "../stage/guard.js";
 import { createStage } from "../stage/stage.js";
@@ -20,7 +21,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   const onStage = { openNode, openMessage, partition: cutGroups, focused: () => {}, drafted: () => tools.update(shownFrame()) };
   const stage = parts.ring?.stage(ctx, onStage) ?? createStage(ctx, onStage);
   const tools = createTools(ctx, {
-    request: (args) => send("request", args), partition: cutGroups, heal: () => send("heal", {}),
+    request: (args) => send("request", args), cutDraft: () => cutGroups(stage.draftGroups()), heal: () => send("heal", {}),
     focusNode: () => stage.focusNode(), startDraft, stopDraft, draftGroups: stage.draftGroups, drafting: stage.drafting, frame: shownFrame,
   });
   const guard = createFrameGuard((level) => stage.economize(level));
@@ -47,6 +48,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
 
   function cutGroups(groups) {
     if (!groups) return;
+    if (!newlyCutPairs(shownFrame(), groups).length) return notice("These servers are cut off already.");
     stopDraft();
     send("partition", { groups });
   }

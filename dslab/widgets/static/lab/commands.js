@@ -1,11 +1,13 @@
 // What the lab asks of Python: whether a verb may be used, sending it, and opening the branch that comes back.
 
+import { addCut } from "../shared/cuts.js";
 import { clockText } from "../shared/format.js";
 import { NO_KERNEL } from "../shared/requests.js";
 import { lockReason } from "./playback.js";
 /** @import { Refresh } from "../shared/context.js" */
 /** @import { Session } from "../shared/session.js" */
 /** @import { Narration } from "./narration.js" */
+/** @import { Playback } from "./playback.js" */
 
 const STATUS_WORDS = { crashed: "is already down", absent: "is absent", paused: "is paused", up: "is running", restarting: "is restarting" };
 
@@ -17,15 +19,17 @@ const STATUS_WORDS = { crashed: "is already down", absent: "is absent", paused: 
  * @param {Narration} needs.narration
  * @param {Refresh} needs.refresh
  * @param {() => any} needs.shownFrame
- * @param {() => void} needs.pause
+ * @param {Playback} needs.playback
  * @param {<T>(change: () => T) => T} needs.closeAfter closes the panel of what is selected
  * @param {(pending: {verb: string, node: string | null} | null) => void} needs.showPending
  */
-export function createCommands({ session, narration, refresh, shownFrame, pause, closeAfter, showPending }) {
+export function createCommands({ session, narration, refresh, shownFrame, playback, closeAfter, showPending }) {
   const { store, spec } = session;
   const { say, notice } = narration;
+  const { pause } = playback;
   let choices = 0;                                           // how many branches have been opened by hand
   let acted = false;
+  let unanswered = null;                                     // the latest verb, until Python has answered it
   const where = () => ({ choices, branch: store.branch.id });
 
   /** Why nothing can be changed, or null. */
@@ -47,8 +51,27 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
     return verb === "resume" || node.status !== "crashed" || verb === "crash" ? `${target} ${STATUS_WORDS[node.status]}` : `${target} is down`;
   }
 
-  /** A verb at the cursor (or `atUs`): the cursor stops, the mark appears at once, the answer may be a new branch. */
-  async function send(verb, args, atUs) {
+  /**
+   * A verb at the cursor: the cursor stops, the mark appears at once, the answer may be a new branch, and that plays.
+   * With `atUs` nothing plays, so that more verbs can follow at that time.
+   */
+  function send(verb, args, atUs) {
+    const sent = unanswered ? sendAfter(unanswered, verb, args, atUs) : sendNow(verb, args, atUs);
+    unanswered = sent;
+    return sent.finally(() => {
+      if (unanswered === sent) unanswered = null;
+    });
+  }
+
+  /** Waits for the branch of an earlier verb, so that both land in it. What that verb has cut stays cut. */
+  async function sendAfter(earlier, verb, args, atUs) {
+    const groupsBefore = String(shownFrame().groups?.join("|"));
+    await earlier;
+    const isStale = verb === "partition" && String(shownFrame().groups?.join("|")) !== groupsBefore;
+    return sendNow(verb, isStale ? { ...args, groups: addCut(shownFrame(), args.groups) } : args, atUs);
+  }
+
+  async function sendNow(verb, args, atUs) {
     const why = reason(verb, args.node);
     if (why) {
       notice(`You cannot do that now: ${why}.`);
@@ -56,11 +79,14 @@ export function createCommands({ session, narration, refresh, shownFrame, pause,
     }
     pause();
     const before = where();
+    const playConsequence = playback.expectConsequence();
     notice("");
     showPending({ verb, node: args.node ?? null });
     const reply = await closeAfter(() => session.act(verb, args, atUs));
     showPending(null);
-    return settle(reply, before, atUs);
+    settle(reply, before, atUs);
+    if (reply.ok && atUs === undefined && before.choices === choices) session.forwards(playConsequence);
+    return reply;
   }
 
   /** Commands of the panels. A prediction is not sent: it is a trait, so it survives without a kernel. */

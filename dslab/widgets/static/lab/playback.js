@@ -5,11 +5,13 @@ import { findUntil, notFoundText, readCondition } from "../shared/conditions.js"
 import { onePlays, watchVisible } from "../shared/host.js";
 import { autoSpeed, isAtRest } from "../time/pace.js";
 import { createPlayer, interestingEvents, INTERESTING } from "../time/transport.js";
+import { createConsequence } from "./consequence.js";
 /** @import { Refresh, Settings } from "../shared/context.js" */
 /** @import { Session } from "../shared/session.js" */
 /** @import { Narration } from "./narration.js" */
 
 const LONGEST_WAY_MS = 5000;     // from one main moment to the next
+const GUIDED_HASTE = 0.5;        // a beginner also has a sentence to read
 
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
 
@@ -32,9 +34,12 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   const { store, spec } = session;
   const { say, notice, narrate } = narration;
   const pace = (ms) => (store.autoSpeed ? autoSpeed(store.trace, store.cursor.time_us, store.playing, ms) : store.speed);
+  const haste = () => goal?.haste ?? (store.guided && spec.guide && store.autoSpeed ? GUIDED_HASTE : 1);
+  const consequence = createConsequence(store, settings, () => isRunOver(session) || play(1));
+  const { step, toEnd, interesting, replay } = createJumps(session, { seek, play, say, stepped: () => consequence.note("step") });
   const player = createPlayer(root.ownerDocument.defaultView, {
     advance, stepOnce: stepPlaying, reduced: () => settings.reducedMotion,
-    speed: (ms) => (goal ? goal.haste * pace(goal.haste * ms) : pace(ms)),
+    speed: (ms) => (consequence.standsAfter(ms) ? 0 : haste() * pace(haste() * ms)),
     visible: () => visible?.seen() ?? true, paced, leastFrameMs: () => settings.leastFrameMs ?? 0,
   });
   const only = onePlays(root, pause);
@@ -44,6 +49,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   store.interesting = new Set(Object.keys(INTERESTING));
 
   function seek(target) {
+    consequence.note(target.event === undefined ? "seek" : "step");
     halt();
     search.cancel();
     notice("");
@@ -53,21 +59,14 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     narration.sayHeadline();
   }
 
-  function toEnd() {
-    seek({ us: Math.max(store.cursor.time_us, store.asking ? decisiveUs(spec, store.feedback) : store.trace.endUs) });
-  }
-
-  function step() {
-    if (store.cursor.event < store.trace.n - 1) seek({ event: store.cursor.event + 1 });
-    else toEnd();
-  }
-
   function play(way) {
     const why = way > 0 && store.locked && lockReason(store);
     if (why) return say(`Play unavailable: ${why}.`);
     closePopover();
     notice("");
-    if (way > 0 && !store.asking && !session.extending() && store.cursor.event >= store.trace.n - 1) leaveEnd(session);
+    if (way > 0 && isRunOver(session)) return notice("Nothing more happens in this run.");
+    if (way > 0 && isAtLastEvent(session)) session.extend();
+    consequence.note("play");
     only.announce();
     search.cancel();
     goal = null;
@@ -92,6 +91,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function pause() {
+    consequence.note("pause");
     if (!store.playing) return;
     halt();
     session.shareCursor();
@@ -146,14 +146,6 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     return true;
   }
 
-  function interesting(way) {
-    const list = interestingEvents(store.branch, store.interesting, store.trace.kind);
-    const here = store.cursor.event;
-    const next = way > 0 ? list.find((event) => event > here) : list.findLast((event) => event < here);
-    if (next === undefined) say(way > 0 ? "No interesting event follows." : "No interesting event comes before this one.");
-    else seek({ event: next });
-  }
-
   function followCursor(cursor) {
     const id = session.ready(cursor.branch) ? cursor.branch : store.branch.id;
     const other = id !== store.branch.id || session.hasNews();
@@ -166,6 +158,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
 
   return {
     seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
+    replay, expectConsequence: consequence.expect, atEnd: () => !store.playing && isRunOver(session),
     start() {
       visible = watchVisible(root, () => player.wake());
     },
@@ -175,6 +168,37 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       only.destroy();
     },
   };
+}
+
+/**
+ * The moves to a place that the run decides.
+ * @param {Session} session
+ */
+function createJumps({ store, spec }, { seek, play, say, stepped }) {
+  function toEnd() {
+    seek({ us: Math.max(store.cursor.time_us, store.asking ? decisiveUs(spec, store.feedback) : store.trace.endUs) });
+  }
+
+  function step() {
+    if (store.cursor.event < store.trace.n - 1) seek({ event: store.cursor.event + 1 });
+    else toEnd();
+    stepped();
+  }
+
+  function interesting(way) {
+    const list = interestingEvents(store.branch, store.interesting, store.trace.kind);
+    const here = store.cursor.event;
+    const next = way > 0 ? list.find((event) => event > here) : list.findLast((event) => event < here);
+    if (next === undefined) say(way > 0 ? "No interesting event follows." : "No interesting event comes before this one.");
+    else seek({ event: next });
+  }
+
+  function replay() {
+    seek({ us: 0 });
+    play(1);
+  }
+
+  return { toEnd, step, interesting, replay };
 }
 
 /** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, or all has come to rest. */
@@ -227,8 +251,12 @@ function createUntilSearch(session, { seek, pause, notice }) {
   return { runUntil, cancel: () => { searches += 1; } };
 }
 
-/** At its last event, a run with work under way gets longer. Any other plays from its beginning. */
-function leaveEnd(session) {
-  if (session.mayExtend() && !isAtRest(session.store.trace)) session.extend();
-  else session.placeCursor({ us: 0 });
+/** Whether no event lies ahead, and none is on its way from Python. */
+function isAtLastEvent({ store, extending }) {
+  return !store.asking && !extending() && store.cursor.event >= store.trace.n - 1;
+}
+
+/** At its last event, a run with work under way can get longer. Any other is over. */
+function isRunOver(session) {
+  return isAtLastEvent(session) && (!session.mayExtend() || isAtRest(session.store.trace));
 }

@@ -1,6 +1,7 @@
-// What is selected, and the panel of a selected node or message.
+// What is selected, the menu at a node, and the panel of a selected node or message.
 
 import { createMessageInspector, createNodePopover } from "../panels/popover.js";
+import { createServerMenu, listenToRightClicks } from "./servermenu.js";
 /** @import { Context, Refresh, View } from "../shared/context.js" */
 /** @import { Arrangement } from "./arrangement.js" */
 /** @import { Cluster } from "./cluster.js" */
@@ -21,6 +22,8 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   let popover = null;            // the kind that is open
   let closing = false;
   const panelView = (view) => ({ ...view, update: (frame, why) => closing || view.update(frame, why) });
+  const menu = createServerMenu(ctx, { stage, pause, inspect: (id) => openPopover("node", id) });
+  listenToRightClicks(ctx, stage);
 
   function select(selection) {
     applySelection(selection);
@@ -29,6 +32,7 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   }
 
   function applySelection(selection) {
+    menu.close();
     store.selection = selection ?? null;
     if (popover && store.selection?.kind !== popover) closePopover();
     if (popover) ctx.addPanel(popover, { title: popover === "node" ? selection.id : "Message", view: panelView(popovers[popover]), close: closePopover });
@@ -44,13 +48,14 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   }
 
   function closePopover() {
+    menu.close();
     if (!popover) return;
-    const view = popovers[popover];
-    const hadFocus = [view.el, arrangement.tabs.row].some((el) => el.contains(doc.activeElement));
+    const focused = doc.activeElement;
+    const hadFocus = popovers[popover].el.contains(focused);
     const kind = popover;
     popover = null;
     ctx.removePanel(kind);
-    if (!hadFocus) return;
+    if (!hadFocus && focused?.isConnected && !focused.closest("[hidden]")) return;      // its button "Close" goes with it
     if (kind === "node") stage.focusNode(store.selection?.id);
     else stage.focusMessage(store.selection?.id);
     arrangement.holdFocus();
@@ -66,7 +71,10 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   }
 
   return {
-    closeAfter, select, apply: applySelection, openPopover, closePopover, popover: () => popover,
-    destroy: () => Object.values(popovers).forEach((view) => view.destroy?.()),
+    closeAfter, select, apply: applySelection, openMenu: menu.open, openPopover, closePopover, popover: () => popover,
+    destroy() {
+      menu.close();
+      for (const view of Object.values(popovers)) view.destroy?.();
+    },
   };
 }

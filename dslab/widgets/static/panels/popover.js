@@ -1,13 +1,13 @@
-// What a node or a message is, why, and what can be done to it.
+// What a node or a message is, why, and what can be done to it besides the verbs of a server's menu.
 import { intending } from "../shared/foresight.js";
 import { clockText, countText, durationText, h, markup, s } from "../shared/format.js";
 import { freeClient, fromClient, operationText, operationsAt } from "../shared/operations.js";
-import { nodeView, sideOf } from "../stage/glyphs.js";
+import { nodeView } from "../stage/glyphs.js";
 import { eventWords, fieldName, messageWords } from "./events.js";
 import { causeChain, effectChain, effectWords, fieldHistory, fieldText, isMap, itemText, messageDiff, sparkPath } from "./causes.js";
 /** @import { Context } from "../shared/context.js" */
 
-const FIRST_VERBS = 4;
+const FIRST_VERBS = 3;
 const LISTED_REQUESTS = 20;
 
 // A map changes key by key: only what is new stands out.
@@ -205,10 +205,10 @@ export function createNodePopover(ctx) {
   }
 
   function nodeLineWords(node) {
-    const view = nodeView(node, frame, store.trace, spec);
-    const side = sideOf(frame.groups, node.id);
+    const view = nodeView(node, frame, store.trace, spec, store.asking);
+    const side = frame.groups?.find((group) => group.includes(node.id));
     const role = view.term !== null && node.status === "up" ? `${view.line.replace(/, (cut off|no quorum)$/, "")} ${node.fields.role === "leader" ? "of" : "in"} ${"term" in node.fields ? "term" : "view"} ${view.term}` : view.line;
-    return [role, side && `side ${side}`].filter(Boolean).join(", ");
+    return [role, side && `on the side ${side.join(" ")}`].filter(Boolean).join(", ");
   }
 
   function stateTable(node) {
@@ -236,7 +236,6 @@ export function createNodePopover(ctx) {
   function nodeVerbs(node) {
     const allowed = (verb) => spec.verbs.includes(verb);
     const down = node.status === "crashed";
-    const paused = node.status === "paused";
     const actOn = (verb, argsOf) => sending(ctx, (answer) => [verb, { node: node.id, ...argsOf(answer) }]);
     const act = (verb, args = {}) => actOn(verb, () => args);
     const timers = Object.keys(node.timers);
@@ -246,8 +245,6 @@ export function createNodePopover(ctx) {
     const loyal = node.treason ? [["turn_loyal", "heal", "Make correct", null, act("turn_loyal")]] : [];
     /** @type {NodeVerbRow[]} */
     const rows = node.kind === "client" ? [["request", "request", "Request…", "C", askRequest]] : [
-      ["crash", "crash", "Crash", "K", act("crash")],
-      paused ? ["resume", "play", "Resume", "P", act("resume")] : ["pause", "pausenode", "Pause", "P", act("pause")],
       ["request", "request", "Request…", "C", askRequest],
       ["timeout", "timeout", "Time out now", null, timeout],
       ["step", "step", "Step this node", null, stepNode],
@@ -256,14 +253,9 @@ export function createNodePopover(ctx) {
       ["turn_traitor", "traitor", "Make faulty…", null, askTreason],
       ...loyal,
     ];
-    /** @type {NodeVerbRow} */
-    const restart = ["restart", "restart", "Restart", "R", act("restart")];
-    if (node.status === "absent") rows.unshift(["join", "request", "Join", "J", act("join")]);
-    else if (!down && "bits" in node.fields) rows.splice(1, 0, ["leave", "minus", "Leave", "O", act("leave")]);
-    if (down) rows.unshift(restart, ["restart", "restart", "Restart without disk", null, act("restart", { disk: false })]);
-    else if (node.kind !== "client") rows.push(restart);
+    if (down) rows.unshift(["restart", "restart", "Restart without disk", null, act("restart", { disk: false })]);
     return rows.filter(([verb]) => verb === "step" || allowed(verb)).map(([verb, icon, name, key, run]) => ({
-      id: name === "Restart without disk" ? "restart-without-disk" : verb, icon, name, key, run,
+      id: verb === "restart" ? "restart-without-disk" : verb, icon, name, key, run,
       why: verb === "step" ? (nextAt(node.id) < 0 ? "nothing more happens here" : null) : ctx.reason(verb, node.id),
     }));
 

@@ -170,7 +170,7 @@ function firstStore(model, spec) {
   return {
     branches: model.get("branches") ?? [], branch: null, trace: null, selection: model.get("selection") ?? null,
     cursor: { branch: cursor.branch ?? "A", time_us: cursor.time_us ?? spec.start_us ?? 0, event: cursor.event ?? null },
-    round: 0, playing: 0, ...speedState(spec.speed), layout: "wide", cutCount: 0, causalOnly: false, locked: false, asking: false, feedback: null,
+    round: 0, playing: 0, ...speedState(spec.speed), layout: "wide", causalOnly: false, locked: false, asking: false, feedback: null,
   };
 }
 
@@ -181,6 +181,10 @@ export function createSeen() {
   let before = null;
   return {
     until, clear: () => times.clear(),
+    /** After an undo, the next branch gets the name of one that is gone. */
+    keepOnly(branches) {
+      for (const id of times.keys()) if (!branches.some((branch) => branch.id === id)) times.delete(id);
+    },
     note({ branch, time_us }) {
       before = { branch, us: until(branch) };
       times.set(branch, Math.max(before.us, Math.floor(time_us)));
@@ -215,6 +219,7 @@ export function createSession(model, win, on) {
     store.branches = (foresight.get("branches") ?? []).map((item) => (store.locked ? branchUntil(item, start) : item));
     const branch = store.branches.find((item) => item.id === id) ?? store.branches[0];
     store.branch = branch;
+    seen.keepOnly(store.branches);
     const trace = assembleTrace(store.branches, chunksOf(store.branches, branch.id), branch.id, spec);
     store.trace = store.locked ? traceUntil(trace, start) : trace;
     store.cursor = { ...store.cursor, branch: branch.id };
@@ -300,8 +305,7 @@ export function createSession(model, win, on) {
     if (!(next.stamp > stamp) || isOutgrown(spec, model)) return;      // an echo, or what Python knew before it heard of the latest move
     stamp = next.stamp;
     delete unsent.cursor;
-    const same = next.branch === store.cursor.branch && next.time_us === Math.floor(store.cursor.time_us);
-    if (!same) on.cursor(next);
+    if (next.branch !== store.cursor.branch || next.time_us !== Math.floor(store.cursor.time_us)) on.cursor(next);
   }
 
   // One message of Python changes several traits, and the first that is heard of draws them all.

@@ -188,7 +188,7 @@ export function createTrace(events, messages, spec) {
     const nodes = new Map(state.nodes);
     if (before) nodes.set(before.id, withChanges(before, nodes.get(before.id), trace.statePatch(at)));
     return {
-      event: at, time_us: us, nodes, cut: state.cut, groups: state.groups, inFlightRule: state.inFlightRule,
+      event: at, time_us: us, nodes, cut: state.cut, singleCuts: state.singleCuts, groups: state.groups, inFlightRule: state.inFlightRule,
       links: state.links, flying: [...state.flying], ops: state.ops,
       marks: marksAt(at, state.flying),
     };

@@ -1,7 +1,8 @@
-// The partition tool: press and drag a line, or give servers to groups one by one.
+// The partition tool: press and drag a line, or give servers to groups one by one. What is cut already stays cut.
 
+import { addCut } from "../shared/cuts.js";
 import { s } from "../shared/format.js";
-import { fix, groupsByLine, segmentPath } from "./geometry.js";
+import { fix, groupsByLine } from "./geometry.js";
 import { pointerPlace } from "./svg.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Layout, Point, StageHandlers } from "./types.js" */
@@ -12,9 +13,9 @@ import { pointerPlace } from "./svg.js";
  * @param {() => void} changed called when the draft begins, changes or ends
  */
 export function createPartitionTool(ctx, handlers, changed) {
-  const { doc, spec } = ctx;
-  const toCome = s(doc, "g", {});
-  const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" }, toCome);
+  const { doc, store, spec } = ctx;
+  const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" });
+  const withPresentCuts = (sides) => addCut(store.trace.frameAt(store.cursor.event), sides);
   /** @type {Map<string, number> | null} each server's group; 1 where it has none */
   let draft = null;
   let named = false;             // its groups are named by key: Enter then cuts, it does not choose
@@ -40,13 +41,13 @@ export function createPartitionTool(ctx, handlers, changed) {
 
   function draftGroups() {
     const digits = [...new Set(spec.servers.map((id) => draft.get(id) ?? 1))].sort();
-    return digits.length < 2 ? null : digits.map((digit) => spec.servers.filter((id) => (draft.get(id) ?? 1) === digit));
+    return digits.length < 2 ? null : withPresentCuts(digits.map((digit) => spec.servers.filter((id) => (draft.get(id) ?? 1) === digit)));
   }
 
   function stop() {
     draft = null;
     named = false;
-    el.replaceChildren(toCome);
+    el.replaceChildren();
     changed();
   }
 
@@ -57,11 +58,6 @@ export function createPartitionTool(ctx, handlers, changed) {
     const dice = named || Math.max(...draft.values()) > 2;
     const picked = !dice && digit === 2;
     return { ...view, picked, group: dice ? digit : null, name: view.name + (dice ? `, chosen for side ${digit}` : picked ? ", chosen" : "") };
-  }
-
-  /** The walls to come. */
-  function draw(walls) {
-    toCome.replaceChildren(...walls.map((wall) => s(doc, "path", { d: segmentPath(wall), class: "ds-draft-line" })));
   }
 
   /**
@@ -78,20 +74,20 @@ export function createPartitionTool(ctx, handlers, changed) {
     const onMove = (next) => {
       const to = pointerPlace(svg, layout(), next);
       line.setAttribute("d", `M${fix(from.x)} ${fix(from.y)}L${fix(to.x)} ${fix(to.y)}`);
-      el.replaceChildren(toCome, line);
+      el.replaceChildren(line);
     };
     const onUp = (next) => {
       view.removeEventListener("pointermove", onMove);
       const to = pointerPlace(svg, layout(), next);
-      el.replaceChildren(toCome);
+      el.replaceChildren();
       if (Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
       const groups = groupsByLine({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout());
-      if (groups) handlers.partition(groups);
+      if (groups) handlers.partition(withPresentCuts(groups));
       else ctx.say("That line crosses no link.");
     };
     view.addEventListener("pointermove", onMove);
     view.addEventListener("pointerup", onUp, { once: true });
   }
 
-  return { el, start, stop, assign, nameGroup, withDraft, draw, dragLine, groups: draftGroups, active: () => draft !== null, byKey: () => named };
+  return { el, start, stop, assign, nameGroup, withDraft, dragLine, groups: draftGroups, active: () => draft !== null, byKey: () => named };
 }

@@ -1,116 +1,130 @@
-// The stage tools: a client request, a partition drawn or chosen, and Heal while anything is cut.
-// The first two ask in the head of the lab, where they cover no server.
+// The pills on the stage: a client request, a partition drawn or chosen, and Heal while anything is cut.
+// The first two ask in the place of the pills, where they cover no server.
 
+import { newlyCutPairs } from "../shared/cuts.js";
 import { intending } from "../shared/foresight.js";
 import { countText, h, icon, setAttrs, setText, valueText } from "../shared/format.js";
 import { awaitedOperation, freeClient, fromClient } from "../shared/operations.js";
 import { hasLink } from "./geometry.js";
 
-/** `go`: request({command, to}), partition(groups), heal(), startDraft(), stopDraft(), draftGroups(). */
+/** `go`: request({command, to}), heal(), startDraft(), stopDraft(), draftGroups(), cutDraft(). */
 export function createTools(ctx, go) {
-  const { doc, spec } = ctx;
-  const tool = (verb, iconName, text, onclick, klass = "") => h(doc, "button", {
-    type: "button", class: `ds-btn ds-lab ${klass}`, "data-verb": verb, "data-name": text, "aria-label": text, onclick,
-  }, icon(doc, iconName), h(doc, "span", {}, text));
-  const request = tool("request", "request", "Request", () => openForm(form.hidden));
-  const partition = tool("partition", "partition", "Partition", () => (go.drafting() ? go.stopDraft() : draft()));
-  const heal = intending(tool("heal", "heal", "Heal", go.heal, "ds-out"), () => ["heal", {}]);
-  const el = h(doc, "div", { class: "ds-tools", role: "group", "aria-label": "Act on the cluster" }, request, partition, heal);
-  request.hidden = !spec.clients?.length;
-  partition.hidden = spec.servers.length < 2;
-  const asking = (title, line) => h(doc, "div", { class: "ds-ask-words" }, h(doc, "b", {}, title), line);
-  const cancel = (onclick) => h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick }, "Cancel");
+  const { doc, store, spec } = ctx;
+  const pill = (verb, name, onclick) => h(doc, "button", { type: "button", class: "ds-btn", "data-verb": verb, "data-name": name, onclick }, icon(doc, verb), name);
+  const request = pill("request", "Request", () => openForm(true));
+  const partition = pill("partition", "Partition", () => isPossible(partition) && go.startDraft());
+  const heal = intending(pill("heal", "Heal", go.heal), () => ["heal", {}]);
+  const pills = h(doc, "div", { class: "ds-pills" }, request, partition, heal);
+  const form = createRequestForm(ctx, { cancel: () => openForm(false), send, frame: go.frame });
+  const draft = createDraftBar(ctx, go);
+  const el = h(doc, "div", { class: "ds-tools", role: "group", "aria-label": "Act on the cluster" }, pills, form.el, draft.el);
+  let opener = null;
+  request.hidden = !spec.clients?.length || !spec.verbs.includes("request");
+  partition.hidden = spec.servers.length < 2 || !spec.verbs.includes("partition");
 
-  const proposed = spec.request ?? "x=1";
-  const command = h(doc, "input", { type: "text", "aria-label": "Command", value: proposed, size: Math.max(8, proposed.length), spellcheck: "false" });
-  const to = h(doc, "select", { "aria-label": "To" });
-  const from = h(doc, "select", { "aria-label": "From", hidden: !(spec.clients?.length > 1), onchange: () => showClient(go.frame()) },
-    (spec.clients ?? []).map((id) => h(doc, "option", { value: id }, `from ${id}`)));
-  const [sender, queueing] = [h(doc, "span", {}), h(doc, "p", {})];
-  const typed = () => ({ command: command.value.trim(), ...(to.value ? { to: to.value } : {}), ...fromClient(from.value) });
-  const form = h(doc, "form", {
-    class: "ds-ask", hidden: true, "aria-label": "Client request",
-    onsubmit: (event) => {
-      event.preventDefault();
-      // Not to the button that opened it: the key that sent the form would press it.
-      go.focusNode();
-      openForm(false);
-      go.request(typed());
-    },
-  }, asking(sender, queueing), command, from, to, cancel(() => openForm(false)), h(doc, "button", { class: "ds-btn ds-solid", type: "submit" }, "Send"));
-  intending(form, () => !form.hidden && ["request", typed()]);
-  const words = h(doc, "p", {});
-  const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.partition(go.draftGroups()) }, "Cut");
-  const hint = h(doc, "div", { class: "ds-ask", hidden: true, role: "group", "aria-label": "Partition tool" },
-    asking("Partition: click the servers of one side", words), cancel(() => go.stopDraft()), cut);
-
-  function draft() {
-    const why = ctx.reason("partition");
-    if (why) ctx.notice(`Partition unavailable: ${why}.`);
-    else go.startDraft();
+  function isPossible({ dataset: { verb, name } }) {
+    const why = ctx.reason(verb);
+    if (why) ctx.notice(`${name} unavailable: ${why}.`);
+    return !why;
   }
 
-  let opener = null;
+  function send(args) {
+    go.focusNode();      // not to the button that opened the form: the key that sent it would press that
+    openForm(false);
+    go.request(args);
+  }
 
-  /** Ask for a client request, to `target` or whoever leads; afterwards the focus goes back to where it came from. */
-  function openForm(open, target) {
-    const why = open && ctx.reason("request");
-    if (why) {
-      ctx.notice(`Request unavailable: ${why}.`);
-      return;
-    }
+  /** Asks for a client request, `about` a server (`to`) or a client (`from`); afterwards the focus goes back to where it came from. */
+  function openForm(open, about = {}) {
+    if (open && !isPossible(request)) return;
     if (open && go.drafting()) go.stopDraft();
-    if (open && form.hidden) opener = doc.activeElement;
-    if (!open && form.contains(doc.activeElement)) (opener?.isConnected ? opener : request).focus();
-    form.hidden = !open;
-    request.setAttribute("aria-expanded", String(open));
-    if (!open) return;
-    const leader = presentLeader(go.frame());
+    if (open && form.el.hidden) opener = doc.activeElement;
+    const hadFocus = form.el.contains(doc.activeElement);
+    form.el.hidden = !open;
+    update(go.frame());
+    if (open) form.begin(about);
+    else if (hadFocus) (opener?.isConnected ? opener : request).focus();
+  }
+
+  function update(frame) {
+    el.hidden = store.asking;
+    draft.el.hidden = !go.drafting();
+    pills.hidden = !form.el.hidden || !draft.el.hidden;
+    heal.hidden = frame.cut.size === 0 || !spec.verbs.includes("heal");
+    for (const button of [request, partition, heal]) {
+      const { verb, name } = button.dataset;
+      const why = ctx.reason(verb);
+      setAttrs(button, { "aria-disabled": String(Boolean(why)), "aria-label": why ? `${name} unavailable: ${why}` : name });
+    }
+    if (!form.el.hidden) form.update(frame);
+    if (!draft.el.hidden) draft.update(frame);
+  }
+
+  return { el, update, openForm, closeForm: () => openForm(false), isOpen: () => !form.el.hidden };
+}
+
+function barButtons(doc, cancel, confirm) {
+  return h(doc, "div", { class: "ds-act-buttons" }, h(doc, "button", { type: "button", class: "ds-btn", onclick: cancel }, "Cancel"), confirm);
+}
+
+function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
+  const command = h(doc, "input", { type: "text", "aria-label": "Command", value: spec.request ?? "x=1", size: 6, spellcheck: "false", autocapitalize: "off" });
+  const to = h(doc, "select", { "aria-label": "To" });
+  const from = h(doc, "select", { "aria-label": "From", hidden: !(spec.clients?.length > 1), onchange: () => update(shownFrame()) },
+    (spec.clients ?? []).map((id) => h(doc, "option", { value: id }, `from ${id}`)));
+  const queueing = h(doc, "p", { class: "ds-act-note" });
+  const typed = () => ({ command: command.value.trim(), ...(to.value ? { to: to.value } : {}), ...fromClient(from.value) });
+  const el = h(doc, "form", { class: "ds-act-bar", hidden: true, "aria-label": "Client request", onsubmit: submit },
+    command, from, to, barButtons(doc, cancel, h(doc, "button", { class: "ds-btn ds-solid", type: "submit" }, "Send")), queueing);
+  intending(el, () => !el.hidden && ["request", typed()]);
+
+  function submit(event) {
+    event.preventDefault();
+    send(typed());
+  }
+
+  function begin(about) {
+    const frame = shownFrame();
+    const target = about.to ?? presentLeader(frame)?.id;
     to.replaceChildren(h(doc, "option", { value: "" }, "to any server"),
-      ...spec.servers.map((id) => h(doc, "option", { value: id, selected: id === (target ?? leader?.id) }, `to ${id}`)));
-    from.value = freeClient(spec, go.frame());
-    showClient(go.frame());
+      ...spec.servers.map((id) => h(doc, "option", { value: id, selected: id === target }, `to ${id}`)));
+    from.value = about.from ?? freeClient(spec, frame);
+    update(frame);
     command.focus();
     command.select();
   }
 
-  function showClient(frame) {
+  function update(frame) {
     const open = from.value && awaitedOperation(frame, from.value);
-    setText(sender, `Request from ${from.value}`);
-    setText(queueing, open ? `It is sent when ${valueText(open.command)} has its reply.` : "");
+    queueing.hidden = !open;
+    setText(queueing, open ? `${from.value} sends it when ${valueText(open.command)} has its reply.` : "");
   }
+
+  return { el, begin, update };
+}
+
+/** Previews a partition: all its sides, and how many links it cuts that are whole now. */
+function createDraftBar({ doc, spec }, go) {
+  const sides = h(doc, "span", {});
+  const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.cutDraft() }, "Cut");
+  const words = h(doc, "div", { class: "ds-act-words" }, h(doc, "b", {}, "Click one side’s servers"), sides);
+  const el = h(doc, "div", { class: "ds-act-bar", hidden: true, role: "group", "aria-label": "Partition tool" }, words, barButtons(doc, () => go.stopDraft(), cut));
 
   function update(frame) {
-    if (!form.hidden) showClient(frame);
-    const drafting = go.drafting();
-    heal.hidden = frame.cut.size === 0;
-    setAttrs(partition, { "aria-pressed": String(drafting) });
-    hint.hidden = !drafting;
-    for (const button of [request, partition, heal]) {
-      const why = ctx.reason(button.dataset.verb);
-      setAttrs(button, {
-        "aria-disabled": String(Boolean(why)), "aria-label": why ? `${button.dataset.name} unavailable: ${why}` : button.dataset.name,
-      });
-    }
-    if (drafting) showDraft(go.draftGroups());
+    const groups = go.draftGroups();
+    const pairs = groups ? newlyCutPairs(frame, groups) : [];
+    const links = pairs.filter(([a, b]) => spec.servers.includes(a) && spec.servers.includes(b) && (hasLink(spec, a, b) || hasLink(spec, b, a)));
+    const preview = groups?.map((group) => group.join(" ")).reverse().join(" | ") ?? "or draw a line between them";
+    setText(sides, groups && !pairs.length ? "These are cut off already." : preview);
+    setText(cut, pairs.length ? `Cut ${countText(links.length, "link")}` : "Cut");
+    setAttrs(cut, { "aria-disabled": String(!pairs.length) });
   }
 
-  function showDraft(groups) {
-    setText(words, groups?.map((group) => group.join(" ")).reverse().join(" | ") ?? "You can also draw a line across the links.");
-    setText(cut, groups ? `Cut ${countText(linksBetween(groups, spec), "link")}` : "Cut");
-    setAttrs(cut, { "aria-disabled": String(!groups) });
-  }
-
-  return { el, form, hint, update, openForm, closeForm: () => openForm(false), isOpen: () => !form.hidden };
+  return { el, update };
 }
 
 /** A leader that is cut off still thinks that it leads, but in an older term. */
 function presentLeader(frame) {
   const leaders = [...frame.nodes.values()].filter((node) => node.fields.role === "leader" && node.status === "up");
   return leaders.sort((a, b) => (b.fields.term ?? 0) - (a.fields.term ?? 0))[0];
-}
-
-function linksBetween(groups, spec) {
-  const linked = (a, others) => others.filter((b) => hasLink(spec, a, b) || hasLink(spec, b, a));
-  return groups.flatMap((group, i) => group.flatMap((id) => linked(id, groups.slice(i + 1).flat()))).length;
 }

@@ -1,0 +1,79 @@
+// Finds the place for the menu at a server.
+
+const MENU_GAP_PX = 14; // from its server
+const MENU_EDGE_PX = 6; // from the edges of the lab
+const SERVER_CAPTION_PX = 22; // below a server
+const OWN_SERVER_COST = 100; // of a covered pixel, beside 1 for other servers
+const OFF_PICTURE_COST = 0.25;
+
+/** @typedef {{left: number, right: number, top: number, bottom: number}} Edges */
+
+/**
+ * Puts the menu beside its node and inside the lab, where it covers the least of the servers and of the words.
+ * @param {HTMLElement} menu a child of the lab
+ * @param {HTMLElement} stageEl
+ * @param {Element} node
+ * @param {Element[]} nodes all that are on show
+ */
+export function placeServerMenu(menu, stageEl, node, nodes) {
+  Object.assign(menu.style, { left: "0", top: "0" });
+  const [origin, lab, picture] = [menu, menu.parentElement, stageEl].map((el) => el.getBoundingClientRect());
+  const [own, ...all] = [node, ...nodes].map((el) => (el.querySelector(".ds-hit") ?? el).getBoundingClientRect());
+  const withCaptions = all.map(({ left, right, top, bottom }) => ({
+    left,
+    right,
+    top,
+    bottom: bottom + SERVER_CAPTION_PX,
+  }));
+  const { width, height } = origin;
+  const floor = Math.min(lab.bottom, menu.ownerDocument.defaultView.innerHeight);
+  const places = cornersAround(own, origin).map(({ x, y }) => {
+    const left = clearOfEdges(x, lab.left, lab.right - width);
+    const top = clearOfEdges(y, Math.max(lab.top, 0), floor - height);
+    const box = { left, top, right: left + width, bottom: top + height };
+    const onServers = withCaptions.reduce((sum, server) => sum + sharedArea(box, server), 0);
+    const offPicture = width * height - sharedArea(box, picture);
+    return {
+      left,
+      top,
+      cost: Math.round(OWN_SERVER_COST * sharedArea(box, own) + onServers + OFF_PICTURE_COST * offPicture),
+    };
+  });
+  const [best] = places.sort((a, b) => a.cost - b.cost);
+  Object.assign(menu.style, { left: `${best.left - origin.left}px`, top: `${best.top - origin.top}px` });
+}
+
+/**
+ * Where the menu's upper left corner could be, the best first: beside the node, then below and above it.
+ * @param {DOMRect} node
+ * @param {{width: number, height: number}} menu
+ */
+function cornersAround(node, { width, height }) {
+  const lefts = [node.right + MENU_GAP_PX, node.left - MENU_GAP_PX - width];
+  const tops = [0.5, 0.85, 0.15].map((part) => node.top + node.height / 2 - part * height);
+  const centred = node.left + (node.width - width) / 2;
+  return [
+    ...tops.flatMap((y) => lefts.map((x) => ({ x, y }))),
+    { x: centred, y: node.bottom + SERVER_CAPTION_PX },
+    { x: centred, y: node.top - SERVER_CAPTION_PX - height },
+  ];
+}
+
+/**
+ * @param {number} value
+ * @param {number} low
+ * @param {number} high
+ */
+function clearOfEdges(value, low, high) {
+  return Math.max(low + MENU_EDGE_PX, Math.min(high - MENU_EDGE_PX, value));
+}
+
+/**
+ * @param {Edges} a
+ * @param {Edges} b
+ */
+function sharedArea(a, b) {
+  const width = Math.min(a.right, b.right) - Math.max(a.left, b.left);
+  const height = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
+  return Math.max(0, width) * Math.max(0, height);
+}

@@ -1,0 +1,70 @@
+// Lists what the menu of a node offers at a moment.
+
+import { addCut, isCutOff, reconnection } from "../shared/cuts.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { Intent } from "../shared/cuts.js" */
+
+/**
+ * @typedef {object} MenuVerb
+ * @property {string} id
+ * @property {string} name
+ * @property {string} icon
+ * @property {Intent[]} intents the actions that it sends, all at one moment
+ * @property {string} [key] the shortcut that does the same
+ * @property {string} [does] its tooltip, if the verb's own sentence does not fit
+ */
+
+/**
+ * The verbs for a server that the lab allows and that fit its status.
+ * @param {Context["spec"]} spec
+ * @param {any} frame
+ * @param {string} id
+ * @returns {MenuVerb[]}
+ */
+export function serverVerbs(spec, frame, id) {
+  const { status, fields } = frame.nodes.get(id);
+  /** @type {(verb: string, name: string, icon: string, key: string) => MenuVerb} */
+  const onServer = (verb, name, icon, key) => ({ id: verb, name, icon, key, intents: [[verb, { node: id }]] });
+  /** @param {string} verb */
+  const fitsStatus = (verb) => spec.verb_table[verb]?.statuses?.includes(status) ?? true;
+  const verbs = [
+    onServer("crash", `Crash ${id}`, "crash", "K"),
+    onServer("restart", `Restart ${id}`, "restart", "R"),
+    onServer("join", "Join", "request", "J"),
+    "bits" in fields && onServer("leave", "Leave", "minus", "O"),
+    status !== "absent" && spec.servers.length > 1 && networkVerb(spec, frame, id),
+    onServer("pause", "Pause", "pausenode", "P"),
+    onServer("resume", "Resume", "play", "P"),
+  ];
+  return verbs.filter((item) => item && item.intents.every(([verb]) => spec.verbs.includes(verb) && fitsStatus(verb)));
+}
+
+/**
+ * @param {Context["spec"]} spec
+ * @param {any} frame
+ * @param {string} id
+ * @returns {MenuVerb}
+ */
+function networkVerb(spec, frame, id) {
+  if (isCutOff(frame, spec, id)) {
+    const does = `Lets ${id} talk to the largest side again. Other cuts stay.`;
+    return { id: "reconnect", name: "Reconnect", icon: "heal", does, intents: reconnection(frame, spec, id) };
+  }
+  const groups = addCut(frame, [spec.servers.filter((other) => other !== id), [id]]);
+  const does = `Cuts the links between ${id} and the other servers. Other cuts stay.`;
+  return { id: "partition", name: "Cut off", icon: "partition", does, intents: [["partition", { groups }]] };
+}
+
+/**
+ * Sends actions of one moment one after the other, and plays on after the last. Resolves with the last reply.
+ * @param {Context} ctx
+ * @param {Intent[]} intents
+ */
+export async function sendTogether(ctx, intents) {
+  const atUs = ctx.store.cursor.time_us;
+  for (const [verb, args] of intents.slice(0, -1)) {
+    const reply = await ctx.send(verb, args, atUs);
+    if (!reply.ok) return reply;
+  }
+  return ctx.send(...intents.at(-1));
+}

@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { addCut, isCutOff, newlyCutPairs, reconnection } from "../../dslab/widgets/static/shared/cuts.js";
+import { cutBetween } from "../../dslab/widgets/static/shared/trace.js";
+
+const spec = { servers: ["n1", "n2", "n3", "n4"] };
+const groupsOf = (text) => text.split(" | ").map((group) => group.split(" "));
+
+function wiring(text, ...links) {
+  const groups = text && groupsOf(text);
+  return { groups, singleCuts: new Set(links), cut: new Set([...links, ...cutBetween(groups ?? [])]) };
+}
+
+test("a cut keeps the cuts before it, and a client stays with the servers that were not chosen", () => {
+  const frame = wiring("n1 n2 c1 | n3 n4");
+  const groups = addCut(frame, groupsOf("n2 n3 n4 | n1"));
+  assert.deepEqual(groups, groupsOf("n2 c1 | n1 | n3 n4"));
+  assert.deepEqual(newlyCutPairs(frame, groups), groupsOf("n2 n1 | c1 n1"));
+});
+
+test("a service that reaches every side goes on doing so until it is chosen", () => {
+  const frame = wiring("n1 | n2 n3");
+  assert.deepEqual(addCut(frame, groupsOf("n1 n2 n4 | n3")), groupsOf("n1 | n2 | n3"));
+  assert.deepEqual(addCut(frame, groupsOf("n1 n2 n3 | n4")), groupsOf("n1 | n2 n3 | n4"));
+  assert.ok(isCutOff(frame, { ...spec, services: ["n4"] }, "n1"));
+});
+
+test("reconnecting a server heals only if nothing else is cut", () => {
+  assert.deepEqual(reconnection(wiring("n1 | n2 n3 n4", "n2>n1"), spec, "n1"), [["heal", {}]]);
+  assert.deepEqual(reconnection(wiring("n1 | n2 | n3 n4"), spec, "n1"), [
+    ["partition", { groups: groupsOf("n2 | n3 n4 n1") }],
+  ]);
+  assert.deepEqual(reconnection(wiring("n1 | n2 n3 n4", "n2>n3", "n1>n4"), spec, "n1"), [
+    ["partition", { groups: groupsOf("n2 n3 n4 n1") }],
+    ["mend", { source: "n1", target: "n4" }],
+  ]);
+});
