@@ -55,7 +55,7 @@ class ClientReply:
     ok: bool
     result: object = None
     leader: object = None
-    label = ("{ok?}{result}", "{ok?}done", "try {leader}", "no")
+    label = ("{ok?}{#result?}reply", "{ok?}reply {result}", "{ok?}done", "try {leader}", "no")
 
 
 class Client(Node):

@@ -12,6 +12,7 @@ is shown whose fields all have a value; None, False and an empty text, list or d
     [crown], [lock]     in a caption: the node leads, or holds a lock
 
 In little room, a caption keeps only one of its parts between commas: the first if it has an emblem, else the last.
+A caption takes the place of the values that stand under a node without `shown_as`, unless it is only an emblem.
 A message without a label shows the name of its type. The label "" makes it a faint dot, like a heartbeat.
 Declarations are no part of a trace. static/stage/captions.js fills them in by the same rules.
 

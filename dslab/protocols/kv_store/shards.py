@@ -47,7 +47,7 @@ class ShardService(ReadyService):
 
     shows = ("role", "serves", "store")
     shown_as = ()    # type: ignore[assignment]  # the views of a log would count both groups as one
-    caption = ""
+    caption = "{role=leader?}[crown]"
     give: Callable[..., Parcel]
     take: Callable[..., None]
 

@@ -36,6 +36,7 @@ class Server(Node):
 
     shows = ("clock", "queue", "heard", "delivered")
     shown_as = ("total_order",)
+    caption = "clock {clock}"
     plan = (("n1", 10, "+50"), ("n2", 12, "×2"))    # who broadcasts what, how many ms after its start; once each
 
     def on_start(self) -> None:

@@ -84,11 +84,21 @@ export function declaredCaption({ id, state }, spec) {
   if (!Array.isArray(texts)) return null;
   if (captionsOfState.get(state)?.texts !== texts) {
     const text = usableText(texts, state);
-    const parts = text?.replace(DECLARED_EMBLEM, "").split(", ").map((part) => fillDeclared([part], state));
+    const parts = text?.replace(DECLARED_EMBLEM, "").split(", ").map((part) => fillDeclared([part], state)).filter(Boolean);
     const emblem = /** @type {"crown" | "lock" | null} */ (text?.match(DECLARED_EMBLEM)?.[1] ?? null);
     captionsOfState.set(state, { texts, caption: parts ? { parts, emblem } : null });
   }
   return captionsOfState.get(state).caption;
+}
+
+/**
+ * Whether the class of a node declares words, and not only an emblem.
+ * @param {Record<string, any>} spec
+ * @param {string} id
+ */
+export function declaresWords(spec, id) {
+  const texts = spec.captions?.[id];
+  return Array.isArray(texts) && texts.some((text) => text.replace(DECLARED_EMBLEM, "").replace(/\{[^{}]*\?\}/g, ""));
 }
 
 /**

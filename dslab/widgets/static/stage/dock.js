@@ -66,5 +66,5 @@ function dockLines(ids, area) {
     const w = pitch - 2 * half - 12;
     return { x: left + (w < 40 ? pitch / 2 : half), y, scale, room: { w: w < 40 ? 0 : w, rows: 2, side: 1, gap: half + 6 } };
   });
-  return { places: new Map(ids.map((id, i) => [id, places[i]])), sea: { ...area, h: area.h - lines * DOCK.line + 2 } };
+  return { places: new Map(ids.map((id, i) => [id, places[i]])), sea: { ...area, h: area.h - lines * DOCK.line + 6 } };
 }

@@ -1,6 +1,7 @@
 // The room that one node takes: its disc, the emblem above it and the caption below. In design pixels.
 
 import { isPlain } from "../shared/trace.js";
+import { declaresWords } from "./captions.js";
 import { NODE } from "./geometry.js";
 import { standsInGroups } from "./groups.js";
 import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
@@ -33,9 +34,9 @@ function captionWishes(spec, beside) {
   let mayWrap = false;
   let hasValues = beside || standsInGroups(spec);
   for (const id of spec.servers) {
-    const values = isPlain(spec, id) && !spec.captions?.[id] ? (spec.shows[id]?.length ?? 0) : 0;
+    const values = isPlain(spec, id) && !declaresWords(spec, id) ? (spec.shows[id]?.length ?? 0) : 0;
     const isElected = spec.shown_as?.[id].includes("election");
-    mayWrap ||= Boolean(spec.captions?.[id]) && !isElected;
+    mayWrap ||= declaresWords(spec, id) && !isElected;
     rows = Math.max(rows, Math.min(MOST_VALUE_ROWS, values));
     hasValues ||= values > 0;
   }

@@ -11,6 +11,7 @@ import { sidesAt } from "./sides.js";
 /** @import { Box, Footprint, Layout, Place, Point, Side, StageSize } from "./types.js" */
 
 const STAGE_EDGE = 5;
+const STAGE_SIDE = 8;
 const TOOL_ROW = 44; // Request, Partition and Heal float over the top
 const TOOLS_LEAVE_MIDDLE_FROM = 510; // px of width
 const USUAL_STAGE_HEIGHT = 316;
@@ -46,7 +47,7 @@ function layoutWith(spec, size, sides, home) {
   const everyone = [...spec.servers, ...(spec.clients ?? [])];
   const offshore = [...(spec.clients ?? []), ...spec.servers].filter((id) => !ashore.has(id));
   const top = size.bare || size.guided || (!home && leavesCornersFree(spec, size)) ? STAGE_EDGE : TOOL_ROW;
-  const area = { x: STAGE_EDGE, y: top, w: stage.width - 2 * STAGE_EDGE, h: stage.height - top - STAGE_EDGE };
+  const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: stage.height - top - STAGE_EDGE };
   const dock = dockPlaces(offshore, spec.servers.length - (spec.services?.length ?? 0), area);
   const { footprint, points } = largestFit(footprintsFor(spec, Boolean(size.beside)), [...ashore], (tried) => {
     if (!home) return wholePlaces(spec, [...ashore], dock, tried, size.shape);
@@ -117,7 +118,9 @@ function wholePlaces(spec, ids, { sea, isColumn }, footprint, shape) {
     const inland = { x: sea.x + 4, y: sea.y, w: sea.w - 8, h: sea.h - 4 };
     return islandPlaces(groups, inland, footprint, { home, title: ISLAND_TITLE });
   }
-  const { side, above, below } = shoreMargins(footprint);
+  const { side, above: swollen, below, bulge } = shoreMargins(footprint);
+  const hasPeak = !spec.places && shape !== "rows" && ids.length > 2 && ids.length < 7 && !mayStandInGrid(ids.length, footprint);
+  const above = hasPeak ? swollen - bulge + 1 : swollen;
   const box = { x: sea.x + side, y: sea.y + above, w: sea.w - 2 * side, h: sea.h - above - below };
   if (box.w < 0 || box.h < 0) return null;
   let points = null;

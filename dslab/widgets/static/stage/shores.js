@@ -25,12 +25,14 @@ function bulgeOf({ scale }) {
 }
 
 /**
- * From the middles of an island's outermost nodes to its shore, at most.
+ * From the middles of an island's outermost nodes to its shore, at most. Where one node alone makes a peak, the
+ * `bulge` is missing.
  * @param {Footprint} footprint
  */
 export function shoreMargins(footprint) {
-  const beyond = beachWidth(footprint) + bulgeOf(footprint);
-  return { side: footprint.w / 2 + beyond, above: footprint.head + beyond, below: footprint.foot + beyond };
+  const bulge = bulgeOf(footprint);
+  const beyond = beachWidth(footprint) + bulge;
+  return { side: footprint.w / 2 + beyond, above: footprint.head + beyond, below: footprint.foot + beyond, bulge };
 }
 
 /**
@@ -42,15 +44,18 @@ export function shoreMargins(footprint) {
 export function shoreAround(points, footprint) {
   const { w, head, foot } = footprint;
   const [wide, high] = [w / 2 + beachWidth(footprint), (head + foot) / 2 + beachWidth(footprint)];
-  const softness = bulgeOf(footprint) / Math.log(Math.max(2, points.length / 3));
-  const alone = points.length === 1 ? bulgeOf(footprint) : 0;
-  return SHORE_DIRECTIONS.map(({ x, y }) => {
-    const reaches = points.map((point) => point.x * x + (point.y + (foot - head) / 2) * y);
-    const farthest = reaches.reduce((a, b) => Math.max(a, b));
-    const crowd = reaches.reduce((sum, reach) => sum + Math.exp((reach - farthest) / softness), 0);
+  const reaches = SHORE_DIRECTIONS.map(({ x, y }) => points.map((point) => point.x * x + (point.y + (foot - head) / 2) * y));
+  const hull = reaches.map((all) => all.reduce((a, b) => Math.max(a, b)));
+  const bulge = bulgeOf(footprint);
+  // A soft maximum lets the shore swell where several nodes reach equally far. It is hardened until that is `bulge`.
+  const swelling = (softness) =>
+    reaches.map((all, i) => softness * Math.log(all.reduce((sum, reach) => sum + Math.exp((reach - hull[i]) / softness), 0)));
+  const soft = bulge / Math.LN2;
+  const swell = swelling(soft * Math.min(1, bulge / Math.max(...swelling(soft))));
+  return SHORE_DIRECTIONS.map(({ x, y }, i) => {
     const power = y > 0 ? ROUNDNESS.below : ROUNDNESS.above;
     const own = (Math.abs(wide * x) ** power + Math.abs(high * y) ** power) ** (1 / power);
-    return farthest + softness * Math.log(crowd) + own + alone;
+    return hull[i] + own + (points.length === 1 ? bulge : swell[i]);
   });
 }
 
