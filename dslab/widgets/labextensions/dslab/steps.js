@@ -12,21 +12,22 @@ const STYLE = `
 }
 .is-asking > .ds-task { display: none; }
 /* All steps lie on each other, so that the row keeps its height and the picture its place. */
-.ds-task-words { display: grid; flex: 999 1 30em; min-width: 0; margin-right: .4em; padding-block: .35em .15em; line-height: 1.3; }
+.ds-task-words { display: grid; flex: 999 1 23em; min-width: 0; margin-right: .4em; padding-block: .35em .15em; line-height: 1.3; }
 .ds-task-words > * { grid-area: 1 / 1; }
 .ds-task-words > :not(:last-child) { visibility: hidden; }
 .ds-task code { font-family: var(--jp-code-font-family, monospace); font-size: .93em; line-height: 1; }
 .ds-task em > button { padding: 0; border: 0; background: none; cursor: pointer; text-decoration: underline; text-underline-offset: .2em; }
 .ds-task-words:only-child { padding-bottom: .45em; }
+.ds-task-paging { display: flex; flex: 1 0 auto; align-items: center; }
 .ds-task-place { display: flex; flex: 1 0 auto; gap: .7em; align-items: center; min-height: 2em; font-size: .923em; color: var(--ds-ink2); white-space: nowrap; }
 .ds-task-marks { display: flex; gap: .2em; }
 .ds-task-marks i { width: 1.25em; height: 1.25em; border: 1px solid var(--ds-mark); border-radius: 50%; font: 700 .8em/1.05 sans-serif; text-align: center; forced-color-adjust: none; }
 .ds-task-marks .is-on { border-color: var(--ds-ink); box-shadow: 0 0 0 1px var(--ds-ink); }
 .ds-task-marks .is-done { border-color: var(--ds-ink); background: var(--ds-ink); color: var(--ds-bg); }
 .ds-task-marks .is-done::before { content: "✓"; }
-.ds-task > .ds-btn { flex: none; height: 1.9em; padding: 0 .6em; color: color-mix(in srgb, var(--ds-focus) 85%, var(--ds-fg)); font-weight: 650; }
-.ds-task > .ds-btn[aria-disabled="true"]:not(:focus) { visibility: hidden; }
-.ds-task > .ds-btn[aria-disabled="true"] { color: var(--ds-ink2); }
+.ds-task-paging > .ds-btn { flex: none; height: 1.9em; padding: 0 .6em; color: color-mix(in srgb, var(--ds-focus) 85%, var(--ds-fg)); font-weight: 650; }
+.ds-task-paging > .ds-btn[aria-disabled="true"]:not(:focus) { visibility: hidden; }
+.ds-task-paging > .ds-btn[aria-disabled="true"] { color: var(--ds-ink2); }
 @media print { .ds-task { display: none; } }`;
 
 const roleOf = (cell) => about(cell).role;
@@ -75,8 +76,9 @@ export function createRow(root, steps, place, conditions = []) {
   const count = element("span", { ariaLive: "polite" }), marks = steps.map(() => element("i"));
   const back = button("Previous instruction", "‹", () => show(place.at - 1));
   const next = button("Next instruction", "Next ›", () => show(place.at + 1));
-  const paging = [element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks)), back, next];
-  const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 ? paging : paging.slice(0, conditions.length)));
+  const position = element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks));
+  const paging = element("div", { className: "ds-task-paging" }, position, ...(steps.length > 1 ? [back, next] : []));
+  const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 || conditions.length ? [paging] : []));
 
   function show(wanted) {
     const at = (place.at = Math.max(0, Math.min(steps.length - 1, wanted)));

@@ -6,15 +6,10 @@ import { createChips } from "../panels/chips.js";
 import { createDescription } from "../panels/describe.js";
 import { createHelp } from "../panels/help.js";
 import { createScriptDrawer } from "../panels/script.js";
-import { h } from "../shared/format.js";
 import { createUntilPanel } from "../time/until.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** @typedef {Readonly<ReturnType<typeof createPanels>>} Panels */
-
-export function headButton(doc, name, content, onclick) {
-  return h(doc, "button", { type: "button", class: "ds-btn", "aria-label": name, title: name, "aria-expanded": "false", onclick }, content);
-}
 
 /**
  * @param {Context} ctx

@@ -1,6 +1,6 @@
 // "Save as a page": Python writes the page (widgets/export.py), and the browser downloads it.
 
-import { h, icon } from "../shared/format.js";
+import { h } from "../shared/format.js";
 /** @import { Session } from "../shared/session.js" */
 
 const DOWNLOAD_KEPT_MS = 60_000;
@@ -43,9 +43,4 @@ export function createSaver(doc, session, { pause, notice, view = () => ({}) }) 
   }
 
   return session.live ? save : null;
-}
-
-export function createSaveButton(doc, session, needs) {
-  const save = createSaver(doc, session, needs);
-  return save && h(doc, "button", { type: "button", class: "ds-btn ds-save", "aria-label": "Save as a page", onclick: save }, icon(doc, "download"));
 }

@@ -51,36 +51,36 @@ export function createSoFarView(ctx) {
  * @param {Context} ctx
  */
 function createHoldingsTable({ doc, store, spec }) {
-  const shown = spec.servers.flatMap((id) => spec.shows?.[id] ?? []);
-  const fields = [...new Set([spec.beside, ...shown])].filter(Boolean).slice(0, SO_FAR.fields);
-  const servers = fields.length && spec.servers.length <= SO_FAR.servers ? spec.servers : [];
-  const heads = ["server", ...fields.map((name) => fieldName(name, spec))];
-  const rows = servers.map((id) =>
-    h(
-      doc,
-      "tr",
-      {},
-      h(doc, "th", { scope: "row" }, id),
-      fields.map(() => h(doc, "td", {})),
-    ),
-  );
-  const headRow = h(
-    doc,
-    "tr",
-    {},
-    heads.map((name) => h(doc, "th", { scope: "col", title: name }, name)),
-  );
-  const attrs = { class: "ds-holdings", "aria-label": "What the servers hold" };
-  const el = h(doc, "table", attrs, h(doc, "thead", {}, headRow), h(doc, "tbody", {}, rows));
+  const el = h(doc, "table", { class: "ds-holdings", "aria-label": "What the servers hold" });
+  const servers = spec.servers.length <= SO_FAR.servers ? spec.servers : [];
+  let fields = null;
+  let rows = [];
+
+  /**
+   * Single values come before lists and maps, which seldom fit.
+   * @param {any} frame
+   */
+  function build(frame) {
+    const names = [...new Set([spec.beside, ...servers.flatMap((id) => spec.shows?.[id] ?? [])])].filter(Boolean);
+    const isLong = (name) => servers.some((id) => frame.nodes.get(id)?.state[name] instanceof Object);
+    fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)].slice(0, SO_FAR.fields);
+    const cells = () => fields.map(() => h(doc, "td", {}));
+    rows = servers.map((id) => h(doc, "tr", {}, h(doc, "th", { scope: "row" }, id), cells()));
+    const titles = ["server", ...fields.map((name) => fieldName(name, spec))];
+    const heads = titles.map((title) => h(doc, "th", { scope: "col", title }, title));
+    el.append(h(doc, "thead", {}, h(doc, "tr", {}, heads)), h(doc, "tbody", {}, rows));
+  }
 
   /** @param {any} frame */
   function update(frame) {
-    el.hidden = !servers.length || store.asking;
+    if (!fields) build(frame);
+    el.hidden = !servers.length || !fields.length || store.asking;
     if (el.hidden) return;
     servers.forEach((id, at) => {
       const { state = {}, status } = frame.nodes.get(id) ?? {};
       rows[at].classList.toggle("is-down", status === "crashed");
-      fields.forEach((name, column) => setText(rows[at].cells[column + 1], name in state ? fieldText(state[name]) : ""));
+      const texts = fields.map((name) => (name in state ? fieldText(state[name]) : ""));
+      texts.forEach((text, column) => setText(rows[at].cells[column + 1], text));
     });
   }
 

@@ -3,7 +3,6 @@
 // so the room is at least 764 by 430 design pixels on every screen.
 
 import { createFill } from "./fill.js";
-import { h, icon } from "./format.js";
 import { keyIsTaken } from "../lab/shortcuts.js";
 
 const POINTER_RESTS_MS = 3000;
@@ -16,7 +15,7 @@ export const isPresenting = (root) => root.classList.contains("is-presenting");
 
 /**
  * Used in place of `createFill`, and like it after the widget's own key listener. The key W enters and leaves; Escape leaves.
- * The caller places `button`, which only fills the window, and may place `presentButton`, which shows while it is filled.
+ * The caller places `button`, which gives the window back, and offers `present` in its Menu.
  *
  * @param {HTMLElement} root
  * @param {object} needs
@@ -30,9 +29,6 @@ export function createPresenter(root, { turn, presenting = false, changed = () =
   const doc = root.ownerDocument;
   const win = doc.defaultView;
   const fill = createFill(root, { fixed: presenting, left: () => mark(false) });
-  const presentButton = h(doc, "button", {
-    type: "button", class: "ds-btn ds-present", "aria-label": "Presenter mode", title: "Presenter mode (W)", onclick: present,
-  }, icon(doc, "present"));
   let timer = 0;
 
   function mark(on) {
@@ -80,7 +76,7 @@ export function createPresenter(root, { turn, presenting = false, changed = () =
   showPointer();
 
   return {
-    ...fill, presentButton, present, isPresenting: () => isPresenting(root),
+    ...fill, present, isPresenting: () => isPresenting(root),
     destroy() {
       root.classList.remove("is-presenting");
       showPointer();

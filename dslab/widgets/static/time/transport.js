@@ -118,7 +118,7 @@ export function createTransport(ctx, { go, reason, timeline, atEnd }) {
   const extra = ctx.spec.button && extraButton(ctx);
   const bar = h(doc, "div", { class: "ds-bar", role: "toolbar", "aria-label": "Time controls" }, moves);
   const end = h(doc, "div", { class: "ds-bar ds-bar-end" }, extra, speed.el, changes);
-  const el = h(doc, "div", { class: "ds-transport" }, bar, replay, timeline, end);
+  const el = h(doc, "div", { class: "ds-transport" }, bar, timeline, replay, end);
   rovingToolbar(bar);
 
   function press(name) {
