@@ -13,6 +13,9 @@ from dslab.protocols import offers
 
 from .setups import RANGES, Setup
 
+# The chooser is always in sight above the labs, the next two fold away below it, and the actions stand under the labs.
+PLACES = ("chooser", "settings", "second", "actions")
+
 
 @dataclass(frozen=True)
 class Control:
@@ -53,6 +56,28 @@ def describe(setups: list[Setup], own: dict[str, offers.Offer]) -> Iterator[Cont
     yield Control("find_failure", "button", "Find a failure", "faults", help="Looks for a run that breaks a property.")
     yield Control("start_over", "button", "Clear", "faults", help="Removes your faults and requests.")
     yield Control("back", "button", "Previous run", "faults", help="Opens the run that you had before this one.")
+
+
+def arrange(controls: list[Control]) -> dict[str, list[Control]]:
+    """Sorts controls into their places.
+
+    The choice of a second protocol goes before its settings. A request that both labs get has one button.
+    """
+    places: dict[str, list[Control]] = {place: [] for place in PLACES}
+    for control in sorted(controls, key=lambda control: control.group != "compare"):
+        placed = places[_place_of(control)]
+        is_repeated = control.side == 1 and any(other.side == 0 and other.label == control.label for other in placed)
+        if not is_repeated:
+            placed.append(control)
+    return places
+
+
+def _place_of(control: Control) -> str:
+    if control.id in ("protocol", "variant", "find_failure"):
+        return "chooser"
+    if control.kind == "button":
+        return "actions"
+    return "second" if control.side == 1 or control.group == "compare" else "settings"
 
 
 @cache

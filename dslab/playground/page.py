@@ -72,6 +72,8 @@ class PlaygroundPage(Page):
         super().__init__(post, self.controller.labs)
 
     def _obey(self, message: Message) -> Message:
+        from .controls import arrange
+
         controller = self.controller
         actions: dict[str, Callable[..., str]] = {
             "set": controller.set, "press": controller.press, "open": controller.open, "link": controller.link}
@@ -81,7 +83,8 @@ class PlaygroundPage(Page):
             answer = super()._obey(message)
         self.labs = controller.labs
         if message.get("do") == "describe":
-            answer["controls"] = [asdict(control) for control in controller.controls()]
+            answer["controls"] = [{**asdict(control), "place": place}
+                                  for place, placed in arrange(controller.controls()).items() for control in placed]
             answer["figures"] = [asdict(figures) for figures in controller.figures()]
             answer["offers"] = [{"to_try": offer.to_try, "part": offer.part} for offer in controller.offers]
         return answer

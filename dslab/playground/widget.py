@@ -17,10 +17,8 @@ from dslab.widgets.row import Row
 from dslab.widgets.saved import Bundle
 
 from .controller import Control, Controller
+from .controls import PLACES, arrange
 from .widget_pieces import Line, close_widget, find_lessons, make_control, with_contents
-
-# The groups of controls in the two rows above the labs. All that is about a second lab stands below them.
-ROWS = (("protocol", "network", "settings"), ("faults", "requests"))
 
 
 class Playground(InCell, VBox):
@@ -61,10 +59,15 @@ class Playground(InCell, VBox):
         copy, paste = Button(description="Copy this run"), Button(description="Open")
         copy.on_click(lambda _: self._do(self._copy, below=True, kind="copy"))
         paste.on_click(lambda _: self._do(lambda: self._controller.open(self._text.value), below=True))
-        self._rows = [Box(children, _dom_classes=["dp-row"]) for children in ((), (), (), (copy, self._text, paste))]
-        self._labs = Row(*self.labs).add_class("dp-labs").add_class("widget-hbox")
-        above = VBox([*self._rows[:2], self._lines[0]], _dom_classes=["dp-panel", "dp-above"])
-        below = VBox([self._figures, *self._rows[2:], self._lines[1]], _dom_classes=["dp-panel", "dp-below"])
+        self._rows = {place: Box(_dom_classes=["dp-row", f"dp-{place}"]) for place in PLACES}
+        self._labs = Row(*self.labs).add_class("dp-labs")
+        fold = Button(description="Settings", _dom_classes=["dp-fold"])  # the page unfolds them, without the kernel
+        bar = Box([self._rows["chooser"], fold], _dom_classes=["dp-row", "dp-bar"])
+        settings = VBox([self._rows["settings"], self._rows["second"]], _dom_classes=["dp-folded"])
+        share = Box([copy, self._text, paste], _dom_classes=["dp-row"])
+        above = VBox([bar, settings, self._lines[0]], _dom_classes=["dp-panel", "dp-above"])
+        below = VBox([self._rows["actions"], share, self._lines[1], self._figures],
+                     _dom_classes=["dp-panel", "dp-below"])
         self._do(lambda: self._controller.notice, below=False)
         super().__init__(children=(above, self._labs, below), _dom_classes=["dslab-playground"])
 
@@ -116,12 +119,8 @@ class Playground(InCell, VBox):
     def _draw(self) -> None:
         controls = self._controller.controls()
         self._values = {control.id: control.value for control in controls}
-        for row, groups in zip(self._rows, ROWS):
-            row.children = [self._widget_for(control, below=False) for group in groups for control in controls
-                            if control.group == group and control.side != 1]
-        second = [control for control in controls if control.group == "compare"]
-        second += [control for control in controls if control.side == 1]
-        self._rows[2].children = [self._widget_for(control, below=True) for control in second]
+        for place, placed in arrange(controls).items():
+            self._rows[place].children = [self._widget_for(control, below=place == "actions") for control in placed]
         for key in self._controls.keys() - {replace(control, value=None) for control in controls}:
             close_widget(self._controls.pop(key))
         self._labs.children = self.labs

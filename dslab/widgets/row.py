@@ -19,7 +19,7 @@ _SIZE = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 
 
 class Row(InCell, ipywidgets.Box):
-    """A widget that shows labs side by side: `Row(Lab(...), Lab(...))`. Each has its own controls.
+    """A widget that shows labs side by side: `Row(Lab(...), Lab(...))`. Each has its title and its own controls.
 
     Raises:
         DslabError: it gets no lab, or something else.
@@ -39,7 +39,7 @@ class Row(InCell, ipywidgets.Box):
         columns = f"repeat(auto-fit, minmax(min(100%, {NARROWEST_PX}px), 1fr))"
         layout = ipywidgets.Layout(display="grid", grid_template_columns=columns, grid_gap=f"{GAP_PX}px",
                                    align_items="flex-start", width="100%")
-        super().__init__(children=labs, layout=layout)
+        super().__init__(children=labs, layout=layout, _dom_classes=["dslab-row"])
 
     def open(self) -> None:
         """Puts it on the page, with its labs."""

@@ -12,6 +12,7 @@ from dslab import Playground
 
 CELL = "from dslab import Playground\nPlayground('raft', nodes=3)"
 CELLS = "() => jupyterapp.shell.currentWidget.content.model.sharedModel.cells.map(cell => cell.source)"
+NAMES = "labs => labs.map(lab => getComputedStyle(lab.parentElement, '::before').content)"
 FITS = """() => {
   const lab = document.querySelector('.dslab-lab'), controls = document.querySelector('.dp-above');
   return lab.offsetHeight + controls.offsetHeight <= lab.closest('.jp-WindowedPanel-outer').clientHeight;
@@ -37,10 +38,13 @@ def test_a_run_is_made_copied_and_opened(page: Page, write_notebook: Callable[..
     page.wait_for_function(FITS)
 
     size = above.get_by_role("slider", name="Servers")
+    expect(size).to_be_hidden()
+    above.get_by_role("button", name="Settings", expanded=False).press("Enter")
+    page.wait_for_function(FITS)
     size.press("ArrowRight")
     expect(servers).to_have_count(4)
     expect(size).to_be_focused()
-    above.get_by_role("button", name="Write x").press("Enter")
+    below.get_by_role("button", name="Write x").press("Enter")
     expect(below.get_by_role("table")).to_contain_text("1 of 1")
     page.keyboard.type("add")
     assert page.evaluate(CELLS) == [CELL]
@@ -70,7 +74,13 @@ def test_two_labs_have_one_clock(page: Page, write_notebook: Callable[..., None]
     assert [errors for *_, errors in run_notebook("workshops/two-labs.ipynb")] == [0]
     labs = page.locator(".dp-labs .dslab-lab:visible")
     expect(labs).to_have_count(2)
-    expect(page.locator(".dp-above:visible").get_by_role("slider", name="Servers").first).to_be_visible()
+    page.locator(".jp-CodeCell .cm-content:visible").first.press("Shift+Enter")
+    expect(page.locator(".jp-CodeCell .jp-InputPrompt:visible").first).to_have_text("[2]:")
+    expect(labs.locator(".ds-play")).to_have_count(2)
+    for control in (page.locator(".dp-chooser:visible select").first, *labs.locator(".ds-play").all()):
+        expect(control).to_be_in_viewport(ratio=1)
+    assert labs.evaluate_all(NAMES) == ['"Raft"', '"Quorum store"']
+    assert len({play.bounding_box()["y"] for play in labs.locator(".ds-play").all()}) == 1
     for x, leading, following in ((120, labs.first, labs.last), (60, labs.last, labs.first)):
         expect(leading.get_by_role("button", name="Partition")).to_be_visible()
         before = leading.get_attribute("data-time-us")

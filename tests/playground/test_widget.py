@@ -41,7 +41,10 @@ def test_every_control_of_every_protocol_is_shown_with_its_value():
         control(playground, "Protocol").value = name
         assert playground._controller.setups[0].protocol == name, sentence(playground)
         shown = {key.id: widget.value for key, widget in playground._controls.items()}
-        assert shown == {described.id: described.value for described in playground._controller.controls()}
+        described = playground._controller.controls()
+        first_requests = [one.label for one in described if one.id.startswith("request:")]
+        assert shown == {one.id: one.value for one in described
+                         if not (one.id.startswith("b:request:") and one.label in first_requests)}
 
 
 def test_a_wrong_value_is_explained_and_taken_back():

@@ -34,25 +34,10 @@ function createControl(control, act) {
   };
 }
 
-/** The id of the element that holds a control. */
-function homeOf({ kind, group, side }) {
-  if (kind === "button" || kind === "switch") return "actions";
-  if (side === 1 || group === "compare") return "second";
-  if (kind === "choice") return "chooser";
-  return side === 0 ? "first" : "network";
-}
-
-/** The choice of a second protocol goes before its settings. A request that both labs get has one button. */
-function arranged(controls) {
-  const repeats = ({ group, side, label }) => group === "requests" && side === 1 && controls.some((other) => other.side === 0 && other.label === label);
-  return [...controls.filter(({ group }) => group === "compare"), ...controls.filter((control) => control.group !== "compare" && !repeats(control))];
-}
-
 /** Returns a function that draws a list of controls. One that has not changed keeps its element, and what is typed there. */
 export function createControlPanel(act) {
   let drawn = new Map();
-  return (described) => {
-    const controls = arranged(described);
+  return (controls) => {
     const before = drawn;
     const last = new Map();
     const shapes = controls.map((control) => JSON.stringify({ ...control, value: null }));
@@ -63,7 +48,7 @@ export function createControlPanel(act) {
         delete item.value;      // it may be refused
         act(...what);
       });
-      const home = homeOf(control);
+      const home = control.place;
       if (item.value !== control.value) item.show(control.value);
       item.value = control.value;
       setAttrs(item.el, { title: control.help || null });

@@ -19,7 +19,7 @@ export function createLabs(holder, labProgram, ask) {
   }
 
   function open(listed, position) {
-    const { render, parts } = labProgram(listed.number);
+    const { render, parts } = labProgram();
     const model = labModel(listed, (message) => (message.command && !KEEPS_BRANCH.has(message.command.do) ? change(message) : ask(message)));
     const lab = { number: listed.number, model, render, el: h(document, "div", {}), ctx: null, remove: null };
     for (const name of Object.keys(parts)) if (!listed.parts.includes(name)) delete parts[name];

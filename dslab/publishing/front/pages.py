@@ -64,7 +64,7 @@ def _places(parts: Sequence[Part], contents: Contents) -> dict[str, tuple[str, s
 def _lab_program() -> str:
     """A function that makes the whole program of a lab anew, since each lab has its own `parts`."""
     source = bundle.code()
-    return f"(number) => {{\n{source}labsMade = 100 * number;\nreturn {{ render, parts }};\n}}"
+    return f"() => {{\n{source}return {{ render, parts }};\n}}"
 
 
 def _script(entry: str, site: dict[str, Any], lab_program: str = "null") -> str:

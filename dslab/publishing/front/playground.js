@@ -5,7 +5,7 @@ import { createControlPanel, drawFigures } from "./controls.js";
 import { createLabs } from "./labs.js";
 import { startPython } from "./python.js";
 
-const ROWS_ABOVE_PX = 145;
+const ROWS_AROUND_PX = 145;       // the site's header, the chooser, and two lines below the labs
 const QUIET_MS = 1000;
 const element = (id) => /** @type {any} */ (document.getElementById(id));
 const addressOf = (link) => new URL(`#${link}`, location.href).href;
@@ -33,6 +33,12 @@ async function copyText(text, what) {
     field.select();
     tell(`Copy the ${what} from the field below.`);
   }
+}
+
+function toggleSettings() {
+  const folded = element("folded");
+  folded.hidden = !folded.hidden;
+  setAttrs(element("unfold"), { "aria-expanded": String(!folded.hidden) });
 }
 
 /** `site` and `labProgram` come from pages.py. */
@@ -98,9 +104,10 @@ export function startPage(site, labProgram) {
   const frameOf = (src) => h(document, "iframe", { src, title: "Playground", allow: "clipboard-write; fullscreen", style: "width: 100%; height: 800px; border: 0" }).outerHTML;
   const openLink = () => location.hash && document.body.dataset.python !== "failed" && act("open", location.hash.slice(1));
   element("copy-link").addEventListener("click", () => share("link", String));
+  element("unfold").addEventListener("click", toggleSettings);
   element("embed").addEventListener("click", () => share("HTML for your page", frameOf));
   addEventListener("hashchange", openLink);
-  document.body.dataset.room = String(innerHeight - ROWS_ABOVE_PX);
+  document.body.dataset.room = String(innerHeight - ROWS_AROUND_PX);
   heard(site.first);
   tell("A recording plays while Python starts. You can click already.");
   if (!openLink()) labs.play({ touched: false });

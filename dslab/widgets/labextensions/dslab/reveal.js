@@ -1,4 +1,4 @@
-// The lab, chart or card of a cell that somebody has just run comes into view with its top; of a check, the verdict does.
+// The lab, chart, playground or card of a cell that somebody has just run comes into view with its top; of a check, the verdict does.
 // That holds however late it is drawn, but only until the reader scrolls, clicks or types.
 import { isCheck } from "./exercises.js";
 
@@ -22,7 +22,7 @@ function withEarlier(lab, room) {
 
 /** Scrolls as little as will show all of the output, or else its lab with the lines above, or else the top of that. */
 function reveal(scroller, cell) {
-  const output = cell.outputArea.node, first = isCheck(cell.model) ? output : output.querySelector(".dslab-lab, .dslab-card");
+  const output = cell.outputArea.node, first = isCheck(cell.model) ? output : output.querySelector(".dslab-playground, .dslab-lab, .dslab-card");
   if (!first?.offsetHeight || output.querySelector(".is-filling")) return;
   const room = scroller.clientHeight, whole = output.getBoundingClientRect();
   const { top, bottom } = whole.height <= room ? whole : withEarlier(first, room);

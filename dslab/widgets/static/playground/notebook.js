@@ -25,13 +25,24 @@ function assistRunField(event) {
   if (key === "Enter") target.parentElement.nextElementSibling.click();
 }
 
+/** Lets the button "Settings" unfold them. @param {HTMLElement} panel the controls above the labs */
+function foldSettings(panel) {
+  panel.querySelector(".dp-fold").setAttribute("aria-expanded", "false");
+  panel.addEventListener("click", ({ target }) => {
+    const button = /** @type {Element} */ (target).closest(".dp-fold");
+    button?.setAttribute("aria-expanded", String(panel.classList.toggle("shows-settings")));
+  });
+}
+
 /** @param {HTMLElement} panel the controls above or below the labs */
 function preparePanel(panel) {
   for (const kind of ["focusin", "keydown", "keyup"]) panel.addEventListener(kind, keepControlKeys, true);
   for (const kind of ["click", "keyup"]) panel.addEventListener(kind, assistRunField, true);
   new MutationObserver(() => labelSliders(panel)).observe(panel, { childList: true, subtree: true });
   labelSliders(panel);
-  if (panel.matches(".dp-above")) keepOneClock(panel.parentElement);
+  if (!panel.matches(".dp-above")) return;
+  foldSettings(panel);
+  keepOneClock(panel.parentElement);
 }
 
 /** Makes a link that JupyterLab opens in its own window. */
@@ -61,8 +72,8 @@ function figuresTable(figures) {
   const latency = (ms) => (ms === null ? "–" : `${Math.round(ms)} ms`);
   const headings = [`In the first ${figures[0].until_ms / 1000} s`, "Answered requests", "Median latency", "Slowest", "Messages"];
   table.insertRow().append(...headings.map((text) => cell("th", text)));
-  for (const [side, run] of figures.entries()) {
-    const title = cell("th", figures.length > 1 ? `${["First", "Second"][side]} lab: ${run.title}` : run.title);
+  for (const run of figures) {
+    const title = cell("th", run.title);
     if (run.note) title.append(cell("small", run.note));
     const values = [run.requests ? `${run.answered} of ${run.requests}` : "–", latency(run.median_ms), latency(run.slowest_ms), run.messages];
     table.insertRow().append(title, ...values.map((text) => cell("td", text)));
