@@ -21,7 +21,7 @@ from .export import Player, widget_page, written
 from .onpage import OnPage
 from .saved import saved
 
-STYLES = (*HISTORY_STYLES, "chart", "chartpresenter")
+STYLES = (*HISTORY_STYLES, "scrubber", "chart", "chartpresenter")
 MOST_PLACED, MOST_STATES, MOST_LETTERS = 12, 600, 26
 MOST_STEPS = 300_000  # of the checker, each time that a run is drawn: less than a second
 REAL_TIME, PROGRAM, ANY_ORDER = "interval", "program", "any"

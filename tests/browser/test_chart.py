@@ -29,7 +29,7 @@ def test_a_student_predicts_and_then_tries_every_control(page):
     expect(page.get_by_role("slider")).to_have_count(0)
     answer(page, "never")
     expect(page.locator(".ds-outcome")).to_contain_text("It rises fast.")
-    expect(page.locator(".ds-clock")).to_contain_text("1.000")
+    expect(page.locator(".ds-scrubber-clock")).to_contain_text("1.000")
     drag(page, "limit", 70)
     page.keyboard.press("ArrowUp")
     expect(page.locator(".ds-headline")).to_have_text("It has passed 75")
@@ -40,7 +40,7 @@ def test_a_student_predicts_and_then_tries_every_control(page):
     page.get_by_role("combobox").select_option(index=1)
     expect(page.get_by_text("<i>y</i> = 100")).to_be_visible()
     page.get_by_role("button", name="Step back").click()
-    expect(page.locator(".ds-clock")).to_contain_text("0.950")
+    expect(page.locator(".ds-scrubber-clock")).to_contain_text("0.950")
     assert chart.values == {"limit": 75, "alarm": True, "name": "<i>y</i>"}
     page.get_by_role("button", name="Reset").click()
     settle(page)
@@ -74,7 +74,7 @@ def test_a_live_chart_follows_the_end_until_one_steps_back(page):
             page.get_by_role("button", name="Step back").click()
         chart.push({**chart.values, "until": until}, live)
         refresh(page, chart)
-        expect(page.locator(".ds-clock")).to_have_text(clock, use_inner_text=True)
+        expect(page.locator(".ds-scrubber-clock")).to_have_text(clock, use_inner_text=True)
 
 
 def test_it_follows_theme_and_width_and_does_not_start_moving_unasked(page, axe):

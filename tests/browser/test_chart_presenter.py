@@ -83,7 +83,7 @@ def rows(count):
 def test_the_remote_plays_stops_and_jumps_and_the_window_follows_a_tall_figure(page, framed):
     page.emulate_media(reduced_motion="no-preference")
     frame = framed(rows(4))
-    root, clock = frame.locator(".dslab-chart"), frame.locator(".ds-clock b")
+    root, clock = frame.locator(".dslab-chart"), frame.locator(".ds-scrubber-clock b")
     page.evaluate(PRESS, "PageDown")
     expect(clock).to_have_text("1.000")
     expect(root).to_have_attribute("data-playing", "false")

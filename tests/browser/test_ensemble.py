@@ -3,6 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
+from .tabs import choose_item
+
 PLAY = """from dslab.lessons.zookeeper import playground, recipes
 chart = playground.play_with(recipes.library_lock)
 chart"""
@@ -15,16 +17,16 @@ def test_pause_the_owner_and_crash_the_leader_by_mouse(page, write_notebook, run
     assert [errors for _, _, errors in run_notebook("ensemble.ipynb")] == [0]
     chart = page.locator(".dslab-chart")
     chart.get_by_role("button", name="Start", exact=True).click()
-    chart.get_by_role("button", name="Table view").click()
+    choose_item(chart, "Table view")
     told = chart.get_by_role("table")
     expect(told).to_contain_text("writes line 1", timeout=120_000)
-    expect(chart.locator(".ds-clock")).to_contain_text("live")
+    expect(chart.locator(".ds-scrubber-clock")).to_contain_text("live")
     for button, words in [("Pause the holder", "session ends."), ("Crash the leader", "is the new leader"),
                           ("Resume c", "wakes up"), ("Stop", "The run has ended")]:
         chart.get_by_role("button", name=button).click()
         expect(told).to_contain_text(words)
     expect(chart.get_by_role("button", name="Start", exact=True)).to_be_visible()
-    chart.get_by_role("button", name="Table view").click()
+    choose_item(chart, "Table view")
     chart.get_by_role("button", name="Step back").click()
     expect(chart.locator(".ds-headline")).not_to_have_text("The run has ended")
     expect(chart.locator(".ds-chart-marks")).to_contain_text("ZooKeeper 3.")

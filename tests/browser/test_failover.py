@@ -4,7 +4,7 @@ from playwright.sync_api import Page, expect
 
 from dslab import Lab, Prediction, failover, show_detector
 
-from . import beside_python, charts, predictions
+from . import acts, beside_python, charts, predictions
 
 
 def test_pause_the_primary_until_two_servers_answer(page: Page):
@@ -12,8 +12,7 @@ def test_pause_the_primary_until_two_servers_answer(page: Page):
     beside_python.show(page, lab)
 
     def act(verb: str, status: str) -> None:
-        page.locator(".dslab-node[data-node=n1]").click()
-        page.locator(f"[data-verb={verb}]:visible").last.click()
+        acts.act(page, "n1", verb)
         beside_python.answer(page, lab)
         expect(page.locator(".dslab-node[data-node=n1]")).to_have_attribute("data-status", status)
 

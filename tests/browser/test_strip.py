@@ -14,6 +14,7 @@ from dslab.widgets import bundle
 from dslab.widgets.predict import Prediction
 
 from .predictions import answer
+from .tabs import choose_item
 
 ADDERS = shared_memory.two_threads(shared_memory.add)
 IN_TURN = in_order(*["t1", "t2"] * 3)
@@ -65,6 +66,7 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
     answer(page, "b")
     page.evaluate("() => python({}, null)")
     expect(steps).to_have_count(2)
+    expect(page.get_by_role("slider", name="Playhead")).to_have_attribute("max", "2")
     expect(lab).not_to_contain_text(with_answer)
     press(page, "Play")
     expect(page.locator(".ds-outcome")).to_contain_text("Both read 0")
@@ -76,7 +78,8 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
     for _ in range(3):
         page.keyboard.press("Shift+ArrowLeft")
     expect(page.get_by_label("Step 1: t2, read x = 0")).to_be_focused()
-    press(page, "To start", *["Step t2"] * 3, *["Step t1"] * 3)
+    choose_item(page, "To start")
+    press(page, *["Step t2"] * 3, *["Step t1"] * 3)
     expect(page.locator(".ds-headline")).to_have_text("All threads have ended with x = 2")
     expect(page.locator(".ds-th-result")).to_have_text(["x = 1 (4 orders)", "x = 2 (2 orders)"])
     expect(lab).not_to_contain_text(re.compile(r"server|[Cc]rash|\bms\b|\d s\b"))

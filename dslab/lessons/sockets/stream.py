@@ -22,7 +22,8 @@ from dslab.widgets.saved import Bundle, saved
 
 from .connections import StreamError, checked_pieces, deliver
 
-MODULES, STYLES = with_imports(["streamwidget"]), ("lab", "panels", "predict", "stream", "chart", "chartpresenter")
+MODULES = with_imports(["streamwidget"])
+STYLES = ("lab", "panels", "predict", "scrubber", "stream", "chart", "chartpresenter")
 MOST_BYTES, MOST_CUTS = 60, 4
 
 

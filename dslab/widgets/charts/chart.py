@@ -30,7 +30,7 @@ from dslab.widgets.saved import Bundle, saved
 from .controls import ChartError, Control
 
 MODULES, ENTRY = with_imports(["chartwidget"]), "render: renderChart"
-STYLE = css(("lab", "panels", "predict", "chart", "chartpresenter")) + css_for_pictures(".ds-chart-marks")
+STYLE = css(("lab", "panels", "predict", "scrubber", "chart", "chartpresenter")) + css_for_pictures(".ds-chart-marks")
 NARROWEST, WIDEST = 280, 1400
 EXPORTED_WIDTHS = (320, 440, 560, 660, BACK_ROW, USUAL)  # a page without Python takes the one that fits best
 EVEN_STEPS = 20

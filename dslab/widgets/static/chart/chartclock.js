@@ -1,8 +1,9 @@
 // The time of a chart, in ms or in steps: playing, stepping and seeking. None of it needs Python.
-import { clockText, h, setAttrs, setText } from "../shared/format.js";
+import { clockText, h, setAttrs } from "../shared/format.js";
 import { onePlays, watchVisible } from "../shared/host.js";
-import { basicPlayButtons, showPlaying } from "../time/playbuttons.js";
-import { chartMoments } from "./chartmoments.js";
+import { showPlaying } from "../time/playbuttons.js";
+import { createScrubber, scrubberButtons, scrubberItems } from "../time/scrubber.js";
+import { chartMarks, chartMoments } from "./chartmoments.js";
 import { clamped } from "./chartscale.js";
 
 const LONGEST_FRAME_MS = 250;      // a page that was held up goes on where it was
@@ -16,6 +17,7 @@ export function createChartClock(root, first, moved) {
   const reduced = () => win.matchMedia?.("(prefers-reduced-motion: reduce)").matches;
   let chart = first;
   let now = chart.live && !chart.asking ? chart.until : chart.at;
+  let marks = [];
   let frame = 0;
   let goal = null;      // where the remote has sent it
   const actions = {
@@ -25,27 +27,23 @@ export function createChartClock(root, first, moved) {
     start: () => seek(0),
     end: () => seek(chart.until),
   };
-  const buttons = basicPlayButtons(doc, actions);
-  const [digits, unit, live] = [h(doc, "b", {}), h(doc, "span", {}), h(doc, "span", {}, "live")];
-  const el = h(doc, "div", { class: "ds-chart-clock", role: "group", "aria-label": "Time controls" },
-    Object.values(buttons), h(doc, "p", { class: "ds-clock" }, h(doc, "span", {}, digits, unit), live));
-  const track = h(doc, "input", { type: "range", class: "ds-chart-track", "aria-label": "Playhead", oninput: () => seek(Number(track.value)) });
+  const buttons = scrubberButtons(doc, actions);
+  const bar = h(doc, "div", { class: "ds-bar", role: "group", "aria-label": "Time controls" }, Object.values(buttons));
+  const scrubber = createScrubber(doc, seek);
+  scrubber.slider.classList.add("ds-chart-track");      // a proof reads the chart's time from it
   const alone = onePlays(root, () => seek(now));
   const sight = watchVisible(root, () => {});
 
   function show() {
     showPlaying(buttons.play, Boolean(frame));
     setAttrs(root, { "data-playing": String(Boolean(frame)) });
-    setText(digits, chart.counts_steps ? String(now) : clockText(now * 1000));
-    setText(unit, chart.counts_steps ? ` of ${chart.until}` : " s");
-    setAttrs(track, {
-      max: chart.until, step: chart.counts_steps ? 1 : "any", "aria-valuetext": digits.textContent + unit.textContent,
-      style: `--ds-played: ${(100 * now) / (chart.until || 1)}%`,
+    scrubber.update({
+      now, until: chart.until, inSteps: chart.counts_steps, live: chart.live,
+      clock: chart.counts_steps ? [String(now), ` of ${chart.until}`] : [clockText(now * 1000), " s"],
+      ends: chart.counts_steps ? ["", ""] : ["0 s", `${Number((chart.until / 1000).toFixed(2))} s`],
+      marks: chart.predict ? marks.filter(({ at }) => at <= now) : marks,      // one that lies ahead would tell the outcome
     });
-    track.value = now;
-    el.hidden = !chart.until && !chart.live;
-    track.hidden = !chart.until;
-    live.hidden = !chart.live;
+    bar.hidden = scrubber.el.hidden = !chart.until && !chart.live;
     moved();
   }
 
@@ -101,12 +99,14 @@ export function createChartClock(root, first, moved) {
     else if (!chart.until) now = given.live ? given.until : given.at;
     else if (now > given.until || now >= chart.until) now = given.until;
     chart = given;
+    marks = chartMarks(chart);
     if (answered && now < chart.until && !reduced()) play();
     show();
   }
 
   return {
-    el, track, actions, seek, turn, draw, now: () => now, playButton: buttons.play,
+    bar, timeline: scrubber.el, track: scrubber.slider, items: () => (chart.until ? scrubberItems(actions) : []),
+    actions, seek, turn, draw, now: () => now, playButton: buttons.play,
     destroy() {
       stop();
       alone.destroy();

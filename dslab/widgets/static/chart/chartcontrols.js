@@ -1,4 +1,4 @@
-// The controls of widgets/charts/controls.py, in the foot of a chart.
+// The controls of widgets/charts/controls.py, above a chart's row for time.
 import { h, setAttrs, setText } from "../shared/format.js";
 import { controlButton } from "../time/playbuttons.js";
 
@@ -41,9 +41,12 @@ export function controlsUntouched(controls, values) {
 export function createChartControls(doc, controls, wishes) {
   const made = controls.map((control) => CHART_CONTROLS[control.kind](doc, control, (value) => wishes.set({ [control.name]: value })));
   const reset = controlButton(doc, "undo", ["Reset"], () => wishes.set(Object.fromEntries(controls.map(({ name, value }) => [name, value]))));
-  const el = h(doc, "fieldset", { class: "ds-chart-controls", "aria-label": "Settings", hidden: !controls.length }, made.map(([each]) => each), reset);
+  const el = h(doc, "fieldset", { class: "ds-chart-controls", "aria-label": "Settings", hidden: !controls.length }, made.map(([each]) => each));
+  reset.classList.add("ds-lab");
+  reset.append(h(doc, "span", {}, "Reset"));
+  reset.hidden = el.hidden;
   return {
-    el,
+    el, buttons: [reset],
     update() {
       const values = wishes.values();
       made.forEach(([, show], i) => show(values[controls[i].name]));
@@ -57,7 +60,7 @@ export function chartSettings(doc, { controls, values }) {
   const words = { Slider: sliderText, Switch: (_, on) => (on ? "on" : "off"), Choice: (_, option) => option };
   const shown = controls.filter(({ kind }) => words[kind]).map((control) =>
     h(doc, "p", {}, `${control.label}: `, h(doc, "b", {}, words[control.kind](control, values[control.name]))));
-  return { el: h(doc, "div", { class: "ds-chart-controls ds-chart-settings", hidden: !shown.length }, shown), update() {} };
+  return { el: h(doc, "div", { class: "ds-chart-controls ds-chart-settings", hidden: !shown.length }, shown), buttons: [], update() {} };
 }
 
 /** The buttons of a live run. One that changes its words keeps the focus. */

@@ -21,3 +21,13 @@ export function chartMoments({ until, at, stops, captions = [], counts_steps }) 
   if (chosen.length < FEWEST_PRESSES && !counts_steps) chosen.push(until / 3, (2 * until) / 3);
   return inRun(chosen).sort((a, b) => a - b);
 }
+
+/** What the timeline marks: the main moments that have a sentence of their own, and where a promise breaks. */
+export function chartMarks(chart) {
+  const { captions = [] } = chart;
+  const brokenIn = (caption) => caption.chips.filter(({ holds }) => !holds).length;
+  return chartMoments(chart).flatMap((at) => {
+    const i = captions.findLastIndex((caption) => caption.at === at);
+    return i > 0 ? [{ at, broken: brokenIn(captions[i]) > brokenIn(captions[i - 1]) }] : [];
+  });
+}

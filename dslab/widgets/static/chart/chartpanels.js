@@ -1,29 +1,29 @@
 // What presenter mode keeps one key away, and the window onto a figure that is too tall for it.
-import { h, setAttrs } from "../shared/format.js";
 import { isPresenting } from "../shared/presenter.js";
-import { withKey } from "../time/playbuttons.js";
 
 const CHART_PANELS = { settings: ["Settings", "2"], question: ["Question", "3"] };
 
 /** Each gives `root` a class such as `shows-settings`. `offer` says which of them the widget has now. */
 export function createChartPanels(root) {
-  const buttons = Object.fromEntries(Object.entries(CHART_PANELS).map(([name, [label, key]]) => [name, h(root.ownerDocument, "button", {
-    type: "button", class: "ds-btn ds-chart-opener", title: withKey(label, key), "aria-keyshortcuts": key, "aria-expanded": "false", onclick: () => toggle(name),
-  }, label)]));
+  let offered = [];
 
   function toggle(name) {
     root.focus({ preventScroll: true });      // what has the focus may be about to vanish
-    setAttrs(buttons[name], { "aria-expanded": String(root.classList.toggle(`shows-${name}`)) });
+    root.classList.toggle(`shows-${name}`);
   }
 
   root.addEventListener("keydown", (event) => {
-    const name = Object.keys(buttons).find((each) => CHART_PANELS[each][1] === event.key && !buttons[each].hidden);
+    const name = offered.find((each) => CHART_PANELS[each][1] === event.key);
     if (!name || !isPresenting(root) || event.ctrlKey || event.metaKey || event.altKey || event.target.matches("[type=text]")) return;
     event.preventDefault();
     toggle(name);
   });
   return {
-    buttons: Object.values(buttons),
+    /** For the Menu. */
+    items: () => (isPresenting(root) ? offered : []).map((name) => {
+      const [label, key] = CHART_PANELS[name];
+      return { name, label, key, checked: root.classList.contains(`shows-${name}`), run: () => toggle(name) };
+    }),
     /** Returns whether that has changed anything. */
     show(name, open) {
       const changes = open !== root.classList.contains(`shows-${name}`);
@@ -31,7 +31,7 @@ export function createChartPanels(root) {
       return changes;
     },
     offer(has) {
-      for (const [name, button] of Object.entries(buttons)) button.hidden = !has[name];
+      offered = Object.keys(has).filter((name) => has[name]);
     },
   };
 }

@@ -1,26 +1,25 @@
 // Presenter mode for a picture that has no time: a clock uncovers it in steps.
-import { h } from "../shared/format.js";
 import { keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { CHART_ARROWS, createChartClock } from "./chartclock.js";
+import { createChartRow } from "./chartrow.js";
 
 const SECONDS_A_REVEAL = 1.5;
 
 /**
  * `steps()` is how many there are, and `draw` shows `now()` of them. Call `update` in place of `draw`, at first and
- * whenever the picture has changed. Outside the mode, all is uncovered.
+ * whenever the picture has changed. Outside the mode, all is uncovered, and the `row`, which the caller places, has only
+ * the Menu, with the widget's own `items()`.
  */
-export function createReveal(root, presenting, steps, draw) {
+export function createReveal(root, presenting, steps, draw, items = () => []) {
   const run = (until) => ({
     until, at: presenting ? 0 : until, counts_steps: true, seconds: until * SECONDS_A_REVEAL, stops: [...Array(until + 1).keys()],
   });
   const clock = createChartClock(root, run(steps()), draw);
-  const foot = h(root.ownerDocument, "div", { class: "ds-chart-foot" }, clock.track, clock.el);
   const presenter = createPresenter(root, { presenting, turn: clock.turn, changed: update });
 
   function update() {
-    if (!presenter.isPresenting()) foot.remove();
-    else if (!foot.parentNode) root.append(foot);
+    root.classList.toggle("is-timeless", !presenter.isPresenting());
     clock.draw(run(steps()));
   }
 
@@ -32,7 +31,7 @@ export function createReveal(root, presenting, steps, draw) {
   });
   return {
     update,
-    tools: h(root.ownerDocument, "div", { class: "ds-chart-tools" }, presenter.presentButton, presenter.button),
+    row: createChartRow(root, { clock: { ...clock, items: () => (presenter.isPresenting() ? clock.items() : []) }, fill: presenter, items }),
     now: () => (presenter.isPresenting() ? clock.now() : steps()),
     destroy() {
       clock.destroy();

@@ -1,24 +1,26 @@
-// A chart: head, figure, foot and prediction around what Python has drawn. See widgets/charts/chart.py.
+// A chart: what Python has drawn, its words, its settings, the row for time and a prediction. See widgets/charts/chart.py.
 import { createKeyList } from "../panels/keylist.js";
 import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, setAttrs } from "../shared/format.js";
-import { designPixel, watchRoom, watchTheme } from "../shared/host.js";
+import { designPixel, layoutMode, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
-import { BASIC_PLAY_CONTROLS, controlButton } from "../time/playbuttons.js";
+import { BASIC_PLAY_CONTROLS } from "../time/playbuttons.js";
 import { CHART_ARROWS, createChartClock } from "./chartclock.js";
 import { chartSettings, controlsUntouched, createChartButtons, createChartControls } from "./chartcontrols.js";
 import { createChartFigure } from "./chartfigure.js";
 import { createChartPanels, followMarks, leafThrough } from "./chartpanels.js";
+import { createChartRow } from "./chartrow.js";
 import { clamped } from "./chartscale.js";
 import { createChartWishes } from "./chartwishes.js";
 import { chartTable, createChartBusy, createChartHead } from "./chartwords.js";
 
 const LEAST_ZOOM = 0.85, ZOOMS_FROM_PX = 760;      // a wide figure shrinks a little, so that all of the chart is in sight
 const FILLING_PX = 960;      // a chart that fills the window is drawn no wider, and then enlarged
-const BACK_ROW_PX = 762;      // BACK_ROW of view/charts/drawing.py
+const BACK_ROW_PX = 762;      // BACK_ROW of view/charts/drawing.py; a narrower figure puts its parts below each other
+const CHART_COLUMN_PX = 338;      // of the words beside the figure; see chart.css
 
 function chartKeyRows(chart, presenting) {
   return [...(chart.until ? [...playKeyRows(BASIC_PLAY_CONTROLS), ["← →", "step back, step"]] : []),
@@ -39,6 +41,15 @@ function chartZoom(root, body, chart, room, fill) {
   return zooms ? clamped(wanted(), LEAST_ZOOM, fill.isOn() ? Infinity : 1) : 1;
 }
 
+/** Chooses the frame for this room, and returns the width at which the figure is to be drawn. */
+function arrangeChart(root, width, fill) {
+  const hasColumn = !fill.isPresenting() && width >= BACK_ROW_PX + CHART_COLUMN_PX;
+  const left = hasColumn ? width - CHART_COLUMN_PX : width;
+  root.classList.toggle("has-column", hasColumn);
+  root.classList.toggle("is-narrow", layoutMode(width / 13) === "small" && !root.closest(".dslab-proof"));
+  return fill.isPresenting() ? BACK_ROW_PX : Math.round(fill.isOn() ? Math.min(left, FILLING_PX) : left);
+}
+
 /** anywidget's entry; the returned function stops and removes what was drawn. */
 export function renderChart({ model, el, presenting = false }) {
   const doc = el.ownerDocument;
@@ -48,7 +59,7 @@ export function renderChart({ model, el, presenting = false }) {
   let drawnFor = drawings ? 0 : chart.width;
   let early = Boolean(chart.asking);      // this is the run that was predicted, and the clock has not reached its outcome
   let asTable = false;
-  const root = h(doc, "div", { class: "ds dslab-lab dslab-chart", role: "group", tabindex: -1, "data-lm-suppress-shortcuts": "true", onkeydown });
+  const root = h(doc, "div", { class: "ds dslab-lab dslab-chart ds-figure-frame", role: "group", tabindex: -1, "data-lm-suppress-shortcuts": "true", onkeydown });
   const fill = createPresenter(root, { presenting, turn, changed: () => resized(room) });
   const panels = createChartPanels(root);
   const help = createKeyList(root, fill, () => chartKeyRows(chart, fill.isPresenting()));
@@ -65,10 +76,8 @@ export function renderChart({ model, el, presenting = false }) {
   const busy = createChartBusy(doc, speaker.say);
   const table = h(doc, "div", {});
   const body = h(doc, "div", { class: "ds-chart-figure", role: "group", "aria-label": "Figure", tabindex: 0 }, figure.el, table, busy.el, help.el);
-  const tableButton = controlButton(doc, "table", ["Table view", "T"], toggleTable);
-  const foot = h(doc, "div", { class: "ds-chart-foot" }, clock.track, clock.el, controls.el, buttons.el);
-  head.el.append(h(doc, "div", { class: "ds-chart-tools" }, panels.buttons, tableButton, help.button, fill.presentButton, fill.button));
-  root.append(head.el, over, body, foot, question.el, live);
+  const row = createChartRow(root, { clock, fill, items: menuItems, buttons: controls.buttons });
+  root.append(over, body, head.el, head.chips, buttons.el, controls.el, row, question.el, live);
   el.append(root);
   if (drawings) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
 
@@ -91,6 +100,14 @@ export function renderChart({ model, el, presenting = false }) {
     action();
   }
 
+  function menuItems() {
+    return [
+      chart.height > 0 && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
+      ...panels.items(),
+      chart.height > 0 && { name: "help", label: "Help", key: "?", run: help.actions.help },
+    ];
+  }
+
   function toggleTable() {
     asTable = !asTable;
     if (body.contains(doc.activeElement)) body.focus({ preventScroll: true });
@@ -100,7 +117,6 @@ export function renderChart({ model, el, presenting = false }) {
   function showTable() {
     table.replaceChildren(asTable ? chartTable(doc, chart) : "");
     body.classList.toggle("is-table", asTable);
-    setAttrs(tableButton, { "aria-pressed": String(asTable) });
   }
 
   function showTime() {
@@ -133,9 +149,8 @@ export function renderChart({ model, el, presenting = false }) {
     if (wishes.heard()) busy.update(false);
     root.classList.toggle("is-asking", chart.asking);
     body.hidden = !chart.height;
-    tableButton.hidden = chart.asking || !chart.height;
-    help.button.hidden = tableButton.hidden;
-    foot.hidden = chart.asking || !(chart.until || chart.live || chart.controls.length || chart.buttons?.length);
+    root.classList.toggle("is-timeless", !chart.until && !chart.live);
+    row.hidden = chart.asking;
     buttons.update(chart.buttons ?? []);
     panels.offer({ settings: !chart.asking && !controls.el.hidden, question: chart.predict });
     if (answering && !chart.asking) panels.show("question", false);
@@ -154,7 +169,7 @@ export function renderChart({ model, el, presenting = false }) {
 
   function resized({ width, height }) {
     if (!root.clientWidth) return;
-    const wanted = fill.isPresenting() ? BACK_ROW_PX : Math.round(fill.isOn() ? Math.min(width, FILLING_PX) : width);
+    const wanted = arrangeChart(root, width, fill);
     if (Math.round(width) !== room.width) head.shrink();
     if (wanted !== drawnFor && over.hidden) (drawings ? takeDrawing : wishes.resize)(wanted);
     drawnFor = wanted;
@@ -169,7 +184,7 @@ export function renderChart({ model, el, presenting = false }) {
   const python = reachPython(model, (sentence) => {
     over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
     over.hidden = false;
-    for (const each of [controls.el, buttons.el, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
+    for (const each of [controls.el, ...controls.buttons, buttons.el, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
     speaker.say(sentence);
     wishes.forget();
     clock.draw({ ...chart, live: false });

@@ -6,17 +6,17 @@ const CHART_BUSY_AFTER_MS = 1000;
 const LONG_HEADLINE = 54, LONG_REASON = 200;      // letters, from which presenter mode takes smaller type
 
 function chartChip(doc, { words, holds }) {
-  return h(doc, "span", { class: `ds-chip ${holds ? "" : "is-violated"}` }, chipFace(doc, holds ? "kept" : "violated", words));
+  return h(doc, "span", { class: `ds-chip ${holds ? "" : "is-violated ds-banner"}` }, chipFace(doc, holds ? "kept" : "violated", words));
 }
 
 /** The head names `root`, and says each caption but the first. */
 export function createChartHead(root, say) {
   const doc = root.ownerDocument;
   const [words, chips] = ["ds-say", "ds-chart-chips"].map((name) => h(doc, "div", { class: name }));
-  const el = h(doc, "div", { class: "ds-head" }, words, chips);
+  const el = h(doc, "div", { class: "ds-head" }, words);
   let shown = "";
   return {
-    el,
+    el, chips,
     shrink: () => el.style.removeProperty("min-height"),
     /** Returns whether it says something new. */
     update(caption) {

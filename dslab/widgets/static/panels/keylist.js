@@ -1,5 +1,5 @@
 // The list of buttons and keys that "?" opens.
-import { h, setAttrs } from "../shared/format.js";
+import { h } from "../shared/format.js";
 import { PRESENTER_KEY_ROWS } from "../shared/presenter.js";
 import { keyTable } from "./keytable.js";
 /** @import { KeyRow } from "./keytable.js" */
@@ -13,15 +13,11 @@ import { keyTable } from "./keytable.js";
 export function createKeyList(root, fill, rows) {
   const doc = root.ownerDocument;
   const el = h(doc, "div", { class: "ds-key-list", role: "region", "aria-label": "Buttons and keys", tabindex: 0, hidden: true });
-  const button = h(doc, "button", {
-    type: "button", class: "ds-btn", "aria-label": "Help", title: "Help (?)", "aria-expanded": "false", onclick: toggle,
-  }, h(doc, "b", {}, "?"));
 
   function toggle() {
-    if (el.contains(doc.activeElement)) button.focus({ preventScroll: true });
+    if (el.contains(doc.activeElement)) root.focus({ preventScroll: true });
     el.hidden = !el.hidden;
     el.replaceChildren(keyTable(doc, [...rows(), ["", "fill the window", "fill"], ...PRESENTER_KEY_ROWS, ["?", "this list"], ["Esc", "close, then leave"]]));
-    setAttrs(button, { "aria-expanded": String(!el.hidden) });
   }
 
   function escape() {
@@ -31,5 +27,5 @@ export function createKeyList(root, fill, rows) {
     return /** @type {HTMLElement} */ (root.parentElement.closest("[tabindex]"))?.focus();
   }
 
-  return { el, button, actions: { help: toggle, escape } };
+  return { el, actions: { help: toggle, escape } };
 }

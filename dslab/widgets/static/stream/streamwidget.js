@@ -7,10 +7,12 @@ import { questionInTrait } from "../panels/standalone.js";
 import { h, icon } from "../shared/format.js";
 import { watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
+import { isPresenting } from "../shared/presenter.js";
 import { createSpeaker } from "../lab/shortcuts.js";
 import { createStreamCuts } from "./streamcuts.js";
 
-const STREAM_MARGINS = 200, LEAST_PITCH = 24;      // px: beside the bytes, and of one byte
+const STREAM_MARGINS = 200, LEAST_PITCH = 24, EASY_PITCH = 32;      // px: beside the bytes, and of one byte
+const LEAST_STREAM_PX = 580, STREAM_COLUMN_PX = 338;      // of the figure, and of the words beside it; see chart.css
 
 function streamRow(doc, { name, about }, kind, ...content) {
   return h(doc, "div", { class: `ds-stream-row ${kind}` }, h(doc, "p", {}, h(doc, "b", {}, name), " ", h(doc, "span", {}, about)), content);
@@ -40,13 +42,12 @@ export function renderStream({ model, el, presenting = false }) {
   const question = questionInTrait(doc, model, (text) => speaker.say(text));
   const [head, sent, read, servers] = ["ds-say", null, null, "ds-stream-servers"].map((name) => h(doc, "div", { class: name }));
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
-  const root = h(doc, "div", { class: "ds dslab-lab dslab-stream", role: "group", tabindex: -1, style: `--ds-bytes: ${size}`, "data-lm-suppress-shortcuts": "true" });
+  const root = h(doc, "div", { class: "ds dslab-lab dslab-stream ds-figure-frame", role: "group", tabindex: -1, style: `--ds-bytes: ${size}`, "data-lm-suppress-shortcuts": "true" });
   const steps = () => (model.get("chart").read ? 2 + model.get("chart").servers.length : 0);      // one for each row after the first
-  const reveal = createReveal(root, presenting, steps, uncover);
   const panels = createChartPanels(root);
+  const reveal = createReveal(root, presenting, steps, uncover, panels.items);
   const figure = h(doc, "div", { class: "ds-stream-figure" }, sent, h(doc, "div", { class: "ds-stream-cuttable" }, read, cuts.lines), servers);
-  reveal.tools.prepend(...panels.buttons);
-  root.append(h(doc, "div", { class: "ds-head" }, head, reveal.tools), over, figure, question.el, cuts.foot, live);
+  root.append(over, figure, h(doc, "div", { class: "ds-head" }, head), cuts.foot, reveal.row, question.el, live);
   el.append(root);
   if (model.get("recorded")) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
 
@@ -87,10 +88,16 @@ export function renderStream({ model, el, presenting = false }) {
     draw();
   }
 
+  function resized({ mode, width }) {
+    root.classList.toggle("is-wrapped", mode === "small" || width < STREAM_MARGINS + LEAST_PITCH * size);
+    root.classList.toggle("is-narrow", mode === "small");
+    root.classList.toggle("has-column", !isPresenting(root) && width >= Math.max(STREAM_MARGINS + EASY_PITCH * size, LEAST_STREAM_PX) + STREAM_COLUMN_PX);
+  }
+
   const stops = [
     reveal.destroy,
     watchTheme(root, null, () => {}),
-    watchRoom(root, ({ mode, width }) => root.classList.toggle("is-wrapped", mode === "small" || width < STREAM_MARGINS + LEAST_PITCH * size)),
+    watchRoom(root, resized),
   ];
   model.on("change:chart", changed);
   model.on("change:cuts", drawCuts);

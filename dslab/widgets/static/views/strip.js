@@ -1,19 +1,20 @@
 // The lab of a system of threads. It has steps in place of time and orders in place of faults, so it replaces the lab of servers.
 
+import { keepHeadFitted } from "../lab/fitting.js";
+import { createMenu } from "../lab/menu.js";
 import { createNarration } from "../lab/narration.js";
-import { headButton } from "../lab/panels.js";
 import { lockReason } from "../lab/playback.js";
-import { createSaveButton } from "../lab/saving.js";
+import { createSaver } from "../lab/saving.js";
 import { createKeyList } from "../panels/keylist.js";
 import { createPredict } from "../panels/predict.js";
-import { countText, h, icon, plainText, setAttrs } from "../shared/format.js";
+import { countText, h, plainText, setAttrs } from "../shared/format.js";
 import { onePlays, watchRoom, watchTheme } from "../shared/host.js";
 import { parts } from "../shared/parts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { NO_KERNEL } from "../shared/requests.js";
 import { createSession } from "../shared/session.js";
 import { codeRows, createThreadCode } from "./strip/code.js";
-import { createThreadFoot, threadKey, threadKeyRows } from "./strip/foot.js";
+import { createThreadFoot, threadKey, threadKeyRows, threadMenu } from "./strip/foot.js";
 import { createOrdering } from "./strip/order.js";
 import { createThreadRemote } from "./strip/remote.js";
 import { createOrderResults, threadVerdicts } from "./strip/results.js";
@@ -24,6 +25,13 @@ import { createThreadSteps } from "./strip/steps.js";
 const STEP_PLAYS_MS = 16;        // at speed 1; at a lab's usual speed that is 0.8 s
 
 parts.strip = { tabs: () => [], views: () => ({}), lab: (model, ...rest) => model.get("branches")[0].strip && createThreadLab(model, ...rest) };
+
+function obeyKey(event, action) {
+  if (!action) return;
+  event.preventDefault();
+  event.stopPropagation();
+  action();
+}
 
 function createThreadLab(model, root, uid, presenting) {
   const doc = root.ownerDocument;
@@ -59,7 +67,7 @@ function createThreadLab(model, root, uid, presenting) {
   const fill = createPresenter(root, { presenting, turn, lettersAreOn: () => spec.shortcuts !== false });
   const help = createKeyList(root, fill, threadKeyRows);
   const go = {
-    start: () => seek(0), end: () => session.forwards(() => seek(Infinity)),
+    seek, start: () => seek(0), end: () => session.forwards(() => seek(Infinity)),
     step: () => session.forwards(() => seek(shown().step + 1)), stepback: () => seek(shown().step - 1),
     play: () => (store.playing ? pause() : session.forwards(play)), earlier: () => move(-1), later: () => move(1),
     ...help.actions, over: () => startOver().then(refresh),
@@ -76,23 +84,19 @@ function createThreadLab(model, root, uid, presenting) {
     session.openBranch(id);
     go.end();
   });
-  const foot = createThreadFoot(doc, go);
+  const menu = createMenu(root, () => threadMenu(root, { go, save, fill }, store.layout === "small" ? null : tableWanted), notice);
+  const foot = createThreadFoot(doc, go, menu, fill);
   const chips = h(doc, "div", { class: "ds-chips" });
   const violations = h(doc, "div", { class: "ds-th-violations" });
-  const tableButton = headButton(doc, "Table view", icon(doc, "table"), go.table);
-  const save = createSaveButton(doc, session, { pause, notice });
-  const fit = createThreadFitting(root, codeRows(threads));
-  root.classList.add("ds-th");
+  const save = createSaver(doc, session, { pause, notice });
+  const head = h(doc, "div", { class: "ds-head" }, narration.el, narration.run);
+  const picture = h(doc, "div", { class: "ds-stage-area ds-th-body", style: `--threads:${threads.length}` }, code.el, steps.el, code.brief, help.el);
+  const column = h(doc, "div", { class: "ds-column" }, predict.el, head, chips, violations, results.el);
+  const fit = createThreadFitting(root, picture, codeRows(threads));
+  root.classList.add("ds-frame", "ds-th");
   root.setAttribute("aria-label", `${spec.title ?? spec.system} lab, ${countText(threads.length, "thread")}`);
-  root.append(h(doc, "div", { class: "ds-head" }, narration.el, h(doc, "div", { class: "ds-head-end" }, chips, narration.run, tableButton, help.button, save, fill.presentButton, fill.button)),
-    predict.el, h(doc, "div", { class: "ds-th-body", style: `--threads:${threads.length}` }, code.el, steps.el, results.el, code.brief, help.el), foot.el, narration.noticeBar, violations, narration.live);
-  root.addEventListener("keydown", (event) => {
-    const action = go[threadKey(event, spec.shortcuts)];
-    if (!action) return;
-    event.preventDefault();
-    event.stopPropagation();
-    action();
-  });
+  root.append(picture, foot.el, column, narration.noticeBar, narration.live);
+  root.addEventListener("keydown", (event) => obeyKey(event, go[threadKey(event, spec.shortcuts)]));
 
   /** @returns {Shown} */
   function shown() {
@@ -108,7 +112,6 @@ function createThreadLab(model, root, uid, presenting) {
     const asTable = tableWanted || store.layout === "small";
     root.classList.toggle("is-table", asTable);
     setAttrs(root, { "data-step": now.step, "data-event": store.cursor.event, "data-branch": store.branch.id, "data-playing": String(store.playing !== 0) });
-    setAttrs(tableButton, { "aria-expanded": String(asTable) });
     narration.update();
     const verdicts = threadVerdicts(doc, session, now);
     chips.replaceChildren(...verdicts.chips);
@@ -162,7 +165,7 @@ function createThreadLab(model, root, uid, presenting) {
   return {
     root,
     start() {
-      stops = [watchTheme(root, spec.theme, () => {}), watchRoom(root, (next) => {
+      stops = [keepHeadFitted(head), watchTheme(root, spec.theme, () => {}), watchRoom(root, (next) => {
         room = next;
         store.layout = room.mode;
         refresh();

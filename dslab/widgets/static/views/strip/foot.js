@@ -1,9 +1,12 @@
-// The controls under the strip, and their keys.
+// The row for time under the strip, and its keys.
 
 import { playKeyRows } from "../../panels/keytable.js";
-import { countText, h, setAttrs, setText } from "../../shared/format.js";
+import { h, setAttrs } from "../../shared/format.js";
+import { instructionsItem, windowItems } from "../../lab/menu.js";
 import { keyAction, keyIsTaken } from "../../lab/shortcuts.js";
-import { BASIC_PLAY_CONTROLS, basicPlayButtons, controlButton, showPlaying } from "../../time/playbuttons.js";
+import { violationsOf } from "../../time/moments.js";
+import { BASIC_PLAY_CONTROLS, controlButton, showPlaying, startOverButton } from "../../time/playbuttons.js";
+import { createScrubber, scrubberButtons, scrubberItems } from "../../time/scrubber.js";
 /** @import { Shown } from "./types.js" */
 
 const STRIP_ARROWS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
@@ -12,29 +15,43 @@ export const threadKeyRows = () => [
   ...playKeyRows(BASIC_PLAY_CONTROLS), ["Arrows", "step back, step"], ["Shift and an arrow", "move this step earlier, later"], ["T", "table view", "table"],
 ];
 
+/** The groups of the Menu. `asTable` is null where only the table has room. */
+export function threadMenu(root, { go, save, fill }, asTable) {
+  const table = asTable !== null && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: go.table };
+  const page = save && { name: "save", label: "Save as a page", icon: "download", run: save };
+  return [
+    { title: "Time", items: scrubberItems(go) },
+    { title: "Show", items: [table, { name: "help", label: "Help", key: "?", run: go.help }] },
+    { title: "This lab", items: [instructionsItem(root), page, ...windowItems(fill)] },
+  ];
+}
+
 /** `go` has one function for each control. */
-export function createThreadFoot(doc, go) {
-  const time = basicPlayButtons(doc, go);
+export function createThreadFoot(doc, go, menu, fill) {
+  const time = scrubberButtons(doc, go);
+  const scrubber = createScrubber(doc, go.seek);
   const moves = [["earlier", "Left", "stepback"], ["later", "Right", "step"]].map(([name, key, look]) => {
     const button = controlButton(doc, name, [`Move ${name}`, `Shift+Arrow${key}`], go[name], look);
     button.classList.add("ds-lab", "ds-out");
     button.append(`Move ${name}`);
     return button;
   });
-  const over = controlButton(doc, "over", ["Start over", null], go.over, "restart");
-  over.classList.add("ds-lab", "ds-start-over");
-  over.append(h(doc, "span", {}, "Start over"));
-  const [now, total] = [h(doc, "b", {}), h(doc, "span", {})];
-  const el = h(doc, "div", { class: "ds-transport ds-bar", role: "group", "aria-label": "Time controls" },
-    Object.values(time), h(doc, "div", { class: "ds-clock" }, now, total), h(doc, "div", { class: "ds-th-moves" }, moves, over));
+  const over = startOverButton(doc, go.over);
+  const el = h(doc, "div", { class: "ds-transport", role: "group", "aria-label": "Time controls" },
+    h(doc, "div", { class: "ds-bar" }, Object.values(time)), scrubber.el, h(doc, "div", { class: "ds-th-moves" }, moves),
+    h(doc, "div", { class: "ds-bar ds-bar-end" }, over, menu.button, fill.button), menu.el);
 
-  /** @param {Shown} shown */
-  function update({ strip, step, secret }, { playing, locked }, changeable) {
-    setText(now, String(step));
-    setText(total, secret ? ` ${step === 1 ? "step" : "steps"} so far` : ` of ${strip.over ? "" : "the first "}${countText(strip.moments.length - 1, "step")}`);
+  /** While a question is open, the timeline ends at the last step that the strip shows. @param {Shown} shown */
+  function update({ strip, step, secret }, { playing, locked, branch }, changeable) {
+    const last = strip.moments.length - 1;
+    const broken = secret ? [] : violationsOf(branch).map(({ time_us }) => strip.moments.findIndex(({ us }) => us >= time_us));
+    scrubber.update({
+      now: step, until: secret && !locked ? step : last, inSteps: true, ends: ["", ""], marks: broken.filter((at) => at >= 0).map((at) => ({ at, broken: true })),
+      clock: [String(step), secret ? " so far" : ` of ${strip.over ? "" : "the first "}${last}`],
+    });
     setAttrs(over, { "aria-disabled": String(secret) });
     showPlaying(time.play, playing);
-    for (const each of [time.play, time.step, time.end]) setAttrs(each, { "aria-disabled": String(locked && (each !== time.step || step === strip.moments.length - 1)) });
+    for (const each of [time.play, time.step]) setAttrs(each, { "aria-disabled": String(locked && (each !== time.step || step === last)) });
     for (const each of moves) setAttrs(each, { "aria-disabled": String(!changeable || step === 0) });
   }
 
@@ -44,7 +61,7 @@ export function createThreadFoot(doc, go) {
 /** The name of the control that a key stands for, or null. */
 export function threadKey(event, shortcuts) {
   const { target, key } = event;
-  if (keyIsTaken(target, key) || (target.tagName === "OL" && key !== "Escape")) return null;
+  if ((keyIsTaken(target, key) && target.type !== "range") || (target.tagName === "OL" && key !== "Escape")) return null;
   const way = !(event.altKey || event.ctrlKey || event.metaKey) && STRIP_ARROWS[key];
   if (!way) return keyAction(event, { shortcuts, grouping: false });
   return (event.shiftKey ? ["earlier", "later"] : ["stepback", "step"])[Number(way > 0)];

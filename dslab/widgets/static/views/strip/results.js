@@ -66,11 +66,11 @@ export function threadVerdicts(doc, { store, spec }, { strip, step, secret }) {
   const ended = strip.over && step === strip.moments.length - 1;
   const chips = (broken.length ? broken : judged.slice(-1)).map(({ property, status }) => {
     const state = status === "held" ? (ended ? "kept" : "undecided") : status;
-    return h(doc, "span", { class: `ds-chip is-${state}` }, chipFace(doc, state, property.title, state === "kept" ? " in this order" : ""));
+    return h(doc, "span", { class: `ds-chip is-${state} ${state === "violated" ? "ds-banner" : ""}` }, chipFace(doc, state, property.title, state === "kept" ? " in this order" : ""));
   });
   const when = (verdict) => {
     const at = strip.moments.findLastIndex(({ event }) => event <= verdict?.event);
     return at > 0 ? `After step ${at}: ` : "At the start: ";
   };
-  return { chips, sentences: broken.map(({ verdict }) => h(doc, "p", { class: "ds-notice" }, when(verdict), markup(doc, verdict?.text.replace(/[.!?]?$/, ".")))) };
+  return { chips, sentences: broken.map(({ verdict }) => h(doc, "p", {}, when(verdict), markup(doc, verdict?.text.replace(/[.!?]?$/, ".")))) };
 }
