@@ -1,5 +1,6 @@
 // JupyterLab's side of a saved widget. Where no kernel has it any more, its output shows the picture that was saved with it
-// and a button that runs the cell, in place of an error. Before such a cell runs, the kernel gets the names that it needs.
+// in place of an error, and a click on the picture or its button runs the cell. Before such a cell runs, the kernel gets
+// the names that it needs.
 import { element, outputsOf, python, textOf } from "./cells.js";
 import { isCheck } from "./exercises.js";
 
@@ -28,6 +29,10 @@ const STYLE = `
 }
 .dslab-saved button:focus-visible { outline: 2px solid var(--jp-brand-color1, #1769c2); outline-offset: 2px; }
 .dslab-saved img { display: block; max-width: 100%; height: auto; color-scheme: light; }
+.dslab-saved.is-playable > img { cursor: pointer; }
+.dslab-saved.is-playable:has(> img:hover) { border-color: var(--jp-brand-color1, #1769c2); }
+.dslab-saved.is-playable:has(> img:hover) button { background: var(--jp-brand-color1, #1769c2); color: #fff; }
+.dslab-saved.is-asked :is(img, button) { opacity: .6; cursor: progress; }
 body[data-jp-theme-light="false"] .dslab-saved { background: #111317; }
 body[data-jp-theme-light="false"] .dslab-saved img { color-scheme: dark; }`;
 // The picture's neutral colours (see dslab/view/svg.py) in a dark theme; those of the terms stay.
@@ -37,7 +42,7 @@ const DARK = Object.entries(NEUTRAL).map(([light, dark]) =>
   `[fill="${light}"]:not(text[fill="#ffffff"]) { fill: ${dark} } [stroke="${light}"] { stroke: ${dark} }`).join("\n");
 const THEMES = `<style>@media (prefers-color-scheme: dark) {
 ${DARK}
-circle[fill="#23262b"] + text[fill="#ffffff"] { fill: #111317 }
+:is(circle, rect):is([fill="#23262b"], [fill="#5e6064"]) + text[fill="#ffffff"] { fill: #111317 }
 }</style>`;
 
 const plays = (data, metadata) => VIEW in data || metadata?.[SVG]?.plays === true;
@@ -53,12 +58,28 @@ export const finishers = [];
 
 /** The picture in a frame that says how to get the widget back. */
 function frame(model, run, panel) {
-  const words = element("p", {}, SVG in model.data ? "Run this cell to play: " : "Run this cell to see this again: ");
+  const words = element("p", {}, SVG in model.data ? "Click the picture to play, or run this cell: " : "Run this cell to see this again: ");
   words.append(element("kbd", {}, "Shift"), element("kbd", {}, "Enter"));
-  const button = element("button", { type: "button", onclick: run }, "\u25b6 Run");
+  const button = element("button", { type: "button", onclick: start }, "\u25b6 Run");
   const root = element("div", { className: "dslab-saved" }, element("header", {}, words, button));
   if (SVG in model.data) root.append(picture(model, THEMES));
   for (const finish of finishers) finish(root, model, panel);
+  // The button is the keyboard's way. A frame from which it was taken shows what cannot run here.
+  if (root.contains(button)) {
+    root.classList.add("is-playable");
+    root.querySelector("img")?.addEventListener("click", start);
+  }
+
+  /** Further clicks do nothing while the kernel starts, so that the cell runs once. */
+  async function start() {
+    if (root.classList.contains("is-asked")) return;
+    root.classList.add("is-asked");
+    try {
+      await run();
+    } finally {
+      root.classList.remove("is-asked");
+    }
+  }
   return root;
 }
 
