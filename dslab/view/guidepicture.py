@@ -12,15 +12,15 @@ from .still.captions import Lettering
 from .storyboard import Storyboard, sheet
 from .svg import INK, INK2, LINE, n, path, text
 
-WIDTH, HEIGHT, STAGE_W = 760, 224, 420  # low enough for the first screen of a laptop, under the cell's code
-SCALE, LINE_H, LETTERS = 1.7, 24, 30
+WIDTH, HEIGHT, STAGE_W = 960, 196, 574  # low enough for the first screen of a laptop, under the cell's code
+SCALE, LINE_H, LETTERS = 1.5, 24, 30
 
 
 def first_step_picture(scene: Scene, says: str, task: str, tasks: int, declared: Wording | None = None) -> Storyboard:
     """The servers, and beside them the sentence and the first of this many `tasks`."""
     said, asked = wrap(says, LETTERS), wrap(task, LETTERS)
     words_height = LINE_H * (len(said) + len(asked) + 2)
-    height = max(HEIGHT if len(scene.servers) <= 4 else 1.3 * HEIGHT, words_height + LINE_H)
+    height = max(HEIGHT if len(scene.servers) <= 4 else 1.4 * HEIGHT, words_height + LINE_H)
     top, left = (height - words_height) / 2 + LINE_H, STAGE_W + 22
     shapes = [text(left, top + LINE_H * row, line, 17) for row, line in enumerate(said)]
     top += LINE_H * (len(said) + 0.5)

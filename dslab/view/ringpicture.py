@@ -18,7 +18,8 @@ from .words import as_written, shorten
 FRAME = Box(0, 0, 302, 176)
 LARGEST_R, SERVER_R, MARGIN = 68, 10, 19
 MOST_NAMED_KEYS, MOST_WITH_TOKENS, MOST_DOTS = 8, 9, 300
-COLOURS = [*map(term_fill, range(1, 7)), ("#F0E442", "#000000")]  # of servers: the fill, and the name on it
+MORE_HUES = ("#f0e442", "#a99bf0", "#a5e0c0", "#ffb8c6", "#aaaa33", "#b8e6ff")  # as in static/ring.css
+COLOURS = [*map(term_fill, range(1, 7)), *((hue, "#000000") for hue in MORE_HUES)]  # a fill, and the name on it
 
 Colours = dict[str, tuple[str, str]]
 

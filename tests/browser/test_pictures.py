@@ -1,9 +1,9 @@
-"""The pictures of clocks and of Spanner agree with their runs, and no value or log entry is cut or covered."""
+"""A saved picture starts its lab. Clocks and Spanner agree with their runs, and no value or entry is cut or covered."""
 
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from itertools import pairwise, product
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -16,12 +16,14 @@ from dslab.sim import System
 from dslab.sim.case import at
 from dslab.sim.schedule import Action
 
+from .acts import act
+from .conftest import free_port
 from .test_fit import MISFITS, draw, last_action
 
 COVERED = """() => {
   const boxes = selector => [...document.querySelectorAll(selector)].map(el => el.getBoundingClientRect());
   const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-  const marks = boxes('.ds-cell :is(.ds-applied, .ds-marker)'), [room] = boxes('.ds-log-scroll');
+  const marks = boxes('.ds-cell .ds-marker'), [room] = boxes('.ds-log-scroll');
   return boxes('.ds-entry').map(entry => entry.bottom > room.bottom || marks.some(mark => meet(mark, entry)));
 }"""
 
@@ -35,6 +37,20 @@ def open_at(page: Page, system: System, schedule: list[Action], ms: int, width: 
 
 def number_after(page: Page, words: str) -> int:
     return int(re.findall(rf"{words} (\d+)", page.locator(".ds-clocks svg").get_attribute("aria-label"))[0])
+
+
+@pytest.mark.notebook("00-start-here")
+def test_three_clicks_lead_from_the_first_screen_to_a_new_leader(page: Page, lab_url: str) -> None:
+    page.set_viewport_size({"width": 1366, "height": 650})
+    page.goto(f"{lab_url}/lab/workspaces/first-{free_port()}/tree/00-start-here.ipynb?reset")
+    picture = page.locator(".dslab-saved img")
+    expect(picture).to_be_in_viewport(ratio=1)
+    picture.click()
+    leader = page.locator(".dslab-node:has(.ds-crown)")
+    expect(leader).to_be_in_viewport(ratio=1)
+    first = leader.get_attribute("data-node")
+    act(page, first, "crash", play=True)
+    expect(page.locator(f".dslab-node:not([data-node={first}]) .ds-crown")).to_be_in_viewport()
 
 
 def test_a_right_interval_contains_the_true_time_also_between_two_readings(page: Page) -> None:
@@ -70,11 +86,14 @@ def test_the_average_breaks_at_a_crash(page: Page) -> None:
     assert page.locator(".ds-time-line").last.get_attribute("d").count("M") == 2
 
 
-def test_messages_leave_a_leader_beside_its_value(page: Page) -> None:
+def test_no_message_covers_the_value_of_the_leader_that_it_leaves(page: Page) -> None:
     open_at(page, spanner.database(replicas=3, clients=1), list(spanner.questions.BOTH_KEYS), 95, width=1_000)
-    label = page.locator(".ds-labels [data-of=us1]").first.bounding_box()
-    leader = page.locator(".dslab-node[data-node=us1]").bounding_box()
-    assert label["x"] - leader["x"] - leader["width"] / 2 > 38
+    boxes = "all => all.map(one => one.getBoundingClientRect().toJSON())"
+    values = page.locator(".ds-labels [data-of=us1] .ds-node-value").evaluate_all(boxes)
+    chips = page.locator(".dslab-message text:visible").evaluate_all(boxes)
+    assert values and page.locator(".dslab-message").count()
+    for a, b in product(values, chips):
+        assert a["right"] <= b["left"] or b["right"] <= a["left"] or a["bottom"] <= b["top"] or b["bottom"] <= a["top"]
 
 
 def test_a_timestamp_waits_for_earliest_on_its_leaders_own_clock(page: Page) -> None:
@@ -90,8 +109,7 @@ def test_a_leader_that_reaches_only_the_other_group_does_not_speak_for_its_own(p
     open_at(page, spanner.database(replicas=3, clients=1), [*spanner.questions.BOTH_KEYS, *faults], 150)
     expect(page.locator(".ds-paxos-group")).to_contain_text(["no majority", "holds locks"])
     expect(page.locator(".ds-time-band")).to_have_attribute("data-group", "us")
-    page.locator(".dslab-node[data-node=us1]").click()
-    page.locator("[data-verb=crash]").click()
+    act(page, "us1", "crash")
     assert last_action(page)["args"] == {"node": "us1"}
 
 

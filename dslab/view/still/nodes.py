@@ -92,7 +92,7 @@ def draw_server(canvas: Canvas, scene: Scene, node: NodeScene, spot: Spot, emble
             for vote in range(voters):
                 angle = (vote - (voters - 1) / 2) * 6 / (r + 5)
                 at = x + (r + 5) * math.sin(angle), y - (r + 5) * math.cos(angle)
-                canvas.marks.append(circle(*at, 2.1, INK if vote < votes else PAPER))
+                canvas.marks.append(circle(*at, 2.1, GOLD if vote < votes else PAPER))
             canvas.take(Box(x - r, y - r - 8, x + r, y - r), node.id)
 
 
@@ -131,7 +131,7 @@ def _draw_caption(canvas: Canvas, node: NodeScene, spot: Spot, y: float, letteri
         return 0
     for lines in lettering.captions(node):
         width = max(text_width(line, bold=bold) for line in lines) + (7 if solid else 0)
-        box = Box(spot.x - width / 2 - 1, y - 4.7, spot.x + width / 2 + 1, y + LINE_HEIGHT * len(lines) - 5.8)
+        box = Box(spot.x - width / 2 - 2, y - 4.7, spot.x + width / 2 + 2, y + LINE_HEIGHT * len(lines) - 5.8)
         if width <= spot.room and len(lines) <= spot.lines and canvas.claim(box, node.id):
             for row, line in enumerate(lines):
                 if solid:

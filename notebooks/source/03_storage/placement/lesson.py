@@ -13,6 +13,14 @@ from dslab import Lab, Prediction, at, show_without
 from dslab.protocols import chord, consistent_hashing
 from dslab.protocols.consistent_hashing import placement_steps
 
+# %% [markdown] name="placement-look-task" tags=["play"]
+# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. Press play, and watch
+# how n2 finds the key `blues`. The rest of this part builds such a ring step by step.
+
+# %% name="placement-look" tags=["play"]
+Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to="n2")], start=2_000, until=2_200,
+    tab="Put and get", tabs=["Put and get", "Lookup"], title="Where is blues?")
+
 # %% [markdown] name="placement-pseudocode-task" tags=["explain"]
 # ### A table in one program
 #
