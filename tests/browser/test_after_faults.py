@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from itertools import product
+
 from playwright.sync_api import Page, expect
 
 from dslab import Lab
@@ -36,19 +39,22 @@ def test_a_hash_ring_shows_a_lost_key_and_the_client_that_waits_for_it(page: Pag
     expect(page.locator(".ds-ring-table .ds-ring-clients")).to_contain_text("c1: get key1 waiting")
 
 
-def test_a_crowded_ring_lists_its_sides_and_counts_no_paused_server(page: Page) -> None:
+def test_a_crowded_ring_shows_its_sides_and_counts_no_paused_server(page: Page) -> None:
     show_after(page, "rings/shares-break", 4801, at(4700, "partition", groups=[["n1"]]), at(4800, "pause", node="n1"))
     paused = int(page.locator(".ds-ring-table tr", has_text="paused").locator("td").last.inner_text())
     expect(page.locator(".ds-ring-table caption")).to_contain_text(f"hold {240 - paused} replicas")
-    expect(page.locator(".ds-ring-picture .ds-legend")).to_contain_text("side A: n1")
-    expect(page.locator(".ds-side-tag")).to_have_count(0)
+    expect(page.locator(".ds-one-ring")).to_have_count(2)
+    expect(page.locator(".ds-one-ring[data-servers=n1]")).to_be_visible()
 
 
-def test_the_list_of_requests_keeps_clear_of_a_partition(page: Page) -> None:
+def test_the_list_of_requests_keeps_clear_of_the_servers_after_a_partition(page: Page) -> None:
     show_after(page, "raft_in_practice/reads-play", 900)
-    a, b = (page.locator(name).bounding_box() for name in (".ds-client-list", ".ds-band-edge"))
+    expect(page.locator(".ds-land[data-side]")).to_have_count(2)
+    requests, servers = (page.locator(name).all() for name in (".ds-client-label text", ".ds-label text"))
+    assert requests and servers
     axes = ("x", "width"), ("y", "height")
-    assert any(a[axis] + a[size] < b[axis] or b[axis] + b[size] < a[axis] for axis, size in axes)
+    for a, b in product(*([label.bounding_box() for label in labels] for labels in (requests, servers))):
+        assert any(a[axis] + a[size] <= b[axis] or b[axis] + b[size] <= a[axis] for axis, size in axes)
 
 
 def test_the_chosen_ballot_is_in_sight_after_a_duel(page: Page) -> None:
@@ -72,14 +78,14 @@ def test_a_leader_without_running_followers_and_a_one_way_link_are_named(page: P
     show_after(page, "build_raft/copy-own", 300, at(240, "pause", node="n1"), at(240, "crash", node="n3"),
                at(250, "cut", source="n1", target="n3"))
     expect(page.locator(".ds-labels")).to_contain_text("no quorum")
-    expect(page.locator(".ds-legend")).to_contain_text("one-way")
+    expect(page.locator(".ds-stage-svg")).to_contain_text("one-way")
 
 
 def test_a_leader_that_has_left_has_no_role_and_a_past_fault_says_so(page: Page) -> None:
     show_after(page, "raft_in_practice/raft-break-it-lab", 860, at(585, "leave", node="n1"),
                at(850, "pause", node="n2"), at(860, "resume", node="n2"))
-    expect(page.locator("[data-status=absent]")).to_have_attribute("data-role", "")
-    expect(page.locator(".ds-time-labels")).to_contain_text("n2 paused (over)")
+    expect(page.locator(".dslab-node[data-status=absent]")).to_have_attribute("data-role", "")
+    expect(page.get_by_role("button", name=re.compile(r"n2 paused.*0\.850.*0\.860"))).to_have_count(1)
 
 
 def test_a_waiting_client_stays_in_the_list(page: Page) -> None:
@@ -154,9 +160,10 @@ def test_an_owner_that_has_restarted_is_not_called_down(page: Page) -> None:
     expect(page.locator(".ds-hop-end")).to_contain_text("n4 was down then")
 
 
-def test_the_legend_names_both_terms_of_one_colour(page: Page) -> None:
+def test_the_captions_name_both_terms_of_one_colour(page: Page) -> None:
     show_after(page, "raft_in_practice/members-joint", 1679, at(342, "partition", groups=[["n2", "n4"]]))
-    expect(page.get_by_text("term 2 or 8")).to_have_count(1)
+    for term in (2, 8):
+        expect(page.locator(".ds-labels")).to_contain_text(f"term {term}")
 
 
 def test_a_backup_without_the_data_shares_no_operation(page: Page) -> None:

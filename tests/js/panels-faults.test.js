@@ -202,7 +202,7 @@ test("a property is not broken at an earlier event of the same time", () => {
   const ctx = fakeContext(document, { store: { cursor: { branch: "A", time_us: 2_310_000, event: 27 } } });
   const chips = createChips(ctx);
   chips.update(frameAt(ctx, 27));
-  assert.notEqual(chips.el.querySelector("[data-property=log_matching]").dataset.status, "violated");
+  assert.notEqual(chips.view.el.querySelector("[data-property=log_matching]").dataset.status, "violated");
 });
 
 test("hidden properties show no chip", () => {

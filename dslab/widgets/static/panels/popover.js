@@ -107,7 +107,7 @@ function popoverShell(ctx, name, toCode) {
     closeForm = null;
     verbs.dataset.look = look;
     const [{ why = null } = {}] = list;
-    if (why && list.length > 1 && list.every((verb) => verb.why === why)) {
+    if (why && list.length > 1 && list.every((verb) => verb.why === why || (verb.why && verb.id === "step"))) {
       verbs.replaceChildren(h(doc, "p", { class: "ds-gloss ds-quiet" }, `Nothing can be done to it now: ${why}.`));
       return;
     }

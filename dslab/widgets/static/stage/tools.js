@@ -10,7 +10,7 @@ import { hasLink } from "./geometry.js";
 /** `go`: request({command, to}), heal(), startDraft(), stopDraft(), draftGroups(), cutDraft(). */
 export function createTools(ctx, go) {
   const { doc, store, spec } = ctx;
-  const pill = (verb, name, onclick) => h(doc, "button", { type: "button", class: "ds-btn", "data-verb": verb, "data-name": name, onclick }, icon(doc, verb), name);
+  const pill = (verb, name, onclick) => h(doc, "button", { type: "button", class: "ds-btn", "data-verb": verb, "data-name": name, onclick }, icon(doc, verb), h(doc, "span", {}, name));
   const request = pill("request", "Request", () => openForm(true));
   const partition = pill("partition", "Partition", () => isPossible(partition) && go.startDraft());
   const heal = intending(pill("heal", "Heal", go.heal), () => ["heal", {}]);
