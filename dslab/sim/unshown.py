@@ -43,7 +43,7 @@ def _unshown(cls: type[Node], options: tuple[str, ...]) -> Unshown:
     changing.update(getattr(cls, "_unshown", ()))       # the grader's proxy for a class is told
     found: dict[str, tuple[Any, ...]] = dict.fromkeys(["now", "peers", *changing], ())
     for name, value in members.items():
-        if name not in changing and not hasattr(Node, name) and not name.startswith("on_"):
+        if name not in changing and not hasattr(Node, name) and name != "caption" and not name.startswith("on_"):
             found[name] = (value,) if is_fixed(value) or type(value) is tuple and all(map(is_fixed, value)) else ()
     return {name: found[name] for name in sorted(found) if name[0] != "_" and name not in (cls.shows or ())}
 

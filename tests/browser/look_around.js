@@ -1,6 +1,7 @@
 // Draws a widget whose question is open, and looks wherever a student can. See test_leaks.py.
 
 const WORDED = ["aria-label", "aria-valuetext", "aria-description", "title"];
+const SHOWING_ITEMS = "[data-control^=show-], [data-control=help], [data-control=table], [data-control=describe], [data-control=script]";
 const programs = new Map();
 let painted = [];
 const { fillText } = CanvasRenderingContext2D.prototype;
@@ -58,16 +59,28 @@ window.lookAround = async ({ program, state, earlier, verdicts }) => {
   read("at first");
   found.question = shown(".ds-question")[0]?.textContent;
   found.future = beyondPlayhead(root);
-  const behindMore = [...root.querySelectorAll(".ds-more-tabs option:not([hidden])")].map(({ value }) => root.querySelector(`[data-tab=${value}]`));
-  for (const tab of [...shown("[role=tab]"), ...behindMore]) await press(tab, `tab ${tab.textContent}`);
+  const menu = shown("[data-control=menu]")[0];
+  if (menu) await press(menu, "the Menu");
+  const items = shown(`.ds-menu :is(${SHOWING_ITEMS})`).map((item) => [item.dataset.control, item.querySelector("span").textContent]);
+  menu?.click();
+  for (const tab of shown("[role=tab]")) await press(tab, `tab ${tab.textContent}`);
+  for (const [control, label] of items) {
+    menu.click();
+    await press(root.querySelector(`.ds-menu [data-control=${control}]`), control.startsWith("show-") ? `tab ${label}` : label);
+    if (control === "table") {
+      menu.click();
+      root.querySelector(".ds-menu [data-control=table]").click();
+    }
+  }
+  shown(".ds-tabs .ds-close")[0]?.click();
+  shown("[role=tab]")[0]?.click();
   // Servers that differ only in their numbers have the same panel.
   const kinds = new Map(shown(".dslab-node").map((node) => [node.getAttribute("aria-label").replace(/\d+/g, ""), node]));
-  for (const node of kinds.values()) await press(node, "a chosen server");
-  for (const message of shown(".dslab-message").slice(0, 1)) await press(message, "a chosen message");
-  for (const button of shown(".ds-head-end button[aria-expanded]")) {
-    await press(button, button.getAttribute("aria-label") ?? button.textContent);
-    button.click();
+  for (const node of kinds.values()) {
+    await press(node, "a server's menu");
+    await press(root.querySelector(".ds-server-menu [data-verb=inspect]"), "a chosen server");
   }
+  for (const message of shown(".dslab-message").slice(0, 1)) await press(message, "a chosen message");
   for (const event of earlier) {
     state.cursor = { branch: "A", event, stamp: state.cursor.stamp + 1000 };
     heard["change:cursor"]();

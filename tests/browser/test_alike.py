@@ -17,6 +17,7 @@ from tests.widgets.ramp import ramp
 
 from . import charts
 from .beside_python import show
+from .tabs import choose_item, open_tab
 
 # The words of an element that a reader sees whole: none that is clipped, or outside the widget.
 READ = """el => {
@@ -33,8 +34,7 @@ READ = """el => {
   }
   return seen.join("");
 }"""
-BASIC = [["start", "To start (Home)"], ["stepback", "Step back (,)"], ["play", "Play (Space)"], ["step", "Step (.)"],
-         ["end", "To end (End)"]]
+BASIC = [["stepback", "Step back (,)"], ["play", "Play (Space)"], ["step", "Step (.)"]]
 
 
 def add(memory: dict[str, int]) -> None:
@@ -65,20 +65,15 @@ def broken_chart() -> Chart:
 @pytest.mark.parametrize("count", [1, 3])
 def test_a_lab_says_broken_at_every_width(page: Page, count: int):
     show(page, broken_lab(count))
-    page.locator("[data-control=end]").click()
+    choose_item(page, "To end")
     for width in (1200, 846, 620, 320):
         page.set_viewport_size({"width": width, "height": 650})
         page.evaluate(charts.PAINTED)
-        summed = page.locator(".ds-chip-broken:visible")
-        if opened := summed.count():
-            assert re.fullmatch("3 broken( properties)?", summed.evaluate(READ))
-            summed.click()
-        said = [chip.evaluate(READ) for chip in page.locator(".ds-chip.is-violated").all()]
-        assert len(said) == count
-        assert count == 1 or all("Nobody" in one for one in said), said
-        assert all(re.fullmatch(r"Broken( property( at [\d.]+ s)?: “Nobody.*”)?", one) for one in said), said
-        if opened:
-            summed.click()
+        banner = page.locator(".ds-chips .is-violated").evaluate(READ)
+        assert re.fullmatch(r"Broken property at [\d.]+ s: “Nobody writes, rule 0”", banner), width
+        assert [more.evaluate(READ) for more in page.locator(".ds-chip-broken").all()] == ["2 more"][:count - 1]
+    open_tab(page, "properties")
+    expect(page.locator(".ds-chip-list .ds-chip", has_text=re.compile("Broken.*Nobody"))).to_have_count(count)
 
 
 def test_a_chart_says_broken_at_every_width(page: Page):
@@ -102,12 +97,12 @@ def test_all_are_played_with_the_same_buttons_and_keys_and_list_them(page: Page,
         charts.show(page, ramp())
     else:
         show(page, Lab(chat.cluster(), until=300) if kind == "lab" else Lab(shared_memory.two_threads(add)))
-    found = page.locator("[aria-label='Time controls'] > button").evaluate_all(
+    found = page.locator(".ds-transport button").evaluate_all(
         "all => all.map(button => [button.dataset.control, button.title])")
     assert [one for one in found if one[0] in dict(BASIC)] == BASIC
-    clock, read = page.locator(".ds-clock").first, []
-    for name in ("start", "end"):
-        page.locator(f"[data-control={name}]").click()
+    clock, read = page.locator(".ds-ph-pill + text, .ds-scrubber-clock").first, []
+    for label in ("To start", "To end"):
+        choose_item(page, label)
         page.evaluate(charts.PAINTED)
         read.append(clock.text_content())
     assert read[0] != read[1]
@@ -146,7 +141,7 @@ def test_a_chart_fills_the_window_and_grows(page: Page):
 def test_the_stage_shows_no_names_of_the_code(page: Page):
     show(page, Lab(two_generals.cluster(), start=5))
     expect(page.locator(".ds-stage")).to_contain_text("decision: not set")
-    expect(page.locator(".ds-legend-timer")).to_have_text("waits for its “dawn” timer")
+    expect(page.locator("[data-node=n1] title")).to_contain_text("n1 waits for its “dawn” timer")
     show(page, Lab(chat.cluster(), start=118))
     page.locator("[data-control=step]").press("m")
     page.keyboard.press("Enter")

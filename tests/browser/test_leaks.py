@@ -142,7 +142,8 @@ def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
     figure_8.spec = {**figure_8.spec, "title": "It is not safe"}
     found = "\n".join(leaks(Student(page, (r"store\.asking ?= ?!", "store.unheard=!")), figure_8, set()))
     reason = plain_text(list(captions_of(figure_8).values())[-1][1])
-    for leak in (reason[-20:], "the saved output: It is not safe", "tab Log: ", "dslab-chip", "\nevent "):
+    for leak in (reason[-20:], "the saved output: It is not safe", "at first: 3 of 5: a majority", "tab Properties: ",
+                 "dslab-chip", "\nevent "):
         assert leak in found
 
 

@@ -9,6 +9,8 @@ from dslab import Lab
 from dslab.protocols import echo, local_reads, raft, ring
 from dslab.sim.case import at
 
+from .acts import inspect
+
 ASK = [at(1, "request", command="x=1")]
 LABS = {
     "five": lambda: Lab(raft.cluster(5), schedule=[at(200, "crash", node="n1")], until=230, start=207, beside="term"),
@@ -19,7 +21,7 @@ LABS = {
 }
 # Texts that lie on each other or leave the picture. The box of a line is about a third higher than its letters.
 COLLISIONS = """(root) => {
-  const texts = [...root.querySelectorAll("text:not(.ds-legend *), .ds-legend span, .ds-tools button")]
+  const texts = [...root.querySelectorAll("text, .ds-tools button")]
     .map((el) => [el.textContent, el.getBoundingClientRect()]).filter(([words, box]) => words && box.width);
   const meet = (a, b) => Math.min(a.right, b.right) > Math.max(a.left, b.left) + 1
     && Math.min(a.bottom, b.bottom) > Math.max(a.top, b.top) + Math.min(a.height, b.height) / 4;
@@ -48,7 +50,7 @@ def test_no_two_texts_overlap(page, tmp_path, name):
         assert set(lab.spec["servers"]) <= set(page.locator(".ds-stage-svg text").all_text_contents())
     page.set_viewport_size({"width": 1200, "height": 900})
     page.set_content(lab.export_svg())
-    found = page.locator("g[transform='translate(0 74)']").evaluate_all(f"all => all.map({COLLISIONS})")
+    found = page.locator("svg").evaluate_all(f"all => all.map({COLLISIONS})")
     assert found and not any(found), found
 
 
@@ -56,7 +58,7 @@ def test_a_ring_has_only_its_links_and_one_click_shows_another_field(page, tmp_p
     show(page, LABS["ring"](), tmp_path)
     expect(page.locator(".ds-links .ds-link")).to_have_count(6)
     expect(page.locator(".ds-beside")).to_have_text([f"number: {i}" for i in range(1, 7)])
-    page.locator(".dslab-node[data-node=n2]").click()
+    inspect(page, "n2")
     page.locator(".ds-field[data-field=marked]").click()
     expect(page.locator(".ds-beside")).to_have_text(["marked: True"] * 6)
 

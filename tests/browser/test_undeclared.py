@@ -12,13 +12,16 @@ from playwright.sync_api import Page, expect
 
 from dslab import Lab, Node, System
 
+from .tabs import open_tab
+
 OWN = runpy.run_path(str(Path(__file__).parents[1] / "view" / "undeclared.py"))
 KINDS = list(OWN["KINDS"])
-# The page's text and its nodes' markup with each tab open, and with each server's popover.
+# The page's text and its nodes' markup with each tab open, and with each server inspected.
 EVERYTHING = """async () => {
   const lab = document.querySelector(".dslab-lab"), seen = [];
   for (const button of lab.querySelectorAll("[data-tab], .dslab-node[data-kind=server]")) {
     button.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+    lab.querySelector(".ds-server-menu [data-verb=inspect]")?.click();
     for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
     seen.push(lab.textContent, ...[...lab.querySelectorAll(".ds-nodes")].map((nodes) => nodes.innerHTML));
   }
@@ -35,13 +38,13 @@ def show(page: Page, lab: Lab, path: Path) -> None:
 def test_a_worker_has_its_values_and_no_view_of_a_protocol(page: Page, tmp_path: Path):
     show(page, Lab(System(OWN["Worker"], 3), until=100, start=20), tmp_path / "lab.html")
     expect(page.locator(".ds-node-value")).to_have_text(["ready: True", "log: [loaded]"] * 3)
-    expect(page.get_by_role("tab", name=re.compile("Log|Views"))).to_have_count(0)
+    expect(page.locator("[data-tab]", has_text=re.compile("Log|Views"))).to_have_count(0)
     page.get_by_role("button", name="n1, ready: True, log: [loaded]").focus()
     page.keyboard.press("/")
     expect(page.get_by_label("Field", exact=True).locator("option")).to_have_text(["ready", "log", "status"])
     page.keyboard.type("len(n1.log) == 2\n")
     page.set_viewport_size({"width": 360, "height": 800})
-    expect(page.locator(".ds-values p").first).to_have_text(re.compile(r"n1 ready: True, log: \[loaded, go from n.\]"))
+    expect(page.locator(".ds-label[data-of=n1]")).to_have_text(re.compile(r"ready: True.*loaded, ?go from n."))
 
 
 @pytest.mark.parametrize("kinds", [KINDS[:7], KINDS[7:]], ids=["beside", "below"])
@@ -79,6 +82,7 @@ def quiet(world):
 
 def test_a_property_that_reads_a_helper_says_once_that_it_cannot_be_judged(page: Page, tmp_path: Path):
     show(page, Lab(System(Helped, 2, always=[quiet]), until=10), tmp_path / "lab.html")
+    open_tab(page, "properties")
     chip = page.locator("[data-property=quiet]")
     expect(chip).to_have_text("Cannot be judged: “Quiet”")
     chip.click()

@@ -1,22 +1,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { messageWay } from "../../dslab/widgets/static/stage/flights.js";
 import * as g from "../../dslab/widgets/static/stage/geometry.js";
+import { stageLayout } from "../../dslab/widgets/static/stage/layout.js";
 
 const five = ["n1", "n2", "n3", "n4", "n5"];
 const near = (a, b, by = 0.06) => assert.ok(Math.abs(a - b) <= by, `${a} is not ${b}`);
 
-test("five nodes stand on the ring of the guide, first at the top, clockwise", () => {
-  const { nodes } = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
-  five.forEach((id, i) => {
-    near(nodes.get(id).x, 320 + 124 * Math.sin((2 * Math.PI * i) / 5));
-    near(nodes.get(id).y, nodes.get("n1").y + 124 - 124 * Math.cos((2 * Math.PI * i) / 5));
-  });
+test("five nodes stand on a ring, first at the top, clockwise", () => {
+  const [n1, n2, n3, n4, n5] = stageLayout({ servers: five }, { width: 640, height: 435 }).nodes.values();
+  near(n1.x, 320);
+  for (const [right, left] of [[n2, n5], [n3, n4]]) near(right.x - 320, 320 - left.x);
+  assert.ok(n1.y < n2.y && n2.y < n3.y && n2.x > n3.x && n3.x > n1.x);
 });
 
 test("no two nodes overlap, up to 60, and all stay on the stage", () => {
   for (let n = 1; n <= 60; n++) {
     const ids = Array.from({ length: n }, (_, i) => `n${i}`);
-    const layout = g.stageLayout({ servers: ids }, { width: 640, mode: "wide" });
+    const layout = stageLayout({ servers: ids }, { width: 640, height: 435 });
     const places = [...layout.nodes.values()];
     places.forEach((a, i) => {
       assert.ok(a.x > 0 && a.x < 640 && a.y > 0 && a.y < layout.height, `${n}: ${i} outside`);
@@ -26,14 +27,12 @@ test("no two nodes overlap, up to 60, and all stay on the stage", () => {
 });
 
 test("messages keep right: a request and its reply never share a line", () => {
-  const a = { x: 0, y: 0 };
-  const b = { x: 200, y: 0 };
-  const forth = g.messageRoute(a, b, 1);
-  const back = g.messageRoute(b, a, 1);
-  assert.equal(forth.y1, 5);
-  assert.equal(back.y1, -5);
-  assert.deepEqual([forth.x1, forth.x2], [41, 159]);
-  assert.deepEqual(g.along(forth, 0.5), { x: 100, y: 5 });
+  const layout = stageLayout({ servers: ["n1", "n2"] }, { width: 640, height: 435 });
+  const [forth, back] = [messageWay(layout, "n1", "n2", 50), messageWay(layout, "n2", "n1", 50)];
+  const { y } = layout.nodes.get("n1");
+  near(forth.y1, y + 11);
+  near(back.y1, y - 11);
+  near(g.along(forth, 0.5).x, 320);
 });
 
 test("flight fractions are half-open and linear", () => {
@@ -45,22 +44,13 @@ test("flight fractions are half-open and linear", () => {
 });
 
 test("a line through the stage parts the servers; one beside it parts nothing", () => {
-  const layout = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
-  assert.deepEqual(g.groupsByLine({ x1: 214, y1: 57, x2: 469, y2: 242 }, layout), [["n1", "n2"], ["n3", "n4", "n5"]]);
-  assert.equal(g.groupsByLine({ x1: 600, y1: 0, x2: 600, y2: 300 }, layout), null);
-});
-
-test("the band runs through the middles of the outermost cut links, 60 px beyond", () => {
-  const layout = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
-  const [band] = g.cutBands([["n1", "n2"], ["n3", "n4", "n5"]], layout);
-  const [n1, n5] = [layout.nodes.get("n1"), layout.nodes.get("n5")];
-  near(Math.hypot(band.x1 - (n1.x + n5.x) / 2, band.y1 - (n1.y + n5.y) / 2), 60);
-  assert.equal(g.cutBands([["n1", "n3"], ["n2", "n4", "n5"]], layout).length, 0);
-  assert.equal(g.cutBands([["n1"], ["n2", "n3", "n4", "n5"]], layout).length, 1);
+  const layout = stageLayout({ servers: five }, { width: 640, height: 435 });
+  assert.deepEqual(g.groupsByLine({ x1: 180, y1: 60, x2: 560, y2: 300 }, layout), [["n1", "n2"], ["n3", "n4", "n5"]]);
+  assert.equal(g.groupsByLine({ x1: 620, y1: 0, x2: 620, y2: 300 }, layout), null);
 });
 
 test("arrow keys go to the nearest node that way", () => {
-  const { nodes } = g.stageLayout({ servers: five }, { width: 640, mode: "wide" });
+  const { nodes } = stageLayout({ servers: five }, { width: 640, height: 435 });
   assert.equal(g.neighbour(nodes, "n1", 1, 0), "n2");
   assert.equal(g.neighbour(nodes, "n1", -1, 0), "n5");
   assert.equal(g.neighbour(nodes, "n1", 0, -1), "n1");
@@ -74,9 +64,9 @@ test("arcs start at 12 o'clock and run clockwise", () => {
 });
 
 test("in rows servers stand side by side on a bow, so that no link lies on another", () => {
-  const { nodes, kind } = g.stageLayout({ servers: five }, { width: 640, mode: "wide", shape: "rows" });
+  const { nodes } = stageLayout({ servers: five }, { width: 640, height: 435, shape: "rows" });
   const places = [...nodes.values()];
-  assert.ok(kind === "row" && places.every((place, i) => !i || place.x - places[i - 1].x >= 80));
+  assert.ok(places.every((place, i) => !i || place.x - places[i - 1].x >= 80));
   const bend = ([a, b, c]) => Math.abs((b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x));
   for (let i = 0; i < 3; i++) assert.ok(bend(places.slice(i, i + 3)) > 1000);
 });

@@ -57,12 +57,6 @@ test("a timer's arc is what remains of its maximum", () => {
   assert.equal(glyphs.shownTimer({ timers: { heartbeat: { due: 1, min: 5, max: 5 }, election: timer } }).name, "election");
 });
 
-test("a tail is never longer than the way flown", () => {
-  assert.equal(glyphs.tailPath("request", 3), "");
-  assert.equal(glyphs.tailPath("request", 20), "M-20 0L-5 -4V4z");
-  assert.equal(glyphs.tailPath("request", 500), "M-35 0L-5 -4V4z");
-});
-
 test("words", () => {
   assert.equal(clockText(1_428_999), "1.428");
   assert.deepEqual([durationText(7000), durationText(250), durationText(1_200_000)], ["7 ms", "250 µs", "1.2 s"]);

@@ -1,61 +1,65 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
-import { assembleTrace, decodeChunk } from "../../dslab/widgets/static/shared/trace.js";
-import { createStageLegend } from "../../dslab/widgets/static/stage/legend.js";
+import { assembleTrace, cutBetween, decodeChunk } from "../../dslab/widgets/static/shared/trace.js";
 import { createStage } from "../../dslab/widgets/static/stage/stage.js";
 import { valueLine } from "../../dslab/widgets/static/stage/values.js";
 import { electionRun, modelState } from "./fixture.js";
 
 // n3 stands for election; two of its requests are dropped.
-function election({ quorums = {}, asking = false, groups = null, says = null, us = 1_421_000 }) {
+function election({ quorums = {}, asking = false, groups = null, cut = cutBetween(groups ?? []), labels = {}, us = 1_421_000 }) {
   const state = modelState(electionRun());
-  const spec = { ...state.spec, quorums, fields: { n1: ["votes"] } };
+  const spec = { ...state.spec, quorums, labels, fields: { n1: ["votes"] } };
   const trace = assembleTrace(state.branches, { A: decodeChunk(state.chunks.A) }, "A", spec);
-  if (says) trace.says = () => says;
-  const ctx = { doc: new JSDOM().window.document, spec, store: { trace, asking }, settings: {}, uid: (name) => name };
+  const ctx = { doc: new JSDOM().window.document, spec, store: { trace, asking, cursor: { event: trace.eventAt(us), time_us: us } }, settings: {}, uid: (name) => name };
   const stage = createStage(ctx, { drafted() {}, focused() {} });
-  stage.relayout({ width: 640, mode: "wide" });
-  stage.update({ ...trace.frameAt(trace.eventAt(us), us), groups });
+  stage.relayout({ width: 640, height: 435 });
+  stage.update({ ...trace.frameAt(trace.eventAt(us), us), groups, cut });
   return { stage, all: (selector) => [...stage.el.querySelectorAll(selector)] };
 }
 
-test("the meter names the servers' own quorum, and none if that is unknown or a question is open", () => {
-  const words = (options) => election(options).all(".ds-meter")[0].textContent;
-  assert.deepEqual([{ quorums: { n3: 4 } }, {}, { quorums: { n3: 4 }, asking: true }].map(words), ["quorum 4", "", ""]);
+const MAJORITIES = { n1: 3, n2: 3, n3: 3, n4: 3, n5: 3 };
+const texts = (elements) => elements.map(({ textContent }) => textContent);
+
+test("islands count the servers that run, but only where majorities count and no question is open", () => {
+  const verdicts = (options) => {
+    const { all } = election({ groups: [["n1", "n3", "n5"], ["n2", "n4"]], ...options });
+    return [all(".ds-land").length, all(".is-few").length, ...texts(all(".ds-land text"))];
+  };
+  assert.deepEqual(verdicts({ quorums: MAJORITIES }), [2, 2, "2 of 5 up: too few", "2 of 5: too few"]);
+  for (const options of [{}, { quorums: { ...MAJORITIES, n3: 4 } }, { quorums: MAJORITIES, asking: true }]) assert.deepEqual(verdicts(options), [2, 0]);
 });
 
-test("a wall parts neighbours, and dice part the others", () => {
-  const marks = (groups) => ["[data-mark=partition]", ".ds-die-dot"].map(election({ groups }).all).map(({ length }) => length);
-  assert.deepEqual(marks([["n1", "n2"], ["n3", "n4", "n5"]]), [1, 0]);
-  assert.deepEqual(marks([["n1", "n3"], ["n2", "n4"], ["n5"]]), [0, 9]);
+test("cuts that make no islands are an arrow or scissors", () => {
+  const { all } = election({ cut: new Set(["n1>n2", "n3>n4", "n4>n3"]) });
+  assert.deepEqual([".ds-land", ".ds-one-way", ".ds-link.is-cut"].map((selector) => all(selector).length), [1, 1, 1]);
 });
 
-test("a draft has ticks and the wall to come", () => {
+test("discs bear names, votes collect above a candidate, and a timer says what it waits for", () => {
+  const { all } = election({});
+  assert.deepEqual(texts(all(".ds-nt")).slice(0, 5), Object.keys(MAJORITIES));
+  assert.deepEqual([all("[data-node=n3] .ds-pip").length, all(".ds-pip.is-granted").length], [5, 2]);
+  assert.deepEqual(texts(all(".ds-label[data-of=n1], .ds-label[data-of=n3]")), ["crashed", "candidate, term 4"]);
+  assert.match(all("[data-node=n5] title")[0].textContent, /^n5 waits for a leader/);
+});
+
+test("a message shows its type, unless its class has a label", () => {
+  const words = (labels) => texts(election({ labels, us: 1_412_500 }).all(".dslab-message[data-class=yes]"))[0];
+  const type = words({}).replace("✓ ", "");
+  assert.match(type, /Vote/);
+  assert.deepEqual([words({ [type]: ["for {term}"] }), words({ [type]: [""] })], ["✓ for 4", ""]);
+});
+
+test("a draft has ticks and the tints to come, and moves nobody", () => {
   const { stage, all } = election({});
-  const marks = () => [all("[data-mark=picked]").length, all(".ds-draft-line").length];
+  const places = () => all(".dslab-node").map((node) => node.getAttribute("transform"));
+  const marks = () => [all("[data-mark=picked]").length, ...all(".ds-preview > g").map((patch) => patch.getAttribute("data-side"))];
+  const before = places();
   stage.startDraft();
   for (const node of all("[data-node=n3], [data-node=n4]")) node.dispatchEvent(new node.ownerDocument.defaultView.Event("click"));
-  assert.deepEqual(marks(), [2, 1]);
+  assert.deepEqual([marks(), places()], [[2, "n1 n2 n5", "n3 n4"], before]);
   stage.stopDraft();
-  assert.deepEqual(marks(), [0, 0]);
-});
-
-test("a client is drawn where the sentence names it, and dropped is said once", () => {
-  const shown = (says) => election({ says }).all("[data-node=c1]")[0].style.display !== "none";
-  assert.deepEqual([["n1 has c1's request", ""], ["n1 answers c10", ""]].map(shown), [true, false]);
-  assert.equal(election({ us: 1_412_500 }).stage.el.textContent.match(/dropped/g).length, 1);
-});
-
-test("the legend names two timers, and folds three into one phrase", () => {
-  const words = (names) => {
-    const legend = createStageLegend({ doc: new JSDOM().window.document, store: {} });
-    const views = new Map(names.map((name) => [name, { kind: "server", timer: { means: `waits for its “${name}” timer` } }]));
-    legend.draw({ views, frame: { cut: new Set() }, layout: {} }, { flying: [] });
-    return legend.el.textContent;
-  };
-  assert.equal(words(["map", "idle", "map"]), "waits for its “idle” timer, waits for its “map” timer");
-  assert.equal(words(["map", "idle", "fetch"]), "waits for a timer");
+  assert.deepEqual(marks(), [0]);
 });
 
 test("in little room a word stands alone and whole, but a number keeps its name", () => {

@@ -46,13 +46,19 @@ function declaredText(value) {
  */
 function declaredField([, counted, path, held, wanted, silent], values) {
   let value = declaredPart(values, path.split("."));
-  if (held) value = value && typeof value === "object" && !Array.isArray(value) ? Object.keys(value).filter((key) => declaredText(value[key]) === held) : null;
+  if (held)
+    value =
+      value && typeof value === "object" && !Array.isArray(value)
+        ? Object.keys(value).filter((key) => declaredText(value[key]) === held)
+        : null;
   const size = value !== null && typeof value === "object" ? Object.keys(value).length : null;
   if (counted) value = size;
   if (wanted !== undefined) return value !== null && declaredText(value) === wanted ? "" : null;
   if (value === null || value === false || value === "" || (size === 0 && !counted)) return null;
   if (silent) return "";
-  return /(ballot|promised)$/.test(path) && Array.isArray(value) ? value.map(declaredText).join(".") : declaredText(value);
+  return /(ballot|promised)$/.test(path) && Array.isArray(value)
+    ? value.map(declaredText).join(".")
+    : declaredText(value);
 }
 
 /**
@@ -61,7 +67,9 @@ function declaredField([, counted, path, held, wanted, silent], values) {
  * @param {Record<string, any>} values
  */
 function usableText(texts, values) {
-  return texts.find((text) => [...text.matchAll(DECLARED_FIELD)].every((match) => declaredField(match, values) !== null));
+  return texts.find((text) =>
+    [...text.matchAll(DECLARED_FIELD)].every((match) => declaredField(match, values) !== null),
+  );
 }
 
 /**
@@ -84,7 +92,11 @@ export function declaredCaption({ id, state }, spec) {
   if (!Array.isArray(texts)) return null;
   if (captionsOfState.get(state)?.texts !== texts) {
     const text = usableText(texts, state);
-    const parts = text?.replace(DECLARED_EMBLEM, "").split(", ").map((part) => fillDeclared([part], state)).filter(Boolean);
+    const parts = text
+      ?.replace(DECLARED_EMBLEM, "")
+      .split(", ")
+      .map((part) => fillDeclared([part], state))
+      .filter(Boolean);
     const emblem = /** @type {"crown" | "lock" | null} */ (text?.match(DECLARED_EMBLEM)?.[1] ?? null);
     captionsOfState.set(state, { texts, caption: parts ? { parts, emblem } : null });
   }
@@ -110,7 +122,8 @@ export function messageLabel(trace, k) {
   const { messages, spec } = trace;
   const [klass, type, fields] = [messages.klass(k), messages.type(k), messages.payload(k) ?? {}];
   const answered = trace.message(messages.sentEvent(k)) ?? null;
-  if (klass === "heartbeat" || (klass === "yes" && answered !== null && messages.klass(answered) === "heartbeat")) return "";
+  if (klass === "heartbeat" || (klass === "yes" && answered !== null && messages.klass(answered) === "heartbeat"))
+    return "";
   let label = Array.isArray(spec.labels?.[type]) ? fillDeclared(spec.labels[type], fields) : null;
   if (klass === "entry") {
     label ??= fields.entries.map((entry) => entryText(Array.isArray(entry) ? entry[0] : entry)).join(", ");

@@ -26,14 +26,24 @@ export function buildNode(doc, id, kind) {
     hit: s(doc, "circle", { class: "ds-hit" }),
     focus: s(doc, "circle", { r: NODE.focus, class: "ds-focus-ring" }),
     arc: s(doc, "path", { class: "ds-timer-arc" }),
-    body: s(doc, kind === "client" ? "rect" : "circle", kind === "client" ? { x: -22, y: -22, width: 44, height: 44, rx: 7 } : { r: NODE.body }),
+    body: s(
+      doc,
+      kind === "client" ? "rect" : "circle",
+      kind === "client" ? { x: -22, y: -22, width: 44, height: 44, rx: 7 } : { r: NODE.body },
+    ),
     star: s(doc, "path", { d: starPath(28, 22), display: "none" }),
     emblem: s(doc, "g", {}),
     marks: s(doc, "g", {}),
   };
   const tip = s(doc, "title", {});
   const sized = s(doc, "g", {}, Object.values(parts));
-  const attributes = { class: "dslab-node", role: "button", "aria-haspopup": "menu", "data-node": id, "data-kind": kind };
+  const attributes = {
+    class: "dslab-node",
+    role: "button",
+    "aria-haspopup": "menu",
+    "data-node": id,
+    "data-kind": kind,
+  };
   // The name stands beside the button, not in it: the button's own name says the same and more.
   const caption = s(doc, "g", { class: "ds-caption", "data-of": id, "aria-hidden": "true" });
   return { g: s(doc, "g", attributes, sized), sized, tip, caption, parts, key: "", emblem: null, step: -1 };
@@ -80,7 +90,10 @@ export function paintNode(doc, built, view, look, isLive) {
     built.emblem = view.emblem;
   }
   parts.marks.replaceChildren(...votePips(doc, view, scale));
-  built.caption.replaceChildren(...(look.hasName ? nameShapes(doc, view.id, scale, fill, absence) : []), ...cornerMarks(doc, view, look));
+  built.caption.replaceChildren(
+    ...(look.hasName ? nameShapes(doc, view.id, scale, fill, absence) : []),
+    ...cornerMarks(doc, view, look),
+  );
 }
 
 /**
@@ -144,10 +157,18 @@ function nameShapes(doc, id, scale, fill, absence) {
   const fitting = (12 * (2 * NODE.body * scale - 5)) / boldWidth(name);
   const size = Math.max(NAME_PX.least, Math.min(NAME_PX.most * scale, 0.92 * fitting));
   const style = `font-size: ${fix(size)}px`;
-  const text = s(doc, "text", { y: fix(0.35 * size), "text-anchor": "middle", class: `ds-nt ds-on ${fill}`, style }, name);
+  const text = s(
+    doc,
+    "text",
+    { y: fix(0.35 * size), "text-anchor": "middle", class: `ds-nt ds-on ${fill}`, style },
+    name,
+  );
   if (fitting >= NAME_PX.least - 2) return [text];
   const w = boldWidth(name) + 8;
-  return [s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }), text];
+  return [
+    s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }),
+    text,
+  ];
 }
 
 /**
@@ -163,15 +184,35 @@ function cornerMarks(doc, { status, badge, picked, group }, { scale, hasName }) 
   const marks = [];
   if (status === "crashed") {
     const d = "M-7-7L7 7M7-7L-7 7";
-    marks.push(s(doc, "g", { transform: right }, s(doc, "path", { d, class: "ds-x-halo" }), s(doc, "path", { d, class: "ds-x-down" })));
+    marks.push(
+      s(
+        doc,
+        "g",
+        { transform: right },
+        s(doc, "path", { d, class: "ds-x-halo" }),
+        s(doc, "path", { d, class: "ds-x-down" }),
+      ),
+    );
   } else if (badge) {
-    const pause = [s(doc, "circle", { r: 11, class: "ds-pill" }), s(doc, "path", { d: "M-3.2-4.5v9M3.2-4.5v9", class: "ds-pause-bars" })];
-    marks.push(s(doc, "g", { transform: right, "data-mark": badge }, badge === "paused" ? pause : badgeMark(doc, BADGE_ICONS[badge], 10, 13)));
+    const pause = [
+      s(doc, "circle", { r: 11, class: "ds-pill" }),
+      s(doc, "path", { d: "M-3.2-4.5v9M3.2-4.5v9", class: "ds-pause-bars" }),
+    ];
+    marks.push(
+      s(
+        doc,
+        "g",
+        { transform: right, "data-mark": badge },
+        badge === "paused" ? pause : badgeMark(doc, BADGE_ICONS[badge], 10, 13),
+      ),
+    );
   }
   if (picked) marks.push(s(doc, "g", { transform: left, "data-mark": "picked" }, badgeMark(doc, "check", 10, 13)));
   if (group) {
     const digit = s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b" }, String(group));
-    marks.push(s(doc, "g", { transform: left, "data-mark": "side" }, s(doc, "circle", { r: 10, class: "ds-badge" }), digit));
+    marks.push(
+      s(doc, "g", { transform: left, "data-mark": "side" }, s(doc, "circle", { r: 10, class: "ds-badge" }), digit),
+    );
   }
   return marks;
 }

@@ -60,11 +60,21 @@ function dockLines(ids, area) {
     if (ids.length <= 2) {
       const side = ids.length === 2 && i === 0 ? -1 : 1;
       const aside = ids.length === 2 ? half + 6 : -Math.max(0, 170 - area.w / 2);
-      return { x: middle + side * aside, y, scale, room: { w: area.w / 2 - aside - half - 6, rows: 2, side, gap: half + 6 } };
+      return {
+        x: middle + side * aside,
+        y,
+        scale,
+        room: { w: area.w / 2 - aside - half - 6, rows: 2, side, gap: half + 6 },
+      };
     }
     const left = middle + ((i % columns) - columns / 2) * pitch;
     const w = pitch - 2 * half - 12;
-    return { x: left + (w < 40 ? pitch / 2 : half), y, scale, room: { w: w < 40 ? 0 : w, rows: 2, side: 1, gap: half + 6 } };
+    return {
+      x: left + (w < 40 ? pitch / 2 : half),
+      y,
+      scale,
+      room: { w: w < 40 ? 0 : w, rows: 2, side: 1, gap: half + 6 },
+    };
   });
   return { places: new Map(ids.map((id, i) => [id, places[i]])), sea: { ...area, h: area.h - lines * DOCK.line + 6 } };
 }

@@ -24,5 +24,10 @@ export function emblemMark(doc, name, transform) {
  * @param {"crown" | "lock"} name
  */
 export function emblemIcon(doc, name) {
-  return s(doc, "svg", { class: "ds-emblem-icon", viewBox: "-15 -21 30 24", "aria-hidden": "true" }, emblemMark(doc, name));
+  return s(
+    doc,
+    "svg",
+    { class: "ds-emblem-icon", viewBox: "-15 -21 30 24", "aria-hidden": "true" },
+    emblemMark(doc, name),
+  );
 }

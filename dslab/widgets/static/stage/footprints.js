@@ -9,8 +9,24 @@ import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
 
 /** [scale of the disc, widest caption, most rows], from generous to tight. */
 const FOOTPRINT_STEPS = [
-  [1.2, 190, 6], [1.1, 160, 6], [1, 140, 5], [1, 122, 4], [0.9, 122, 4], [0.9, 122, 3], [0.9, 104, 3], [0.8, 104, 3],
-  [0.8, 84, 3], [0.8, 84, 2], [0.8, 64, 2], [0.7, 60, 2], [0.6, 64, 2], [0.7, 60, 1], [0.6, 54, 1], [0.7, 0, 0], [0.6, 0, 0], [0.5, 0, 0],
+  [1.2, 190, 6],
+  [1.1, 160, 6],
+  [1, 140, 5],
+  [1, 122, 4],
+  [0.9, 122, 4],
+  [0.9, 122, 3],
+  [0.9, 104, 3],
+  [0.8, 104, 3],
+  [0.8, 84, 3],
+  [0.8, 84, 2],
+  [0.8, 64, 2],
+  [0.7, 60, 2],
+  [0.6, 64, 2],
+  [0.7, 60, 1],
+  [0.6, 54, 1],
+  [0.7, 0, 0],
+  [0.6, 0, 0],
+  [0.5, 0, 0],
 ];
 const SMALLEST_SCALE = 0.02;
 const WIDEST_CAPTION = 230;
@@ -60,7 +76,9 @@ export function footprintsFor(spec, beside) {
   const footprints = steps.map(([scale, widest, rows]) => {
     const radius = NODE.ring * scale;
     const w = Math.max(Math.min(wishes.width, widest), 2 * radius + 4, nameWidth + 4);
-    const [head, foot] = rows ? [radius + 21 * scale, captionTop(scale) + rows * LABEL_ROW + 3] : [radius + 2, radius + 2];
+    const [head, foot] = rows
+      ? [radius + 21 * scale, captionTop(scale) + rows * LABEL_ROW + 3]
+      : [radius + 2, radius + 2];
     return { scale, rows, w, head, foot, named: true, hasValues: wishes.hasValues };
   });
   for (let scale = 0.45; scale > SMALLEST_SCALE; scale *= 0.85) {

@@ -145,6 +145,7 @@ function rowBoxes(rows, { scale, room: { side, gap } }) {
   });
 }
 
+/** @type {(doc: Document, row: CaptionRow, box: Box) => Element[]} */
 function rowShapes(doc, { text, klass, isSolid, outcome }, { x, y, w, h }) {
   const isCentred = isSolid || Math.abs(x + w / 2) < 0.01;
   const place = isCentred ? { x: fix(x + w / 2), "text-anchor": "middle" } : x < 0 ? { x: fix(x + w), "text-anchor": "end" } : { x: fix(x) };

@@ -52,7 +52,12 @@ function layoutWith(spec, size, sides, home) {
   const { footprint, points } = largestFit(footprintsFor(spec, Boolean(size.beside)), [...ashore], (tried) => {
     if (!home) return wholePlaces(spec, [...ashore], dock, tried, size.shape);
     const title = tried.rows && (Object.keys(spec.quorums ?? {}).length || standsInGroups(spec)) ? ISLAND_TITLE : 0;
-    return islandPlaces(sides.map(({ ids }) => ids), dock.sea, tried, { home, title });
+    return islandPlaces(
+      sides.map(({ ids }) => ids),
+      dock.sea,
+      tried,
+      { home, title },
+    );
   });
   const all = [...points.values()];
   const widest = home || standsInGroups(spec) ? footprint.w + 12 : Infinity;
@@ -63,7 +68,10 @@ function layoutWith(spec, size, sides, home) {
     const point = points.get(id);
     const hasRoom = point && footprint.named && all.length <= MOST_CAPTIONED;
     const room = hasRoom ? captionRoom(point, all, footprint, stage) : { w: 0, rows: 0, side: 0 };
-    places.set(id, dock.places.get(id) ?? { ...point, scale: footprint.scale, room: { ...room, w: Math.min(room.w, widest) } });
+    places.set(
+      id,
+      dock.places.get(id) ?? { ...point, scale: footprint.scale, room: { ...room, w: Math.min(room.w, widest) } },
+    );
   }
   return {
     ...stage,
@@ -74,7 +82,15 @@ function layoutWith(spec, size, sides, home) {
     places,
     nodes: new Map(spec.servers.map((id) => [id, places.get(id)])),
     sides,
-    lands: sides.map((side) => ({ ...side, strength: 1, footprint, shore: shoreAround(side.ids.map((id) => points.get(id)), footprint) })),
+    lands: sides.map((side) => ({
+      ...side,
+      strength: 1,
+      footprint,
+      shore: shoreAround(
+        side.ids.map((id) => points.get(id)),
+        footprint,
+      ),
+    })),
   };
 }
 
@@ -119,7 +135,8 @@ function wholePlaces(spec, ids, { sea, isColumn }, footprint, shape) {
     return islandPlaces(groups, inland, footprint, { home, title: ISLAND_TITLE });
   }
   const { side, above: swollen, below, bulge } = shoreMargins(footprint);
-  const hasPeak = !spec.places && shape !== "rows" && ids.length > 2 && ids.length < 7 && !mayStandInGrid(ids.length, footprint);
+  const hasPeak =
+    !spec.places && shape !== "rows" && ids.length > 2 && ids.length < 7 && !mayStandInGrid(ids.length, footprint);
   const above = hasPeak ? swollen - bulge + 1 : swollen;
   const box = { x: sea.x + side, y: sea.y + above, w: sea.w - 2 * side, h: sea.h - above - below };
   if (box.w < 0 || box.h < 0) return null;

@@ -9,7 +9,7 @@ const SHORE_DIRECTIONS = Array.from({ length: 96 }, (_, i) => {
   const angle = (2 * Math.PI * i) / 96;
   return { x: Math.sin(angle), y: -Math.cos(angle) };
 });
-const ROUNDNESS = { above: 1.8, below: 1.35 }; // 2 puts an ellipse round a node, and 1 a box, as its caption needs
+const ROUNDNESS = { above: 1.8, below: 1.42 }; // 2 puts an ellipse round a node, and 1 a box, as its caption needs
 
 /** @param {Footprint} footprint */
 function beachWidth({ scale }) {
@@ -44,12 +44,17 @@ export function shoreMargins(footprint) {
 export function shoreAround(points, footprint) {
   const { w, head, foot } = footprint;
   const [wide, high] = [w / 2 + beachWidth(footprint), (head + foot) / 2 + beachWidth(footprint)];
-  const reaches = SHORE_DIRECTIONS.map(({ x, y }) => points.map((point) => point.x * x + (point.y + (foot - head) / 2) * y));
+  const reaches = SHORE_DIRECTIONS.map(({ x, y }) =>
+    points.map((point) => point.x * x + (point.y + (foot - head) / 2) * y),
+  );
   const hull = reaches.map((all) => all.reduce((a, b) => Math.max(a, b)));
   const bulge = bulgeOf(footprint);
   // A soft maximum lets the shore swell where several nodes reach equally far. It is hardened until that is `bulge`.
+  /** @param {number} softness */
   const swelling = (softness) =>
-    reaches.map((all, i) => softness * Math.log(all.reduce((sum, reach) => sum + Math.exp((reach - hull[i]) / softness), 0)));
+    reaches.map(
+      (all, i) => softness * Math.log(all.reduce((sum, reach) => sum + Math.exp((reach - hull[i]) / softness), 0)),
+    );
   const soft = bulge / Math.LN2;
   const swell = swelling(soft * Math.min(1, bulge / Math.max(...swelling(soft))));
   return SHORE_DIRECTIONS.map(({ x, y }, i) => {

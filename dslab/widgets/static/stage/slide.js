@@ -99,6 +99,12 @@ export function layoutBetween(from, to, part) {
   const lands = [
     ...from.lands.map((land) => ({ ...land, strength: land.strength * (1 - part), isLeft: true })),
     ...to.lands.map((land) => ({ ...land, strength: part })),
-  ].map((land) => ({ ...land, shore: shoreAround(land.ids.map((id) => places.get(id)), land.footprint) }));
+  ].map((land) => ({
+    ...land,
+    shore: shoreAround(
+      land.ids.map((id) => places.get(id)),
+      land.footprint,
+    ),
+  }));
   return { ...to, places, lands, nodes: new Map(to.order.map((id) => [id, places.get(id)])) };
 }

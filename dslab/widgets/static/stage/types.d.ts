@@ -75,6 +75,8 @@ export interface Frame {
 
 export interface FrameNode {
   id: string;
+  /** server or client */
+  kind: string;
   status: string;
   statusSince: number;
   timers: Record<string, { set: number; due: number }>;

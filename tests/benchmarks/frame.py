@@ -1,0 +1,95 @@
+"""The CPU time of one frame of a playing lab, here and in an earlier commit: prints one JSON object with the ratios.
+
+Raft runs on 5 and on 30 servers, through an election, a request and a partition. Each checkout exports its lab as a
+page. One Chromium plays the pages in turns, with the same steps of simulated time, and the CPU time of all its
+processes counts: script, layout and painting. Reported, not asserted.
+
+Run: python tests/benchmarks/frame.py [--against COMMIT]
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from playwright.sync_api import Browser, sync_playwright
+from turns import ROOT, unpack
+
+SIZES = (5, 30)
+FRAMES = 240
+EXPORT = """
+import sys
+from dslab import Lab, at, raft
+schedule = [at(260, "request", command="x=1"), at(330, "partition", groups=[["n1", "n3"]])]
+Lab(raft.cluster(int(sys.argv[1])), schedule=schedule, start=150, until=900, speed=0.1).export_html(sys.argv[2])
+"""
+# Every frame seems to take a sixtieth of a second, so a slow machine draws the same pictures as a fast one.
+STEADY_CLOCK = """
+let frames = 0;
+const ask = requestAnimationFrame.bind(window);
+performance.now = () => (frames * 1000) / 60;
+window.requestAnimationFrame = (draw) => ask(() => draw(performance.now()));
+window.playFrames = async (count) => {
+  for (const last = frames + count; frames < last; frames++) await new Promise(ask);
+  return Number(document.querySelector(".dslab-lab").dataset.event);
+};
+"""
+
+
+def cpu_seconds(browser: Browser) -> float:
+    """What all processes of the browser have used so far."""
+    processes = browser.new_browser_cdp_session().send("SystemInfo.getProcessInfo")["processInfo"]
+    return sum(process["cpuTime"] for process in processes)
+
+
+def play(browser: Browser, file: Path) -> tuple[float, int]:
+    """The CPU milliseconds of a frame of this page, and the event that it reached."""
+    page = browser.new_page(viewport={"width": 934, "height": 650})
+    page.add_init_script(STEADY_CLOCK)
+    page.goto(file.as_uri())
+    page.locator("[data-control=play]").press("Enter")
+    page.evaluate("playFrames(10)")
+    before = cpu_seconds(browser)
+    event = page.evaluate(f"playFrames({FRAMES})")
+    spent = cpu_seconds(browser) - before
+    page.close()
+    return 1000 * spent / FRAMES, event
+
+
+def compare(browser: Browser, roots: list[Path], servers: int, rounds: int, folder: Path) -> dict[str, object]:
+    """The figures for one size of cluster; the first of `roots` is this checkout."""
+    files = [folder / f"{servers}-{i}.html" for i in range(len(roots))]
+    for root, file in zip(roots, files, strict=True):
+        call = [sys.executable, "-c", EXPORT, str(servers), str(file)]
+        subprocess.run(call, cwd=root, env=os.environ | {"PYTHONPATH": str(root)}, check=True)
+    played = [[play(browser, file) for file in files] for _ in range(rounds)]
+    now, then = (statistics.median(ms for ms, _ in runs) for runs in zip(*played, strict=True))
+    events = [event for _, event in played[0]]
+    return {"ms": round(now, 2), "earlier_ms": round(then, 2), "ratio": round(now / then, 2), "events": events}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--against", default="d183a06", metavar="COMMIT", help="or a checkout (default: %(default)s)")
+    parser.add_argument("--rounds", type=int, default=3)
+    options = parser.parse_args()
+    chromium = shutil.which("chromium") or shutil.which("chromium-browser")
+    if chromium is None:
+        sys.exit("No Chromium found; install it (Debian: apt-get install chromium) and run this again.")
+    with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright:
+        roots = [ROOT, Path(unpack(options.against, folder))]
+        browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-gpu"])
+        found = {f"{size} servers": compare(browser, roots, size, options.rounds, Path(folder)) for size in SIZES}
+        browser.close()
+    print(json.dumps({"against": options.against, **found}))
+
+
+if __name__ == "__main__":
+    main()
