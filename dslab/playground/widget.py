@@ -117,9 +117,10 @@ class Playground(InCell, VBox):
         return self._controls[key]
 
     def _draw(self) -> None:
-        controls = self._controller.controls()
+        places = arrange(self._controller.controls())
+        controls = [control for placed in places.values() for control in placed]
         self._values = {control.id: control.value for control in controls}
-        for place, placed in arrange(controls).items():
+        for place, placed in places.items():
             self._rows[place].children = [self._widget_for(control, below=place == "actions") for control in placed]
         for key in self._controls.keys() - {replace(control, value=None) for control in controls}:
             close_widget(self._controls.pop(key))

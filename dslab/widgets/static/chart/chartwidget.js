@@ -101,10 +101,11 @@ export function renderChart({ model, el, presenting = false }) {
   }
 
   function menuItems() {
+    const usable = chart.height > 0 && !chart.asking;
     return [
-      chart.height > 0 && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
+      usable && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
       ...panels.items(),
-      chart.height > 0 && { name: "help", label: "Help", key: "?", run: help.actions.help },
+      usable && { name: "help", label: "Help", key: "?", run: help.actions.help },
     ];
   }
 
@@ -149,8 +150,7 @@ export function renderChart({ model, el, presenting = false }) {
     if (wishes.heard()) busy.update(false);
     root.classList.toggle("is-asking", chart.asking);
     body.hidden = !chart.height;
-    root.classList.toggle("is-timeless", !chart.until && !chart.live);
-    row.hidden = chart.asking;
+    root.classList.toggle("is-timeless", chart.asking || (!chart.until && !chart.live));
     buttons.update(chart.buttons ?? []);
     panels.offer({ settings: !chart.asking && !controls.el.hidden, question: chart.predict });
     if (answering && !chart.asking) panels.show("question", false);
