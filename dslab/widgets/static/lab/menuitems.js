@@ -75,8 +75,17 @@ function createForwardButton(ctx, label, groups) {
  */
 function timeItems({ store }, { controls: { go, reason }, panels }) {
   /** @type {(name: string, label: string, key?: string | null, icon?: string) => MenuItem} */
-  const control = (name, label, key, icon = name) => ({ name, label, key, icon, run: go[name], disabled: reason(name) });
-  const moves = ["start", "end", "prev", "reverse"].map((name) => control(name, PLAY_CONTROLS[name][0], PLAY_CONTROLS[name][1]));
+  const control = (name, label, key, icon = name) => ({
+    name,
+    label,
+    key,
+    icon,
+    run: go[name],
+    disabled: reason(name),
+  });
+  const moves = ["start", "end", "prev", "reverse"].map((name) =>
+    control(name, PLAY_CONTROLS[name][0], PLAY_CONTROLS[name][1]),
+  );
   return {
     title: "Time",
     note: `event ${store.cursor.event + 1}${store.asking ? "" : ` of ${store.trace.n}`}`,
@@ -108,7 +117,12 @@ function showItems({ spec, showTab }, { arrangement: { tabs, question, shape }, 
   const otherPictures = stage.pictures?.names.filter((name) => name !== stage.pictures.shown()) ?? [];
   const pictures = otherPictures.map((label) => ({ name: "picture", label, run: () => stage.pictures.show(label) }));
   const inRows = shape.get() === "rows";
-  const rows = { name: "rows", label: "Servers in rows", checked: inRows, run: () => shape.set(inRows ? "ring" : "rows") };
+  const rows = {
+    name: "rows",
+    label: "Servers in rows",
+    checked: inRows,
+    run: () => shape.set(inRows ? "ring" : "rows"),
+  };
   return {
     title: "Show",
     items: [

@@ -7,7 +7,7 @@ import { keyTable, playKeyRows } from "./keytable.js";
 /** @import { Context } from "../shared/context.js" */
 
 const KEYS = [
-  ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "show a server or message and its actions"],
+  ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "open the menu of a server, or the panel of a message"],
   ["/", "run until a condition"], ["[ ]", "slower, faster"],
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],

@@ -15,7 +15,7 @@ const SO_FAR = { servers: 7, fields: 3, sentences: 12 };
 export function createSoFarView(ctx) {
   const { doc, store } = ctx;
   const holdings = createHoldingsTable(ctx);
-  const story = h(doc, "ol", { class: "ds-story", "aria-label": "What has happened, the latest first" });
+  const story = h(doc, "ol", { class: "ds-story", tabindex: "0", "aria-label": "What has happened, the latest first" });
   const el = h(doc, "div", { class: "ds-sofar" }, holdings.el, story);
   let trace = null;
   let news = [];
@@ -62,6 +62,7 @@ function createHoldingsTable({ doc, store, spec }) {
    */
   function build(frame) {
     const names = [...new Set([spec.beside, ...servers.flatMap((id) => spec.shows?.[id] ?? [])])].filter(Boolean);
+    /** @param {string} name */
     const isLong = (name) => servers.some((id) => frame.nodes.get(id)?.state[name] instanceof Object);
     fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)].slice(0, SO_FAR.fields);
     const cells = () => fields.map(() => h(doc, "td", {}));

@@ -1,0 +1,106 @@
+// Gives the frame its sizes, and has the stage and the time line drawn for the boxes that the style sheet then gives them.
+
+import { designPixel, rememberedLayout } from "../shared/host.js";
+import { frameSizes } from "./fitting.js";
+/** @import { Context, View } from "../shared/context.js" */
+
+const UNDER_STAGE_FROM_PX = 540; // from this height on, a view has room under the stage
+const MORE_LANES_FROM_PX = 600; // the height of a lab whose time line shows the most branches
+const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
+const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
+
+/**
+ * @param {Context} ctx
+ * @param {HTMLElement} root
+ * @param {object} needs
+ * @param {HTMLElement} needs.stageArea
+ * @param {() => import("./cluster.js").Cluster["stage"][]} needs.stages the lab's own, and that of a branch beside it
+ * @param {import("./controls.js").Controls["timeline"]} needs.timeline
+ * @param {ReturnType<typeof import("./tabs.js").createTabs>} needs.tabs
+ * @param {{tab: string, view: View}} [needs.under] a view that stands under a high stage
+ * @param {HTMLElement[]} needs.words what should be read without scrolling
+ * @param {() => void} needs.redrawView
+ */
+export function createBoxes({ doc, store }, root, { stageArea, stages, timeline, tabs, under, words, redrawView }) {
+  const win = doc.defaultView;
+  const shapeMemory = rememberedLayout(win);
+  const observer = win.ResizeObserver && new win.ResizeObserver(measure);
+  const known = new Map();
+  let room = null;
+  let crowded = false; // the words did not fit the usual column
+  for (const el of [stageArea, timeline.el, tabs.side]) observer?.observe(el);
+
+  /**
+   * @param {unknown} what
+   * @param {object} size
+   */
+  function isNew(what, size) {
+    const before = known.get(what);
+    known.set(what, JSON.stringify(size));
+    return known.get(what) !== before;
+  }
+
+  /**
+   * Returns whether this is another room.
+   * @param {Parameters<typeof frameSizes>[0]} next
+   */
+  function setRoom(next) {
+    room = { ...next, presenting: store.presenting };
+    if (!isNew("room", room)) return false;
+    crowded = false;
+    return true;
+  }
+
+  function relayout() {
+    if (!room) return;
+    const need = tabs.need();
+    const widens = crowded && (need === "picture" || need === "table");
+    const { labHeight, stacked, left } = frameSizes(room, widens ? "words" : need);
+    for (const [name, px] of Object.entries({ left, height: labHeight, picture: stacked })) {
+      root.style.setProperty(`--ds-${name}`, `${px / 13}em`);
+    }
+    stageArea.hidden = !left;
+    const pixel = designPixel(root);
+    const lanes = labHeight < MORE_LANES_FROM_PX ? BRANCH_LANES.usual : BRANCH_LANES.most;
+    const time = {
+      width: Math.floor(timeline.el.clientWidth / pixel) || room.width - UNMEASURED_ROW.width,
+      lanes: room.presenting ? BRANCH_LANES.presented : lanes,
+      mode: room.mode,
+      presenting: room.presenting,
+    };
+    if (isNew("time", time)) timeline.rebuild(time);
+    const height = stageArea.clientHeight / pixel || labHeight - UNMEASURED_ROW.height;
+    if (left) fitStages(stageArea.offsetWidth / pixel || left, height);
+  }
+
+  /**
+   * @param {number} width
+   * @param {number} height
+   */
+  function fitStages(width, height) {
+    if (under) under.view.el.hidden = height < UNDER_STAGE_FROM_PX || tabs.shown() === under.tab;
+    const taken = (under?.view.el.offsetHeight ?? 0) / designPixel(root);
+    const box = { width: Math.floor(width), height: Math.floor(height - taken) };
+    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting };
+    for (const stage of stages()) if (isNew(stage, size)) stage.relayout(size);
+  }
+
+  // Words that do not fit get a wider column, and keep it while they are shown, or the picture would move to and fro.
+  function measure() {
+    if (!room || !root.offsetWidth) return;
+    crowded = words.some((el) => !el.hidden && (crowded || el.scrollHeight > el.clientHeight + 2));
+    relayout();
+    if (isNew("side", [tabs.side.clientWidth, room.mode === "small" || tabs.side.clientHeight])) redrawView();
+  }
+
+  /** How the nodes stand on the stage. */
+  const shape = {
+    get: shapeMemory.get,
+    set: (next) => {
+      shapeMemory.set(next);
+      relayout();
+    },
+  };
+
+  return { setRoom, relayout, measure, shape, destroy: () => observer?.disconnect() };
+}
