@@ -25,7 +25,7 @@ export async function misfits(mostHeight) {
     if (el.scrollHeight > el.clientHeight + 1 && getComputedStyle(el).overflowY === "hidden") found.push("the end of the panel cannot be reached");
   }
   // Rows of long lists may be scrolled to; what these hold must be in sight.
-  const controls = ".ds-head, .ds-tabs, .ds-tools, .ds-transport, .ds-remarks, .ds-verbs, .ds-linkform, .ds-predict, .ds-th-card, .ds-chart-foot";
+  const controls = ".ds-head, .ds-tabs, .ds-tools, .ds-transport, .ds-remarks, .ds-verbs, .ds-linkform, .ds-predict, .ds-th-card, .ds-chart-controls, .ds-task";
   for (const el of shown(`:is(${controls}) :is(button, input, select), .ds-say > *, .ds-stage-svg text, .ds-chart-marks text, .dslab-node .ds-nf`)) {
     if (isCut(el)) found.push(`"${name(el.closest(".dslab-node") ?? el)}" is cut`);
   }
@@ -35,7 +35,7 @@ export async function misfits(mostHeight) {
   for (const node of shown(".dslab-node .ds-nf")) {
     const { x, y, width, height } = box(node);
     const hits = [[0.5, 0.5], [0.1, 0.5], [0.9, 0.5], [0.5, 0.1], [0.5, 0.9]].map(([u, v]) => document.elementFromPoint(x + u * width, y + v * height));
-    if (!isCut(node) && hits.some((hit) => hit && !node.ownerSVGElement.contains(hit))) found.push(`"${name(node.closest(".dslab-node"))}" is covered`);
+    if (!isCut(node) && hits.some((hit) => hit && !node.ownerSVGElement.contains(hit) && !hit.closest("[role=menu], .ds-server-menu"))) found.push(`"${name(node.closest(".dslab-node"))}" is covered`);
   }
   const labels = shown(".ds-chart-marks text").map((el) => [name(el), box(el)]);
   labels.forEach(([words, a], i) => {

@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from dslab import Lab
+from tests.browser.acts import inspect
 from tests.browser.tabs import open_tab
 from tests.debug import tally
 
@@ -46,7 +47,7 @@ def test_clicks_and_keys_lead_through_the_run(page, write_notebook, run_notebook
     page.add_script_tag(path=axe)
     assert page.evaluate("async () => (await axe.run('.ds-dbg')).violations") == []
 
-    lab.locator('.ds-stage [data-node="n1"]').click()
+    inspect(lab, "n1")
     lab.get_by_role("button", name="Show its code and all attributes").click()
     expect(lab.locator(".ds-dbg-title")).to_contain_text("n1 times out (tick)")
     page.keyboard.press("m")

@@ -13,6 +13,8 @@ from dslab import Lab
 from dslab.protocols import raft
 from tests.thorough import only_thorough
 
+from .tabs import choose_item
+
 REASON = "this page has no kernel: open the notebook to try it"
 
 
@@ -63,7 +65,7 @@ def test_a_file_plays_without_kernel_and_network(page: Page, exported: Path):
     expect(page.locator(".dslab-lab")).not_to_have_attribute("data-event", event)
     page.locator(".dslab-lane[data-branch=B]").click()
     expect(page.locator(".dslab-lab")).to_have_attribute("data-branch", "B")
-    page.locator("[data-control=end]").click()
+    choose_item(page, "To end")
     expect(page.locator(".dslab-node[data-node=n1]")).to_have_attribute("data-status", "crashed")
     assert heard.said == []
     assert heard.asked == [exported.as_uri()]
@@ -77,8 +79,8 @@ def test_what_needs_the_kernel_says_so_on_the_page(page: Page, exported: Path):
         button.click(force=True)
         expect(page.get_by_text(f"{control} unavailable: {REASON}.").first).to_be_visible()
     page.locator(".dslab-node[data-node=n2]").click()
-    expect(page.locator(".ds-pop-node").get_by_text(REASON).last).to_be_visible()
-    page.locator(".ds-pop-node [data-verb=crash]").click(force=True)
+    expect(page.locator(".ds-server-menu").get_by_text(REASON).last).to_be_visible()
+    page.locator(".ds-server-menu [data-verb=crash]").click(force=True)
     expect(page.locator(".dslab-node[data-node=n2]")).to_have_attribute("data-status", "up")
 
 

@@ -11,8 +11,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from dslab import Lab
+from dslab.joiner import join
 from dslab.protocols import raft, shared_memory
-from dslab.widgets.bundle import code, css, modules_of
+from dslab.widgets.bundle import STATIC, code, css, modules_of
 from dslab.widgets.charts.chart import Chart
 
 from . import charts
@@ -23,7 +24,7 @@ MISFITS = Path(__file__).with_name("misfits.js").read_text("utf-8").partition("e
 # One lab for each view, one with a topology, and questions with and without threads.
 KINDS = ("raft-predict-commit", "liars-play", "chord-play-lookup", "quorum-predict-half-written", "chain-predict",
          "primary-play", "merging-play", "vector-break", "money-break", "tree-break", "forks-play", "forks-predict")
-ALIKE = ("ds-tools", "more", "links", "events", "cluster", "question")  # in all labs: tried with Raft only
+ALIKE = ("ds-tools", "links", "events", "properties", "rules", "code")  # in all labs: tried with Raft only
 # A model that notes what is sent: unlike an exported page, it offers all verbs.
 DRAW = """state => {
   window.sent = [];
@@ -35,12 +36,23 @@ PLACES = """() => [...document.querySelectorAll('.dslab-node[data-node^=n] .ds-n
   const { x, y, width, height } = node.getBoundingClientRect();
   return width && [Math.round(x + width / 2), Math.round(y + height / 2 + scrollY)];
 }).filter(Boolean)"""
-# The tabs on show, and those behind More.
-TABS = """() => [...document.querySelectorAll('.ds-tab:not([hidden]), .ds-more-tabs option:not([hidden])')]
-  .map(el => `[data-tab=${el.dataset.tab ?? el.value}]`)"""
-CLICK = """selector => [...document.querySelectorAll(selector)]
-  .find(el => el.checkVisibility() || el.dataset.tab)
-  ?.dispatchEvent(new MouseEvent('click', { bubbles: true }))"""
+# The views that the Menu offers.
+VIEWS = """() => {
+  const menu = document.querySelector('[data-control=menu]');
+  menu.click();
+  const names = [...document.querySelectorAll('.ds-menu [data-control^=show-]')].map(item => item.dataset.control);
+  menu.click();
+  return names.map(name => `[data-control=${name}]`);
+}"""
+CLICK = """selector => {
+  const find = () => [...document.querySelectorAll(selector)].find(el => el.checkVisibility());
+  if (!find() && selector.startsWith('[data-control')) document.querySelector('[data-control=menu]').click();
+  return find()?.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+}"""
+# What counts as a control: neither servers, words of the glossary, answers, fault bars nor a view's own fields.
+CONTROLS = """() => [...document.querySelectorAll('.dslab-lab :is(button, select, input, [role=slider])')]
+  .filter(el => el.checkVisibility({ visibilityProperty: true }) && !el.closest('.ds-predict, .ds-faults, .ds-side'))
+  .map(el => el.ariaLabel ?? el.textContent)"""
 
 
 def draw(page: Page, lab: Lab, width: int = 848, height: int = 600) -> None:
@@ -53,6 +65,15 @@ def draw(page: Page, lab: Lab, width: int = 848, height: int = 600) -> None:
     page.evaluate(f"state => {{ 'use strict'; {program}; ({DRAW})(state); }}", state)
 
 
+def add_steps(page: Page, steps: dict[str, str]) -> None:
+    """The extension's row, with these texts and their conditions."""
+    page.evaluate("steps => {" + join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + """
+      const lab = document.querySelector(".dslab-lab"), texts = Object.keys(steps).map(t => element("div", {}, t));
+      document.head.append(element("style", {}, STYLE));
+      lab.prepend(createRow(lab, texts, { at: 0, done: new Set() }, Object.values(steps)));
+    }""", steps)
+
+
 def moved(before: list[list[int]], after: list[list[int]]) -> float:
     """How far the server has moved that moved most."""
     return max((math.dist(*places) for places in zip(before, after, strict=True)), default=0)
@@ -63,15 +84,13 @@ def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
     most = 588 if page.viewport_size["width"] > 600 else None
     yield from page.evaluate(MISFITS, most)
     places = page.evaluate(PLACES)
-    alone = page.locator(".is-alone").count()
-    on_stage = [".dslab-node", ".ds-close", ".ds-tools [data-verb=request]", ".ds-ask .ds-out", "[data-control=end]"]
-    tabs = page.evaluate(TABS)
-    more = [] if most else ["[data-control=more]"]  # on a phone the tools stand there
-    for selector in [*more, *on_stage, ".ds-tools [data-verb=partition]", ".ds-ask .ds-out", *tabs]:
+    on_stage = [".dslab-node", "[data-verb=inspect]", ".ds-inspector .ds-close", ".ds-tools [data-verb=request]"]
+    cancel = ".ds-act-buttons > :first-child"
+    later = [cancel, "[data-control=end]", ".ds-tools [data-verb=partition]", cancel, *page.evaluate(VIEWS)]
+    for selector in [*on_stage, *later]:
         if not any(word in selector for word in but) and page.evaluate(CLICK, selector):
             yield from (f"after {selector}, {fault}" for fault in page.evaluate(MISFITS, most))
-            leeway = 180 if alone and selector == ".dslab-node" else 0  # half a panel, and a narrower ring
-            if selector in on_stage[:3] and moved(places, page.evaluate(PLACES)) > leeway:
+            if selector in on_stage and moved(places, page.evaluate(PLACES)):
                 yield f"after {selector}, the cluster has moved"
 
 
@@ -94,6 +113,23 @@ def test_a_lab_of_each_kind_fits(page: Page) -> None:
             draw(page, lab)
             found += [f"{name}, answered: {fault}" for fault in page.evaluate(MISFITS, 588)]
     assert not found, "\n".join(found)
+
+
+def test_the_main_labs_open_with_few_controls_on_a_laptop_and_with_play_on_a_phone(page: Page) -> None:
+    labs = dict(course_labs("paxos-play", "quorum-own", "chord-play-lookup"))
+    assert len(labs) == 3
+    for name, lab in {"raft": Lab(raft.cluster(5), until=300, start=250), **labs}.items():
+        draw(page, lab, 934, 523)
+        add_steps(page, {"Choose Partition, click n1 and n2, and play until the other side has a leader.": "", "": ""})
+        assert page.evaluate(MISFITS, 511) == [], name
+        controls = page.evaluate(CONTROLS)
+        assert {"Play", "Speed", "Menu", "Next instruction"} <= set(controls) and len(controls) <= 14, (name, controls)
+        assert page.locator(".ds-stage-area").bounding_box()["height"] > 430
+        expect(page.locator(".ds-side")).not_to_be_empty()
+        page.set_viewport_size({"width": 390, "height": 660})
+        expect(page.locator(".dslab-lab")).to_have_attribute("data-layout", "small")
+        for part in (".ds-stage-area", ".ds-play"):
+            expect(page.locator(part)).to_be_in_viewport(ratio=1)
 
 
 def chart_misfits(page: Page, chart: Chart) -> Iterator[str]:
@@ -124,7 +160,7 @@ def test_a_chart_of_each_kind_fits(page: Page) -> None:
 
 def test_the_judge_sees_each_kind_of_fault(page: Page) -> None:
     draw(page, Lab(raft.cluster(3), seed=1, until=100))
-    page.add_style_tag(content=""".ds-head { height: 200px } .ds-tools { translate: -150px } html { width: 900px }
+    page.add_style_tag(content=""".ds-frame { min-height: 700px } .ds-tools { translate: -150px } html { width: 900px }
         .ds-stage::after { content: ""; position: absolute; inset: 0 }""")
     found = " ".join(page.evaluate(MISFITS, 588))
     assert all(fault in found for fault in ("px high", "sideways", '"Partition" is cut', "is covered")), found
@@ -159,16 +195,15 @@ def test_five_philosophers_fit_also_in_a_deadlock(page: Page) -> None:
     expect(page.locator(".ds-th-memory")).to_contain_text("lock fork 4: p4")
 
 
-def test_the_head_asks_for_a_partition(page: Page) -> None:
+def test_the_picture_asks_for_a_partition(page: Page) -> None:
     draw(page, Lab(raft.cluster(5), seed=1, until=100))
     places = page.evaluate(PLACES)
-    page.get_by_role("tab", name="Log").click()
     page.get_by_role("button", name="Partition").click()
     page.get_by_role("button", name="Cut", exact=True).click(force=True)
     assert last_action(page) is None
     for node in ("n3", "n4"):
         page.locator(f".dslab-node[data-node={node}]").click()
-    expect(page.locator(".ds-head")).to_contain_text("n3 n4 | n1 n2 n5")
+    expect(page.get_by_role("group", name="Partition tool")).to_contain_text("n3 n4 | n1 n2 n5")
     assert page.evaluate(PLACES) == places
     page.get_by_role("button", name="Cut 6 links").click()
     assert last_action(page)["args"] == {"groups": [["n1", "n2", "n5"], ["n3", "n4"]]}

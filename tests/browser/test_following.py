@@ -7,24 +7,15 @@ import re
 from playwright.sync_api import Page, expect
 
 from dslab import Lab, at, raft
-from dslab.joiner import join
 from dslab.protocols import quorum, ring
-from dslab.widgets.bundle import STATIC
 
+from .acts import stay_paused
 from .beside_python import answer, show
 from .course_labs import course_labs
+from .tabs import choose_item
+from .test_fit import add_steps
 
-EXTENSION = STATIC.parent / "labextensions" / "dslab"
 CUT = at(400, "partition", groups=[["n1", "n2"], ["n3", "n4", "n5"]])
-
-
-def add_steps(page: Page, steps: dict[str, str]) -> None:
-    """The extension's row, with these texts and their conditions."""
-    page.evaluate("steps => {" + join(EXTENSION / "steps.js") + """
-      const lab = document.querySelector(".dslab-lab"), texts = Object.keys(steps).map(t => element("div", {}, t));
-      document.head.append(element("style", {}, STYLE));
-      lab.prepend(createRow(lab, texts, { at: 0, done: new Set() }, Object.values(steps)));
-    }""", steps)
 
 
 def press(page: Page, lab: Lab, name: str) -> None:
@@ -48,17 +39,19 @@ def test_the_majority_answers_while_the_other_sides_client_waits(page: Page) -> 
         expect(form.get_by_label("From")).to_have_value(client)
         form.get_by_label("Command").fill(command)
         form.get_by_label("To").select_option(server)
+        stay_paused(page)
         press(page, lab, "Send")
     press(page, lab, "Play")
     expect(row).to_contain_text("Step 2 done")
-    expect(requests).to_have_text(["c1 x=2 waiting", "c2 x=1 done"])
+    expect(requests).to_have_text(["x=2 waiting", "x=1 done"])
     expect(page.locator(".dslab-node[data-node=c2]")).to_be_visible()
-    expect(page.locator("[data-sum=reached]")).to_contain_text("2 reached by 0.")
+    choose_item(page, "Properties")
+    expect(page.locator(".dslab-chip[data-status=reached]:visible")).to_have_count(2)
     press(page, lab, "Start over")
     expect(row).to_contain_text("Step 1 of 3")
     expect(root).to_have_attribute("data-time-us", "400000")
     expect(requests).to_have_count(0)
-    expect(page.locator("[data-sum=waiting]")).to_be_visible()
+    expect(page.locator(".dslab-chip.is-waiting")).to_be_visible()
     assert len(lab.schedule()) == 1
 
 
@@ -78,9 +71,8 @@ def test_a_lab_that_opens_before_its_failure_says_when_it_comes(page: Page) -> N
 
     lab = Lab(raft.cluster(3), until=600, speed=2, properties=[nobody_leads])
     show(page, lab)
-    chips, when = page.get_by_role("group", name="Properties"), lab.verdicts()[-1].time_us // 10_000 / 100
-    expect(chips.get_by_role("button", name=f"Breaks at {when:.2f}")).to_be_visible()
-    expect(chips.get_by_role("button", name="hold")).to_have_count(0)
+    chips, when = page.get_by_role("group", name="Broken properties"), lab.verdicts()[-1].time_us // 10_000 / 100
+    expect(chips.get_by_text(f"Breaks at {when:.2f}")).to_be_visible()
     press(page, lab, "Play")
     expect(chips).to_contain_text("Broken")
     expect(chips).not_to_contain_text("Breaks")
@@ -91,7 +83,8 @@ def test_a_dead_end_and_a_broken_assumption_can_be_read_whole(page: Page) -> Non
     lab = Lab(ring.cluster(6, latency=10, clients=0), schedule=[at(5, "crash", node="n3")])
     show(page, lab)
     expect(page.locator(".ds-say")).not_to_contain_text("Nothing more")
-    press(page, lab, "To end")
+    choose_item(page, "To end")
+    answer(page, lab)
     expect(page.locator(".ds-say")).to_contain_text(re.compile("Nothing more will happen.*n3"))
     (_, lab), = course_labs("chord-play-lookup")
     lab.partition([["n2"]], at=3)
@@ -106,9 +99,9 @@ def test_a_client_that_was_told_of_a_failure_waits_no_longer(page: Page) -> None
     schedule = [at(1, "partition", groups=[["n1"]]), at(5, "request", command="x=1", to="n1"),
                 at(6, "request", command="x=2", to="n2")]
     show(page, Lab(quorum.cluster(3, clients=1), schedule=schedule, start=7, until=5_000))
-    expect(page.locator(".ds-client-list text")).to_have_text(["c1 x=1 waiting", "c1 x=2 queued"])
-    page.get_by_role("button", name="To end").click()
-    expect(page.locator(".ds-client-list text")).to_have_text(["c1 x=1 failed", "c1 x=2 done"])
+    expect(page.locator(".ds-client-list text")).to_have_text(["x=1 waiting", "x=2 queued"])
+    choose_item(page, "To end")
+    expect(page.locator(".ds-client-list text")).to_have_text(["x=1 failed", "x=2 done"])
 
 
 def test_a_lab_of_threads_starts_over(page: Page) -> None:

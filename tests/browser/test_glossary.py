@@ -126,12 +126,9 @@ def test_every_mark_has_an_entry(page: Page):
     assert found - set(GLOSSARY) == set()
 
 
-@pytest.mark.parametrize(("width", "lines"), [(1200, 2), (700, 2), (320, 3)])
-def test_chips_keep_their_words_and_do_not_crush_the_sentence(page: Page, width: int, lines: int):
+@pytest.mark.parametrize("width", [1200, 700, 320])
+def test_listed_properties_keep_their_words(page: Page, width: int):
     page.set_viewport_size({"width": width, "height": 900})
-    show(page, Lab(chord.cluster(4), until=10))
-    chip = page.get_by_role("button", name="properties hold")
-    for _ in ("counted", "listed"):
-        assert page.locator(".ds-say > *").evaluate_all("([a, b]) => a.offsetHeight + b.offsetHeight") <= 20 * lines
-        assert chip.evaluate("chip => chip.scrollWidth <= chip.clientWidth")
-        chip.click()
+    show(page, Lab(chord.cluster(4), until=10, tab="Properties"))
+    chips = page.locator(".dslab-chip:visible")
+    assert set(chips.evaluate_all("chips => chips.map(chip => chip.scrollWidth <= chip.clientWidth)")) == {True}

@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from .course_labs import course_questions
 from .predictions import answer
-from .tabs import open_tab
+from .tabs import choose_item, open_tab
 from .test_strip import press, show
 
 
@@ -21,7 +21,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     def violations():
         return page.evaluate("async () => (await axe.run('.ds-predict')).violations.map((found) => found.id)")
 
-    expect(page.get_by_role("tab").first).to_have_text("Question")
+    expect(page.locator(".ds-log")).to_be_visible()
     assert violations() == []
     press(page, "Certain")
     expect(page.get_by_role("alert")).to_have_text("Choose an answer first.")
@@ -51,4 +51,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     press(page, "Show the moment")
     expect(root).to_have_attribute("data-time-us", start)
     expect(page.locator(".ds-asked")).to_be_visible()
-    expect(page.locator(".ds-say p").first).not_to_be_empty()
+    press(page, "Close the question")
+    expect(page.locator(".ds-say p")).to_be_visible()
+    choose_item(page, "Question")
+    expect(page.locator(".ds-outcome")).to_be_visible()

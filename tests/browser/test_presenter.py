@@ -12,8 +12,10 @@ from dslab import Lab
 from dslab.protocols import raft
 from dslab.widgets.bundle import PARTS
 
+from .acts import act
 from .back_row import SCREENS, unreadable
 from .course_labs import course_labs
+from .tabs import choose_item
 
 # Between them they have every view, and every shape of the stage but those for many servers.
 VIEWS = ("start-play", "paxos-play", "liars-play", "chord-play-lookup", "kademlia-break", "siblings-cut", "chain-play",
@@ -78,9 +80,9 @@ def faults(page: Page) -> list[str]:
 
 
 def faults_of_panels(page: Page, until: str) -> Iterator[str]:
-    """As the lab is, and after each digit."""
+    """As the lab is, with its first view, and after each further digit."""
     tab = page.evaluate(TAB)
-    for digit in "123456789":
+    for digit in "23456789":
         yield from (f"{tab}: {fault}" for fault in faults(page))
         page.keyboard.press(digit)
         before, tab = tab, page.evaluate(TAB)
@@ -118,10 +120,10 @@ def test_two_branches_run_side_by_side(page: Page, show):
         page.keyboard.press("b")
     page.keyboard.press("v")
     expect(page.locator(".ds-headline")).to_have_count(1)
-    for key in ("?", "Escape", "t", "t", "Enter"):  # the legend, the table, a server
+    for key in ("?", "Escape", "t", "t", "Enter", "Enter"):  # the legend, the table, a server's menu, its state
         page.keyboard.press(key)
         assert unreadable(page, *NEEDED[:3]) == [], key
-    assert page.evaluate(TAB) == "node"
+    expect(page.locator(".ds-pop-node")).to_be_visible()
 
 
 def test_the_remote_stops_at_a_violation_and_says_when_the_run_is_over(page: Page, show):
@@ -131,7 +133,7 @@ def test_the_remote_stops_at_a_violation_and_says_when_the_run_is_over(page: Pag
     root, stops = page.locator(".dslab-lab"), []
     while not page.evaluate("beyond"):
         stops.append(int(root.get_attribute("data-event")))
-        assert page.locator(".ds-chip:visible").count() == (stops[-1] >= broken)
+        assert page.locator(".dslab-chip:visible").count() == (stops[-1] >= broken)
         page.keyboard.press("PageDown")
         expect(root).to_have_attribute("data-playing", "false")
         page.keyboard.type("]]")  # faster from here on
@@ -153,7 +155,7 @@ def test_a_press_while_it_plays_jumps_to_the_moment(page: Page, show):
 
 
 def test_the_key_presents_and_the_button_only_makes_room(page: Page, show):
-    show(Lab(raft.cluster(5), until=600, start=300, tab="Log"), "")
+    show(Lab(raft.cluster(5), until=600, start=300, tabs=["Log", "Events"]), "")
     root, tabs = page.locator(".dslab-lab"), page.get_by_role("tablist")
     before = root.bounding_box()
     page.keyboard.press("w")
@@ -162,9 +164,9 @@ def test_the_key_presents_and_the_button_only_makes_room(page: Page, show):
     page.keyboard.press("w")
     page.evaluate(PAINTED)
     assert (root.bounding_box(), root.get_attribute("data-time-us")) == (before, "300000")
-    page.get_by_role("button", name="Fill the window").click()
+    choose_item(page, "Fill the window")
     expect(tabs).to_be_visible()
-    page.get_by_role("button", name="Presenter mode").click()
+    choose_item(page, "Presenter mode")
     expect(tabs).to_be_hidden()
     assert faults(page) == []
     page.keyboard.press("Escape")
@@ -181,18 +183,17 @@ def test_in_a_notebook_one_answers_crashes_and_cuts_while_presenting(page: Page,
     lab = page.locator(".dslab-lab")
     lab.press("w")
     page.keyboard.press("PageDown")
-    expect(lab.locator(".ds-remarks")).to_contain_text("Answer first.")
+    expect(lab.locator(".ds-notice")).to_contain_text("Answer first.")
     lab.get_by_role("radio").first.check()
     lab.get_by_role("button", name="Certain").click()
     while "is-asking" in lab.get_attribute("class"):
         page.keyboard.press("PageDown")
     page.keyboard.press("1")
-    lab.locator(".dslab-node[data-node=n1]").click()
-    lab.locator("[data-verb=crash]").click()
+    act(lab, "n1", "crash")
     expect(lab.locator(".dslab-node[aria-label*=crashed]")).to_have_attribute("data-node", "n1")
     lab.locator(".ds-tools [data-verb=partition]").click()
     lab.locator(".dslab-node[data-node=n3]").click()
     lab.get_by_role("button", name="Cut 4 links").click()
     expect(lab.locator(".ds-tools [data-verb=heal]")).to_be_in_viewport(ratio=1)
-    expect(lab.locator(".ds-ask:visible")).to_have_count(0)
+    expect(lab.locator(".ds-act-bar:visible")).to_have_count(0)
     assert unreadable(page, *NEEDED) == []

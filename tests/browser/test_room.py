@@ -7,13 +7,14 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from dslab import Lab
+from dslab import Lab, at
 from dslab.protocols import chat, pbft, raft
 from dslab.sim import DslabError
 
 from . import charts
+from .acts import inspect
 from .course_labs import course_labs, course_questions
-from .tabs import open_tab
+from .tabs import choose_item
 from .test_fit import MISFITS, PLACES, draw, moved, three_branches
 
 WIDTH, HEIGHT = 936, 529
@@ -29,6 +30,16 @@ ADD_TASK = """() => {
   lab.insertAdjacentHTML('afterbegin', '<div class="ds-task" style="height: 44px"></div>');
   lab.dispatchEvent(new Event('dslab-task'));
 }"""
+# Where the sentence ends and the view begins, at each interesting event.
+WALK = """async () => {
+  const seen = [], box = selector => document.querySelector(selector).getBoundingClientRect();
+  for (let i = 0; i < 8; i++) {
+    await document.querySelector('[data-control=next]').click();
+    await new Promise(requestAnimationFrame);
+    seen.push([box('.ds-say p').bottom, box('.ds-side').top]);
+  }
+  return seen;
+}"""
 CELLS = "() => window.jupyterapp.shell.currentWidget.content.widgets.map(cell => cell.model.sharedModel.getSource())"
 
 
@@ -37,14 +48,31 @@ def on_a_laptop(page: Page, lab: Lab) -> None:
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
 
 
-def test_an_empty_side_gives_way_and_the_servers_hardly_move_when_it_comes_back(page: Page) -> None:
+def test_a_lab_without_a_view_says_what_has_happened_and_nothing_moves_for_an_inspection(page: Page) -> None:
     on_a_laptop(page, dict(course_labs("election-play"))["election-play"])
-    assert page.locator(".ds-stage-area").bounding_box()["width"] > WIDTH - 4
+    expect(page.get_by_role("table", name="What the servers hold").get_by_role("row")).to_have_count(4)
+    choose_item(page, "To end")
+    expect(page.locator(".ds-story li").first).to_contain_text("n3 becomes leader")
     before = page.evaluate(PLACES)
-    page.locator(".dslab-node[data-node=n2]").click()
-    expect(page.locator(".ds-side")).to_be_visible()
+    inspect(page, "n2")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
-    assert moved(before, page.evaluate(PLACES)) < 30
+    assert moved(before, page.evaluate(PLACES)) == 0
+
+
+def test_the_logs_stay_in_sight_beside_a_question_and_an_inspected_server(page: Page) -> None:
+    on_a_laptop(page, dict(course_labs("raft-predict-commit"))["raft-predict-commit"])
+    assert page.evaluate(HOLDS, [".ds-side", ".ds-log-head"]) == 5
+    inspect(page, "n2")
+    assert page.evaluate(MISFITS, HEIGHT - 12) == []
+    assert page.evaluate(HOLDS, [".ds-side", ".ds-log-head"]) == 5
+
+
+def test_no_sentence_pushes_the_logs(page: Page) -> None:
+    lab = Lab(raft.cluster(5), seed=7, until=800, schedule=[at(300, "request", command="x=" + "long " * 8)])
+    draw(page, lab, 700, HEIGHT)
+    ends, tops = zip(*page.evaluate(WALK), strict=True)
+    assert max(ends) - min(ends) > 15
+    assert len(set(tops)) == 1
 
 
 def test_servers_and_logs_are_seen_together_also_under_a_task(page: Page) -> None:
@@ -71,7 +99,7 @@ def test_ring_chat_and_threads_are_whole(page: Page) -> None:
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
     assert page.evaluate(HOLDS, [".ds-side .ds-inset-scroll", "li"]) == 9
     page.set_viewport_size({"width": 1366, "height": 650})
-    page.get_by_role("button", name="Fill the window").click()
+    choose_item(page, "Fill the window")
     page.wait_for_function("document.querySelector('.is-filling')?.dataset.layout === 'wide'")
     assert page.evaluate(MISFITS, 650) == []
 
@@ -84,36 +112,35 @@ def test_ring_chat_and_threads_are_whole(page: Page) -> None:
 
 def test_the_script_leaves_playback_on_the_screen(page: Page) -> None:
     on_a_laptop(page, three_branches())
-    page.get_by_role("button", name="Script", exact=True).click()
+    choose_item(page, "Script")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
     expect(page.locator(".ds-code .ds-newest")).to_be_in_viewport()
     page.get_by_role("button", name="Close", exact=True).click()
     expect(page.locator(".ds-code")).to_be_hidden()
-    expect(page.get_by_role("button", name="Script", exact=True)).to_be_focused()
+    expect(page.get_by_role("button", name="Menu")).to_be_focused()
 
 
 def test_the_list_of_properties_leaves_playback_on_the_screen(page: Page) -> None:
     on_a_laptop(page, Lab(pbft.cluster(4), until=100))
     page.evaluate(ADD_TASK)
-    opener, chips = page.get_by_role("button", name="properties hold"), page.locator(".dslab-chip")
-    opener.click()
+    chips = page.locator(".dslab-chip")
+    expect(chips.first).to_be_hidden()
+    choose_item(page, "Properties")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
     for chip in chips.all():
         expect(chip).to_be_in_viewport(ratio=1)
-    chips.first.press("Escape")
-    expect(chips.first).to_be_hidden()
-    expect(opener).to_be_focused()
-    opener.click()
-    page.locator(".dslab-node[data-node=n4]").click()
-    expect(chips.first).to_be_hidden()
+    chips.first.click()
+    expect(page.locator(".ds-bar-violation")).to_contain_text("This holds so far")
+    page.get_by_role("button", name="Close the explanation").click()
+    expect(chips.first).to_be_focused()
 
 
 def test_a_table_that_is_too_high_says_so_until_its_end_is_seen(page: Page) -> None:
     lab = dict(course_labs("paxos-own"))["paxos-own"]
     lab.seek(500)
     on_a_laptop(page, lab)
-    open_tab(page, "ballots")
     page.evaluate(ADD_TASK)
+    inspect(page, "a1")
     scroller = page.locator(".ds-ballots .ds-inset-scroll")
     expect(scroller).to_have_attribute("data-below", "")
     scroller.evaluate("el => el.scrollTo(0, el.scrollHeight)")
@@ -129,15 +156,20 @@ def test_a_chart_with_a_long_question_fits(page: Page) -> None:
 def test_general_views_are_behind_one_control(page: Page) -> None:
     tabs = page.get_by_role("tab")
     on_a_laptop(page, Lab(raft.cluster(3), until=100))
-    expect(tabs).to_have_text(["Cluster", "Log", "Rules"])
+    expect(tabs).to_have_count(0)
     for view in ("Links", "Events"):
-        page.get_by_label("More views").select_option(label=view)
-        expect(tabs).to_have_text(["Cluster", "Log", view, "Rules"])
-        expect(tabs.nth(2)).to_be_focused()
-    on_a_laptop(page, Lab(raft.cluster(3), until=100, tabs=["Events"]))
-    expect(tabs).to_have_text(["Cluster", "Events", "Rules"])
+        choose_item(page, view)
+        expect(tabs).to_have_text(["Log", view])
+    on_a_laptop(page, Lab(raft.cluster(3), until=100, start=50, tabs=["Events"], controls=["To start"]))
+    expect(tabs).to_have_text(["Log", "Events"])
+    page.get_by_role("button", name="To start").click()
+    expect(page.locator(".dslab-lab")).to_have_attribute("data-time-us", "0")
     with pytest.raises(DslabError, match="no tab 'Chat'"):
         Lab(raft.cluster(3), tabs=["Chat"])
+    with pytest.raises(DslabError, match="no control 'Rewind' to bring forward; choose from 'To start', "):
+        Lab(raft.cluster(3), controls=["Rewind"])
+    with pytest.raises(DslabError, match="controls must be a list"):
+        Lab(raft.cluster(3), controls="Script")
 
 
 def test_a_lab_is_a_good_guest(page: Page, write_notebook: Callable[..., None],
@@ -165,9 +197,8 @@ def test_a_lab_is_a_good_guest(page: Page, write_notebook: Callable[..., None],
     page.keyboard.press("w")
     assert lab.bounding_box() == {"x": 0, "y": 0, **page.viewport_size}
     assert lab.evaluate("lab => lab.contains(document.elementFromPoint(5, 5))")
-    page.keyboard.press("Escape")  # the server's panel
     page.keyboard.press("Escape")
-    expect(lab.get_by_role("button", name="Fill the window")).to_have_attribute("aria-pressed", "false")
+    expect(lab).not_to_contain_class("is-filling")
 
     whole, *halves = (each.bounding_box()["width"] for each in labs.all())
     assert all(0.45 * whole < half < 0.51 * whole for half in halves), halves

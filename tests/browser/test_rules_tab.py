@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from dslab import Lab
 from dslab.protocols import paxos
 from tests.browser.beside_python import answer, show
+from tests.browser.tabs import open_tab
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("chromium")]
 
@@ -17,7 +18,7 @@ def test_rules_light_up_beside_the_stage(page, axe):
     show(page, lab)
     answer(page, lab)
     assert lab._replayed is None
-    page.get_by_role("tab", name="Rules").click()
+    open_tab(page, "rules")
     page.wait_for_function("() => outbox.some(({ command }) => command?.question?.about === 'rules')")
     answer(page, lab)
     page.get_by_role("button", name="R5", exact=True).click()

@@ -1,4 +1,4 @@
-"""The button "Save as a page", and a lab on a phone."""
+"""The item "Save as a page", and a lab on a phone."""
 
 import pytest
 from playwright.sync_api import expect
@@ -8,8 +8,9 @@ from dslab.check.consistency.properties import linearizable
 from dslab.protocols import shared_memory
 from dslab.widgets.predict import Prediction
 
+from .acts import act, stay_paused
 from .beside_python import answer, show
-from .tabs import open_tab
+from .tabs import open_menu, open_tab
 
 
 @pytest.fixture
@@ -22,13 +23,14 @@ def save_and_open(page, lab, folder):
     root = page.locator(".dslab-lab")
     place = {name: root.get_attribute(name) for name in ("data-branch", "data-event", "data-time-us")}
     with page.expect_download() as download:
-        page.get_by_role("button", name="Save as a page").tap()
+        open_menu(page).get_by_text("Save as a page").tap()
         answer(page, lab)
     download.value.save_as(path := folder / download.value.suggested_filename)
     page.goto(path.as_uri())
     expect(root).to_have_attribute("data-event", place["data-event"])
     assert {name: root.get_attribute(name) for name in place} == place
-    expect(page.get_by_role("button", name="Save as a page")).to_have_count(0)
+    expect(open_menu(page)).not_to_contain_text("Save as a page")
+    page.keyboard.press("Escape")
     return path.read_text("utf-8")
 
 
@@ -36,13 +38,14 @@ def test_a_run_made_by_touch_opens_at_its_branch_event_and_tab(phone, tmp_path):
     lab = Lab(raft.cluster(3), until=900, start=500, title="<b>a/b</b>")
     lab.fork()
     show(phone, lab)
-    phone.locator("[data-control=more]").tap()
     phone.locator("[data-verb=partition]").tap()
     phone.locator("[data-node=n1]").first.tap()
+    stay_paused(phone)
     phone.get_by_role("button", name="Cut 2 links").tap()
     answer(phone, lab)
     open_tab(phone, "links")
     phone.get_by_label("Loss, %").fill("20")
+    stay_paused(phone)
     phone.get_by_role("button", name="Apply to all links").tap()
     answer(phone, lab)
     assert lab.schedule()[1:] == [{"at": 500, "do": "link", "source": "*", "target": "*", "loss": 0.2}]
@@ -95,10 +98,9 @@ def test_jupyterlab_downloads_the_page(page, phone, write_notebook, run_notebook
     write_notebook(name := f"{tmp_path.name}.ipynb", f"from dslab import Lab, raft\n{cell}")
     run_notebook(name)
     if "guide" in cell:
-        page.locator("[data-node][aria-label*=leader]").first.click()
-        page.locator(".ds-guide-verb").click()
+        act(page, page.locator(".dslab-node[data-role=leader]").get_attribute("data-node"), "crash")
     with page.expect_download() as download:
-        page.get_by_role("button", name="Save as a page").click()
+        (page if "guide" in cell else open_menu(page)).locator(".ds-save, [data-control=save]").click()
     download.value.save_as(path := tmp_path / "saved.html")
     phone.goto(path.as_uri())
     for name in "data-branch", "data-event":

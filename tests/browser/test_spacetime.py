@@ -131,7 +131,7 @@ def test_an_event_of_the_branch_compared_with_is_read_and_reached_by_pointer(dia
     x, y, text = diagram.evaluate(POINT)
     assert canvas.bounding_box() == before
     diagram.mouse.click(x, y)
-    expect(diagram.locator(".ds-clock").first).to_contain_text(text.split()[1])
+    expect(diagram.locator(".ds-ph-pill + text")).to_contain_text(text.split()[1])
 
 
 def test_a_grip_can_be_dragged(diagram: Page):

@@ -11,6 +11,7 @@ from playwright.sync_api import Page, expect
 
 from dslab import Lab, at, raft
 
+from .tabs import choose_item
 from .test_fit import draw
 
 TASK = """1. An earlier task. Press play.
@@ -74,7 +75,7 @@ def test_a_new_lab_is_in_view_with_its_steps(laptop: Page, write_notebook: Calla
         run(laptop, 2, "Control+Enter")
         expect(laptop.locator(".dslab-lab:not(.is-old) .ds-task")).to_contain_text("Step 2 of 2")
         expect(lab).to_be_in_viewport(ratio=1)
-        row.get_by_role("button", name="Hide the instructions").click()
+        choose_item(lab, "Hide the instructions")
         expect(row).to_have_count(0)
         assert not laptop.evaluate("window.ran")
 
@@ -143,7 +144,7 @@ def test_a_printed_line_and_a_reply_are_in_view_with_their_pictures(
         run(laptop, 2, "Control+Enter")
         chart.get_by_role("radio", name="No, only the shop").click()
         chart.get_by_role("button", name="Certain").click()
-        chart.get_by_role("button", name="To end").click()
+        choose_item(chart, "To end")
         expect(chart.locator(".ds-reply")).to_have_count(2)
         for reply in chart.locator(".ds-reply").all():
             expect(reply).to_be_in_viewport(ratio=1)
@@ -177,7 +178,7 @@ def test_a_step_ticks_by_the_condition_of_its_cell(
     run_notebook("ticks.ipynb")
     lab, row = laptop.locator(".dslab-lab"), laptop.get_by_role("group", name="Your task")
     expect(row).to_contain_text("Step 1 of 2")
-    lab.get_by_role("button", name="To end").click()
+    choose_item(lab, "To end")
     expect(row).to_contain_text("Step 1 done")
     lab.get_by_role("button", name="Start over").click()
     expect(row).to_contain_text("Step 2 of 2")

@@ -6,6 +6,8 @@ from playwright.sync_api import expect
 from dslab import Lab
 from dslab.protocols import lost_requests
 
+from .tabs import choose_item
+
 
 @pytest.mark.parametrize(("error", "told"), [(NotImplementedError, "not answered yet"), (KeyError, "KeyError")])
 def test_the_head_says_why_the_run_stops(page, error, told):
@@ -15,5 +17,5 @@ def test_the_head_says_why_the_run_stops(page, error, told):
 
     page.set_content(Lab(lost_requests.cluster(server=Mine), schedule=lost_requests.cases.ADD, start=75).export_html())
     expect(page.locator(".ds-say")).to_contain_text(told)
-    page.locator("[data-control=start]").click()
+    choose_item(page, "To start")
     expect(page.locator(".ds-say")).not_to_contain_text(told)

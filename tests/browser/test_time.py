@@ -53,7 +53,7 @@ def test_each_window_is_on_show_once_whatever_the_tab_and_the_width(page: Page, 
     open_tab(page, "spacetime")
     expect(lines).to_have_text(wanted)
     page.set_viewport_size({"width": 320, "height": 800})
-    page.get_by_role("tab", name="Cluster").click()
+    page.get_by_role("tab", name="Chat").click()
     expect(lines).to_have_text(wanted)
 
 

@@ -24,7 +24,12 @@ function lab(extra = {}, run = electionRun(), send = undefined) {
   return {
     window, model, stop, root, run,
     find: (selector) => root.querySelector(selector),
-    control: (name) => root.querySelector(`[data-control=${name}]`),
+    /** A control of the row or of a panel, or else an item of the Menu. */
+    control(name) {
+      const find = (wanted) => root.querySelector(`[data-control=${wanted}]`);
+      if (!find(name)) find("menu").click();
+      return find(name);
+    },
     key(target, key, more = {}) {
       target.dispatchEvent(new window.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...more }));
     },
@@ -69,14 +74,17 @@ test("play moves time at the chosen speed, says nothing to the kernel, and pause
   assert.equal(it.waiting(), 0);
 });
 
-test("the slider sets a fixed speed, and the switch brings back auto", () => {
+test("the row sets a fixed speed, and brings back auto", () => {
   const it = lab({ spec: { speed: "auto", start_us: 1_200_000 } });
-  const [auto, slider] = ["Speed auto", "Speed"].map((name) => it.find(`[aria-label="${name}"]`));
-  slider.dispatchEvent(new it.window.Event("input"));
+  const speed = it.control("speed");
+  const choose = (value) => Object.assign(speed, { value }).dispatchEvent(new it.window.Event("change"));
+  it.key(it.root, "]");
+  assert.equal(speed.selectedOptions[0].textContent, "1/20×");
+  choose("0.02");
   it.control("play").click();
   it.play(120);
-  assert.deepEqual([auto.checked, it.us()], [false, 1_202_000]);
-  auto.click();
+  assert.equal(it.us(), 1_202_000);
+  choose("auto");
   it.play(800);
   assert.ok(it.us() >= 1_390_000 && it.us() < 1_400_000, "the election has just begun");
 });
@@ -148,7 +156,7 @@ function countDraws({ window, root }) {
   return () => draws;
 }
 
-test("a click on a server, on Crash or on Step draws the lab once", async () => {
+test("a click on a server, on Crash or on Step draws the lab once, and playing on once more", async () => {
   const it = lab();
   const draws = countDraws(it);
   it.find(".dslab-node[data-node=n1]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
@@ -164,15 +172,15 @@ test("a click on a server, on Crash or on Step draws the lab once", async () => 
   await it.settle();
   update(it.model, { branches: [main, { ...child, digest: "d1" }] });
   await it.settle();
-  assert.deepEqual([draws(), it.root.dataset.branch, it.root.dataset.digest], [2, "B", "d1"]);
+  assert.deepEqual([draws(), it.root.dataset.branch, it.root.dataset.digest, it.root.dataset.playing], [3, "B", "d1", "true"]);
   it.control("step").click();
   await it.settle();
-  assert.equal(draws(), 3);
+  assert.equal(draws(), 4);
 });
 
 test("a foreseen crash is drawn at the click and not again; if Python refuses it, it is taken back", async () => {
   for (const ok of [true, false]) {
-    const it = lab();
+    const it = lab({ spec: { reduced_motion: true } });      // so the act does not play on
     const asked = new Promise((heard) => { it.model.onsend = heard; });
     it.find(".dslab-node[data-node=n1]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
     const [main] = it.model.get("branches");
@@ -197,8 +205,8 @@ test("what a button, a form or a key is about to do is foreseen, and drawn befor
   const fire = (it, selector, type) => it.find(selector).dispatchEvent(new it.window.MouseEvent(type, { bubbles: true }));
   const n1 = ".dslab-node[data-node=n1]";
   const ways = {
-    lose_disk: [[n1], "[data-verb=lose_disk]"], skew: [[n1, "[data-verb=skew]"], ".ds-form .ds-solid"],
-    request: [[".ds-tools [data-verb=request]"], ".ds-ask [type=submit]"], pause: [[n1], null],
+    lose_disk: [[n1, "[data-verb=inspect]"], "[data-verb=lose_disk]"], skew: [[n1, "[data-verb=inspect]", "[data-verb=skew]"], ".ds-form .ds-solid"],
+    request: [[".ds-tools [data-verb=request]"], ".ds-act-bar [type=submit]"], pause: [[n1], null],
     cut: [["[data-tab=links]"], "button[data-link='n1>n2']"], link: [["[data-tab=links]"], "[data-preset=flaky]"],
     partition: [[".ds-tools [data-verb=partition]", n1], "[aria-label='Partition tool'] .ds-solid"],
   };
@@ -225,7 +233,7 @@ test("what a button, a form or a key is about to do is foreseen, and drawn befor
 
 test("no property of a pending run holds, and play waits for its words and verdicts", async () => {
   const it = lab({ branch: { long: true, pending: true, verdicts: [], digest: null } });
-  assert.deepEqual([it.find(".ds-chip.is-held"), it.find(".ds-chip-sum").textContent], [null, "4 not judged yet"]);
+  assert.deepEqual([it.find(".ds-chip.is-held"), it.root.querySelectorAll(".ds-chip.is-pending").length], [null, 4]);
   it.control("play").click();
   const asked = await nextSent(it);
   assert.deepEqual([asked.do, it.root.dataset.playing], ["look", "false"]);
@@ -283,7 +291,7 @@ test("one lab plays at a time in a page", () => {
   it.control("play").click();
   const other = it.window.document.createElement("div");
   it.window.document.body.append(other);
-  const stop = render({ model: new FakeModel(modelState(partitionRun())), el: other });
+  const stop = render({ model: new FakeModel(modelState(partitionRun(), { spec: { start_us: 0 } })), el: other });
   other.querySelector("[data-control=play]").click();
   assert.equal(it.root.dataset.playing, "false");
   assert.equal(other.querySelector(".dslab-lab").dataset.playing, "true");
@@ -417,7 +425,7 @@ test("a request by key: the form has the focus, then the node has it again", () 
   it.find(".dslab-node[data-node=n2]").focus();
   it.key(it.find(".dslab-node[data-node=n2]"), "c");
   assert.equal(it.window.document.activeElement.getAttribute("aria-label"), "Command");
-  it.find("form.ds-ask").dispatchEvent(new it.window.Event("submit", { bubbles: true, cancelable: true }));
+  it.find("form.ds-act-bar").dispatchEvent(new it.window.Event("submit", { bubbles: true, cancelable: true }));
   assert.equal(it.model.sent[0].verb, "request");
   assert.equal(it.window.document.activeElement.dataset.node, "n2");
 });
@@ -455,11 +463,10 @@ test("the layout is chosen, remembered and reset", () => {
   const it = lab();
   const places = () => [...it.root.querySelectorAll(".dslab-node[data-kind=server]")].map((node) => node.getAttribute("transform")).join();
   const ring = places();
-  const choice = it.find("select[aria-label=Layout]");
-  choice.value = "rows";
-  choice.dispatchEvent(new it.window.Event("change"));
+  it.control("rows").click();
   assert.notEqual(places(), ring);
-  it.control("resetLayout").click();
+  assert.equal(it.control("rows").getAttribute("aria-checked"), "true");
+  it.control("rows").click();
   assert.equal(places(), ring);
 });
 
@@ -475,22 +482,54 @@ test("printing pauses, and puts what happened on paper", () => {
 
 test("Describe opens a paragraph, takes the focus and gives it back", () => {
   const it = lab();
-  it.find("[aria-label=Describe]").click();
+  it.control("describe").click();
   assert.match(it.find(".ds-description").textContent, /^1.000 seconds, event \d+ of \d+, branch A. n1: leader/);
   assert.equal(it.window.document.activeElement, it.find(".ds-description"));
   it.key(it.find(".ds-description"), "Escape");
-  assert.equal(it.window.document.activeElement.getAttribute("aria-label"), "Describe");
+  assert.equal(it.window.document.activeElement.getAttribute("aria-label"), "Menu");
+});
+
+test("the Menu is walked by arrows, does what its item says, and gives the focus back", () => {
+  const it = lab();
+  const focused = () => it.window.document.activeElement;
+  it.control("menu").click();
+  const reached = ["ArrowDown", "ArrowRight", "End", "ArrowDown", "Escape"].map((key) => {
+    it.key(focused(), key);
+    return focused().dataset.control;
+  });
+  assert.deepEqual([reached, it.find(".ds-menu").hidden], [["end", "show-spacetime", "fill", "start", "menu"], true]);
+  it.control("redo").click();
+  assert.deepEqual([it.find(".ds-notice").textContent, it.model.sent], ["Redo unavailable: nothing to redo yet.", []]);
+});
+
+test("each control that Python lets a lesson bring forward stands in the row", () => {
+  const source = readFileSync(new URL("../../dslab/widgets/spec.py", import.meta.url), "utf8");
+  const controls = JSON.parse(`[${/^CONTROLS = \(([^)]*)\)/m.exec(source)[1]}]`);
+  const it = lab({ spec: { controls } });
+  publishChild(it, { stamp: 1 });
+  assert.deepEqual([...it.root.querySelectorAll(".ds-bar-end > [data-forward]:not([hidden])")].map((button) => button.textContent), controls);
+  it.find("[data-forward=start]").click();
+  assert.equal(it.us(), 0);
+});
+
+test("labs of two programs share no id", async () => {
+  const it = lab();
+  const other = await import("../../dslab/widgets/static/lab.js?another-program");
+  const stop = other.render({ model: new FakeModel(modelState(partitionRun())), el: it.window.document.body });
+  const ids = [...it.window.document.querySelectorAll("[id]")].map(({ id }) => id);
+  assert.deepEqual([it.window.document.querySelectorAll(".dslab-lab").length, new Set(ids).size], [2, ids.length]);
+  stop();
 });
 
 test("left and right reach every node", () => {
   const it = lab();
   it.find(".dslab-node[data-node=n1]").focus();
   const reached = [];
-  for (let i = 0; i < 5; i++) {
+  for (let i = 0; i < 6; i++) {
     it.key(it.window.document.activeElement, "ArrowRight");
     reached.push(it.window.document.activeElement.dataset.node);
   }
-  assert.deepEqual(reached, ["n2", "n3", "n4", "n5", "n1"]);
+  assert.deepEqual(reached, ["n2", "n3", "n4", "n5", "c1", "n1"]);
 });
 
 test("an open prediction shows nothing of what comes later, in no view", () => {
@@ -502,11 +541,12 @@ test("an open prediction shows nothing of what comes later, in no view", () => {
   assert.equal(it.root.querySelectorAll(".ds-station[data-term='4']").length, 0);
   assert.deepEqual([...it.root.querySelectorAll("[data-fault]")].map((bar) => bar.dataset.fault), ["n1 down"]);
   assert.equal(it.find(".ds-chip"), null);
-  assert.doesNotMatch(it.find(".ds-clock").textContent, / of /);
+  it.control("menu").click();
+  assert.match(it.find(".ds-menu p").textContent, /event \d+$/);
   assert.doesNotMatch(it.find("[role=slider]").getAttribute("aria-valuetext"), / of /);
   it.find("[data-tab=events]").click();
   assert.equal(count(), 0);
-  it.find("[aria-label=Describe]").click();
+  it.control("describe").click();
   assert.doesNotMatch(it.find(".ds-description").textContent, /event \d+ of/);
   it.model.set("prediction", { choice: "b", confidence: 2 });
   it.model.set("feedback", { right: true, text: "" });
@@ -568,7 +608,7 @@ test("automated accessibility rules find nothing, also with a popover, the drawe
   for (const extra of [{}, { spec: { start_us: 500_000 } }]) {
     const it = lab(extra, extra.spec ? partitionRun() : electionRun());
     if (extra.spec) it.find(".dslab-node[data-node=n3]").dispatchEvent(new it.window.MouseEvent("click", { bubbles: true }));
-    it.find("[aria-label=Script]").click();
+    it.control("script").click();
     it.window.eval(axe);
     // jsdom has no layout: contrast is for the browser test.
     const { violations } = await it.window.axe.run(it.root, { rules: { "color-contrast": { enabled: false } } });
@@ -598,13 +638,14 @@ test("without a kernel it plays to the end, and whatever would change the run sa
   await it.settle();
   assert.equal(it.root.dataset.branch, "A");
   assert.match(it.find(".ds-notice").textContent, /^You cannot do that now: this page has no kernel/);
+  it.control("show-links").click();
   assert.match(it.find("div.ds-links").textContent, /Links cannot be changed: this page has no kernel/);
 });
 
 test("without a kernel an open prediction cannot be answered, and says so", () => {
   const predict = { question: "Who?", options: [{ id: "a", text: "n1" }, { id: "b", text: "n2" }], reveal_us: 2_000_000 };
   const it = lab({ spec: { predict } }, electionRun(), null);
-  assert.ok([...it.find(".ds-predict").querySelectorAll("input, button")].every((control) => control.disabled));
+  assert.ok([...it.find(".ds-predict").querySelectorAll("input, button:not([hidden])")].every((control) => control.disabled));
   assert.match(it.find(".ds-predict").textContent, /You cannot answer here: this page has no kernel: open the notebook to try it/);
 });
 

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { keyAction, keyIsTaken, createSpeaker } from "../../dslab/widgets/static/lab/shortcuts.js";
 import { layoutMode, luminanceOf } from "../../dslab/widgets/static/shared/host.js";
 import { cursorText } from "../../dslab/widgets/static/time/timeline.js";
-import { axisTicks, faultRows, followWindow, placeLabels } from "../../dslab/widgets/static/time/timescale.js";
+import { axisTicks, faultRows, followWindow } from "../../dslab/widgets/static/time/timescale.js";
 import { SPEEDS, createPlayer, interestingEvents, nextSpeed, speedIndex } from "../../dslab/widgets/static/time/transport.js";
 
 test("speeds run from a thousandth to a hundred times, evenly on the log scale", () => {
@@ -135,14 +135,4 @@ test("next interesting can be told what is interesting", () => {
   assert.deepEqual(of("decisions", "requests"), [6, 7]);
   assert.deepEqual(of("faults"), [8]);
   assert.deepEqual(of("commits", "violations"), [5, 9]);
-});
-
-test("labels of fault bars stand behind, before or on their bar, never on one another", () => {
-  const bar = (a, b, text, row = 0) => ({ a, b, row, text });
-  const at = (bars) => placeLabels(bars, 0, 400).map((label) => label && [label.anchor, label.text]);
-  assert.deepEqual(at([bar(10, 60, "n1 down")]), [["start", "n1 down"]]);
-  assert.deepEqual(at([bar(10, 200, "n1 down"), bar(210, 395, "n2 down")]), [["middle", "n1 down"], ["middle", "n2 down"]]);
-  assert.deepEqual(at([bar(300, 395, "n1 down")]), [["end", "n1 down"]]);
-  assert.deepEqual(at([bar(0, 75, "n1 n2 | n3 n4 n5"), bar(76, 80, "n1 down"), bar(81, 100, "n2")]), [null, null, ["start", "n2"]]);
-  assert.deepEqual(at([bar(0, 60, "n1 down", 0), bar(20, 90, "n2 down", 1)]), [["start", "n1 down"], ["start", "n2 down"]]);
 });
