@@ -29,7 +29,7 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from dslab.sim import Message, MessageRecord, System, Trace
+from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
 
 from .scene import NodeScene
@@ -70,7 +70,7 @@ class Wording(NamedTuple):
 def wording(trace: Trace, system: System | None = None) -> Wording:
     """Reads the declarations. Without the system, only the labels of a trace that was simulated here are known."""
     classes = system.classes if system else {}
-    captions = {node: _texts(getattr(cls, "caption", None)) for node, cls in classes.items()}
+    captions = {node: _captions_of(cls) for node, cls in classes.items()}
     sent = dict.fromkeys(type(raw[2]) for raw in trace._messages if isinstance(raw[2], Message))
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     labels = {kind.__name__: _texts(getattr(kind, "label", None)) for kind in kinds}
@@ -91,6 +91,12 @@ def _handled_messages(classes: Sequence[type]) -> Iterable[type]:
             is_message = isinstance(value, type) and issubclass(value, Message)
             if is_message and any(hasattr(cls, handler_name(value)) for cls in classes):
                 yield value
+
+
+def _captions_of(cls: type[Node]) -> list[str]:
+    """A class whose state has an attribute `caption` declares none; its text is only that attribute's first value."""
+    is_state = "caption" in (*(cls.shows or ()), *cls.durable)
+    return [] if is_state else _texts(getattr(cls, "caption", None))
 
 
 def _texts(declared: object) -> list[str]:

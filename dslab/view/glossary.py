@@ -72,6 +72,7 @@ GLOSSARY = {
     "one-way": Entry("arrow", "carries messages in one direction only"),
     "parent": Entry("thick arrow", "points to a server's parent"),
     "cut": Entry("cut link", "lets no message through"),
+    "island": Entry("island", "holds servers that can talk to each other"),
     "partition": Entry("partition", "leaves servers on islands that cannot talk"),
     "log": Entry("dashed entry", "is not known to be committed"),
     "committed": Entry("filled entry", "is committed",

@@ -31,7 +31,7 @@ class Token:
 
 @message
 class Tag:
-    label: str
+    label: str = "none"
 
 
 class Silent(Node):
@@ -59,6 +59,15 @@ def test_a_class_of_ones_own_gets_its_words_and_the_same_trace() -> None:
     words, scene = wording(trace, system), scene_at(read(trace), len(trace) - 1)
     assert [words.caption(scene.nodes[node]) for node in system.servers] == [("turn 1", "lock"), ("waits", None)]
     assert [words.label(record) for record in trace.messages] == ["turn 2", "Tag"]
+
+
+def test_a_field_with_the_name_of_a_declaration_declares_nothing() -> None:
+    class Titled(Silent):
+        shows = ("caption",)
+        caption = "untitled"
+
+    system = System(Titled, 2)
+    assert wording(simulate(system, seed=1, until=50), system) == ({}, {"Token": ["turn {turn}"]})
 
 
 def test_a_stored_trace_shows_types_and_roles_unless_its_system_is_known() -> None:
