@@ -13,6 +13,7 @@ import { sidesAt } from "./sides.js";
 const STAGE_EDGE = 5;
 const STAGE_SIDE = 8;
 const TOOL_ROW = 44; // Request, Partition and Heal float over the top
+const SMALL_TOOL_ROW = 28; // in presenter mode they are icons in the corners
 const TOOLS_LEAVE_MIDDLE_FROM = 510; // px of width
 const USUAL_STAGE_HEIGHT = 316;
 const MOST_CAPTIONED = 150; // finding the room for captions takes the square of this
@@ -46,7 +47,8 @@ function layoutWith(spec, size, sides, home) {
   const ashore = new Set(sides.flatMap(({ ids }) => ids));
   const everyone = [...spec.servers, ...(spec.clients ?? [])];
   const offshore = [...(spec.clients ?? []), ...spec.servers].filter((id) => !ashore.has(id));
-  const top = size.bare || size.guided || (!home && leavesCornersFree(spec, size)) ? STAGE_EDGE : TOOL_ROW;
+  const isTopFree = size.guided || (!home && (size.bare || leavesCornersFree(spec, size)));
+  const top = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
   const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: stage.height - top - STAGE_EDGE };
   const dock = dockPlaces(offshore, spec.servers.length - (spec.services?.length ?? 0), area);
   const { footprint, points } = largestFit(footprintsFor(spec, Boolean(size.beside)), [...ashore], (tried) => {

@@ -55,7 +55,7 @@ export interface StageSize {
   height?: number | null;
   /** In a guide, which has no tools. */
   guided?: boolean;
-  /** Without tools above it, as in presenter mode. */
+  /** With small tools, as in presenter mode, or none. */
   bare?: boolean;
   /** ring or rows */
   shape?: string;
