@@ -91,10 +91,11 @@ def test_put_crash_get_join_cut_and_heal(page: Page, lab: Lab):
     skip_ahead(page, lab, 5_000)
     expect(status).to_have_text("There are 2 separate rings.")
     expect(page.locator(".ds-ring-picture [data-key=song]")).to_have_count(2)
-    for ring, owner in ("n1", "n1"), ("n4", "n4"):
-        page.mouse.click(*point_of(page, 0, ring=ring))
+    for owner in "n1", "n3":
+        page.mouse.click(*point_of(page, 0, ring=owner))
         answer(page, lab)
-        expect(replies).to_contain_text(f"look up 0 → {owner}", timeout=60_000)
+        skip_ahead(page, lab, 200)
+        expect(replies).to_contain_text(f"look up 0 → {owner}")
 
     press(page, lab, "Heal")
     expect(islands).to_have_count(0)

@@ -179,6 +179,7 @@ def test_versions_quorums_and_the_repair(page: Page, pages: Path):
     page.keyboard.press("/")
     page.keyboard.type('delivered("Held") and n2.reads != {}')
     page.keyboard.press("Enter")
+    open_tab(page, "quorum")
     for _ in range(40):
         if page.locator(".ds-repair").count():
             break

@@ -46,6 +46,7 @@ def test_ballots_by_keyboard(page: Page, pages: Path):
     """A condition leads to the choice, arrows move among the acceptors, Enter marks one on the stage too."""
     open_page(page, pages, "ballots")
     run_until(page, 'any(chosen != none) and delivered("Accepted")')
+    open_tab(page, "ballots")
     said = re.compile("is chosen: [23] of 3 accepted it in ballot 1[.]p")
     expect(page.locator(".ds-inset-note")).to_contain_text(said)
     expect(page.locator(".ds-acceptors tfoot")).to_contain_text("chosen")

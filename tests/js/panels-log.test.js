@@ -119,12 +119,12 @@ test("an open question hides what is committed, and the leader's indexes come on
   const view = createLogView(ctx);
   const count = (selector) => view.el.querySelectorAll(selector).length;
   view.update(frame, "seek");
-  const entries = count(".ds-committed, .ds-uncommitted");
   assert.ok(count(".ds-committed") > 0 && count(".ds-uncommitted") > 0);
   assert.equal(count(".ds-marker"), 0);
   ctx.store.selection = { kind: "entry", id: "n3:1" };
   view.update(frame, "seek");
   assert.ok(count(".ds-cell .ds-marker") > 0);
+  const entries = count(".ds-committed, .ds-uncommitted");
   ctx.store.asking = true;
   view.update(frame, "seek");
   assert.equal(count(".ds-stored"), entries);

@@ -83,9 +83,10 @@ function createWaitingView(ctx) {
       requests.length > 0 && h(doc, "ol", {}, h(doc, "li", { class: "ds-quiet" }, "defers"), requests));
   }
 
-  return insetView(ctx, "ds-waits ds-locks", read, (model, frame) => [
-    [waitForGraph(doc, model), insetTable(doc, "Locks and deferred replies", ["server", "lock (timestamp, server)"],
-      model.rows.map((row) => h(doc, "tr", {}, rowHead(ctx, frame.nodes.get(row.id), frame), lockCell(row))))],
-    [waitingSentence(doc, model)],
-  ]);
+  return insetView(ctx, "ds-waits ds-locks", read, (model, frame) => {
+    const table = insetTable(doc, "Locks and deferred replies", ["server", "lock (timestamp, server)"],
+      model.rows.map((row) => h(doc, "tr", {}, rowHead(ctx, frame.nodes.get(row.id), frame), lockCell(row))));
+    table.tHead.className = "ds-vh";
+    return [[waitForGraph(doc, model), table], [waitingSentence(doc, model)]];
+  });
 }

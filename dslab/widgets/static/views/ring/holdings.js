@@ -71,6 +71,6 @@ export function keyRowShapes(doc, { room, model }) {
     const keys = model.states.get(id) === "up" ? model.nodes.get(id).keys : [];
     return [s(doc, "path", { class: "ds-ring-lane", d: `M${left} ${fix(y)}H${fix(right)}` }),
       s(doc, "path", { class: "ds-ring-keys", d: keys.map((key) => `M${places.get(key)} ${fix(y - 6)}v12`).join("") }),
-      ...(named ? [ringText(doc, { x: right + 10, y: y + 4, anchor: "start" }, { down: "down", gone: "absent" }[model.states.get(id)] ?? countText(keys.length, "key"), "ds-s")] : [])];
+      ...(named || room.disc ? [ringText(doc, { x: right + 10, y: y + 4, anchor: "start" }, { down: "down", gone: "absent" }[model.states.get(id)] ?? countText(keys.length, "key"), "ds-s")] : [])];
   });
 }

@@ -35,6 +35,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
   let placed = new Map();          // node -> part of the ring
   let placedFrom = null;
   let markedTrace = null;
+  const parcels = new Map();         // message -> what it says in this scene
 
   /**
    * @param {RingScene} scene
@@ -42,7 +43,10 @@ export function createRingMessages(ctx, handlers, focusNode) {
    */
   function draw(scene, us) {
     const { frame, model } = scene;
-    if (scene !== clientsOf) drawClients(scene);
+    if (scene !== clientsOf) {
+      parcels.clear();
+      drawClients(scene);
+    }
     if (model.marks !== placedFrom) placed = new Map(model.marks.map(({ id, position }) => [id, position / model.size]));
     placedFrom = model.marks;
     const flights = [];
@@ -77,7 +81,8 @@ export function createRingMessages(ctx, handlers, focusNode) {
    * A message's `way`, on which it is in sight from the moment it is sent, and whether it `dies` at its end.
    * @param {RingScene} scene
    */
-  function wayOfMessage({ room, sides }, k) {
+  function wayOfMessage(scene, k) {
+    const { room, sides } = scene;
     const { messages } = store.trace;
     const [from, to] = [messages.from(k), messages.to(k)];
     if (!placed.has(from) || !placed.has(to)) {
@@ -88,7 +93,23 @@ export function createRingMessages(ctx, handlers, focusNode) {
     const dies = messages.fate(k) === "dropped" && !sides.some(({ ids }) => ids.includes(from) && ids.includes(to));
     const whole = (dies ? wayOf : strokeOf)(room, placed.get(from), placed.get(to));
     const way = dies && !room.rings ? between(whole, 0, 0.5) : whole;
-    return { way: room.disc && room.shape === "ring" ? trimmed(way, room.disc + 4, dies ? 0 : room.disc + 4) : way, dies };
+    if (!room.disc || room.shape !== "ring") return { way, dies };
+    const { words } = parcelOf(scene, k);
+    const clear = room.disc + (words ? Math.max(12, 0.4 * cargoWidth(words)) : 4);
+    return { way: trimmed(way, clear, dies ? 0 : clear), dies };
+  }
+
+  /**
+   * The `words` on a message, and whether it is mere `upkeep`. During a question, all messages look alike but for their keys.
+   * @param {RingScene} scene
+   */
+  function parcelOf({ many, asking }, k) {
+    if (!parcels.has(k)) {
+      const cargo = cargoOf(store.trace, k);
+      const upkeep = !cargo && !asking && isUpkeep(store.trace, k);
+      parcels.set(k, { upkeep, words: cargo || (upkeep || many || asking ? "" : messageLabel(store.trace, k)) });
+    }
+    return parcels.get(k);
   }
 
   /** @param {RingScene} scene */
@@ -101,7 +122,8 @@ export function createRingMessages(ctx, handlers, focusNode) {
   }
 
   /** @param {RingScene} scene */
-  function drawMarks({ frame, many }, wanted, us) {
+  function drawMarks(scene, wanted, us) {
+    const { frame, many } = scene;
     const keep = new Set(wanted.map(({ k }) => k).filter((k) => markedTrace?.messages.payload(k) === store.trace.messages.payload(k)));
     markedTrace = store.trace;
     for (const [k, g] of marks) {
@@ -111,7 +133,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
       marks.delete(k);
     }
     for (const { k, x, y, t, way, dead } of wanted) {
-      if (!marks.has(k)) marks.set(k, makeMark(k, many));
+      if (!marks.has(k)) marks.set(k, makeMark(k, parcelOf(scene, k)));
       const g = marks.get(k);
       g.lastChild.setAttribute("transform", `translate(${fix(x)} ${fix(y)})`);
       if (!many) g.firstChild.setAttribute("d", t > 0.02 ? curvePath(between(way, Math.max(0, t - 0.16), t)) : "");
@@ -121,11 +143,8 @@ export function createRingMessages(ctx, handlers, focusNode) {
     }
   }
 
-  function makeMark(k, many) {
+  function makeMark(k, { words, upkeep }) {
     const { messages } = store.trace;
-    const cargo = cargoOf(store.trace, k);
-    const upkeep = !cargo && !store.asking && isUpkeep(store.trace, k);
-    const words = cargo || (upkeep || many || store.asking ? "" : messageLabel(store.trace, k));
     const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
     s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),
@@ -149,7 +168,9 @@ function cargoOf(trace, k) {
   return brought.length > 2 ? `${brought.length} keys` : brought.map((item) => shortKeyName(item.name)).join(", ");
 }
 
+const cargoWidth = (text) => 7.8 * text.length + 14;
+
 function cargoShapes(doc, text) {
-  const width = 7.8 * text.length + 14;
+  const width = cargoWidth(text);
   return [s(doc, "rect", { class: "ds-cargo", x: fix(-width / 2), y: -9, width: fix(width), height: 18, rx: 9 }), ringText(doc, { x: 0, y: 4 }, text, "ds-b ds-on-ink")];
 }

@@ -48,7 +48,7 @@ export function createRingNodes(ctx, handlers, redraw) {
       const look = id === scene.owner && isOwnerMark(scene, part) ? "owner" : path.has(id) && (!several || part === scene.at(id)) ? "path" : "";
       const chosen = store.selection?.kind === "node" && store.selection.id === id;
       const point = where ?? serverPlace(room, part);
-      const disc = where ? 0 : ringAt(room, part).disc;
+      const disc = where && room.shape !== "rows" ? 0 : ringAt(room, part).disc;
       const r = disc || (many || where || (room.shape === "trie" && model.marks.length <= FEW_MARKS) ? 4.5 : nodeRadius(model.marks.length));
       const tint = state === "gone" ? 0 : tintOfNode(scene.planned ?? (many ? scene.sides : []), id);
       const paused = first && scene.frame.nodes.get(id).status === "paused";
@@ -58,7 +58,7 @@ export function createRingNodes(ctx, handlers, redraw) {
         drawn.look = text;
         drawn.g.setAttribute("transform", `translate(${fix(point.x)} ${fix(point.y)})`);
         drawn.g.replaceChildren(...[
-          tint > 0 && s(doc, "circle", { r: fix(disc ? r + 9 : 2 * r + 1), class: `ds-ring-patch ds-tint-${tint}` }),
+          tint > 0 && s(doc, "circle", { r: fix(disc ? r + 6 : 2 * r + 1), class: `ds-ring-patch ds-tint-${tint}` }),
           s(doc, "circle", { r: fix(Math.max(9, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
           ...(disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), paused && pausedBadge(doc, r),
         ].filter(Boolean));

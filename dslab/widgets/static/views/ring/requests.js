@@ -30,7 +30,7 @@ export async function askRing(ctx, frame, health, command) {
   const next = (after, kind, fits) => trace.events.kind.findIndex((other, i) => i > after && other === kind && trace.node(i) === client && fits(trace.detail(i)));
   const sent = next(frame.event, "invoke", (detail) => detail.command === command);
   const answered = sent < 0 ? -1 : next(sent, "complete", () => true);
-  return answered < 0 ? undefined : ctx.playTo({ event: answered });
+  return answered < 0 ? ctx.play(1) : ctx.playTo({ event: answered });
 }
 
 /** @param {Context} ctx */
