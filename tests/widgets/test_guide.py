@@ -31,7 +31,8 @@ def test_the_saved_picture_is_the_first_step_whatever_follows():
     lab.crash("n1", at=900)
     data, _ = lab._repr_mimebundle_()
     says, _, rest = "|".join(re.findall(r">([^<]+)</text>", data["image/svg+xml"])).partition("|Step 1 of ")
-    assert data["text/plain"] == says.replace("|", " ") == "Three servers keep the same data. One leads. Click the leader."
+    words = "Three servers keep the same data. One leads. Click the leader."
+    assert data["text/plain"] == says.replace("|", " ") == words
     assert set(rest.split("|")[1:]) == {"n1", "n2", "n3", "leader, term 1", "follower, term 1"}
 
 

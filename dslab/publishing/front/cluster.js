@@ -138,7 +138,7 @@ export function startPage(site) {
   parts.guide = { tabs: () => [], views: () => ({}), create: createInvitation };
   if (site.worker) {
     const model = labModel(site.first.labs[0], startPython(site.worker, "cluster", {
-      ready: () => setText(onPage("status"), "Click any server to crash it, cut it off or pause it."),
+      ready: () => setText(onPage("status"), "Click any server to crash it or cut it off."),
       heard: (message) => model.hear(message), failed: showRecording,
     }));
     show(model, "A recording plays while Python starts. You can click already.");
