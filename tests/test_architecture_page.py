@@ -7,11 +7,12 @@ import runpy
 from pathlib import Path
 
 import dslab
+from dslab.view.captions import fill_in
 
 ROOT = Path(__file__).resolve().parents[1]
 PAGE = (ROOT / "dslab/docs/using-the-library.md").read_text("utf-8")
 MAP = (ROOT / "dslab/docs/changing-the-code.md").read_text("utf-8")
-PROTOCOL, _ = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+PROTOCOL, _, CAPTIONED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
 
 
 def run(code: str, folder: Path) -> dict:
@@ -38,6 +39,15 @@ def test_a_forgotten_vote_gives_two_winners(tmp_path):
     head = f"def {handler}(self):\n"
     found = run(PROTOCOL.replace(head, f"{head}        {line}\n"), tmp_path)["found"]
     assert not found.passed and "two servers have won" in repr(found)
+
+
+def test_the_captioned_replicas_say_what_the_page_quotes(tmp_path):
+    lab = run(CAPTIONED, tmp_path)["shown"]
+    trace = lab.trace()
+    states = trace.state_at(len(trace) - 1)
+    captions = [fill_in(lab.spec["captions"][server], states[server]) for server in trace.servers]
+    assert captions == ["[crown] writer", "holds 1", "holds 1"]
+    assert {fill_in(lab.spec["labels"][sent.type], sent.fields) for sent in trace.messages} == {"copy x=1"}
 
 
 def test_raft_declares_what_the_page_says():
