@@ -11,6 +11,7 @@ from playwright.sync_api import Page, expect
 from tests.sections import section
 
 from .conftest import ROOT
+from .tabs import choose_item
 from .test_verdicts import READY, Student
 
 NOTEBOOK = ROOT / "notebooks" / "workshops" / "debugging.ipynb"
@@ -52,7 +53,7 @@ def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_u
     page.reload()
     page.evaluate(READY)
     student.cell("sold-twice-check")
-    output.get_by_role("button", name="Fill the window").click()
+    choose_item(output, "Fill the window")
     again.click()
     expect(output.locator("[data-tab=code]")).to_have_count(2)
     expect(page.locator(".is-filling")).to_have_count(0)
