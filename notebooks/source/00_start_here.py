@@ -20,7 +20,8 @@ Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
 #
 # Then you went back and crashed another server instead. This time the leader stayed the same.
 #
-# In the full lab, "?" shows the legend and the keyboard shortcuts. To try more servers, lost messages or another
+# A lab plays by itself after you act, so that you see what follows. If it stays paused, press play. The full lab has a
+# *Menu* with more views, and with the legend and the keyboard shortcuts. To try more servers, lost messages or another
 # protocol, open the [playground](workshops/playground.ipynb).
 
 # %% [markdown] name="start-echo-statement" tags=["exercise"]
@@ -89,8 +90,8 @@ ready()
 # If you see *Download this notebook* above, Python runs in your browser, and only this browser keeps your work.
 # A browser can delete it, so download each notebook that you have changed.
 #
-# A lab forgets what you did when the notebook's Python program (the *kernel*) stops. To keep a run, choose
-# *Copy as code* in the lab's *Script* panel, and paste it into a cell.
+# A lab forgets what you did when the notebook's Python program (the *kernel*) stops. To keep a run, choose *Script* in
+# the lab's *Menu*. Press *Copy as code* there, and paste it into a cell.
 #
 # When your lecturer corrects the course, save your notebooks and run `python -m dslab update` in a terminal.
 # It keeps your answers and your own cells. If Python runs in your browser, you have no terminal.

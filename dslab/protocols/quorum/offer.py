@@ -29,7 +29,7 @@ QUORUMS = (Setting("R", "Read quorum R", 1, lambda nodes: nodes // 2 + 1, lambda
            Setting("W", "Write quorum W", 1, lambda nodes: nodes // 2 + 1, lambda nodes: nodes))
 
 OFFER = Offer(
-    "Quorum store", "Set R and W to 1, and press Find a failure: a request misses an earlier write.",
+    "Quorum store", "Under Settings, set R and W to 1. Press Find a failure: a request misses an earlier write.",
     part="quorum", build=lambda nodes, **options: protocol.cluster(nodes, N=nodes, **options), sizes=(2, 3, 9),
     requests=(PUT, GET), settings=QUORUMS, idle=True,
     faults=("crash", "restart", "reboot", "partition", "heal", "loss", "duplicate", "slow"),

@@ -74,7 +74,7 @@ for line in sys.stdin:
 # at most.
 #
 # 1. Press play, and watch the tab *Standard error*.
-# 2. Go back to the start. Click n0, choose *Crash*, and press play. Which client still gets replies?
+# 2. Go back to the start. Click n0 and choose *Crash*. Which client still gets replies?
 # 3. Remove `, file=sys.stderr` from the program, and run both cells again. What does the lab say?
 
 # %% name="programs-play" tags=["play"]
@@ -237,6 +237,7 @@ dslab_lesson.judge_program("unique-ids", ids, [dslab_lesson.trials.random_ids(71
 # ### Your servers at work
 #
 # Run the cell when you have answered the exercise. Crash and restart your servers. Does the property *Unique ids* hold?
+# A red banner tells you if it breaks.
 
 # %% name="programs-own" tags=["experiment", "skip-needs-answer"]
 Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, title="Your ids")

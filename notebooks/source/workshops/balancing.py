@@ -310,8 +310,8 @@ dslab.judge_calls("bound-the-load", bounded, dslab.balancing.steps.full_servers(
 # %% [markdown] name="video-own-task" tags=["play"]
 # ### Your own balancer
 #
-# Now A uses `least_loaded`, and B uses your function. Compare their mean times and their cache misses at the top of the
-# chart. Then make the video more popular, and see how B shares its requests among several servers.
+# Now A uses `least_loaded`, and B uses your function. Compare their mean times and their cache misses in the chart's
+# sentence. Then make the video more popular, and see how B shares its requests among several servers.
 
 # %% name="video-own" tags=["play"]
 show_policies(scenes.BOUNDED_LOADS, least_loaded, bounded)

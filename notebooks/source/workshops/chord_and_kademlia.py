@@ -254,8 +254,8 @@ Lab(chord.steps.stabilized(6, latency=10), schedule=join, until=1_500, start=290
 # its successor, followed by the first names of that server's list. If the successor stops answering, the next name
 # takes its place. Each server also checks regularly that its predecessor answers, and forgets it otherwise.
 #
-# In the next ring, n2, n3 and n4 are not there yet. Click n2, n3 or n4, choose *Join*, and press play. Then let another
-# server *Leave*, and *Crash* a third. Which of these changes do the neighbours notice first?
+# In the next ring, n2, n3 and n4 are not there yet. Click n2, n3 or n4, and choose *Join*. Then let another server
+# *Leave*, and *Crash* a third. Which of these changes do the neighbours notice first?
 
 # %% name="chord-churn-play" tags=["play"]
 Lab(chord.steps.stabilized(8), seed=4, start=200, tab="Put and get", title="Coming and going")
@@ -500,7 +500,7 @@ print("With the three precautions:", can_mend(chord.Server, states=20_000))
 # 3. `chord.variants.JoinsWithOne`
 #
 # Set `rules` to each of the three classes in turn. With which ones does the ring stay broken? Play each run to its end,
-# and look at the property "The ring mends".
+# and look at "The ring mends" under *Properties* in the *Menu*.
 
 # %% name="mends-break" tags=["play"]
 rules = chord.Server
@@ -768,7 +768,7 @@ show_source(kademlia.Server.seen)
 # know, and it asks those. The lookup ends when the k nearest servers that it has heard of have all answered.
 #
 # Below, k is 4, and n1 looks for the server nearest to 200. Press play and watch the questions. Then press
-# *Start over*, click n16, choose *Crash*, and play. Does the lookup stop while it waits for n16?
+# *Start over*, click n16, and choose *Crash*. Does the lookup stop while it waits for n16?
 
 # %% name="kademlia-play" tags=["play"]
 lookup = [{"at": 50, "do": "request", "command": "#200", "to": "n1"}]
@@ -822,7 +822,7 @@ figure_hops()
 
 # %% [markdown] name="kademlia-race-answer" tags=["experiment"]
 # With one name in a bucket, Kademlia needs about as many hops as Chord. With 20, it needs fewer than three, because
-# each server can choose the nearest of many names. The tab *Race* in the final lab compares single lookups.
+# each server can choose the nearest of many names. The view *Race*, in the final lab's *Menu*, compares single lookups.
 
 # %% [markdown] name="nearest-nodes-statement" tags=["exercise"]
 # ### Exercise: choose the servers to ask (10 minutes)

@@ -65,8 +65,9 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until
 # the doors apart: "n1 has counted 3, and n2 has counted 5". Each replica changes only its own number, and that number
 # only grows.
 #
-# The next lab uses such a state, and again the message arrives twice. Press play with the tab *Merges* open. It draws
-# each state above the older states whose visitors it includes. Does the second copy change the picture?
+# The next lab uses such a state, and again the message arrives twice. Press play, and watch the lab's diagram of
+# merges. It draws each state above the older states whose visitors it includes. Does the second copy change the
+# picture?
 
 # %% name="merging-play" tags=["play"]
 Lab(crdt.cases.stage(crdt="g-counter"), schedule=crdt.cases.DELIVERED_TWICE.schedule, until=200, start=55,
@@ -257,9 +258,8 @@ dslab.verify("crdt-counter", MyCounter, dslab.crdt.steps.counting, like=dslab.cr
 # %% [markdown] name="merging-own-task" tags=["play"]
 # ### Your counter on a bad network
 #
-# These replicas use your class, and send their states about ten times a second. Press play until the tab *Merges* shows
-# 8 for both. Then go back, click some messages in the tab *Cluster*, and choose *Drop* or *Twice*. Both should still
-# reach 8.
+# These replicas use your class, and send their states about ten times a second. Press play until the diagram of merges
+# shows 8 for both. Then go back, click some messages, and choose *Drop* or *Twice*. Both should still reach 8.
 
 # %% name="merging-own" tags=["play"]
 Lab(crdt.steps.counting(MyCounter, 2, clients=2, latency=10), schedule=crdt.cases.TWO_COUNT.schedule, until=600,
@@ -292,8 +292,7 @@ from dslab.protocols import crdt
 # The simplest merge keeps everything that is on either list. This is the *union* of two sets, and it follows all three
 # laws of a merge.
 #
-# When the lab opens, both replicas have milk. Choose *Request*, send `remove milk` to n1, and press play. Is the milk
-# gone?
+# When the lab opens, both replicas have milk. Press *Request*, and send `remove milk` to n1. Is the milk gone?
 
 # %% name="list-break" tags=["play"]
 lab = Lab(crdt.cluster(2, server=crdt.variants.TakesOut, latency=10), until=600, beside="value", request="remove milk",
@@ -560,8 +559,8 @@ dslab.verify("or-set", MySet, dslab.crdt.steps.sets, like=dslab.crdt.steps.or_se
 # ### Your list goes shopping
 #
 # These two phones use your class. When the lab opens, both have milk, and a network partition separates them. Use
-# *Request* to send `remove milk` to n1 and `add eggs` to n2. Play a little, choose *Heal*, and play on. In the tab
-# *Merges*, both lists should end with only the eggs.
+# *Request* to send `remove milk` to n1 and `add eggs` to n2. When both phones have answered, press *Heal*. In the
+# diagram of merges, both lists should end with only the eggs.
 
 # %% name="list-own" tags=["play"]
 lab = Lab(crdt.steps.sets(MySet, 2, latency=10), until=1_000, tab="Merges", request="remove milk",

@@ -134,7 +134,7 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # 1. Next to *Look here first*, click `on_approved`. The office gives c4 a ticket, because a message has told it to.
 # 2. Click *from bank* above the code, which leads to the line that sent this message. Then click *from office*.
 # 3. You are now at the request of c4. Click the line with `if`. Below it, you see the value that it read.
-#    Should seat A be free now? Compare `tickets`, at the end of the column on the right.
+#    Should seat A be free now? Compare `tickets`, at the end of the list of values.
 # 4. Click `holder['A'] is None`, which leads to the last write of this value. Which client is this event's message
 #    about, and which client had the seat?
 #

@@ -74,7 +74,7 @@ show_detector(lossy, phi_accrual.detector(threshold=3), predict=Prediction(**phi
 # %% [markdown] name="phi-break-task" tags=["play"]
 # After you answer, the chart has two pictures:
 #
-# - The first shows only about two seconds, with a crash added at the end. The text at the top describes only these
+# - The first shows only about two seconds, with a crash added at the end. The chart's sentence describes only these
 #   seconds.
 # - The second counts the false alarms of the whole minute, for every threshold. The further right a point is, the
 #   longer n2 needs to notice a crash. The circle marks the chosen threshold, and the dashed curve shows fixed timeouts

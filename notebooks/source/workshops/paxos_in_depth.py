@@ -905,7 +905,8 @@ for wait in [(35, 35), (35, 50), (35, 70), (50, 50)]:
 # Suppose that at most two servers crash, and no message is lost. Then the protocol decides with probability 1, however
 # slow the messages are. Sooner or later, the coins make all servers prefer the same value.
 #
-# Press play. Then go back to the start, crash two servers, and play again. What happens if you crash three?
+# Press play. Then press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash two
+# servers, and play again. What happens if you crash three?
 
 # %% name="flp-ben-or" tags=["play"]
 Lab(ben_or.cluster(5, clients=0), seed=2, until=500, beside="decided", title="Toss a coin")

@@ -8,8 +8,9 @@
 #
 # Run the next cell, and press play. The line above the lab says what to try, and links to the protocol's lesson.
 #
-# *Loss* is the share of messages that never arrive. The *seed* decides all random choices, so the same seed and the
-# same actions give the same run. Most protocols also have broken variants. Choose one, and press *Find a failure*.
+# Press *Settings* to change the network. *Loss* is the share of messages that never arrive. The *seed* decides all
+# random choices, so the same seed and the same actions give the same run. Most protocols also have broken variants.
+# Choose one, and press *Find a failure*.
 
 # %% name="playground-choose" tags=["play"]
 from dslab import Playground
@@ -27,7 +28,7 @@ Playground("raft", nodes=5, loss=0.05, seed=1)
 #
 # Here Raft runs beside a quorum store, and their clients send requests by themselves. A fault that you add to one lab
 # also happens in the other. Crash Raft's leader, and compare latencies and messages in the table below the labs.
-# Then try a partition. In a narrow lab, *Partition* is behind the button with three dots.
+# Then try a partition.
 
 # %% name="playground-compare" tags=["play"]
 from dslab import Playground
@@ -38,7 +39,8 @@ Playground("raft", nodes=3, beside="quorum", load=True)
 # ## Bring your own servers
 #
 # The playground also takes your own node class, or a whole `System`. Here n1 tells some news to the other servers, but
-# only once. Raise the loss until a server misses it. Then change the class so that the news still reaches that server.
+# only once. Raise *Loss* under *Settings* until a server misses it. Then change the class so that the news still
+# reaches that server.
 
 # %% name="playground-own" tags=["play"]
 from dslab import Node, Playground, message

@@ -729,7 +729,7 @@ dslab.verify("quorum-repair", Repairing, dslab.quorum.steps.repairing, like=dsla
 # ### Your store under attack
 #
 # This is the run that broke the store in the last part, now with your class. Press play, and see whether the property
-# "Linearizable" holds to the end.
+# "Linearizable" holds to the end. A red banner tells you if it breaks.
 
 # %% name="write-back-own" tags=["play"]
 Lab(quorum.steps.repairing(Repairing, 3, clients=3), schedule=quorum.cases.HALF_WRITTEN.schedule, until=800, start=233,

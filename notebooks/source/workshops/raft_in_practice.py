@@ -60,9 +60,10 @@ show_source(raft.Server.append, Truncating.append)
 # all its properties under the same schedule. Any such schedule earns 7 points, and one with at most three actions earns
 # all 10. The shortest that we know has two.
 #
-# 1. Use *Request* in the lab to write a value at the leader n1. Then add a fault: click a server or a message, or open
-#    the tab *Links*.
-# 2. Play on until a property is broken.
+# 1. Use *Request* in the lab to write a value at the leader n1. Pause the run, and add a fault: click a server or a
+#    message, or open the tab *Links*.
+# 2. Let the run play until a property is broken. For several actions at one moment, press *Step* (right of play) first,
+#    so that the lab stays paused.
 # 3. Run `lab.schedule()` in a new cell, and copy its list into `my_schedule`.
 #
 # <details><summary>When should the request arrive?</summary>
@@ -98,7 +99,7 @@ my_schedule = [
 #    election without it?
 # 2. You need a majority that lacks a committed entry: one follower has deleted it, and the other has never received
 #    it. That second follower must stop hearing from n1, but still reach the first one to ask for its vote. A single
-#    fault that begins before the request can do all of this. Then play on until the election is over.
+#    fault that begins before the request can do all of this. Then let the run play until the election is over.
 
 # %% name="raft-break-it-mutant-crash" tags=["mutant"] property="break no property" catalogue="C12"
 my_schedule = [
@@ -523,8 +524,8 @@ dslab.judge_calls("add-two-servers", may_decide, [
 # These servers use your function for every election and every commit. Until you have written it, they use a ready one.
 #
 # Without the network partition, the change succeeds. n1 first copies its log to the new servers, so that they won't
-# delay later commits. Press play, and find the two entries of the change in the tab *Log*. When x=1 is committed, crash
-# any two servers and send another request. The remaining three can still commit it.
+# delay later commits. Press play, and find the two entries of the change in the logs. When x=1 is committed, crash any
+# two servers and send another request. The remaining three can still commit it.
 
 # %% name="members-grows" tags=["play"]
 rule = dslab.yours_or("may_decide", raft.practice.ready_may_decide)

@@ -182,8 +182,8 @@ dslab.verify("merkle-diff", descend, dslab.anti_entropy.merkle_steps.differing,
 # ### Your function repairs a replica
 #
 # These two replicas use your function. During a network partition, clients change five keys. Press play, and watch
-# the replicas compare their trees after the network has healed. The property "All have all" is reached when their
-# stores are equal again.
+# the replicas compare their trees after the network has healed. Under *Properties* in the *Menu*, "All have all" is
+# reached when their stores are equal again.
 #
 # Amazon's store Dynamo repaired its replicas with such trees, and the database Cassandra still does.
 
@@ -221,7 +221,7 @@ from dslab.protocols.anti_entropy import cases, delete_steps
 # - If only one of them has an entry for a key, the other copies it.
 # - If both have an entry, they keep the one with the newer version.
 #
-# The lab shows beside each replica which keys it has. A client is about to delete tea.
+# The lab shows under each replica which keys it has. A client is about to delete tea.
 
 # %% name="repair-predict-deleted" tags=["predict"]
 Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, start=90, beside="has",
@@ -241,7 +241,7 @@ Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, 
 # This time n3 is cut off when tea is deleted.
 #
 # 1. Press play. When the network heals, n3's tea meets the tombstone. Which one wins?
-# 2. Then choose *Request*, send `tea=3`, and play on. Can a deleted key be used again?
+# 2. Then press *Request*, and send `tea=3`. Can a deleted key be used again?
 
 # %% name="repair-play" tags=["play"] done=["did('heal') then wait 400", "answered('tea=3') then wait 300"]
 Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", request="tea=3",

@@ -38,8 +38,8 @@ def owner(points, position):
 # First n6 joins, and then c1 reads eight keys.
 #
 # 1. Press play, and watch the tab *Ring table*. How many keys move to n6?
-# 2. Press *Start over*. Click the name n3 in the ring, choose *Crash*, and press play. How many keys do the running
-#    servers still hold?
+# 2. Press *Start over*. Click the name n3 in the ring, and choose *Crash*. How many keys do the running servers still
+#    hold?
 
 # %% name="placement-join" tags=["play"] done=["did('join') then wait 200", "did('crash', 'n3') then wait 2000"]
 case = consistent_hashing.cases.ONE_MORE
@@ -275,8 +275,8 @@ from dslab.protocols import consistent_hashing, hash_table
 # A hash table inside one server spreads its keys evenly over short lists, called buckets. A key's bucket is its hash
 # modulo the number of buckets. But this rule has a price when the table grows.
 #
-# In our table, eight keys lie in four buckets, and the next key doubles the number of buckets. Click *Request*, send
-# `a=1`, and press play. How many of the eight keys change their bucket in the tab *Buckets*?
+# In our table, eight keys lie in four buckets, and the next key doubles the number of buckets. Press *Request*, and
+# send `a=1`. How many of the eight keys change their bucket?
 
 # %% name="placement-table" tags=["play"]
 eight_keys = [{"at": 20 * i, "do": "request", "command": f"k{i}={i}"} for i in range(1, 9)]

@@ -437,8 +437,8 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 # %% [markdown] name="build-own-task" tags=["play"]
 # ### Watch your cluster
 #
-# This lab runs your class with the properties of the checks. Use it from your first election on. The tab *Log* also
-# draws `next_index` and `match_index`, if you keep them as dicts and name them in `shows`.
+# This lab runs your class with the properties of the checks. Use it from your first election on. Click an entry of a
+# log to see `next_index` and `match_index`, if you keep them as dicts and name them in `shows`.
 #
 # 1. Press play until a server leads. Then send `x=1` with *Request*, and watch the tab *Log*.
 # 2. Click the leader and crash it. Check that the next leader still has your write.

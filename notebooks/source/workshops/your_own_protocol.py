@@ -166,8 +166,8 @@ Lab(system_with(Cache), schedule=schedule, until=1_100, predict=Prediction(**dsl
 # ### 4. Search every order of events
 #
 # They hold, but that was only one run. `explore` ignores time, and tries every order of events within the *bounds* that
-# you give it. Its lab opens just before a property breaks. Open the tab *Space-time*, which may be under *More*, and
-# press play. Which message has overtaken another?
+# you give it. Its lab opens just before a property breaks. Choose *Space-time* in the *Menu*, and press play. Which
+# message has overtaken another?
 
 # %% name="cache-search" tags=["play"]
 found = explore(system_with(Cache), requests=[write(1), READ])

@@ -623,7 +623,7 @@ Raft = dslab.yours_or("Raft", raft.steps.Restarted)  # the one that you chose in
 # Both steps are in a log, so a new leader knows about them, too. Between the steps, both groups refuse x, while the
 # other shards work as usual.
 #
-# The lab writes the shards beside each server. Here, the parcel contains the shard's keys and values, and nothing else.
+# The lab writes the shards under each server. Here, the parcel contains the shard's keys and values, and nothing else.
 
 # %% name="shards-predict" tags=["predict"]
 Lab(two_groups(server=kv_store.variants.MovesOnlyKeys), schedule=kv_store.cases.LOST_REPLY.schedule, until=600,

@@ -26,7 +26,7 @@ from dslab.protocols import chat
 # In this lab, a message needs 50 ms to arrive. This time is called its *latency*.
 #
 # 1. Ada's question "Lunch?" is on its way. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
-# 2. Press play, and compare the three windows.
+# 2. Watch the messages arrive, and compare the three windows.
 
 # %% name="chat-play" tags=["play"] done=["did('delay')", "did('delay') then end"]
 Lab(chat.cluster(), start=118, title="In the order of arrival")
@@ -40,7 +40,7 @@ Lab(chat.cluster(), start=118, title="In the order of arrival")
 # three friends. Each window sorts the messages by these positions.
 #
 # 1. Delay any message.
-# 2. Press play, and compare the windows at the end.
+# 2. Watch the run to its end, and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"]
 Lab(chat.cluster(chat.ByServer), start=118, title="With a server")
@@ -197,8 +197,7 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # Messages from Ada to Cem are slow this time.
 #
 # 1. Press play, and watch Cem's window.
-# 2. Press *Fill the window*, the button at the top right. Then open the tab *Space-time*, which shows the timestamp of
-#    each event.
+# 2. Choose *Fill the window* in the *Menu*. Then open the tab *Space-time*, which shows the timestamp of each event.
 
 # %% name="chat-own" tags=["play"] done=["end", ""]
 Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,

@@ -38,10 +38,9 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # The client in this lab retries until it gets a reply. When the lab opens, the server has already added 5, and its
 # reply is on the way.
 #
-# 1. Click the reply, choose *Drop*, and press play. What is the counter at the end?
-# 2. Now make the counter wrong without losing a message. Press *Start over*, and then *To start*, the button at the
-#    far left.
-# 3. Click the server and choose *Pause*. Press play, and wait for a few retries.
+# 1. Click the reply and choose *Drop*. What is the counter at the end?
+# 2. Now make the counter wrong without losing a message. Press *Start over*, and then choose *To start* in the *Menu*.
+# 3. Click the server and choose *Pause*. Wait for a few retries.
 # 4. Click the server again and choose *Resume*. What is the counter now?
 
 # %% name="lost-play" tags=["play"] done=["did('drop') then answered()", "did('pause')", "did('pause') then wait 700", "did('resume') then end"]
@@ -212,8 +211,9 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 # Run the next cell when your answer is right.
 #
 # 1. Drop replies and pause the server, as in the last lab. The counter now stops at 15.
-# 2. Press *Start over*, and drop the reply. Click the server and choose *Crash*.
-# 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
+# 2. Press *Start over*, and drop the reply. The lab plays on, so click the server before the retry arrives, and choose
+#    *Crash*.
+# 3. Click the server again and choose *Restart*. Why is the counter wrong again?
 
 # %% name="lost-own" tags=["play"] done=["did('drop') or did('resume') then end", "did('drop') then did('crash')", "did('restart') then end"]
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75, speed=0.1,

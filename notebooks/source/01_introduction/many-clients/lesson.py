@@ -41,7 +41,7 @@ Lab(shared_memory.two_threads(add), seed=2, predict=Prediction(**shared_memory.q
 # In the next lab, t1 finishes before t2 begins.
 #
 # 1. Press *Step t1* or *Step t2* to choose which thread takes the next step. What is x when both have ended?
-# 2. Press *To start*, the button at the far left, and try other orders.
+# 2. Choose *To start* in the *Menu*, and try other orders.
 # 3. Run the cell below the lab, which searches through the orders for you.
 
 # %% name="many-play" tags=["predict"]

@@ -34,9 +34,9 @@ from dslab.protocols import chat
 # Here it passes each message on to all three. This is the *client-server* architecture.
 #
 # 1. Press play, and watch the three chat windows.
-# 2. Press *Start over*. Click the server, choose *Crash*, and press play. Who can still chat?
+# 2. Press *Start over*. Click the server and choose *Crash*. Who can still chat?
 # 3. In the cell, replace `chat.ByServer` by `chat.Peer`, and run it. Now the chat has no server.
-# 4. Click Cem, choose *Crash*, and press play. Who can still chat?
+# 4. Click Cem and choose *Crash*. Who can still chat?
 
 # %% name="nines-chat" tags=["play"] done=["end", "did('crash', 'Server') then end", "", "did('crash', 'Cem') then end"]
 Lab(chat.cluster(chat.ByServer), start=118, hide_properties=True, title="Three friends chat")

@@ -308,8 +308,8 @@ show_finding(broadcast.search(Relay, "crash"))
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on, and see
 # every line hold. With M2, the copies are only late, and with M3, n1 only crashes.
 #
-# Beside each server, `deliveries` counts how often it has delivered. `told` lists the servers that it sends to, and
-# `heard` lists those that it has a copy from.
+# A server's `deliveries` counts how often it has delivered. `told` lists the servers that it sends to, and `heard`
+# lists those that it has a copy from.
 
 # %% name="rely-without" tags=["notes"]
 show_without(broadcast.theory.PROOF, "R2")

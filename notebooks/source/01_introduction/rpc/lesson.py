@@ -124,7 +124,8 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 # The counter of part 1.2 could save its effect and the request's id in one step. A page is not on the disk, so this
 # server needs two steps. The lab opens after the server has printed, and before it saves the id.
 #
-# 1. Click n1 and choose *Crash*. Click it again, choose *Restart*, and press play. How many pages are printed?
+# 1. Click n1 and choose *Crash*. The lab plays on, so click n1 again before the last retry, and choose *Restart*. How
+#    many pages are printed?
 # 2. Set `server` to `rpc.SavesFirst`, which saves the id before it prints. Run the cell, and repeat step 1. How does
 #    the call end?
 # 3. Set `start` to 80, before the page is printed. Run the cell, and repeat step 1. What is different?
@@ -449,9 +450,9 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 #
 # The lab opens with your stub's first request on its way.
 #
-# 1. Click the request, choose *Drop*, and press play. How does the call end?
-# 2. Press *Start over*. Click n1, choose *Pause*, and press play until the call has ended.
-# 3. Click n1, choose *Resume*, and press play. The caller has given up, but is the page printed?
+# 1. Click the request and choose *Drop*. How does the call end?
+# 2. Press *Start over*. Click n1, choose *Pause*, and wait until the call has ended.
+# 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
 # %% name="rpc-own" tags=["play"] done=["did('drop') then answered()", "did('pause', 'n1') then answered()", "did('resume', 'n1') then end"]
 Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, speed=0.1, request="print B",

@@ -51,7 +51,7 @@ Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, unti
 #
 # The next lab shows the table's sample, while its reply is on the way.
 #
-# 1. Click the reply, choose *Delay…*, enter 200, and press *Apply*. Press play. How far is the estimate from 300?
+# 1. Click the reply, choose *Delay…*, enter 200, and press *Apply*. How far is the estimate from 300?
 # 2. Press *Start over*, and try other delays. How does the error change?
 
 # %% name="time-play" tags=["play"] done=["did('delay') then end", ""]
@@ -71,10 +71,10 @@ Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, speed=0
 # set and never goes back.
 #
 # Below, the server has crashed. The client wants to give up after one second, which it measures by its wall clock.
-# The tab *Clocks* shows how many ms each clock has counted since the query left.
+# The graph in the lab shows how many ms each clock has counted since the query left.
 #
-# 1. Click the client and choose *Skew clock…*. Set *Ahead by, ms* to -2000, and press *Apply*.
-# 2. Press play, and again when the lab stops at one second. How long does the client wait by its monotonic clock?
+# 1. Click the client, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -2000, and press *Apply*.
+# 2. When the lab stops at one second, press play. How long does the client wait by its monotonic clock?
 
 # %% name="time-wall" tags=["play"] done=["did('skew', 'client')", "did('skew', 'client') then end"]
 Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500, verbs=["skew"],
@@ -374,10 +374,10 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 # Run the next cell when your answer is right. The drift bound is 0.05. The tab *Clocks* draws your interval as a
 # band, and marks the true time.
 #
-# 1. Press play, and stop after a few replies. Click the server, choose *Crash*, and play on. How does the width of your
-#    interval change?
-# 2. Press *Start over*. Click the server, choose *Skew clock…*, and set *Ahead by, ms* to -1000.
-# 3. Press *Apply*, and then play. Does your interval still contain the true time?
+# 1. Press play. After a few replies, click the server and choose *Crash*. How does the width of your interval change?
+# 2. Press *Start over*. Click the server, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -1000, and
+#    press *Apply*.
+# 3. Watch the band. Does your interval still contain the true time?
 
 # %% name="time-own" tags=["play"] done=["did('crash', 'server') then wait 2000", "did('skew', 'server')", "did('skew', 'server') then violated()"]
 Lab(ntp.bounding(BoundedClock), until=5_000, speed=0.25, title="Your client",

@@ -169,7 +169,7 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # These five servers run your function. This time n2 has the highest number, so it should become the leader.
 #
 # 1. Press play, and see which server becomes the leader.
-# 2. Press *Start over*. Click any server, choose *Crash*, and play again.
+# 2. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
 # %% name="election-own-ring" tags=["play"] done=["end", "did('crash') then end"]
 Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring")

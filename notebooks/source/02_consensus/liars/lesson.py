@@ -73,7 +73,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # 1. Play the run with one Byzantine server.
 # 2. Add `"n2"` to `byzantine`, and run the cell. The lab stops at each broken property, so press play until *One
 #    request per number* is broken.
-# 3. Choose number 1 in the tab *Phases*. Which two quorums have decided, and which servers do they share?
+# 3. Choose number 1 in the lab's table of phases. Which two quorums have decided, and which servers do they share?
 
 # %% name="liars-play" tags=["play"] done=["answered('y=2')", "violated('same_order')", ""]
 byzantine = ["n1"]
@@ -437,7 +437,7 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 
 # %% [markdown] name="liars-without-task" tags=["notes"]
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
-# to see how PBFT survives the same faults. With M1 on, only n1 lies. In the tab *Phases*, choose number 1.
+# to see how PBFT survives the same faults. With M1 on, only n1 lies. In the lab's table of phases, choose number 1.
 
 # %% name="liars-without" tags=["notes"]
 show_without(pbft.theory.PROOF, "R10")

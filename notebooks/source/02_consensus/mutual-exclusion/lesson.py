@@ -44,7 +44,7 @@ Lab(mutual_exclusion.cluster(3, starts=(40, 10, None)), schedule=slow, start=35,
 # In the next lab, n1 and n2 are about to ask. Again, n3 never wants the lock.
 #
 # 1. Click n3 and choose *Crash*.
-# 2. Press play. Two of three servers still run. Does either get the lock?
+# 2. Watch the run to its end. Two of three servers still run. Does either get the lock?
 
 # %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "end"]
 Lab(mutual_exclusion.cluster(3, starts=(10, 10, None)), start=5, until=200, title="n3 wants no lock")
@@ -151,7 +151,7 @@ Lab(mutual_exclusion.steps.deferring(should_defer), until=700, title="Your lock"
 # Two bank accounts have the locks A and B. To move money, n1 takes A and then B, while n2 takes B and then A. Each
 # keeps its first lock while it asks for the second.
 #
-# Press play, and see in the tab *Waiting* whose reply each server lacks. Would they finish with `"AB"` in place of
+# Press play, and see in the lab's table whose reply each server lacks. Would they finish with `"AB"` in place of
 # `"BA"`?
 
 # %% name="mutex-two-locks" tags=["play"] done=["violated()"]

@@ -62,8 +62,8 @@ Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=
 # In the next cluster, leaders commit every entry that a majority has stored. The client c1 has just been told that
 # `x=1` is done, and n5 has restarted.
 #
-# First press play, and see that `x=1` survives. Then press *Start over*, click one server, choose *Crash*, and play.
-# Try each server. Does it matter which one crashes?
+# First press play, and see that `x=1` survives. Then press *Start over*, click one server, and choose *Crash*. Try each
+# server. Does it matter which one crashes?
 
 # %% name="commit-break" tags=["play"] done=["time > 352 then wait 600", "did('crash') then violated()"]
 Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=own_raft.N5_RETURNS, start=352,

@@ -32,10 +32,10 @@ from dslab.protocols import raft
 # [leader](#lab-leader), and the clients c1 and c2 can always reach all servers. A client sends one request at a time,
 # so each side gets its own.
 #
-# 1. Choose *Partition*, click n1 and n2, and press *Cut 6 links*. Play until the other side has a leader, too.
-# 2. Choose *Request* (the plus sign), send `x=1` from c1 to the new leader, and play.
-# 3. In the same way, send `x=2` from c2 to n1, and play. Which of the two requests gets a reply?
-# 4. Choose *Heal*, press play, and watch n1 in the tab *Log*.
+# 1. Press *Partition*, click n1 and n2, and press *Cut 6 links*. Wait until the other side has a leader, too.
+# 2. Press *Request*, and send `x=1` from c1 to the new leader.
+# 3. In the same way, send `x=2` from c2 to n1. Which of the two requests gets a reply?
+# 4. Press *Heal*, and watch the log of n1. A filled entry is committed.
 
 # %% name="raft-play" tags=["play"] done=["did('partition') then count(role == 'leader') == 2", "answered('x=1')", "did('request', 'x=2') then wait 700", "did('heal') then all(commit_index >= 2)"]
 Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
@@ -346,9 +346,8 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # %% [markdown] name="raft-own-task" tags=["play"]
 # These five servers vote with your function.
 #
-# 1. Play until a server leads. Choose *Request*, press *Send*, and play until the tab *Log* shows your entry on all
-#    five.
-# 2. Click the leader, choose *Crash*, and play on. The next leader should have your entry.
+# 1. Play until a server leads. Press *Request* and then *Send*, and wait until all five logs show your entry.
+# 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
 # %% name="raft-own" tags=["play"] done=["did('request') then all(len(log) > 0)", "did('crash') then not any(role == 'leader') then any(role == 'leader')"]
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")

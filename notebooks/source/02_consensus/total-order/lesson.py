@@ -56,7 +56,7 @@ Lab(total_order.cluster(plan=plan), schedule=[at(14, "crash", node="n3")], until
 # Both updates are on their way, and no server crashes.
 #
 # 1. Click the update from n1 to n2, and choose *Drop*.
-# 2. Press play. Why does n2 not wait for the lost update?
+# 2. Watch n2. Why does it not wait for the lost update?
 
 # %% name="total-break" tags=["play"] done=["did('drop')", "violated()"]
 Lab(total_order.cluster(), until=100, start=14, title="Lose one update")

@@ -248,13 +248,13 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 # and skip silent ones.
 #
 # 1. Press *Put*. Which servers get `song`?
-# 2. Click the owner of `song`, choose *Crash*, and press *Get*. Who has the value?
-# 3. Press play. Where is `song` copied?
+# 2. Click the owner of `song`, and choose *Crash*. Where is `song` copied?
+# 3. Press *Get*. Who has the value?
 # 4. Press *Add a server*. Which key changes its owner?
-# 5. Press *Partition*, draw a line through the ring, and play. How many servers own `song`?
-# 6. Press *Heal*, and play.
+# 5. Press *Partition*, and draw a line through the ring. How many servers own `song`?
+# 6. Press *Heal*, and watch the two rings.
 
-# %% name="chord-dht" tags=["play"] done=["answered()", "did('crash') then answered()", "did('crash') then wait 1600", "did('join') then wait 700", "did('partition') then wait 3500", "did('heal') then wait 3000"]
+# %% name="chord-dht" tags=["play"] done=["answered()", "did('crash') then wait 1600", "did('crash') then answered()", "did('join') then wait 700", "did('partition') then wait 3500", "did('heal') then wait 3000"]
 Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=["Put and get", "Lookup"],
     title="A ring to play with")
 

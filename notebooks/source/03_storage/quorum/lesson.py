@@ -235,8 +235,9 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # %% [markdown] name="quorum-own-task" tags=["play"]
 # ### Test your store
 #
-# These replicas use your method, with R = W = 2. The write is finished, and n3 does not have it yet. Click n1, choose
-# *Crash*, and press play. Does c2 still get 5? Then press *Start over*, and crash both n1 and n2.
+# These replicas use your method, with R = W = 2. The write is finished, and n3 does not have it yet. Click n1 and
+# choose *Crash*. Does c2 still get 5? Then press *Start over*, and press *Step* (right of play) once, so that the lab
+# stays paused. Crash both n1 and n2, and press play.
 
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered()", "n1.status == 'crashed' and n2.status == 'crashed' then wait 500"]
 Lab(quorum.steps.reading(Reading, 3, clients=2),

@@ -21,11 +21,12 @@ from dslab.protocols import spanner
 #
 # Ada's client c1 writes both keys in one transaction, with strict two-phase locking and two-phase commit. In our model,
 # every lock, vote and decision first goes into a log. The lab shows each replica's newest value and its timestamp. You
-# will need the timestamps and the tab *TrueTime* only in the next lab.
+# will need the timestamps and the diagram of true time only in the next lab.
 #
-# 1. Group us has voted yes, and the coordinator eu has not decided. Click its leader eu1, choose *Crash*, and press
-#    play. Does the transaction end?
-# 2. Press *Start over*. Now crash both eu1 and eu2, and press play. Can eu3 become the leader?
+# 1. Group us has voted yes, and the coordinator eu has not decided. Click its leader eu1 and choose *Crash*. Does the
+#    transaction end?
+# 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash both eu1 and eu2,
+#    and press play. Can eu3 become the leader?
 
 # %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered()", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"]
 Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",
@@ -64,13 +65,13 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 # *commit wait*. The next lab has it. All clocks are now exact, but the error bound is still 100 ms. The boss reads at
 # 500 ms.
 #
-# In the tab *TrueTime*, a band is a leader's interval. A diamond is a timestamp, and it is hollow until its write is
-# applied.
+# In the lab's diagram of true time, a band is a leader's interval. A diamond is a timestamp, and it is hollow until its
+# write is applied.
 #
 # 1. Press play. How long does Ada wait for each reply, and what does her boss see?
-# 2. Press *Start over*. Click eu1, choose *More* below *Crash*, and *Skew clock…* there. Set *Ahead by, ms* to 90.
-#    Press *Apply*, and then play.
-# 3. Repeat step 2 with 1000. When the lab stops at a broken property, press play again. What does the boss see?
+# 2. Press *Start over*. Click eu1 and choose *Inspect*. Press *More*, and then *Skew clock…*. Set *Ahead by, ms* to 90,
+#    and press *Apply*.
+# 3. Repeat step 2 with 1000. When the lab stops at a broken property, press play. What does the boss see?
 
 # %% name="spanner-break" tags=["play"] done=["answered('album photo')", "did('skew', 90) then answered('album photo')", "did('skew', 1000) then answered('album photo')"]
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",

@@ -36,7 +36,7 @@ Lab(transfer.bank(amount=amount), until=200, title="A transfer")
 #
 # ### The coordinator crashes
 #
-# Answer the question and press play. Afterwards, click n1, choose *Restart*, and play on.
+# Answer the question and press play. Afterwards, click n1 and choose *Restart*.
 
 # %% name="transfer-predict" tags=["predict"]
 Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, until=600,
@@ -53,7 +53,7 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 # ### Make money disappear
 #
 # In the next lab, the accounts abort if no decision comes within 100 ms. The coordinator n1 has just decided to commit.
-# Click one of n1's two messages, choose *Drop*, and press play. How much money is there in the end?
+# Click one of n1's two messages, and choose *Drop*. How much money is there in the end?
 
 # %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('drop') then end"]
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")

@@ -54,9 +54,9 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # of silence, the backup takes over and stays a primary. Each server's orders are shown beside it, and n1 has just
 # confirmed `b`.
 #
-# 1. Click n1, choose *Crash*, and only then press play. Which orders does n2 have when it takes over?
-# 2. Press *Start over*. Click n1, choose *Pause*, and press play. When n2 has `d`, click n1 and choose *Resume*. Keep
-#    playing. Which server answers each client?
+# 1. Click n1 and choose *Crash*, without pressing play first. Which orders does n2 have when it takes over?
+# 2. Press *Start over*. Click n1 and choose *Pause*. When n2 has `d`, click n1 and choose *Resume*. Which server
+#    answers each client?
 
 # %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1') then n2.role == 'primary'", "did('resume', 'n1') then wait 1200"]
 Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has", speed=0.2,
@@ -158,8 +158,8 @@ show_detector(failover.steps.primaries(), choose_timeout)
 #
 # Now your function sets the timeout of n2.
 #
-# 1. Click n1, choose *Crash*, and press play. Watch n2 take over.
-# 2. Press *Start over*. *Pause* n1, play until n2 has `d`, and *Resume* n1. Could a better function always prevent the
+# 1. Click n1 and choose *Crash*. Watch n2 take over.
+# 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
 #    split brain?
 
 # %% name="dead-own" tags=["play"] done=["did('crash', 'n1') then n2.role == 'primary'", "did('resume', 'n1') then wait 1200"]

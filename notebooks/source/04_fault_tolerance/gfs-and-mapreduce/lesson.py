@@ -55,8 +55,8 @@ Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gf
 # Below, the client c1 has started a job with three lines. The map tasks m1 to m3 are complete, and each worker holds
 # the pairs of one. w3 has begun the reduce task r1, whose output file will also be called r1.
 #
-# 1. Click w3, choose *Pause*, and play until the store holds r1 and r2. Which tasks run again?
-# 2. Click w3, choose *Resume*, and play on. Does the file r1 change?
+# 1. Click w3, choose *Pause*, and wait until the store holds r1 and r2. Which tasks run again?
+# 2. Click w3 and choose *Resume*. Does the file r1 change?
 # 3. Change `word_count()` to `word_count(worker=mapreduce.variants.Appending)`, and repeat both steps. These workers
 #    append straight to the output file.
 
@@ -338,8 +338,8 @@ dslab.judge_runs("finish-the-job", Coordinator, dslab.mapreduce.steps.UNSEEN, se
 #
 # This lab uses your coordinator. Put your own text into `lines`.
 #
-# 1. Press play, and stop when a worker holds pairs. Click that worker and choose *Crash*.
-# 2. Play on. Are the counts in the store right?
+# 1. Press play. When a worker holds pairs, click that worker and choose *Crash*.
+# 2. Wait until the job has finished. Are the counts in the store right?
 
 # %% name="job-own" tags=["play"] done=["did('crash')", "did('crash') then c1.finished"]
 lines = ["one two two", "two six", "one six two"]

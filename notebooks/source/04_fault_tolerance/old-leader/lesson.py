@@ -38,11 +38,11 @@ show_leases(leases.cases.paused, predict=Prediction(**leases.questions.WAKES_UP)
 #
 # ### Make two leaders write
 #
-# Elected leaders can pause, too. A leader's fencing token is usually called its *epoch*. n3 leads, and the number in
-# its circle is its epoch. A client is about to send `x=1` and then `x=2`.
+# Elected leaders can pause, too. A leader's fencing token is usually called its *epoch*. n3 leads, and its epoch stands
+# under it. A client is about to send `x=1` and then `x=2`.
 #
-# 1. Click n3, choose *Pause*, and press play.
-# 2. When the store shows `x=2`, click n3, choose *Resume*, and play on. Which value remains?
+# 1. Click n3 and choose *Pause*.
+# 2. When the store shows `x=2`, click n3 and choose *Resume*. Which value remains?
 
 # %% name="lease-play" tags=["play"] done=["did('pause', 'n3') then store.value == 'x=2'", "did('resume', 'n3') then end"]
 Lab(leases.elected.cluster(), schedule=leases.elected.WRITES, start=300, beside="value", title="Two leaders, one store")

@@ -556,7 +556,7 @@ try_out(configuration, pause="s2")
 # | A4 | The users send nothing while five requests are open. They now send fewer than 90 a second. | step 5 |
 
 # %% [markdown] name="balance-without-task" tags=["notes"]
-# The next lab simulates these runs, with b1 as the balancer. Beside each server, it shows how many requests that server
+# The next lab simulates these runs, with b1 as the balancer. Under each server, it shows how many requests that server
 # holds. Switch an assumption off, play, and watch the first false line turn red. Switch it on to see every line hold,
 # and the queue of s3 grow.
 
