@@ -27,6 +27,8 @@ JUDGES = re.compile(r"\b(so(?! far)|because|therefore|(un)?safe|need(s|ed)|must|
                     re.IGNORECASE)
 PLANS = re.compile(r"\b(crash_after|drop_next|delay_next|load_dice)\(")  # actions that say what is going to happen
 VERDICTS = ".dslab-chip, .ds-chip, .ds-flag, .ds-bar-violation, .ds-reply, .ds-th-result, tr.ds-later"
+# An answer makes the question smaller. A view that grew would draw more of the past, and other marks on its axis.
+SAME_ROOM = ".ds-side { position: fixed !important; width: 560px !important; height: 300px !important; }"
 TRAITS = ("spec", "branches", "cursor", "prediction", "feedback", "chart", "cuts")
 
 
@@ -110,6 +112,7 @@ def news_after_answering(student: Student, lab: Lab) -> list[str]:
     def numbers(text):
         return tuple(re.findall(r"\d+", text))
 
+    student.page.add_style_tag(content=SAME_ROOM)
     before = set(map(numbers, student.look(lab)["texts"]))
     lab.answer(lab._predict.right, 3)
     found = student.look(lab)

@@ -23,6 +23,7 @@ class FindSuccessor:
     number: int
     key: int
     avoid: list
+    label = "{key}?"
 
 
 @message
@@ -31,6 +32,7 @@ class SuccessorIs:
 
     number: int
     node: str
+    label = "{node} owns it"
 
 
 @message
@@ -39,6 +41,7 @@ class AskNext:
 
     number: int
     node: str
+    label = "ask {node}"
 
 
 class Router(Ring):
