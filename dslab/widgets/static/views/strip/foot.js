@@ -40,13 +40,15 @@ export function createThreadFoot(doc, go, menu, fill) {
   const el = h(doc, "div", { class: "ds-transport", role: "group", "aria-label": "Time controls" },
     h(doc, "div", { class: "ds-bar" }, Object.values(time)), scrubber.el, h(doc, "div", { class: "ds-th-moves" }, moves),
     h(doc, "div", { class: "ds-bar ds-bar-end" }, over, menu.button, fill.button), menu.el);
+  let furthest = 0;
 
-  /** While a question is open, the timeline ends at the last step that the strip shows. @param {Shown} shown */
+  /** While a question is open, the timeline ends at the furthest step that has been seen. @param {Shown} shown */
   function update({ strip, step, secret }, { playing, locked, branch }, changeable) {
     const last = strip.moments.length - 1;
+    furthest = secret ? Math.max(furthest, step) : 0;
     const broken = secret ? [] : violationsOf(branch).map(({ time_us }) => strip.moments.findIndex(({ us }) => us >= time_us));
     scrubber.update({
-      now: step, until: secret && !locked ? step : last, inSteps: true, ends: ["", ""], marks: broken.filter((at) => at >= 0).map((at) => ({ at, broken: true })),
+      now: step, until: secret && !locked ? furthest : last, inSteps: true, ends: ["", ""], marks: broken.filter((at) => at >= 0).map((at) => ({ at, broken: true })),
       clock: [String(step), secret ? " so far" : ` of ${strip.over ? "" : "the first "}${last}`],
     });
     setAttrs(over, { "aria-disabled": String(secret) });
