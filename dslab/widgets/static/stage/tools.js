@@ -38,6 +38,7 @@ export function createTools(ctx, go) {
   function openForm(open, about = {}) {
     if (open && !isPossible(request)) return;
     if (open && go.drafting()) go.stopDraft();
+    if (open && el.closest("[hidden]")) ctx.showTab("cluster");      // a broad view has taken the picture's place
     if (open && form.el.hidden) opener = doc.activeElement;
     const hadFocus = form.el.contains(doc.activeElement);
     form.el.hidden = !open;
