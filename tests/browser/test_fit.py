@@ -90,7 +90,7 @@ def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
     for selector in [*on_stage, *later]:
         if not any(word in selector for word in but) and page.evaluate(CLICK, selector):
             yield from (f"after {selector}, {fault}" for fault in page.evaluate(MISFITS, most))
-            if selector in on_stage and moved(places, page.evaluate(PLACES)):
+            if selector in on_stage and moved(places, page.evaluate(PLACES)) > 1:  # places are rounded
                 yield f"after {selector}, the cluster has moved"
 
 

@@ -120,9 +120,10 @@ def test_two_branches_run_side_by_side(page: Page, show):
         page.keyboard.press("b")
     page.keyboard.press("v")
     expect(page.locator(".ds-headline")).to_have_count(1)
-    for key in ("?", "Escape", "t", "t", "Enter", "Enter"):  # the legend, the table, a server's menu, its state
-        page.keyboard.press(key)
-        assert unreadable(page, *NEEDED[:3]) == [], key
+    for keys in ("?", "Escape", "t", "t", "Enter Enter"):  # the legend, the table, Inspect in a server's menu
+        for key in keys.split():
+            page.keyboard.press(key)
+        assert unreadable(page, *NEEDED[:3]) == [], keys
     expect(page.locator(".ds-pop-node")).to_be_visible()
 
 
