@@ -104,7 +104,7 @@ def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Le
     for node in servers:
         draw_server(canvas, scene, node, spots[node.id], lettering.emblem(node))
     for name in [name for name in spots if name in offshore or name in clients]:
-        draw_client(canvas, scene.nodes[name], spots[name])
+        draw_client(canvas, scene.nodes[name], spots[name], lettering.emblem(scene.nodes[name]))
     for node in sorted(servers, key=lambda node: not lettering.emblem(node)):
         draw_words(canvas, node, spots[node.id], lettering)
     for island in islands:

@@ -50,7 +50,7 @@ def test_a_field_that_no_server_shows_is_refused(wrong):
 
 def test_pictures_name_everybody_and_invent_no_number():
     assert {f"n{i}" for i in range(1, 26)} | {"c1", "x=1"} == set(texts(raft.cluster(25), "ClientRequest"))
-    assert set(texts(echo.cluster(), "ClientReply")) == {"c1", "n1", "x=1"}
+    assert set(texts(echo.cluster(), "ClientReply")) == {"c1", "n1", "reply x=1"}
     assert "0" not in texts(local_reads.cluster(), "Ordered")
     assert not any(" of " in words for words in texts(ring.cluster(6), "Election"))
 

@@ -28,6 +28,7 @@ def ground_paint(tint: int, dashed: bool = False) -> str:
 
 
 def round_ground(x: float, y: float, r: float, tint: int) -> str:
+    """A round island, under a ring of keys or under one server of a graph."""
     return f'<circle cx="{n(x)}" cy="{n(y)}" r="{n(r)}" {ground_paint(tint)}/>'
 
 

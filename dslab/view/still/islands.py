@@ -104,7 +104,7 @@ def settle(servers: list[str], box: Box, needs: Needs, alone: bool) -> Spots:
     if len(servers) > MOST_IN_ROWS or (alone and len(servers) > 4 and needs.lines <= 1):
         return _on_ellipse(servers, box, needs)
     half = len(servers) // 2
-    is_flat = len(servers) == 1 or (len(servers) == 2 and box.width > box.height)
+    is_flat = len(servers) == 1 or (len(servers) == 2 and box.width > 1.5 * box.height)
     return _in_rows([servers] if is_flat else [servers[:half], servers[half:][::-1]], box, needs)
 
 
@@ -156,6 +156,7 @@ def on_graph(places: dict[str, tuple[float, float]], box: Box, needs: Needs) -> 
 
 
 def client_width(name: str) -> float:
+    """The width of a client's box, which is square unless its name is long."""
     return max(2 * CLIENT_R, text_width(name, bold=True) + 5)
 
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import math
-from itertools import combinations
 
+from ..places import MOST
 from ..scene import Scene
 from ..svg import DANGER, INK, INK2, MARK, n, path
 from ..waiting import wait_for_edges
@@ -12,17 +12,19 @@ from .canvas import Box, Canvas
 from .islands import Island, Spots
 from .nodes import cross
 
+SHORTEST = 18
+
 Pair = tuple[str, str]
 Segment = tuple[float, float, float, float]  # x and y of its start, and of its end
 
 
 def draw_links(canvas: Canvas, scene: Scene, spots: Spots, islands: list[Island]) -> None:
     """Draws all links of a topology, and otherwise only the cuts that part no islands."""
-    if scene.topology:
+    if scene.topology and len(scene.topology) <= MOST:
         pairs = [(a, b) for a, peers in scene.topology.items() for b in peers if a < b or a not in scene.topology[b]]
     else:
-        pairs = list(combinations(spots, 2)) if scene.cuts else []
-        pairs = [(a, b) for a, b in pairs if (scene.is_cut(a, b) or scene.is_cut(b, a)) and not _parted(a, b, islands)]
+        pairs = sorted({(min(cut), max(cut)) for cut in scene.cuts})
+        pairs = [(a, b) for a, b in pairs if not _parted(a, b, islands)]
     pairs = [(a, b) for a, b in pairs if a in spots and b in spots]
     cut = [(a, b) for a, b in pairs if scene.is_cut(a, b) or scene.is_cut(b, a)]
     one_way = [
@@ -66,10 +68,10 @@ def _segment(canvas: Canvas, spots: Spots, pair: Pair) -> Segment:
     points = [(a.x + ux * along, a.y + uy * along) for along in range(round(a.r), round(way - b.r) + 1, 2)]
     covered = [any(box.meets(Box.around(x, y, 2, 2)) for box in own) for x, y in points]
     middle = len(points) // 2
-    if not points or covered[middle]:
-        return a.x + ux * a.r, a.y + uy * a.r, b.x - ux * b.r, b.y - uy * b.r
     first = max((at + 1 for at in range(middle) if covered[at]), default=0)
-    last = min((at - 1 for at in range(middle, len(points)) if covered[at]), default=-1)
+    last = min((at - 1 for at in range(middle, len(points)) if covered[at]), default=len(points) - 1)
+    if not points or covered[middle] or math.dist(points[first], points[last]) < SHORTEST:  # it must stay visible
+        return a.x + ux * a.r, a.y + uy * a.r, b.x - ux * b.r, b.y - uy * b.r
     return (*points[first], *points[last])
 
 

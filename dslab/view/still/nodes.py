@@ -143,13 +143,17 @@ def _draw_caption(canvas: Canvas, node: NodeScene, spot: Spot, y: float, letteri
     return 0
 
 
-def draw_client(canvas: Canvas, node: NodeScene, spot: Spot) -> None:
+def draw_client(canvas: Canvas, node: NodeScene, spot: Spot, emblem: str | None) -> None:
+    """Draws a client, with a padlock if it holds a lock, and a sign at its corner unless it runs."""
     x, y, r = spot[:3]
-    width, is_down = client_width(node.id), node.status == "crashed"
-    canvas.marks += [
-        rect(x - width / 2, y - r, width, 2 * r, PAPER, dash="2 2" if is_down else ""),
-        centred(x, y, node.id, INK, True),
-    ]
-    if is_down:
-        canvas.marks.append(cross(x + width / 2, y - r, 2.5))
+    width, dash = client_width(node.id), "2 2" if node.status == "crashed" else ""
+    canvas.marks += [rect(x - width / 2, y - r, width, 2 * r, PAPER, dash=dash), centred(x, y, node.id, INK, True)]
     canvas.take(Box.around(x, y, width, 2 * r), node.id)
+    corner = x + width / 2, y - r
+    if emblem:
+        canvas.marks.append(_emblem(emblem, x, y - r - 1, 0.7))
+    if node.status == "crashed":
+        canvas.marks.append(cross(*corner, 2.5))
+    elif node.status == "paused":
+        bars = f"M{n(corner[0] - 1.2)} {n(corner[1] - 2)}v4m2.4 0v-4"
+        canvas.marks += [circle(*corner, 4.2, INK, ""), path(bars, PAPER, 1.2)]
