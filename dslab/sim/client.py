@@ -55,7 +55,8 @@ class ClientReply:
     ok: bool
     result: object = None
     leader: object = None
-    label = ("{ok?}{#result?}reply", "{ok?}reply {result}", "{ok?}done", "try {leader}", "no")
+    label = ("{ok?}{#result?}reply", "{ok?}reply {result}", "{ok?}{result=False?}reply False", "{ok?}done",
+             "try {leader}", "no")
 
 
 class Client(Node):

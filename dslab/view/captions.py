@@ -148,5 +148,5 @@ def _written(value: Any) -> str:
     if isinstance(value, dict):
         if "command" in value:
             return "no-op" if value["command"] is None else _written(value["command"])
-        return value.get("@") or ", ".join(f"{key}={_written(item)}" for key, item in value.items())
-    return f"{round(value, 1):.15g}" if isinstance(value, float) else str(value)
+        return str(value.get("@") or ", ".join(f"{key}={_written(item)}" for key, item in value.items()))
+    return f"{value:.15g}" if isinstance(value, float) else str(value)

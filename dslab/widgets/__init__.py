@@ -3,7 +3,7 @@
     controls and keys       static/lab/ and static/loader.js; a saved lab: labextensions/dslab/saved.js
     playback, everywhere    static/time/playbuttons.js; its "?": static/panels/keylist.js; a chip: panels/chipface.js
     tabs and side panel     static/lab/tabs.js and arrangement.js; the whole window: static/shared/fill.js
-    a low or narrow page    static/lab/fitting.js; where nodes stand: static/stage/geometry.js
+    a low or narrow page    static/lab/fitting.js; where nodes stand: static/stage/layout.js
     speed                   static/time/pace.js; static/shared/foresight.js prepares what static/lab/likely.js expects
     a prediction            predict.py, static/panels/predict.js; what views may know: static/shared/asking.js
     a mark's explanation    view/glossary.py; its small picture: static/stage/legend.js

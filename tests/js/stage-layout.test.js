@@ -82,3 +82,9 @@ test("a client faces its only server from the left", () => {
   const [server, client] = stageLayout(system(1, 1), SIZES[0]).places.values();
   assert.ok(server.x - client.x > 250 && server.y === client.y);
 });
+
+test("a message to oneself passes beside its server", () => {
+  const layout = stageLayout(system(3, 0), SIZES[0]);
+  const distance = apart(along(messageWay(layout, "n1", "n1", 40), 0.5), layout.nodes.get("n1"));
+  assert.ok(distance > NODE.ring * layout.scale + 20 && distance < 80);
+});

@@ -1,6 +1,6 @@
 // The words under a node and on a message. dslab/view/captions.py describes how classes declare them.
 
-import { entryText } from "../shared/entries.js";
+import { entryText, logEntry } from "../shared/entries.js";
 import { lineName } from "../shared/format.js";
 import { cutToLetters } from "./values.js";
 /** @import { FrameNode } from "./types.js" */
@@ -31,12 +31,12 @@ function declaredPart(value, [step, ...rest]) {
  */
 function declaredText(value) {
   if (Array.isArray(value)) return value.map(declaredText).join(", ");
-  if (typeof value === "number") return String(Math.round(value * 10) / 10);
+  if (typeof value === "number") return String(Number.isInteger(value) ? value : Number(value.toPrecision(15)));
   if (typeof value === "boolean") return value ? "True" : "False";
   if (value === null || typeof value !== "object") return value ?? "None";
   if ("command" in value) return value.command === null ? "no-op" : declaredText(value.command);
   const items = Object.entries(value).map(([key, item]) => `${key}=${declaredText(item)}`);
-  return value["@"] ?? items.join(", ");
+  return String(value["@"] || items.join(", "));
 }
 
 /**
@@ -126,7 +126,9 @@ export function messageLabel(trace, k) {
     return "";
   let label = Array.isArray(spec.labels?.[type]) ? fillDeclared(spec.labels[type], fields) : null;
   if (klass === "entry") {
-    label ??= fields.entries.map((entry) => entryText(Array.isArray(entry) ? entry[0] : entry)).join(", ");
+    label ??= fields.entries
+      .map((entry) => entryText(Array.isArray(entry) && !Number.isInteger(entry[0]) ? entry[0] : logEntry(entry)))
+      .join(", ");
     if (fields.entries.length > 1 && label.length > 10) label = `${fields.entries.length} entries`;
   }
   label = cutToLetters(label ?? lineName(fields) ?? type, LABEL_LETTERS);
