@@ -120,7 +120,7 @@ function menuItemButton(doc, { name, label, key, icon: look, disabled, checked }
     attrs,
     sign ? icon(doc, sign) : h(doc, "i", { class: "ds-ic" }),
     h(doc, "span", {}, label),
-    key && h(doc, "kbd", { "aria-hidden": "true" }, keyText),
+    key && !disabled && h(doc, "kbd", { "aria-hidden": "true" }, keyText),
   );
 }
 
