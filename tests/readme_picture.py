@@ -12,9 +12,12 @@ from tests.browser.conftest import CHROMIUM, FLAGS
 from tests.places import ROOT
 
 PICTURE = ROOT / ".readme/lab.gif"
-WIDTH, HEIGHT, MOST_BYTES = 1000, 600, 2_000_000
+WIDTH, HEIGHT, MOST_BYTES = 1000, 522, 2_000_000
 FRAME_MS, READING_MS, LAST_MS = 90, 800, 2200
 DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
+SLIDING = ".ds-stage.is-sliding"
+# Islands slide in real time, which would pass while a frame is taken.
+STOP_THE_CLOCK = "() => { window.filmTime = performance.now(); performance.now = () => window.filmTime; }"
 
 
 def election():
@@ -33,7 +36,7 @@ def repair():
                 at(260, "timeout", node="n4", timer="election"),
                 at(320, "request", command="x=3", to="n4", client="c2"), at(430, "heal")]
     lab = Lab(raft.cluster(5, clients=2), seed=7, schedule=schedule, until=800, tab="Log", title="A log is repaired")
-    return lab, [410, *range(430, 520, 3)]
+    return lab, [190, 200, *range(218, 240, 5), 310, 410, *range(430, 466, 2)]
 
 
 def lookup():
@@ -44,14 +47,29 @@ def lookup():
     return lab, [*range(2005, 2045, 3), *range(2045, done - 80, 25), *range(done - 80, done + 3, 2)]
 
 
+def poses(page, lab, time):
+    """Shows a simulated time. Where the network changes, it steps there, and yields for each picture of the slide."""
+    changes = any(action["at"] == time and action["do"] in ("partition", "heal") for action in lab.schedule())
+    lab.seek(time - 1 if changes else time)
+    answer(page, lab)
+    page.evaluate(DRAWN)
+    while changes and not page.locator(SLIDING).count():
+        assert int(page.locator(".dslab-lab").get_attribute("data-time-us")) <= 1000 * time, "no server moves"
+        page.locator("[data-control=step]").dispatch_event("click")
+        page.evaluate(DRAWN)
+    yield
+    while page.locator(SLIDING).count():
+        page.evaluate("ms => { window.filmTime += ms; }", FRAME_MS)
+        page.evaluate(DRAWN)
+        yield
+
+
 def film(page, lab, times):
-    """Returns a frame for each simulated time, and how long to show it: longer where the heading is new."""
+    """Returns the frames for these simulated times, and how long to show each: longer where the heading is new."""
     frames, durations, heading = [], [], None
     show(page, lab)
-    for time in times:
-        lab.seek(time)
-        answer(page, lab)
-        page.evaluate(DRAWN)
+    page.evaluate(STOP_THE_CLOCK)
+    for _ in (pose for time in times for pose in poses(page, lab, time)):
         frames.append(Image.open(io.BytesIO(page.screenshot(animations="disabled"))).convert("RGB"))
         before, heading = heading, page.locator(".ds-headline").inner_text()
         durations.append(FRAME_MS if heading == before else READING_MS)
@@ -65,7 +83,9 @@ def with_common_colours(frames):
     sheet = Image.new("RGB", (WIDTH, HEIGHT * len(samples)))
     for place, frame in enumerate(samples):
         sheet.paste(frame, (0, HEIGHT * place))
-    palette = sheet.quantize(255, Image.Quantize.FASTOCTREE)
+    commonest = sorted(sheet.getcolors(sheet.width * sheet.height), reverse=True)[:40]   # an octree merges pale tints
+    palette = sheet.quantize(215, Image.Quantize.FASTOCTREE)
+    palette.putpalette([*(part for _, colour in commonest for part in colour), *palette.getpalette()[: 3 * 215]])
     return [frame.quantize(palette=palette, dither=Image.Dither.NONE) for frame in frames]
 
 
