@@ -12,7 +12,7 @@ from dslab import Lab
 from dslab.protocols import chord
 from tests.thorough import only_thorough
 
-from .tabs import open_tab, use_control
+from .tabs import choose_item, open_tab, use_control
 
 KEY = 300
 
@@ -142,8 +142,8 @@ def test_axe_finds_nothing(browser: Browser, address: str, axe: Path, theme: str
     open_page(page, address)
     use_control(page, "end")
     page.add_script_tag(path=axe)
-    for tab in ("lookup", "ringtable", "churn", "race"):
-        open_tab(page, tab)
+    for tab in ("lookup", "ringtable", "churn", "race", "Cluster"):
+        (choose_item if tab == "Cluster" else open_tab)(page, tab)
         found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
         assert [f"{tab}, {v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width

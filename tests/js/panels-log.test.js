@@ -121,14 +121,14 @@ test("an open question hides what is committed, and the leader's indexes come on
   view.update(frame, "seek");
   assert.ok(count(".ds-committed") > 0 && count(".ds-uncommitted") > 0);
   assert.equal(count(".ds-marker"), 0);
-  ctx.store.selection = { kind: "entry", id: "n3:1" };
-  view.update(frame, "seek");
-  assert.ok(count(".ds-cell .ds-marker") > 0);
   const entries = count(".ds-committed, .ds-uncommitted");
   ctx.store.asking = true;
   view.update(frame, "seek");
   assert.equal(count(".ds-stored"), entries);
   assert.doesNotMatch(view.el.querySelector("[role=grid]").innerHTML, /commit|applied|conflict/);
+  Object.assign(ctx.store, { asking: false, selection: { kind: "entry", id: "n3:1" } });
+  view.update(frame, "seek");
+  assert.ok(count(".ds-cell .ds-marker") > 0);
 });
 
 test("an entry lands and is committed in view while time steps forward, but not after a jump", () => {

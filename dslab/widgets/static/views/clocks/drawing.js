@@ -83,5 +83,5 @@ export function clockPicture({ doc, store }, paint) {
 
   const observer = doc.defaultView.ResizeObserver && new doc.defaultView.ResizeObserver(measure);
   observer?.observe(el);
-  return { el, update, tick, isPicture: true, destroy: () => observer?.disconnect() };
+  return { el, update, tick, destroy: () => observer?.disconnect() };
 }

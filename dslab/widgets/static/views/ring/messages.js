@@ -90,7 +90,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
       return a && b && { way: trimmed({ a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } }, 20, 20), dies: false };
     }
     if (placed.get(from) === placed.get(to)) return null;
-    const dies = messages.fate(k) === "dropped" && !sides.some(({ ids }) => ids.includes(from) && ids.includes(to));
+    const dies = (scene.asking || messages.fate(k) === "dropped") && !sides.some(({ ids }) => ids.includes(from) && ids.includes(to));
     const whole = (dies ? wayOf : strokeOf)(room, placed.get(from), placed.get(to));
     const way = dies && !room.rings ? between(whole, 0, 0.5) : whole;
     if (!room.disc || room.shape !== "ring") return { way, dies };
@@ -115,7 +115,8 @@ export function createRingMessages(ctx, handlers, focusNode) {
   /** @param {RingScene} scene */
   function flightAt({ frame, asking }, { k, way, dies }, us) {
     const { messages } = store.trace;
-    const lived = (us - messages.sentUs(k)) / Math.max(1, messages.endUs(k) - messages.sentUs(k));
+    const endUs = asking ? messages.dueUs(k) : messages.endUs(k);      // its fate may be the answer
+    const lived = (us - messages.sentUs(k)) / Math.max(1, endUs - messages.sentUs(k));
     const fraction = dies ? Math.max(0, Math.min(1, lived / AT_THE_SHORE)) : knotFraction(store.trace.motionAt(k, frame.event), us);
     const t = ctx.settings.reducedMotion ? Math.round(fraction * 4) / 4 : fraction;
     return { t, dead: dies && t === 1 && !asking, ...pointOn(way, t) };
