@@ -174,16 +174,6 @@ def _new_word(name: str, value: Any) -> str:
 _known_word = lru_cache(1024, typed=True)(_new_word)
 
 
-def carried(record: MessageRecord, clients: list[str]) -> str:
-    """What a message carries, in a few letters: a client's command or its result, a text, its only field, its type."""
-    fields = record.fields
-    answered = record.target in clients and fields.get("ok") is not False
-    name = "command" if record.source in clients else "result" if answered else ""
-    name = "text" if name not in fields and "author" in fields else name  # a line of a chat
-    values = [fields[name]] if name in fields else list(fields.values())
-    return shorten(as_written(values[0]) if len(values) == 1 else record.type, 16)
-
-
 def short_name(record: MessageRecord) -> str:
     """ "n2's vote", "n1's `RequestVote`": a message in a few words."""
     plain = len(WORD.split(record.type)) == 1 and not NO_NOUN.fullmatch(record.type)

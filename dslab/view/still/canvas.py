@@ -77,8 +77,9 @@ class Canvas:
 
 def text_width(text: str, size: float = TYPE_SIZE, bold: bool = False) -> float:
     """Estimates the width of a text in DejaVu Sans, the widest font in which pictures are drawn."""
-    ems = sum(0.34 if letter in "ijlftr ,.:'" else 0.9 if letter in "mw=+" else 0.64 for letter in text.lower())
-    return ems * size * (1.13 if bold else 1)
+    # In whole hundredths of an em, since Python 3.12 changed how `sum` rounds floats.
+    hundredths = sum(34 if letter in "ijlftr ,.:'" else 90 if letter in "mw=+" else 64 for letter in text.lower())
+    return hundredths / 100 * size * (1.13 if bold else 1)
 
 
 def centred(x: float, y: float, text: str, fill: str = INK2, bold: bool = False, size: float = TYPE_SIZE) -> str:

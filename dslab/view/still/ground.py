@@ -58,7 +58,7 @@ def draw_island(canvas: Canvas, scene: Scene, island: Island, titled: bool) -> N
     if titled:
         count = f"{running} of {len(scene.servers)}" + (" up" if running < len(servers) else "")
         y = min(y for _, y in corners) - TITLE_HEIGHT / 2
-        for title in (f"{count}: {'a' if enough else 'no'} majority", count):
+        for title in (f"{count}: {'a majority' if enough else 'too few'}", count):
             width = text_width(title)
             if width <= box.width + 4 and canvas.claim(Box.around(box.x, y, width, TITLE_HEIGHT - 2)):
                 canvas.marks.append(centred(box.x, y, title))

@@ -87,7 +87,7 @@ def divide(sides: list[list[str]], weights: list[float], box: Box) -> list[Islan
         shares = weights[first : first + per_row]
         left, top = box.left, box.top + row * height
         for side, share in zip(sides[first:], shares, strict=False):
-            width = (box.width + STRAIT) * share / sum(shares)
+            width = (box.width + STRAIT) * share / math.fsum(shares)
             islands.append(Island(side, Box(left, top, left + width - STRAIT, top + height - STRAIT), len(islands) + 1))
             left += width
     return islands
