@@ -237,7 +237,7 @@ print(table([10, 50, 500, 100_000]))
 # ### A link that works in one direction
 #
 # The next lab runs a simple server, `DirectServer`. If it has no ack when the period of 400 ms ends, it suspects the
-# server that it pinged. The lab then shows the suspect's name beside it.
+# server that it pinged. The lab then shows the suspect's name under it.
 #
 # Here, `watches` replaces the random choice: n1 pings n2, n2 pings n1, and n3 pings n2. We also cut the link `("n2",
 # "n1")`, so every message from n2 to n1 is lost. An arrow shows the direction that still works. Answer the question,

@@ -240,7 +240,7 @@ dslab.judge_tree("build-a-tree", EchoServer, dslab.flooding.cluster, 4 * [
 # takes between 5 and 30 ms. Press play. Then change `seed`, which chooses the times of the messages, and see whether
 # you get the same tree.
 #
-# Finally, click a message and choose *Drop*. Does the root still finish?
+# Finally, go back in the run, click a message, and choose *Drop*. Does the root still finish?
 
 # %% name="tree-own" tags=["play"] done=["", "did('drop') then end"]
 grid = nx.convert_node_labels_to_integers(nx.grid_2d_graph(4, 3))

@@ -211,9 +211,9 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 # Run the next cell when your answer is right.
 #
 # 1. Drop replies and pause the server, as in the last lab. The counter now stops at 15.
-# 2. Press *Start over*, and drop the reply. The lab plays on, so click the server before the retry arrives, and choose
-#    *Crash*.
-# 3. Click the server again and choose *Restart*. Why is the counter wrong again?
+# 2. Press *Start over*. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused. Drop
+#    the reply. Then click the server and choose *Crash*.
+# 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
 
 # %% name="lost-own" tags=["play"] done=["did('drop') or did('resume') then end", "did('drop') then did('crash')", "did('restart') then end"]
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75, speed=0.1,

@@ -124,8 +124,8 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 # The counter of part 1.2 could save its effect and the request's id in one step. A page is not on the disk, so this
 # server needs two steps. The lab opens after the server has printed, and before it saves the id.
 #
-# 1. Click n1 and choose *Crash*. The lab plays on, so click n1 again before the last retry, and choose *Restart*. How
-#    many pages are printed?
+# 1. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused. Click n1 and choose
+#    *Crash*. Click it again, choose *Restart*, and press play. How many pages are printed?
 # 2. Set `server` to `rpc.SavesFirst`, which saves the id before it prints. Run the cell, and repeat step 1. How does
 #    the call end?
 # 3. Set `start` to 80, before the page is printed. Run the cell, and repeat step 1. What is different?

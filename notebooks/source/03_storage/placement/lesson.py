@@ -249,7 +249,7 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 #
 # 1. Press *Put*. Which servers get `song`?
 # 2. Click the owner of `song`, and choose *Crash*. Where is `song` copied?
-# 3. Press *Get*. Who has the value?
+# 3. Press *Get*. Is the value still there?
 # 4. Press *Add a server*. Which key changes its owner?
 # 5. Press *Partition*, and draw a line through the ring. How many servers own `song`?
 # 6. Press *Heal*, and watch the two rings.
@@ -261,7 +261,8 @@ Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=
 # %% [markdown] name="chord-dht-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# n5 and n6 get `song`. After the crash, n6 has it, and later copies it to n7. The new server takes over `blues`.
+# n5 and n6 get `song`. After the crash, n6 becomes its owner and copies it to n7, so *Get* still finds the value. The
+# new server takes over `blues`.
 #
 # A partition looks like a crash, so each side forms a ring. Then `song` has two owners, and one may lack its value.
 # Unlike in the original Chord, these servers keep asking lost neighbours, so the rings merge again.

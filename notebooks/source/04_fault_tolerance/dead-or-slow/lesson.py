@@ -50,9 +50,9 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # Two clients send the orders `a` to `f` to a shop. If no reply comes in time, c1 tries the other server, while c2 keeps
 # waiting.
 #
-# The primary (P) confirms each order at once, and its next heartbeat carries the order to the backup (B). After 250 ms
-# of silence, the backup takes over and stays a primary. Each server's orders are shown beside it, and n1 has just
-# confirmed `b`.
+# The primary confirms each order at once, and its next heartbeat carries the order to the backup. After 250 ms of
+# silence, the backup takes over and stays a primary. Each server's orders are shown under it, and n1 has just confirmed
+# `b`.
 #
 # 1. Click n1 and choose *Crash*, without pressing play first. Which orders does n2 have when it takes over?
 # 2. Press *Start over*. Click n1 and choose *Pause*. When n2 has `d`, click n1 and choose *Resume*. Which server
