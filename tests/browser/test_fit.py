@@ -34,7 +34,7 @@ DRAW = """state => {
 }"""
 PLACES = """() => [...document.querySelectorAll('.dslab-node[data-node^=n] .ds-nf')].map(node => {
   const { x, y, width, height } = node.getBoundingClientRect();
-  return width && [Math.round(x + width / 2), Math.round(y + height / 2 + scrollY)];
+  return width && [x + width / 2, y + height / 2 + scrollY];
 }).filter(Boolean)"""
 # The views that the Menu offers.
 VIEWS = """() => {
@@ -74,7 +74,7 @@ def add_steps(page: Page, steps: dict[str, str]) -> None:
     }""", steps)
 
 
-def moved(before: list[list[int]], after: list[list[int]]) -> float:
+def moved(before: list[list[float]], after: list[list[float]]) -> float:
     """How far the server has moved that moved most."""
     return max((math.dist(*places) for places in zip(before, after, strict=True)), default=0)
 
@@ -90,7 +90,7 @@ def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
     for selector in [*on_stage, *later]:
         if not any(word in selector for word in but) and page.evaluate(CLICK, selector):
             yield from (f"after {selector}, {fault}" for fault in page.evaluate(MISFITS, most))
-            if selector in on_stage and moved(places, page.evaluate(PLACES)) > 1:  # places are rounded
+            if selector in on_stage and moved(places, page.evaluate(PLACES)) >= 0.5:
                 yield f"after {selector}, the cluster has moved"
 
 

@@ -21,7 +21,7 @@ EVERYTHING = """async () => {
   const lab = document.querySelector(".dslab-lab"), seen = [];
   for (const button of lab.querySelectorAll("[data-tab], .dslab-node[data-kind=server]")) {
     button.dispatchEvent(new MouseEvent("click", { bubbles: true }));
-    lab.querySelector(".ds-server-menu [data-verb=inspect]")?.click();
+    if (button.matches(".dslab-node")) lab.querySelector(".ds-server-menu [data-verb=inspect]").click();
     for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
     seen.push(lab.textContent, ...[...lab.querySelectorAll(".ds-nodes")].map((nodes) => nodes.innerHTML));
   }

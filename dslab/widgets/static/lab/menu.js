@@ -41,6 +41,7 @@ export function createMenu(root, groups, refused = () => {}) {
     el.replaceChildren(...filled.map((group) => menuGroup(doc, group, choose)));
     el.hidden = false;
     button.setAttribute("aria-expanded", "true");
+    doc.addEventListener("pointerdown", closeFromOutside, true);
     const above = el.getBoundingClientRect().bottom - root.getBoundingClientRect().top;
     el.style.maxHeight = above > 0 ? `${above - MENU_MARGIN_PX}px` : "";
     el.querySelector("button").focus({ preventScroll: true });
@@ -53,6 +54,7 @@ export function createMenu(root, groups, refused = () => {}) {
     el.hidden = true;
     el.replaceChildren();
     button.setAttribute("aria-expanded", "false");
+    doc.removeEventListener("pointerdown", closeFromOutside, true);
     return true;
   }
 
@@ -76,7 +78,11 @@ export function createMenu(root, groups, refused = () => {}) {
 
   /** @param {EventTarget | null} target */
   const isOutside = (target) => ![el, button].some((part) => part.contains(/** @type {Node} */ (target)));
-  root.addEventListener("pointerdown", ({ target }) => isOutside(target) && close(), true);
+  /** @param {PointerEvent} event */
+  function closeFromOutside({ target }) {
+    if (isOutside(target)) close();
+  }
+
   el.addEventListener("focusout", ({ relatedTarget }) => relatedTarget && isOutside(relatedTarget) && close());
   return { button, el, close };
 }

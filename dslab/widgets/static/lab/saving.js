@@ -34,6 +34,7 @@ export function createSaver(doc, session, { pause, notice, view = () => ({}) }) 
     if (saving) return;
     pause();
     saving = true;
+    notice("The page is being written…");
     const reply = await session.command("page", { view: JSON.stringify(view()) });      // as text: for Pyodide, null is not None
     saving = false;
     const words = `${(spec.title ?? spec.system).slice(0, 60)} seed ${spec.seed}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);

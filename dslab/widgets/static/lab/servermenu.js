@@ -27,7 +27,8 @@ const MODIFIER_KEYS = new Set(["Shift", "Control", "Alt", "Meta"]);
  */
 export function createServerMenu(ctx, { stage, pause, inspect }) {
   const { doc, store } = ctx;
-  const note = h(doc, "p", { id: ctx.uid("why") });
+  // A press on the note leaves the focus in the list, which hears Escape.
+  const note = h(doc, "p", { id: ctx.uid("why"), onmousedown: (event) => event.preventDefault() });
   /** @param {KeyboardEvent} event */
   const onkeydown = (event) => onServerMenuKey(event, { close, dismiss });
   const list = h(doc, "div", { role: "menu", "aria-describedby": note.id, onkeydown, onfocusin: previewCut });

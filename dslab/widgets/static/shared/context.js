@@ -68,7 +68,6 @@
  * @property {HTMLElement} el
  * @property {(frame: any, why: Why) => void} update draws the state at the cursor; called only while it is on show
  * @property {(us: number) => void} [tick] draws what moves between two events
- * @property {boolean} [isPicture] it carries the lesson, so presenter mode opens with it too
  * @property {() => any} [keep] the answers of Python that a saved page needs to show it
  * @property {() => boolean} [idle] true while it has nothing to show; then it has no tab
  * @property {boolean} [acts] it has controls that act on the stage: it has a tab beside the first view
