@@ -25,7 +25,7 @@ class Prepare:
     """{source} asks {target} to accept nothing below ballot {ballot} any more."""
 
     ballot: list
-    label = "Prepare {ballot.0}"
+    label = "Prepare {ballot}"
 
 
 @message
@@ -35,7 +35,7 @@ class Promise:
     ballot: list
     accepted_ballot: list | None
     accepted_value: object
-    label = ("Promise {ballot.0}: {accepted_value}", "Promise {ballot.0}")
+    label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}")
 
 
 @message
@@ -44,7 +44,7 @@ class Accept:
 
     ballot: list
     value: object
-    label = "Accept {ballot.0}: {value}"
+    label = "Accept {ballot}: {value}"
 
 
 @message
@@ -52,7 +52,7 @@ class Accepted:
     """{source} has accepted what {target} proposed under ballot {ballot}."""
 
     ballot: list
-    label = "Accepted {ballot.0}"
+    label = "Accepted {ballot}"
 
 
 @message
@@ -72,7 +72,7 @@ class Acceptor(Node):
     durable = {"promised": None, "accepted_ballot": None, "accepted_value": None}
     shows: tuple[str, ...] = ("promised", "accepted_ballot", "accepted_value")
     shown_as = ("ballots",)
-    caption = ("promised {promised.0}, accepted {accepted_value}", "promised {promised.0}")
+    caption = ("promised {promised}, accepted {accepted_value}", "promised {promised}")
 
     def on_prepare(self, sender, m):
         """Promises to accept nothing below this ballot, so what it reports stays the last word (section 2.2)."""
