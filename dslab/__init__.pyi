@@ -308,7 +308,8 @@ else:
         """Turns a class with annotated fields into a message type.
 
         The docstring is the sentence that views show for a message; `{source}`, `{target}` and field names in braces are
-        filled in. A default is written as in a dataclass.
+        filled in. A default is written as in a dataclass. A line such as `label = "vote for {candidate}"` says what a lab
+        writes on the message instead of its type; see `dslab.view.captions`.
 
         Args:
             cls: a class whose annotations are the fields, in order.
