@@ -97,6 +97,7 @@ def test_all_are_played_with_the_same_buttons_and_keys_and_list_them(page: Page,
         charts.show(page, ramp())
     else:
         show(page, Lab(chat.cluster(), until=300) if kind == "lab" else Lab(shared_memory.two_threads(add)))
+    choose_item(page, "To start")
     found = page.locator(".ds-transport button").evaluate_all(
         "all => all.map(button => [button.dataset.control, button.title])")
     assert [one for one in found if one[0] in dict(BASIC)] == BASIC
@@ -106,8 +107,11 @@ def test_all_are_played_with_the_same_buttons_and_keys_and_list_them(page: Page,
         page.evaluate(charts.PAINTED)
         read.append(clock.text_content())
     assert read[0] != read[1]
+    if kind != "lab":
+        expect(page.locator(".ds-play")).to_have_accessible_name("Replay")
     page.keyboard.press("Home")
     expect(clock).to_have_text(read[0])
+    expect(page.locator(".ds-play")).to_have_accessible_name("Play")
     page.keyboard.press("?")
     if kind == "lab":
         page.get_by_role("tab", name="Keys").click()

@@ -35,7 +35,7 @@ export function createChartClock(root, first, moved) {
   const sight = watchVisible(root, () => {});
 
   function show() {
-    showPlaying(buttons.play, Boolean(frame));
+    showPlaying(buttons.play, Boolean(frame), now > 0 && now >= chart.until);
     setAttrs(root, { "data-playing": String(Boolean(frame)) });
     scrubber.update({
       now, until: chart.until, inSteps: chart.counts_steps, live: chart.live,

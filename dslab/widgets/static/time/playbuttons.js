@@ -12,9 +12,9 @@ export const BASIC_PLAY_CONTROLS = ["start", "stepback", "play", "step", "end"];
 
 export const withKey = (label, key) => (key ? `${label} (${key})` : label);
 
-/** Lets the play button offer to pause, or to play; returns its words. */
-export function showPlaying(button, playing) {
-  const label = playing ? "Pause" : "Play";
+/** Lets the play button offer to pause or to play, or to replay where it `rewinds`; returns its words. */
+export function showPlaying(button, playing, rewinds = false) {
+  const label = playing ? "Pause" : rewinds ? "Replay" : "Play";
   if (button.dataset.shows !== label) {
     button.replaceChildren(icon(button.ownerDocument, label.toLowerCase()));
     setAttrs(button, { "data-shows": label, "aria-label": label, title: withKey(label, PLAY_CONTROLS.play[1]) });

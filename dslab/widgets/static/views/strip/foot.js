@@ -52,7 +52,7 @@ export function createThreadFoot(doc, go, menu, fill) {
       clock: [String(step), secret ? " so far" : ` of ${strip.over ? "" : "the first "}${last}`],
     });
     setAttrs(over, { "aria-disabled": String(secret) });
-    showPlaying(time.play, playing);
+    showPlaying(time.play, playing, !secret && step > 0 && step === last);
     for (const each of [time.play, time.step]) setAttrs(each, { "aria-disabled": String(locked && (each !== time.step || step === last)) });
     for (const each of moves) setAttrs(each, { "aria-disabled": String(!changeable || step === 0) });
   }
