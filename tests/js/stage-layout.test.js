@@ -55,6 +55,23 @@ everyStage("a message for another island meets its own shore", ({ layout, groups
   return way.shore === 1 || (isOn(shores[0], along(way, way.shore - step)) && !isOn(shores[0], along(way, way.shore + step)));
 }));
 
+/** Points on the ways between each client and each server, both ways, for a dot and for a chip. */
+function clientWayPoints(layout) {
+  const clients = [...layout.places.keys()].filter((id) => !layout.nodes.has(id));
+  const ends = clients.flatMap((client) => layout.order.flatMap((server) => [[client, server], [server, client]]));
+  const ways = ends.flatMap(([source, target]) => [0, 44].map((width) => messageWay(layout, source, target, width)));
+  return ways.flatMap((way) => Array.from({ length: 20 }, (_, i) => along(way, i / 19)));
+}
+
+everyStage("a client's message passes over no server", ({ layout, groups }) => groups.length > 1
+  || clientWayPoints(layout).every((at) => [...layout.nodes.values()].every((server) => apart(at, server) > NODE.body * server.scale)));
+
+test("the messages of two clients pass between the captions of five servers", () => {
+  const layout = stageLayout(system(5, 2), SIZES[0]);
+  const captions = [...layout.nodes.values()].map(({ x, y, scale }) => ({ x: x - 48, y: y + captionTop(scale), w: 96, h: 16 }));
+  assert.deepEqual(clientWayPoints(layout).filter((at) => captions.some((box) => away(box, at) === 0)), []);
+});
+
 test("a slide begins and ends at the two layouts", () => {
   const spec = system(5, 1);
   const [whole, cut] = [undefined, sidesOfGroups([["n1", "n3"]], spec)].map((sides) => stageLayout(spec, SIZES[0], sides));

@@ -1,6 +1,7 @@
 // Messages in bulk: a few batched paths per frame, whatever their number.
 
 import { h } from "../shared/format.js";
+import { headingAt } from "./geometry.js";
 
 const TAILS_UP_TO = 300;       // tails are left out above: by measurement they double the cost of a frame
 const COARSE = 0.6;            // pixel ratio when frames take too long
@@ -91,8 +92,9 @@ function fillTails(pen, flights, colours) {
   pen.fillStyle = colours.ink;
   pen.globalAlpha = 0.17;
   pen.beginPath();
-  for (const { x, y, way: { ux, uy, length }, fraction } of flights) {
-    const back = Math.min(20, fraction * length);
+  for (const { x, y, way, fraction } of flights) {
+    const { ux, uy } = headingAt(way, fraction);
+    const back = Math.min(20, fraction * way.length);
     pen.moveTo(x - ux * back, y - uy * back);
     pen.lineTo(x - uy * 2.2, y + ux * 2.2);
     pen.lineTo(x + uy * 2.2, y - ux * 2.2);

@@ -106,5 +106,5 @@ export function layoutBetween(from, to, part) {
       land.footprint,
     ),
   }));
-  return { ...to, places, lands, nodes: new Map(to.order.map((id) => [id, places.get(id)])) };
+  return { ...to, goal: to, places, lands, nodes: new Map(to.order.map((id) => [id, places.get(id)])) };
 }

@@ -146,6 +146,8 @@ export interface Land extends Side {
 
 /** Where things stand. It is the same object until the size or the sides change. */
 export interface Layout {
+  /** During a slide, the layout at its end. */
+  goal?: Layout;
   width: number;
   height: number;
   footprint: Footprint;
@@ -174,8 +176,14 @@ export interface Scene {
   readonly named: ReadonlySet<string>;
 }
 
-/** The straight way of a message. If it leads to another island, the `shore` is at this fraction of it. */
-export type Way = ReturnType<typeof route> & { shore: number | null };
+/** The point towards which a way curves: `at` this fraction of the straight line, and `aside` px to its right. */
+export interface Bend {
+  at: number;
+  aside: number;
+}
+
+/** The way of a message. If it leads to another island, the `shore` is at this fraction of it. A `bend` gives it a `pull`. */
+export type Way = ReturnType<typeof route> & { shore: number | null; bend?: Bend; pull?: Point };
 
 /** A message at one instant of its way; `twin` says that a copy flies with it. */
 export interface Flight extends Point {
