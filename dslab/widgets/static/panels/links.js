@@ -1,4 +1,5 @@
 // Links between servers: the matrix, ready-made cuts, and the quality of one link.
+import { addCut } from "../shared/cuts.js";
 import { intending } from "../shared/foresight.js";
 import { h, setAttrs } from "../shared/format.js";
 import { currentLeader } from "../shared/entries.js";
@@ -11,12 +12,15 @@ const PRESETS = [["leader", "Isolate leader"], ["minority", "Majority, minority"
 const MATRIX_UP_TO = 40;        // above, its cells are thousands and too small to hit
 const FLAKY = { loss: 0.2, latency: [5, 60], duplicate: 0.05 };
 
-/** Actions [[verb, args], ...] of a ready-made cut among `servers`, in ring order; `leader` may be null. */
-export function presetActions(name, servers, leader, inFlight = "lost") {
+/** Actions [[verb, args], ...] of a ready-made cut among `servers`, in ring order; `leader` may be null. It adds to the cuts of `frame`. */
+export function presetActions(name, servers, leader, inFlight = "lost", frame = null) {
   const n = servers.length;
   const at = Math.max(0, servers.indexOf(leader));
   const around = [...servers.slice(at), ...servers.slice(0, at)];
-  const split = (groups) => [["partition", inFlight === "lost" ? { groups } : { groups, in_flight: inFlight }]];
+  const split = ([few, rest]) => {
+    const groups = frame?.groups ? addCut(frame, [rest, few]) : [few, rest];
+    return [["partition", inFlight === "lost" ? { groups } : { groups, in_flight: inFlight }]];
+  };
   const inOrder = (ids) => servers.filter((id) => ids.includes(id));
   const cuts = (pairs) => pairs.map(([source, target]) => ["cut", { source, target }]);
   if (name === "leader") return split([[around[0]], inOrder(around.slice(1))]);
@@ -63,7 +67,7 @@ export function createLinksView(ctx) {
   const table = h(doc, "table", { role: "grid", "aria-label": "Links, from row to column", onkeydown: onKey }, h(doc, "thead", { role: "rowgroup" }, head), h(doc, "tbody", { role: "rowgroup" }, rows));
 
   const preset = (name, onclick, intent, ...words) => intending(h(doc, "button", { class: "ds-btn", type: "button", "data-preset": name, onclick }, words), intent);
-  const actionsOf = (name) => presetActions(name, servers, currentLeader(servers.map((id) => frame.nodes.get(id)))?.id ?? null, inFlight);
+  const actionsOf = (name) => presetActions(name, servers, currentLeader(servers.map((id) => frame.nodes.get(id)))?.id ?? null, inFlight, frame);
   const toggleVerb = (source, target) => (frame.cut.has(`${source}>${target}`) ? "mend" : "cut");
   // the ready-made cuts have their shapes only where all links exist
   const presets = (spec.topology ? [] : PRESETS).filter(([name]) => may(["leader", "minority"].includes(name) ? "partition" : "cut"))
