@@ -9,6 +9,7 @@ import { createLinksView, linkState, presetActions } from "../../dslab/widgets/s
 import { causeChain, effectChain, effectWords, fieldHistory, messageDiff, previousLike, sparkPath } from "../../dslab/widgets/static/panels/causes.js";
 import { createMessageInspector, createNodePopover } from "../../dslab/widgets/static/panels/popover.js";
 import { createPredict } from "../../dslab/widgets/static/panels/predict.js";
+import { holdingGroups } from "../../dslab/widgets/static/panels/sofar.js";
 import { traceUntil } from "../../dslab/widgets/static/shared/trace.js";
 import { EVENTS, SERVERS, branch, buildTrace, fakeContext, frameAt, spec } from "./panels-fixture.js";
 
@@ -41,6 +42,17 @@ test("a link is described by what is wrong with it", () => {
   assert.equal(linkState(frame, "n1", "n2").words, "cut");
   assert.equal(linkState(frame, "n1", "n3").words, "loses 20 %, takes 5–60 ms");
   assert.equal(linkState(frame, "n2", "n1").words, "open");
+});
+
+test("a preset adds to the partition that is there", () => {
+  const frame = { groups: [["n1", "n2"], ["n3", "n4", "n5", "c1"]] };
+  assert.deepEqual(presetActions("leader", SERVERS, "n3", "lost", frame), [["partition", { groups: [["n1", "n2"], ["n4", "n5", "c1"], ["n3"]] }]]);
+});
+
+test("servers share a table of So far only if they fill the same columns", () => {
+  const shows = { boss: ["waiting", "running"], w1: ["holds", "task"], w2: ["holds", "task"], spare: ["task"] };
+  const groups = holdingGroups({ servers: Object.keys(shows), shows }, () => ({ holds: [] }));
+  assert.deepEqual(groups, [{ ids: ["boss"], fields: ["waiting", "running"] }, { ids: ["w1", "w2", "spare"], fields: ["task", "holds"] }]);
 });
 
 test("a matrix cell toggles one direction", () => {

@@ -1,8 +1,9 @@
 // The view of a protocol that has none of its own: what each server holds, and the latest sentences.
 
-import { clockText, h, markup, setText } from "../shared/format.js";
+import { clockText, h, listText, markup, setText, valueText } from "../shared/format.js";
+import { shownName } from "../stage/labelboxes.js";
 import { newsEvents } from "../time/pace.js";
-import { fieldText } from "./causes.js";
+import { fieldText, isMap } from "./causes.js";
 import { fieldName } from "./events.js";
 /** @import { Context, View } from "../shared/context.js" */
 
@@ -14,7 +15,7 @@ const SO_FAR = { servers: 7, fields: 3, sentences: 12 };
  */
 export function createSoFarView(ctx) {
   const { doc, store } = ctx;
-  const holdings = createHoldingsTable(ctx);
+  const holdings = createHoldingsTables(ctx);
   const story = h(doc, "ol", { class: "ds-story", tabindex: "0", "aria-label": "What has happened, the latest first" });
   const el = h(doc, "div", { class: "ds-sofar" }, holdings.el, story);
   let trace = null;
@@ -47,42 +48,75 @@ export function createSoFarView(ctx) {
 }
 
 /**
+ * The servers in groups that fill the same few columns. Single values come before lists and maps, which seldom fit.
+ * @param {Record<string, any>} spec
+ * @param {(id: string) => Record<string, any>} stateOf
+ * @returns {{ids: string[], fields: string[]}[]}
+ */
+export function holdingGroups({ servers, shows, beside }, stateOf) {
+  /** @param {string} name */
+  const isLong = (name) => servers.some((id) => stateOf(id)[name] instanceof Object);
+  const holders = servers.filter((id) => beside in stateOf(id));
+  /** @param {string} id */
+  const kindOf = (id) => String(shows?.[id]);
+  const groups = [];
+  for (const kind of new Set(servers.map(kindOf))) {
+    const ids = servers.filter((id) => kindOf(id) === kind);
+    const hasBeside = !holders.length || ids.some((id) => holders.includes(id));
+    const names = [...new Set([hasBeside && beside, ...(shows?.[ids[0]] ?? [])])].filter(Boolean);
+    const fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)].slice(0, SO_FAR.fields);
+    /** @param {{fields: string[]}} group */
+    const joined = (group) => [...new Set([...group.fields, ...fields])];
+    const alike = groups.find((group) => joined(group).length === Math.max(group.fields.length, fields.length));
+    if (alike) Object.assign(alike, { ids: [...alike.ids, ...ids], fields: joined(alike) });
+    else if (fields.length) groups.push({ ids, fields });
+  }
+  return groups.map(({ ids, fields }) => ({ ids: servers.filter((id) => ids.includes(id)), fields }));
+}
+
+/**
+ * A value in one line, in which the pairs of a map can be told apart.
+ * @param {any} value
+ */
+function holdingText(value) {
+  if (!isMap(value)) return fieldText(value);
+  const pairs = Object.entries(value).map(([key, item]) => `${key}=${valueText(item)}`);
+  return pairs.join(", ") || "none";
+}
+
+/**
  * The first fields that the servers show. It waits for the outcome of a question, which may ask for one of them.
  * @param {Context} ctx
  */
-function createHoldingsTable({ doc, store, spec }) {
-  const el = h(doc, "table", { class: "ds-holdings", "aria-label": "What the servers hold" });
-  const servers = spec.servers.length <= SO_FAR.servers ? spec.servers : [];
-  let fields = null;
-  let rows = [];
+function createHoldingsTables({ doc, store, spec }) {
+  const letters = Math.max(...spec.servers.map((id) => shownName(id).length));
+  const el = h(doc, "div", { class: "ds-holdings", style: `--ds-name-letters: ${letters}` });
+  /** @type {{id: string, fields: string[], row: HTMLTableRowElement}[] | null} */
+  let lines = null;
 
-  /**
-   * Single values come before lists and maps, which seldom fit.
-   * @param {any} frame
-   */
-  function build(frame) {
-    const names = [...new Set([spec.beside, ...servers.flatMap((id) => spec.shows?.[id] ?? [])])].filter(Boolean);
-    /** @param {string} name */
-    const isLong = (name) => servers.some((id) => frame.nodes.get(id)?.state[name] instanceof Object);
-    fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)].slice(0, SO_FAR.fields);
+  /** @param {{ids: string[], fields: string[]}} group */
+  function addTable({ ids, fields }) {
     const cells = () => fields.map(() => h(doc, "td", {}));
-    rows = servers.map((id) => h(doc, "tr", {}, h(doc, "th", { scope: "row" }, id), cells()));
+    const rows = ids.map((id) => h(doc, "tr", {}, h(doc, "th", { scope: "row" }, id), cells()));
     const titles = ["server", ...fields.map((name) => fieldName(name, spec))];
     const heads = titles.map((title) => h(doc, "th", { scope: "col", title }, title));
-    el.append(h(doc, "thead", {}, h(doc, "tr", {}, heads)), h(doc, "tbody", {}, rows));
+    const parts = [h(doc, "thead", {}, h(doc, "tr", {}, heads)), h(doc, "tbody", {}, rows)];
+    el.append(h(doc, "table", { "aria-label": `What the servers hold: ${listText(ids)}` }, parts));
+    return ids.map((id, at) => ({ id, fields, row: rows[at] }));
   }
 
   /** @param {any} frame */
   function update(frame) {
-    if (!fields) build(frame);
-    el.hidden = !servers.length || !fields.length || store.asking;
+    /** @param {string} id */
+    const stateOf = (id) => frame.nodes.get(id)?.state ?? {};
+    lines ??= spec.servers.length <= SO_FAR.servers ? holdingGroups(spec, stateOf).flatMap(addTable) : [];
+    el.hidden = !lines.length || store.asking;
     if (el.hidden) return;
-    servers.forEach((id, at) => {
-      const { state = {}, status } = frame.nodes.get(id) ?? {};
-      rows[at].classList.toggle("is-down", status === "crashed");
-      const texts = fields.map((name) => (name in state ? fieldText(state[name]) : ""));
-      texts.forEach((text, column) => setText(rows[at].cells[column + 1], text));
-    });
+    for (const { id, fields, row } of lines) {
+      const state = stateOf(id);
+      row.classList.toggle("is-down", frame.nodes.get(id)?.status === "crashed");
+      fields.forEach((name, column) => setText(row.cells[column + 1], name in state ? holdingText(state[name]) : ""));
+    }
   }
 
   return { el, update };
