@@ -104,7 +104,7 @@ function serverRows(view, chosen, { w, rows: most }, isCrowd) {
   if (w < LEAST_CAPTION_WIDTH || (isCrowd && !standsOut)) return [];
   const letters = Math.floor(w / VALUE_CHAR);
   const values = view.listed.filter(([name]) => name !== chosen?.[0]);
-  const givesWay = chosen && !isCrowd && view.status === "up" && (most === 1 || view.captions[0] === chosen[1]);
+  const givesWay = chosen && !isCrowd && view.status === "up" && (most === 1 || [chosen[1], chosen.join(" ")].includes(view.captions[0]));
   const rows = givesWay ? [] : captionRows(view, w, most - (chosen ? 2 : 0) - values.length);
   if (isCrowd) return rows.filter(({ text }) => !text.endsWith("…"));
   if (chosen && rows.length < most) {
