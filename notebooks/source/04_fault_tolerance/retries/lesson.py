@@ -65,7 +65,7 @@ show_storm(retries.cases.slow_disk, fault=1000)
 # A server is often the client of another server. Below, a website calls a shop, the shop calls a warehouse, and the
 # warehouse calls a broken database. Each caller tries three times, and each dot is one call.
 #
-# Press play to follow one user's click. Then switch on *Only the website retries*.
+# Press *Replay* to follow one user's click. Then switch on *Only the website retries*.
 
 # %% name="storm-layers" tags=["explain"]
 show_layers(retries.layers.one_click)

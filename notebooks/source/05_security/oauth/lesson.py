@@ -73,7 +73,7 @@ oauth.show_proof(predict=Prediction(**oauth.questions.WHOSE_TOKEN))
 #
 # Now Mallory shows the shop the ID token that her quiz got.
 #
-# 1. Press play. What does the shop do, and why?
+# 1. Press *Replay*. What does the shop do, and why?
 # 2. Set *The shop wants an* to "access token", and compare the runs.
 
 # %% name="photos-id" tags=["explain"]
