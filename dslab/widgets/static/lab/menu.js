@@ -79,8 +79,8 @@ export function createMenu(root, groups, refused = () => {}) {
   /** @param {EventTarget | null} target */
   const isOutside = (target) => ![el, button].some((part) => part.contains(/** @type {Node} */ (target)));
   /** @param {PointerEvent} event */
-  function closeFromOutside({ target }) {
-    if (isOutside(target)) close();
+  function closeFromOutside(event) {
+    if (isOutside(event.composedPath()[0])) close();
   }
 
   el.addEventListener("focusout", ({ relatedTarget }) => relatedTarget && isOutside(relatedTarget) && close());
