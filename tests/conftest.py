@@ -39,6 +39,7 @@ else:
     from dslab.locks import take_lock
     from dslab.services.confined import after_hand_in
     from tests.changes import Changes
+    from tests.hard_timeout import HardTimeout
 
     settings.register_profile("dslab", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow])
     settings.load_profile("dslab")
@@ -84,6 +85,8 @@ def pytest_configure(config: pytest.Config) -> None:
         return
     if config.getoption("timeout", None) is None and "PYTEST_TIMEOUT" not in os.environ:
         config.option.timeout = TIMEOUT_SECONDS
+    if hasattr(config, "workerinput"):
+        config.pluginmanager.register(HardTimeout())
     has_choice = any(config.getoption(name, None) for name in ("markexpr", "keyword", "lf", "changed_files"))
     if not has_choice and config.args_source is not pytest.Config.ArgsSource.ARGS:
         config.option.markexpr = QUICK

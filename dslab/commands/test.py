@@ -28,7 +28,8 @@ REPORTS = ROOT / ".test-reports"
 QUICK_REPORT = REPORTS / "quick" / "pytest.xml"
 QUICK = "not thorough and not slow"  # the markers of the quick run
 NO_TESTS_COLLECTED = 5  # pytest's exit status
-BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "-rfE")  # the summary has what was skipped
+# A new worker would begin with the very test that ended the old one. Our summary has what was skipped.
+BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "--max-worker-restart=0", "-rfE")
 IN_BROWSER = (".js", ".ts", ".css")
 LAST_WORDS = {
     "quick": "Left out: mypy, the slow tests, JavaScript's tests, browsers, real services,"
