@@ -149,6 +149,7 @@ def system_paths() -> tuple[Path, ...]:
     paths = [Path(prefix, name) for prefix in prefixes for name in ("lib", "lib64")]
     paths += [Path(place) for place in sys.path if Path(place).name in ("site-packages", "dist-packages")]
     paths += [PACKAGE, Path(sys.prefix, "pyvenv.cfg")]
+    paths.append(Path(sys.base_prefix, "share", "zoneinfo"))  # conda's Python reads its own time zones
     paths += map(Path, ("/usr/share/zoneinfo", "/usr/share/fonts", "/etc/ld.so.cache", "/etc/alternatives"))
     return tuple(path for path in dict.fromkeys(paths) if os.access(path, os.F_OK))
 
