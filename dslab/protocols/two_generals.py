@@ -38,6 +38,7 @@ class General(Node):
     """Answers each message until the agreed number of acknowledgements has been sent."""
 
     shows = ("missing", "decision")
+    shown_as = ("two_generals",)
     acknowledgements = 1
 
     def on_start(self) -> None:

@@ -18,11 +18,12 @@ class Word(NamedTuple):
     Attributes:
         means: what a class says about itself with this word.
         attributes: the names that sentences and views then read, with spaces between them; a class may lack some.
+            A word without any leaves the node's drawing as it is.
         view: the module in widgets/static/views/ that a lab then has, if there is one.
     """
 
     means: str
-    attributes: str
+    attributes: str = ""
     view: str | None = None
 
 
@@ -79,6 +80,14 @@ WORDS = {
                   "role highest ledger proposal", "truetime"),
     "program": Word("it is a program in any language, which logs lines at an event", "logged", "output"),
     "messages": Word("its messages matter most, so no values are drawn beside it", "sent_messages sent_bytes"),
+    "anti_entropy": Word("replicas repair each other's `store`, or spread a rumour, as in `anti_entropy`"),
+    "broadcast": Word("it delivers one piece of `news`, as in `broadcast`"),
+    "local_reads": Word("it has `applied` a log to its `values`, as in `local_reads`"),
+    "sharded_store": Word("its group `serves` some shards of a `store`, as in `kv_store.shards`"),
+    "transfer": Word("its `state` follows the votes on a transfer of money, as in `transfer`"),
+    "two_generals": Word("it comes to a `decision` by the messages that reach it, as in `two_generals`"),
+    "two_phase_commit": Word("it saves its `state` in a transaction with a manager, as in `two_phase_commit`"),
+    "service": Word("programs may ask it from both sides of a partition, as they ask Maelstrom's lin-kv"),
 }
 
 
@@ -86,6 +95,16 @@ WORDS = {
 def attributes_of(words: tuple[str, ...]) -> frozenset[str]:
     """The attributes to which these words give a meaning."""
     return frozenset(name for word in words for name in WORDS[word].attributes.split())
+
+
+def drawing_words(words: tuple[str, ...]) -> tuple[str, ...]:
+    """Returns the words that change how a node and its messages are drawn."""
+    return tuple(word for word in words if WORDS[word].attributes)
+
+
+def topic_words(words: tuple[str, ...]) -> tuple[str, ...]:
+    """Returns the words that leave a node's drawing as it is."""
+    return tuple(word for word in words if not WORDS[word].attributes)
 
 
 def check_words(words: object, owner: str) -> None:

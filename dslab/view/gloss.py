@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from dslab.sim import Message, MessageRecord
+from dslab.sim.shown_as import drawing_words
 
 from .scene import Reading, term_of
 from .words import as_written, in_words, payload, shorten, without_none
@@ -53,7 +54,8 @@ def reply_types(reading: Reading) -> frozenset[str]:
 
 def plain_senders(reading: Reading) -> frozenset[str]:
     """The nodes whose class declares no protocol, so that the names of their messages' fields mean nothing."""
-    return frozenset(node for node, words in reading.trace.shown_as.items() if words in ((), ("program",)))
+    words = reading.trace.shown_as
+    return frozenset(node for node in words if drawing_words(words[node]) in ((), ("program",)))
 
 
 def message_class(record: MessageRecord, answers: frozenset[str], plain: bool = False) -> tuple[str, int]:

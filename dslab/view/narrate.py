@@ -102,14 +102,13 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
         )
         self.tellers_of = {own: [tell for tell, words in self.tellers if not words.isdisjoint(own)]
                            for own in dict.fromkeys(reading.trace.shown_as.values())}
-        # Systems whose servers have no word, so that their values are drawn: a teller, and an attribute that it needs.
-        self.own_teller = {
-            "anti-entropy": (self._repair, "store"), "deletes": (self._repair, "newest"),
-            "rumour": (self._repair, "useless"), "transfer": (self._transfer, "state"),
-            "broadcast": (self._broadcast, "news"), "two generals": (self._dawn, "decision"),
-            "fast reads": (self._applies, "applied"), "two groups": (self._group, "serves"),
-            "two-phase commit": (self._transaction, "state"),
-        }.get(reading.trace.system)
+        # Words that leave the drawing as it is: a teller, and an attribute that it needs.
+        self.own_tellers = (
+            ("anti_entropy", self._repair, "store"), ("anti_entropy", self._repair, "useless"),
+            ("transfer", self._transfer, "state"), ("broadcast", self._broadcast, "news"),
+            ("two_generals", self._dawn, "decision"), ("local_reads", self._applies, "applied"),
+            ("sharded_store", self._group, "serves"), ("two_phase_commit", self._transaction, "state"),
+        )
         self.sharded = any("shard" in reading.trace.shown_as[client] for client in reading.trace.clients)
         self.first_start = max((e.id for e in reading.events if e.kind == "start"), default=-1)
 
@@ -214,10 +213,12 @@ class Narrator(Elections, Replication, Agreement, Ballots, Rounds, Quorums, Merg
 
     def _server(self, event: Event, changed: list[str]) -> Said | None:
         node = self.scene.nodes[event.node or ""]
-        if self.own_teller and self.own_teller[1] in node.state:
-            return self.own_teller[0](event, node)
+        words = self.reading.trace.shown_as[node.id]
+        for word, tell_own, attribute in self.own_tellers:
+            if word in words and attribute in node.state:
+                return tell_own(event, node)
         old = self.before.get(node.id, {})
-        for tell in self.tellers_of[node.shown_as]:
+        for tell in self.tellers_of[words]:
             if told := tell(event, node, old, changed):
                 return told
         if self._is_dht_server(node):

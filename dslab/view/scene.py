@@ -11,13 +11,12 @@ from copy import copy
 from typing import Any, NamedTuple
 
 from dslab.sim import Event, MessageRecord, Trace
-from dslab.sim.shown_as import attributes_of
+from dslab.sim.shown_as import attributes_of, drawing_words
 from dslab.sim.topology import Topology, linked
 
 LEADING = ("leader", "primary", "coordinator")
 STANDING = ("candidate", "proposer")
 ASKING = ("pre-candidate",)
-SERVICES = ("lin-kv", "seq-kv", "lww-kv", "lin-tso")      # beside programs; see programs/services.py
 
 
 class Reading(NamedTuple):
@@ -40,7 +39,7 @@ def read(trace: Trace) -> Reading:
 def services_of(trace: Trace) -> list[str]:
     """The servers that are there for programs to ask. Like clients, they reach both sides of a partition."""
     programs = any("program" in words for words in trace.shown_as.values())
-    return [server for server in trace.servers if programs and server in SERVICES]
+    return [server for server in trace.servers if programs and "service" in trace.shown_as[server]]
 
 
 class NodeScene:
@@ -49,7 +48,7 @@ class NodeScene:
     Attributes:
         status: "up", "crashed", "paused" or "absent".
         traitor: whether it lies now.
-        shown_as: the words of its class.
+        shown_as: the words of its class that change how it is drawn.
         state: every attribute that it shows; the names mean nothing.
         fields: the part of `state` to which its words give a meaning.
         timers: {name: [set, due, lowest, highest]}, microseconds.
@@ -59,7 +58,7 @@ class NodeScene:
 
     def __init__(self, node: str, shown_as: tuple[str, ...] = ()) -> None:
         self.id, self.status, self.traitor = node, "up", False
-        self.shown_as, self.declared = shown_as, attributes_of(shown_as)
+        self.shown_as, self.declared = drawing_words(shown_as), attributes_of(shown_as)
         self.state: dict[str, Any] = {}
         self.fields: dict[str, Any] = {}
         self.timers: dict[str, list[int]] = {}

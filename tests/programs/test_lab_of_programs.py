@@ -43,7 +43,7 @@ def test_a_service_is_drawn_once_a_run_uses_it_and_the_run_is_that_of_simulate(s
     assert "The network splits: n0 | n1" in [headline for headline, _ in narrate(read(lab.trace())).values()]
     assert lab.digest() == simulate(system, seed=1, schedule=lab.schedule(), until=100).digest()
     assert Lab.recorded(lab.trace(), system=system).spec["servers"] == ["n0", "n1", "lin-tso"]
-    assert scene.SERVICES == bodies.SERVICES
+    assert tuple(scene.services_of(lab.trace())) == bodies.SERVICES
 
 
 def test_a_flood_is_stopped_early(servers, monkeypatch):

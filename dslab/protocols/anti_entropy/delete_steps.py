@@ -48,7 +48,7 @@ class Replica(Node):
     shows = ("store", "reads", "newest", "has")
     private = ("store", "changes", "newest")
     named_in_task = ()
-    shown_as = ("messages",)
+    shown_as = ("messages", "anti_entropy")
 
     def on_start(self) -> None:
         self.store, self.newest = _copy(dict(FIRST)), _copy(dict(FIRST))

@@ -83,7 +83,7 @@ class Site(Node):
     done: dict[str, list]
     durable = {"store": {}, "clock": 0, "done": {}}
     shows: tuple[str, ...] = ("store", "sent_messages", "sent_bytes")
-    shown_as = ("messages",)
+    shown_as = ("messages", "anti_entropy")
     private = ("sent_messages", "sent_bytes")
     cycle = CYCLE
     contents: tuple[tuple[str, str], ...] = ()  # pairs (key, value) that every site begins with

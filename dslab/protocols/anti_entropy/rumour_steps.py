@@ -35,6 +35,7 @@ class Peer(Node):
     """A peer without its decisions: each_round(), on_news(sender, m) and on_answer(sender, m). n1 has the update."""
 
     shows = ("knows", "useless", "news")
+    shown_as = ("anti_entropy",)
     k = 2
 
     def on_start(self) -> None:

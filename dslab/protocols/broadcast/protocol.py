@@ -27,6 +27,7 @@ class Server(Node):
     """Delivers a message by storing its text in `news`. The server called `announcer` broadcasts it."""
 
     shows: tuple[str, ...] = ("news",)
+    shown_as = ("broadcast",)
     news: str | None = None
     announcer, announcement, announce_at = "n1", NEWS, 10
 

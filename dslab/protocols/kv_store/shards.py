@@ -46,7 +46,7 @@ class ShardService(ReadyService):
     """The ready service with a list `shards`. Missing: give(shard), take(parcel), and a `run` that can refuse."""
 
     shows = ("role", "serves", "store")
-    shown_as = ()    # type: ignore[assignment]  # the views of a log would count both groups as one
+    shown_as = ("sharded_store",)  # type: ignore[assignment]  # the views of a log would count both groups as one
     caption = "{role=leader?}[crown]"
     give: Callable[..., Parcel]
     take: Callable[..., None]

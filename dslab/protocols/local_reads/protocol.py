@@ -48,7 +48,7 @@ class Server(Node):
     """A replica of the data; n1 is also the one that puts writes in order."""
 
     shows: tuple[str, ...] = ("applied", "values")
-    shown_as = ("messages",)
+    shown_as = ("messages", "local_reads")
     log: list[list]
     durable = {"log": []}        # [command, client, number, result] in order; a follower's is a beginning of n1's
 

@@ -53,6 +53,7 @@ class Coordinator(Node):
 
     durable = {"state": "new"}
     shows = ("state",)
+    shown_as = ("transfer",)
     amount = AMOUNT
     state: str
 
@@ -97,6 +98,7 @@ class Participant(Node):
 
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
+    shown_as = ("transfer",)
     balance: int
     state: str
 

@@ -39,7 +39,7 @@ class ResourceManager(Node):
 
     durable = {"state": "working"}
     shows = ("state",)
-    shown_as = ("messages",)
+    shown_as = ("messages", "two_phase_commit")
     caption = "{state}"
     manager = "tm"
 
@@ -74,7 +74,7 @@ class TransactionManager(Node):
     prepared: dict[str, bool]
     durable = {"state": "init", "prepared": {}}      # resource manager -> True
     shows = ("state", "prepared")
-    shown_as = ("messages",)
+    shown_as = ("messages", "two_phase_commit")
     caption = ("{state=init?}{#prepared} prepared", "{state}")
 
     def on_start(self):
