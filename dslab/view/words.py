@@ -14,6 +14,7 @@ NODE = re.compile(r"[a-z]+\d+")
 EMPTY = "''"
 UNANSWERED = "Answer the exercise above first. Then run this cell again."
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten")
+DECIDES = {"committed": "commits", "aborted": "aborts"}
 
 Said = tuple[str, str]
 
@@ -142,3 +143,8 @@ def counted(n: int, one: str, several: str = "") -> str:
 def listed(items: list[str]) -> str:
     """`wording.listed`, under its released name and parameter."""
     return wording.listed(items)
+
+
+def replica_holds(values: Any) -> str:
+    """Says what a server's replica holds."""
+    return f"Its replica holds `{shorten(in_words(values), 50)}`." if values else "Its replica is empty."

@@ -7,12 +7,36 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import LEADING, NodeScene
+from ..scene import LEADING, NodeScene, Scene
 from ..words import Said, number_word, say
 from .teller import Teller
 
 CHANGING = "changing view"
 STATES = ("empty", "pre-prepared", "prepared", "committed", "executed")
+
+
+class ViewChanges(Teller):
+    """Tells changes of `view` and `role`."""
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        if "view" not in node.fields or not ("role" in changed or "view" in changed):
+            return None
+        me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
+        if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
+            late = "A request has waited too long, so it wants a new primary."
+            others = "So many replicas want a new view that they cannot all be faulty."
+            heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
+            if 3 * heard <= 2 * len(self.scene.servers):
+                late = f"A request has waited too long. {me} hears {_of(self.scene, heard)}."
+            if self.facts.hurried(event):
+                late = "An action in the schedule made its timer run out early."
+            return say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
+        if was == CHANGING and now != CHANGING:
+            if now in LEADING:
+                return say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
+            sender = self.facts.sender(event)
+            return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
+        return None
 
 
 class Agreement(Teller):
@@ -24,27 +48,7 @@ class Agreement(Teller):
         events = self.reading.events
         return next((event.id for event in events if event.kind == "turn_traitor"), len(events))
 
-    def _view(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        if "view" not in node.fields or not ("role" in changed or "view" in changed):
-            return None
-        me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
-        if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
-            late = "A request has waited too long, so it wants a new primary."
-            others = "So many replicas want a new view that they cannot all be faulty."
-            heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
-            if 3 * heard <= 2 * len(self.scene.servers):
-                late = f"A request has waited too long. {me} hears {self._of(heard)}."
-            if self._hurried(event):
-                late = "An action in the schedule made its timer run out early."
-            return say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
-        if was == CHANGING and now != CHANGING:
-            if now in LEADING:
-                return say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
-            sender = self._sender(event)
-            return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
-        return None
-
-    def _slots(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if "slots" not in changed:
             return None
         slots, before = _agreement(node.fields.get("slots")), _agreement(old.get("slots"))
@@ -64,15 +68,15 @@ class Agreement(Teller):
         if state == "executed":
             headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
             does = "counts that as a quorum" if same["commits"] > 1 else "waits for no more"
-            return say(headline, f"It has `Commit` from {self._of(same['commits'])} and {does}.")
+            return say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
         if state == "committed":
             return say(f"{me} marks number {number} as committed", "It has to execute the lower numbers first.")
         if state == "prepared":
             return say(
                 f"{me} is prepared for number {number}",
-                f"It counts {self._of(same['prepares'] + 1)} as a quorum, including the primary.",
+                f"It counts {_of(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
             )
-        why = self._unreached(me, self.scene.servers)
+        why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {why}."
         if node.role in LEADING:
             headline = (f"{me} gives number {number} to `{digest}`", f"{me} gives out number {number}")
@@ -83,7 +87,7 @@ class Agreement(Teller):
     def _hears(
         self, event: Event, node: NodeScene, number: str, slot: dict[str, Any], was: dict[str, Any]
     ) -> Said | None:
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         phase = next((p for p in ("commits", "prepares") if sender in slot[p] and sender not in was[p]), None)
         if phase is None or sender is None:
             return None
@@ -98,13 +102,10 @@ class Agreement(Teller):
             )
         same = sum(other == digest for other in slot[phase].values())
         if phase == "prepares":
-            reason = f"{me} has this request from {self._of(same + 1)}, including the primary."
+            reason = f"{me} has this request from {_of(self.scene, same + 1)}, including the primary."
             return say(f"{sender} agrees with {me} about number {number}", reason)
         return say(f"{sender} tells {me} that it is prepared for number {number}",
-                   f"{me} has `Commit` from {self._of(same)}.")
-
-    def _of(self, count: int) -> str:
-        return f"{number_word(count) if count else 'none'} of {number_word(len(self.scene.servers))} replicas"
+                   f"{me} has `Commit` from {_of(self.scene, same)}.")
 
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
         gone = [number for number in before if number not in slots]
@@ -112,6 +113,10 @@ class Agreement(Teller):
             return say(f"{node.id} resets its open requests", "Each needs a quorum again in the new view.")
         what = f"numbers {gone[0]} to {gone[-1]}" if len(gone) > 1 else f"number {gone[0]}"
         return say(f"{node.id} forgets {what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
+
+
+def _of(scene: Scene, count: int) -> str:
+    return f"{number_word(count) if count else 'none'} of {number_word(len(scene.servers))} replicas"
 
 
 def _agreement(slots: Any) -> dict[str, Any]:

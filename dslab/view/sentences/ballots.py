@@ -19,7 +19,7 @@ class Ballots(Teller):
     [counter, proposer] or a number.
     """
 
-    def _ballot(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields = node.fields
         if "slots" in changed and (told := self._slot(node, old)):
             return told
@@ -42,12 +42,13 @@ class Ballots(Teller):
             return self._promises(event, node)
         if "chosen" in changed and fields["chosen"] is not None:
             return say(f"{node.id} hears that `{_short(fields['chosen'])}` is chosen", FINAL)
-        if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and self._sender(event):
+        sender = self.facts.sender(event)
+        if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and sender:
             return say(f"{node.id} promises {named(fields['ballot'])}", "It must now refuse all lower ballots.")
         if not changed and "promised" in fields and (told := self._refuses(event, node)):
             return told
         if "phase" in fields and event.message is not None and self.reading.messages[event.message].type == "Promise":
-            return say(f"{node.id} receives a promise from {self._sender(event)}",
+            return say(f"{node.id} receives a promise from {sender}",
                        "It does not count it: it has it already, or is past that phase.")
         return None
 
@@ -77,7 +78,7 @@ class Ballots(Teller):
             wants = f" Its own value is `{_short(wish)}`." if wish is not None else ""
             if old.get("phase") in ("prepare", "accept"):
                 acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
-                why = self._unreached(me, acceptors)
+                why = self.facts.unreached(me, acceptors)
                 return say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
                            "Its timer ran out before its last ballot had succeeded.")
             return say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
@@ -96,7 +97,7 @@ class Ballots(Teller):
         return None
 
     def _promised(self, event: Event, node: NodeScene) -> Said:
-        have, sender = len(node.fields["promises"]), self._sender(event)
+        have, sender = len(node.fields["promises"]), self.facts.sender(event)
         record = self.reading.messages[event.message].fields if event.message is not None else {}
         reported = record.get("accepted_value")
         reason = (
@@ -114,7 +115,7 @@ class Ballots(Teller):
     def _accepted(self, event: Event, node: NodeScene) -> Said:
         have = len(node.fields["accepts"])
         return say(
-            f"{node.id} hears that {self._sender(event)} accepted `{_short(node.fields.get('value'))}`",
+            f"{node.id} hears that {self.facts.sender(event)} accepted `{_short(node.fields.get('value'))}`",
             f"So far, it knows of {counted(have, 'acceptor')} for {named(node.fields.get('ballot'))}.",
         )
 
@@ -135,7 +136,7 @@ class Ballots(Teller):
         if record.type not in ("Prepare", "Accept") or not _below(ballot, node.fields["promised"]):
             return None
         return say(
-            f"{node.id} {'refuses' if event.id in self._sent_in else 'does not answer'} {named(ballot)}",
+            f"{node.id} {'refuses' if event.id in self.facts.sent_in else 'does not answer'} {named(ballot)}",
             f"It has promised {named(node.fields['promised'])}, which is higher.",
         )
 

@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 
 from dslab.sim import Event, MessageRecord
 
-from ..scene import Reading, changed_state
+from ..scene import changed_state
 from ..words import Said, as_written, say, shorten, unaware
-from .teller import Teller
+from .teller import SILENT, Facts, Teller
 
 _STATUSES = {
     "UNAVAILABLE": "The server can't work on the request just now.",
@@ -51,14 +51,15 @@ class OpenCall:
 class Calls(Teller):
     """Tells a run whose client has the word "caller"."""
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
-        self.callers = {node for node, words in reading.trace.shown_as.items() if "caller" in words}
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
         self.open_call: OpenCall | None = None
         self.requests_sent: set[str] = set()
 
-    def _call(self, event: Event) -> Said | None:
-        if event.kind == "start" and event.node in self.callers and not event.time_us:
+    def tell_event(self, event: Event) -> Said | None:
+        if event.kind == "link" and not event.time_us:
+            return SILENT     # it only says which nodes share a computer
+        if event.kind == "start" and event.node in self.nodes and not event.time_us:
             return say(f"{event.node} and its stub share a computer", "The network lies between the stub and n1.")
         if event.kind == "invoke":
             self.open_call = OpenCall("".join(str(event.detail["command"]).split()[1:2]))
@@ -68,10 +69,10 @@ class Calls(Teller):
         if event.kind == "complete":
             status, call, self.open_call = event.detail["result"], self.open_call, None
             return say(f"The call ends with {_code(status)}", call.explain(str(status)) if call else "")
-        if event.kind not in ("deliver", "timer") or event.node in self.callers:
+        if event.kind not in ("deliver", "timer") or event.node in self.nodes:
             return None
         heard = None if event.message is None else self.reading.messages[event.message]
-        sent = self._sent_in.get(event.id, [])
+        sent = self.facts.sent_in.get(event.id, [])
         if self.open_call:
             self.open_call.note(heard, sent)
         if heard and heard.type == "Page":

@@ -26,7 +26,7 @@ class Chains(Teller):
     `chain`, `hist` and `acknowledged`.
     """
 
-    def _chain(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         view = node.fields.get("view")
         if isinstance(view, list) and len(view) == 3 and isinstance(view[0], int):
             if "silent" in node.fields:
@@ -55,7 +55,7 @@ class Chains(Teller):
                 return say(f"{node.id} makes {primary} the primary", pair)
             if before[1] != primary:
                 return say(f"{node.id} makes {primary} the primary",
-                           f"It believes that {before[1]} has failed. {self._really(node.id, before[1])}")
+                           f"It believes that {before[1]} has failed. {self.facts.really(node.id, before[1])}")
             return say(f"{node.id} makes {backup} the backup" if backup else f"{primary} has no backup now", pair)
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
@@ -91,7 +91,7 @@ class Chains(Teller):
         run, before = fields.get("run"), old.get("run")
         if "run" in changed and isinstance(run, int) and isinstance(before, int) and run > before:
             if node.role == "primary":
-                confirmed = self._sender(event) == view[2]
+                confirmed = self.facts.sender(event) == view[2]
                 backup = f"{view[2]} has run it, too." if confirmed else f"It does not wait for {view[2]}."
                 return say(f"{me} runs operation {run} and answers",
                            backup if view[2] else "It has no backup to wait for.")
@@ -100,7 +100,8 @@ class Chains(Teller):
         if "tag" in changed and node.role == "backup":
             return say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
         if event.message is not None and self.reading.messages[event.message].type == "Transfer":
-            return say(f"{me} receives {self._sender(event)}'s data", "A primary sends all its data to a new backup.")
+            return say(f"{me} receives {self.facts.sender(event)}'s data",
+                       "A primary sends all its data to a new backup.")
         return None
 
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
@@ -115,19 +116,19 @@ class Chains(Teller):
     def _silence(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         """Who watches counts how long each server has been silent."""
         silent = node.fields.get("silent")
-        if why := self.scene.condition(self._sender(event) or ""):
-            return say(f"{node.id} hears from {self._sender(event)}", f"That was sent earlier. Now {why}.")
+        if why := self.scene.condition(self.facts.sender(event) or ""):
+            return say(f"{node.id} hears from {self.facts.sender(event)}", f"That was sent earlier. Now {why}.")
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":
             reason = "A server that is silent for too long loses its role."
-            return say(f"{node.id} hears that {self._sender(event)} is alive", reason)
+            return say(f"{node.id} hears that {self.facts.sender(event)} is alive", reason)
         longest = max((ticks for ticks in silent.values() if isinstance(ticks, int)), default=0)
         if longest < 2:
             return say(f"{node.id} checks for silent servers", "None of those that it watches is overdue yet.")
         who = [server for server, ticks in silent.items() if ticks == longest]
         return say(f"{node.id} checks for silent servers",
-                   f"{who[0]} has been silent for {longest} checks. {self._really(node.id, who[0])}")
+                   f"{who[0]} has been silent for {longest} checks. {self.facts.really(node.id, who[0])}")
 
     def _link(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, role, fields = node.id, str(node.role), node.fields

@@ -24,27 +24,29 @@ class Chats(Teller):
                 sent.setdefault(record.sent_event, []).append(record)
         return sent
 
-    def _chat_opens(self) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
+        if event.id != self.facts.first_start:
+            return None
         users = [name for name in self.scene.servers if "window" in self.scene.nodes[name].fields]
         if len(users) < 2:
             return None
         return say((f"{listed(users)} open the chat", "The chat opens"), "Nobody has written anything yet.")
 
-    def _chat(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         window, sent = lines_of(node.fields), self._lines_sent.get(event.id)
         if event.message is None:
             if not sent:
                 return None
             writes, reason = _written(node.id, sent, window)
-            why = self._unreached(node.id, [m.target for m in sent])
+            why = self.facts.unreached(node.id, [m.target for m in sent])
             return say(writes, f"The message is sent, but {why}." if why else reason)
         line = self.reading.messages[event.message].fields
         if "text" not in line:
             return None
         text, had = line["text"], [other["text"] for other in lines_of(old)]
-        headline = (f"{node.id} receives {quoted(text)} from {self._sender(event)}",
+        headline = (f"{node.id} receives {quoted(text)} from {self.facts.sender(event)}",
                     f"{node.id} receives {quoted(text)}")
-        if sent and (why := self._unreached(node.id, [m.target for m in sent])):
+        if sent and (why := self.facts.unreached(node.id, [m.target for m in sent])):
             return say(headline, f"It sends {quoted(sent[0].fields['text'])}, but {why}.")
         if sent:
             return say(headline, f"It sends {quoted(sent[0].fields['text'])} {_way(sent, 'position')}.")

@@ -4,34 +4,33 @@ from __future__ import annotations
 
 from dslab.sim import Event, MessageRecord
 
-from ..scene import Reading, changed_state
+from ..scene import changed_state
 from ..words import Said, as_written, say, shorten
-from .teller import Teller
+from .teller import Facts, Teller
 
 
 class Counters(Teller):
     """Tells what clients with the word "counter_client" send and receive."""
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
-        self.adders = {node for node, words in reading.trace.shown_as.items() if "counter_client" in words}
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
         self.requests_seen: set[tuple[str, str, str]] = set()
 
-    def _counter(self, event: Event) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
         me = event.node or ""
         if event.kind in ("deliver", "drop") and event.message is not None:
             m = self.reading.messages[event.message]
-            if self.adders.isdisjoint((m.source, m.target)):
+            if m.source not in self.nodes and m.target not in self.nodes:
                 return None
             if event.kind == "drop":
-                what = f"request of {m.source}" if m.source in self.adders else f"reply to {m.target}"
+                what = f"request of {m.source}" if m.source in self.nodes else f"reply to {m.target}"
                 if event.detail not in ("action", "loss") and (why := self.scene.obstacle(m.source, m.target)):
                     return say(f"The {what} is lost", f"{why}, and {m.source} is not told.")
                 return say(f"The {what} is lost", f"The network tells neither {m.source} nor {m.target}.")
-            return self._counter_reply(m) if me in self.adders else self._counter_request(event, m)
+            return self._counter_reply(m) if me in self.nodes else self._counter_request(event, m)
         if event.kind == "timer" and event.detail == "expiry" and "table" in changed_state(event):
             return say(f"{me} forgets a reply", "Its timer has run out. A late retry would look like a new request.")
-        if me not in self.adders:
+        if me not in self.nodes:
             return None
         if event.kind == "invoke":
             return say(f"{me} sends {_code(event.detail['command'])} to {event.detail['to']}",
@@ -55,7 +54,7 @@ class Counters(Teller):
 
     def _counter_reply(self, m: MessageRecord) -> Said:
         number, result = shorten(as_written(m.fields.get("number")), 16), _code(m.fields.get("result"))
-        waited = self.before.get(m.target, {})
+        waited = self.facts.before.get(m.target, {})
         if waited.get("command") is not None and waited.get("number") == m.fields.get("number"):
             return say(f"{m.target} receives the reply {result}", f"It belongs to request {number}.")
         return say(f"{m.target} ignores the reply {result}", f"It is not waiting for a reply to request {number}.")

@@ -7,21 +7,22 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import ASKING, LEADING, STANDING, NodeScene, Reading, Scene, changed_state, granted, term_of
+from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, changed_state, granted, term_of
 from ..words import Said, payload, say
 from .ballots import named
 from .faults import uses_majorities
-from .teller import Teller, term_words
+from .teller import Facts, Teller, term_words
 
 
 class Elections(Teller):
     """Tells changes of role, term, votes and leader."""
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
         self.votes_given: dict[tuple[str, int], tuple[int, Any]] = {}     # voter and term -> event and candidate
+        self.elected: NodeScene | None = None     # the newest leader, until all servers that it reaches know it
 
-    def _election(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         was, now = old.get("role"), node.role
         term_grew = node.term > term_of(old)
         if node.fields.get("voted_for") is not None:
@@ -44,7 +45,7 @@ class Elections(Teller):
         if "votes" in changed and now in STANDING:
             return self._vote_arrives(event, node, old)
         vote = node.fields.get("voted_for")
-        if vote is not None and ("voted_for" in changed or (term_grew and vote == self._sender(event))):
+        if vote is not None and ("voted_for" in changed or (term_grew and vote == self.facts.sender(event))):
             return self._votes(event, node)
         return self._fenced_write(event, node) if now is None and "epoch" in node.fields else None
 
@@ -60,11 +61,11 @@ class Elections(Teller):
     def _why_down(self, event: Event, node: NodeScene) -> str:
         if node.id not in self.scene.voters:
             return "It is not a member of the new configuration."
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         return f"It stops leading after a message from {sender}." if sender else "Its timer ran out."
 
     def _newer_term(self, event: Event, node: NodeScene) -> str:
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         if sender is None:
             return "Its timer ran out."
         if term_of(self.reading.messages[event.message or 0].fields) != node.term:
@@ -104,7 +105,7 @@ class Elections(Teller):
         others = [name for name in self.scene.running() if name != leader]
         if others and all(self.scene.nodes[name].fields.get("leader") == leader for name in others):
             return "The other running servers already take it for their leader."
-        if why := self._unreached(leader, others):
+        if why := self.facts.unreached(leader, others):
             return f"The others have yet to hear of it, and {why}."
         return "Each of the others has to find that out, too." if others else "No other server is running."
 
@@ -112,7 +113,7 @@ class Elections(Teller):
         me, term, scene = node.id, node.term, self.scene
         within = f" in {term_words(node)}" if term else period(node)
         headline = (f"{me} stands for election{within}", f"{me} stands for election")
-        if self._hurried(event):
+        if self.facts.hurried(event):
             return say(headline, "An action in the schedule made its timer run out early.")
         if old.get("role") in STANDING and term:
             if uses_majorities(scene) and not scene.reaches_majority(me):
@@ -136,7 +137,7 @@ class Elections(Teller):
                 return say(headline, f"{rival} is a candidate too, but {who} get a majority.")
             return say(headline, (f"{rival} is a candidate{within} too, so the votes may be split.",))
         if event.message is not None:
-            return say(headline, f"It becomes a candidate after a message from {self._sender(event)}.")
+            return say(headline, f"It becomes a candidate after a message from {self.facts.sender(event)}.")
         if rival:
             return say(headline, f"{rival} is a candidate too.")
         leader = old.get("leader") or next((n.id for n in scene.leaders() if n.id != me), None)
@@ -163,7 +164,7 @@ class Elections(Teller):
                 (f"{node.id} gives up: {term_words(node)} is newer",),
                 self._newer_term(event, node),
             )
-        leader = node.fields.get("leader") or self._sender(event)
+        leader = node.fields.get("leader") or self.facts.sender(event)
         if leader in self.scene.nodes and not self.scene.nodes[leader].leads:
             why = self.scene.condition(leader) or (
                 f"{leader} is still a candidate" if self.scene.nodes[leader].role in STANDING else "that is not so")
@@ -171,7 +172,8 @@ class Elections(Teller):
             return say(f"{node.id} gives up its election", f"It believes that {leader} leads, but {why}." if believes
                        else f"It does so after a message from {leader}.")
         if not node.term or leader is None:
-            told = f"It learns this from {self._sender(event)}." if event.message is not None else "Its timer ran out."
+            sender = self.facts.sender(event)
+            told = f"It learns this from {sender}." if sender else "Its timer ran out."
             return say(f"{node.id} gives up: {leader} leads" if leader else f"{node.id} gives up its election", told)
         return say(
             (
@@ -190,7 +192,7 @@ class Elections(Teller):
 
     def _vote_arrives(self, event: Event, node: Any, old: dict[str, Any]) -> Said:
         have, total = granted(node.fields["votes"]), len(self.scene.voters_of(node.id))
-        voter = self._sender(event)
+        voter = self.facts.sender(event)
         if have <= granted(old.get("votes")) and voter:
             return say(
                 (
@@ -245,8 +247,10 @@ class Elections(Teller):
             return say(headline, f"{choice}'s log is at least as new as its own.")
         return say(headline, "A server may vote for only one candidate in each term.")
 
-    def _newer(self, event: Event, node: Any) -> Said:
-        sender = self._sender(event)
+    def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
+        if node.term <= term_of(old):
+            return None
+        sender = self.facts.sender(event)
         leader = node.fields.get("leader")
         if leader and leader == sender:
             return say(
@@ -266,7 +270,7 @@ class Elections(Teller):
             )
         return say(f"{node.id} moves to {term_words(node)}", self._newer_term(event, node))
 
-    def _followed(self) -> Said | None:
+    def tell_lull(self) -> Said | None:
         """Once, when all servers that a new leader reaches know it."""
         leader = self.elected
         if leader is None or not leader.leads or leader.status != "up":
@@ -288,7 +292,7 @@ class Elections(Teller):
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
             return say(f"{leader.id} leads{period(leader)}", "But it cannot reach a majority.")
         beats = [timer for name, timer in leader.timers.items() if timer[2] == timer[3]]
-        if beats and not self._unreached(leader.id, filter(self.scene.is_up, self.scene.servers)):
+        if beats and not self.facts.unreached(leader.id, filter(self.scene.is_up, self.scene.servers)):
             every = f"{beats[0][2] / 1000:g} ms"
             reason: tuple[str, ...] = (
                 f"A heartbeat every {every} restarts each follower's election timer.",

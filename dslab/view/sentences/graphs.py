@@ -16,12 +16,10 @@ from .teller import Teller
 class Graphs(Teller):
     """Tells of servers that reach each other only through their neighbours."""
 
-    def _network_change(self, event: Event) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
         """A fault or its end on a topology, where a message may find another way; None for all other events."""
         scene, kind = self.scene, event.kind
-        if not scene.topology:
-            return None
-        if kind == "crash" and event.node in scene.topology:
+        if kind == "crash" and event.node in self.nodes:
             return say(f"{event.node} crashes", self._connection())
         if kind == "heal":
             return say("All cut links work again", self._connection())
@@ -64,7 +62,11 @@ class Graphs(Teller):
             return f"The links still connect all remaining servers, but {why}."
         return "There is a way from each running server to every other one."
 
-    def _tree(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+
+class Trees(Teller):
+    """Tells changes of `parent` and `done`."""
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         servers, parent = self.scene.servers, node.fields.get("parent")
         outside = [name for name in servers if self.scene.nodes[name].fields.get("parent") is None]
         inside = len(servers) - len(outside)

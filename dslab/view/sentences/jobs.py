@@ -19,7 +19,7 @@ class Jobs(Teller):
     def _job_events(self) -> list[Event]:
         return _job_events(self.reading.trace)
 
-    def _job(self, event: Event) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
         words = self.reading.trace.shown_as.get("c1", ())
         if event.kind == "invoke" and "chunks" in words:
             return say(f"{event.node} wants to append {_code(event.detail['command'])}",
@@ -33,14 +33,14 @@ class Jobs(Teller):
                 return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
         if event.kind not in ("deliver", "timer") or not ("chunks" in words or "job" in words):
             return None
-        me, sent = event.node or "", self._sent_in.get(event.id, [])
+        me, sent = event.node or "", self.facts.sent_in.get(event.id, [])
         m = None if event.message is None else self.reading.messages[event.message]
         if "chunks" in words:
             told = _append(me, m, sent) if m else _append_timer(me, event.detail)
         else:
             told = self._task(event, me, m, sent)
-        if told and self._unreached(me, [record.target for record in sent if record.type == sent[0].type]):
-            return say(told[0], self._sends(event, me))
+        if told and self.facts.unreached(me, [record.target for record in sent if record.type == sent[0].type]):
+            return say(told[0], self.facts.sends(event, me))
         return told
 
     def _task(self, event: Event, me: str, m: MessageRecord | None, sent: list[MessageRecord]) -> Said | None:

@@ -9,9 +9,10 @@ from typing import Any
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene, Reading
+from ..scene import NodeScene
 from ..words import Said, say, shorten, unaware
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, positions_of, stored_of
+from .teller import Facts
 
 
 @dataclass
@@ -31,16 +32,19 @@ class Search:
 class Lookups(Rings):
     """Tells changes of `lookups` {number: {"key", "path", "asking", "owner", "state"}}, and what clients get."""
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
         self.searches: dict[tuple[str, str], Search] = {}
         self.keys_of_commands: dict[str, int] = {}
         self.ring_commands = {(event.node, event.detail.get("number")): str(event.detail.get("command"))
-                              for event in (reading.events if self.on_ring else ()) if event.kind == "invoke"}
+                              for event in (self.reading.events if self.on_ring else ()) if event.kind == "invoke"}
 
-    def _ring(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
+        return self._ring_reply(event) if event.kind == "complete" else super().tell_event(event)
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         told = self._lookup(event, node, old) if "lookups" in changed else None
-        return told or super()._ring(event, node, old, changed) or self._passed_on(event, node)
+        return told or super().tell_change(event, node, old, changed) or self._passed_on(event, node)
 
     def _command_in(self, event: Event) -> str:
         record = None if event.message is None else self.reading.messages[event.message]
@@ -51,10 +55,10 @@ class Lookups(Rings):
         command = self._command_in(event)
         if not command or "copies" not in node.fields:
             return None
-        targets = [m.target for m in self._sent_in.get(event.id, ()) if m.target in self.scene.servers]
+        targets = [m.target for m in self.facts.sent_in.get(event.id, ()) if m.target in self.scene.servers]
         if not targets:
             return None
-        silence = self._unanswered(node.id, targets)
+        silence = self.facts.unanswered(node.id, targets)
         whom = listed(["itself" if target == node.id else target for target in targets])
         return say((f"{node.id} passes `{shorten(command, 16)}` to {whom}", f"{node.id} passes the request on"),
                    unaware(node.id, silence) if silence
@@ -90,7 +94,7 @@ class Lookups(Rings):
         if lookup.get("state") == "refused":
             return say(f"{owner} refuses to store key {key}", "It is not sure that it owns the key.")
         asked = [name for name in waiting if name not in waited]
-        if asked and search.reads and self._sender(event) == was.get("owner") is not None:
+        if asked and search.reads and self.facts.sender(event) == was.get("owner") is not None:
             search.missed = True
         if search.missed:
             return say(f"{me} tries {asked[0]} for a replica of key {key}",
@@ -103,7 +107,7 @@ class Lookups(Rings):
             return self._owner_named(node, search, lookup["key"], owner)
         path = names_in(was.get("path"))
         asked = asked or [name for name in names_in(lookup.get("path"))[1:] if name not in [*path, *waited]]
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         teller = sender if sender != me and sender in [*search.hops, *waiting] else None
         if asked:
             others = f"{asked[0]} and {len(asked) - 1} more" if len(asked) > 2 else " and ".join(asked)
@@ -121,7 +125,7 @@ class Lookups(Rings):
         return say(f"{me} stops waiting for {listed(silent)}", why) if silent else None
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
-        silence, fact = self._unanswered(me, names), f"No answer came from {listed(names)}"
+        silence, fact = self.facts.unanswered(me, names), f"No answer came from {listed(names)}"
         if silence == f"{listed(names)} are down":
             return (f"{fact}, which are down.",)
         return (f"{fact}: {silence}.", f"{fact}.") if silence else (f"{fact} in time.",)
@@ -144,7 +148,7 @@ class Lookups(Rings):
         doubt = self._doubt(me, owner, key)
         if search.joins and node.fields.get("successors"):
             return say(f"{me} is told that {owner} comes after it",
-                       self._unless_stopped(me, owner, f"It takes {owner} as its successor"))
+                       self.facts.unless_stopped(me, owner, f"It takes {owner} as its successor"))
         if search.joins:
             return say(f"{me} is told that {owner} comes after it", doubt or f"It enters once {owner} has answered.")
         if xor and search.reads and owner in self._holders(key):
@@ -176,7 +180,7 @@ class Lookups(Rings):
             return say(f"{event.node}'s put of `{shorten(command, 16)}` is acknowledged", "The operation is complete.")
         key = self.keys_of_commands.get(command)
         if command.startswith("#") and key is not None and isinstance(result, str):
-            server = self._sender(self.reading.events[event.cause or 0])
+            server = self.facts.sender(self.reading.events[event.cause or 0])
             doubt = self._doubt(server or result, result, key)
             return say(f"{event.node} gets the reply `{result}`", doubt) if doubt else None
         if result is not None:

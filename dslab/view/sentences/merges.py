@@ -14,19 +14,19 @@ from .teller import Teller
 class Merges(Teller):
     """Tells changes of `state`, `value` and `seen` {replica: number of its updates} at nodes that show `crdt`."""
 
-    def _merge(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields, me = node.fields, node.id
         if "crdt" not in fields:
             return None
         value = _short(fields.get("value"))
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         if event.kind == "timer" and "state" not in changed:
-            why = self._unreached(me, [record.target for record in self._sent_in.get(event.id, [])])
+            why = self.facts.unreached(me, [record.target for record in self.facts.sent_in.get(event.id, [])])
             return say(f"{me} tells the others what it holds",
                        f"Its value is `{value}`{f', but {why}' if why else ''}.")
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
-                why = self._unreached(me, self.scene.servers)
+                why = self.facts.unreached(me, self.scene.servers)
                 return say(
                     (f"{me} is updated: `{value}`", f"{me} is updated"),
                     f"{sender} gets its reply at once, although {why}." if why else

@@ -14,12 +14,12 @@ from .teller import Teller
 class Pings(Teller):
     """Tells of servers with the word "pings". They may be anybody's, so only what has happened is told."""
 
-    def _ping(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, waited, servers = node.id, old.get("waits_for"), self.scene.servers
         if event.message is None:
             if event.detail == "period" and "suspects" in changed and waited in servers:
                 return say(f"{me} suspects {waited}",
-                           f"The period has ended without an ack. {self._really(me, waited)}")
+                           f"The period has ended without an ack. {self.facts.really(me, waited)}")
             if event.detail == "period" and node.fields.get("waits_for") in servers:
                 return say(f"{me} pings {node.fields['waits_for']}", "A new period begins.")
             if event.detail == "ping" and waited in servers:

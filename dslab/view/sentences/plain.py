@@ -9,53 +9,46 @@ from typing import Any
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
-from ..gloss import gloss, glossary, plain_senders
-from ..scene import NodeScene, Reading, changed_state
+from ..gloss import gloss
+from ..scene import NodeScene, changed_state
 from ..words import Said, as_written, in_words, say, shorten
-from .teller import Teller
+from .teller import Facts
 
 SERIAL = re.compile(r" \((?:request|operation|exchange) \{\w+\}\)")     # it only matches a reply with its request
 COUNTS = frozenset({"sent_messages", "sent_bytes", "logged"})  # what changes with every message is no news
 
 
-class Plain(Teller):
+def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = True) -> Said | None:
     """Tells changes of any attribute, without reading a meaning into its name."""
-
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
-        self.templates, self.plain_senders = glossary(reading), plain_senders(reading)
-        self.state_before: dict[str, dict[str, Any]] = {}
-
-    def _plain(self, event: Event, node: NodeScene, values: bool = True) -> Said | None:
-        changed = [name for name in changed_state(event) if name not in COUNTS & node.declared]
-        answers = [record for record in self._sent_in.get(event.id, []) if record.fields.get("result") is not None]
-        if known := bool(changed and (node.fields.keys() - COUNTS or not values)):
-            changed = []  # what matters in a known protocol has its own sentence, and the rest is bookkeeping
-        headline: tuple[str, ...]
-        if event.kind == "timer":
-            headline = (f"{node.id}'s {event.detail} timer runs out", f"{node.id}'s timer runs out")
-        else:
-            record = self.reading.messages[event.message or 0]
-            headline = (
-                f"{node.id} receives `{record.type}` from {record.source}",
-                f"{node.id} receives `{record.type}`",
-                f"{node.id} hears from {record.source}",
-            )
-        if changed:
-            old, write = self.state_before.get(node.id, {}), in_words if node.shown_as else _written
-            became = listed([_became(name, old.get(name), node.state[name], 24, write) for name in changed])
-            few = _became(changed[0], old.get(changed[0]), node.state[changed[0]], 40, write)
-            return say(headline, (f"Now {became}.", f"Now {few}."))
-        if known and answers:
-            result = shorten(in_words(answers[0].fields["result"]), 24)
-            return say(headline, f"It replies `{result}` to {answers[0].target} in this step.")
-        if event.kind == "deliver":
-            if "election" in node.shown_as and record.fields.get("entries") == []:
-                return say(headline, "It is a heartbeat, which carries no entries.")
-            template = SERIAL.sub("", self.templates.get(record.type, ""))
-            return say(headline, gloss(record, template, record.source in self.plain_senders))
-        sends = self._sends(event, node.id)
-        return say(headline, sends) if sends else None
+    changed = [name for name in changed_state(event) if name not in COUNTS & node.declared]
+    answers = [record for record in facts.sent_in.get(event.id, []) if record.fields.get("result") is not None]
+    if known := bool(changed and (node.fields.keys() - COUNTS or not values)):
+        changed = []  # what matters in a known protocol has its own sentence, and the rest is bookkeeping
+    headline: tuple[str, ...]
+    if event.kind == "timer":
+        headline = (f"{node.id}'s {event.detail} timer runs out", f"{node.id}'s timer runs out")
+    else:
+        record = facts.reading.messages[event.message or 0]
+        headline = (
+            f"{node.id} receives `{record.type}` from {record.source}",
+            f"{node.id} receives `{record.type}`",
+            f"{node.id} hears from {record.source}",
+        )
+    if changed:
+        old, write = facts.state_before.get(node.id, {}), in_words if node.shown_as else _written
+        became = listed([_became(name, old.get(name), node.state[name], 24, write) for name in changed])
+        few = _became(changed[0], old.get(changed[0]), node.state[changed[0]], 40, write)
+        return say(headline, (f"Now {became}.", f"Now {few}."))
+    if known and answers:
+        result = shorten(in_words(answers[0].fields["result"]), 24)
+        return say(headline, f"It replies `{result}` to {answers[0].target} in this step.")
+    if event.kind == "deliver":
+        if "election" in node.shown_as and record.fields.get("entries") == []:
+            return say(headline, "It is a heartbeat, which carries no entries.")
+        template = SERIAL.sub("", facts.templates.get(record.type, ""))
+        return say(headline, gloss(record, template, record.source in facts.plain_senders))
+    sends = facts.sends(event, node.id)
+    return say(headline, sends) if sends else None
 
 
 def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str]) -> str:

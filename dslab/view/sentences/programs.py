@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from dslab.sim import Event
 
-from ..scene import changed_state
+from ..scene import NodeScene, changed_state
 from ..words import REASON, Said, as_written, counted, say, shorten
-from .plain import Plain
+from .plain import tell_plainly
+from .teller import SoleTeller
 
 
-class Programs(Plain):
+class Programs(SoleTeller):
     """Tells the servers that have the word "program"."""
 
-    def _program(self, event: Event) -> Said:
-        node = self.scene.nodes[event.node or ""]
-        headline, reason = self._plain(event, node) or ("", "")      # only a timer can be without words
+    def tell_step(self, event: Event, node: NodeScene) -> Said:
+        headline, reason = tell_plainly(self.facts, event, node) or ("", "")      # only a timer can be without words
         if event.kind == "timer":
             headline = f"{node.id} wakes up"
         if isinstance(lines := node.state.get("logged"), (list, tuple)) and lines:

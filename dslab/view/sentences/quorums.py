@@ -19,7 +19,7 @@ class Quorums(Teller):
     "state", "repairs"}}; a version is [counter, writer] or a vector {node: counter}.
     """
 
-    def _quorum(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for name in ("reads", "writes"):
             if name in changed and (told := self._request(event, node, old, name)):
                 return told
@@ -43,7 +43,7 @@ class Quorums(Teller):
         if was and added:
             return say(f"{node.id} asks {listed(added)}, too", "Too few replicas have answered in time.")
         if event.kind == "timer":
-            why = self._unanswered(node.id, _names(call.get("asked")))
+            why = self.facts.unanswered(node.id, _names(call.get("asked")))
             return say(f"{node.id} asks again for {_short(call.get('key'))}",
                        f"Some replicas have not answered yet{f', and {why}' if why else ''}.")
         return None
@@ -67,7 +67,7 @@ class Quorums(Teller):
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             return say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
-        if why := self._unreached(me, repairs):
+        if why := self.facts.unreached(me, repairs):
             return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
         if repairs:
             return say(f"{me} repairs {listed(repairs)}",
@@ -83,7 +83,8 @@ class Quorums(Teller):
             )
         if call.get("acks") != was.get("acks"):
             return say(
-                f"{self._sender(event) or 'A replica'} has stored what {me} sent it", f"It confirms {value} for {key}."
+                f"{self.facts.sender(event) or 'A replica'} has stored what {me} sent it",
+                f"It confirms {value} for {key}."
             )
         return None
 
@@ -140,7 +141,7 @@ class Quorums(Teller):
         what = f"`{_short(key)}={_short(value)}`"
         held = f" The old value was `{_short(_pair(before[key])[1])}`." if key in before else ""
         reason = (_its(version) + held, _its(version))
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         if sender and self._repairs(sender, node.id, str(key), version):
             return say(f"{sender}'s read repairs {node.id}: {what}", reason)
         return say(f"{node.id} stores {what}", reason)

@@ -9,22 +9,24 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, as_written, counted, say, shorten, unaware
-from .plain import Plain
+from .teller import SoleTeller
 
 
-class Repairs(Plain):
+class Repairs(SoleTeller):
     """Tells of sites whose `store` is {key: [stamp, value, ...]}. They may be anybody's, so only facts are told."""
 
-    def _repair(self, event: Event, node: NodeScene) -> Said | None:
-        me, change = node.id, _change(self.state_before.get(node.id, {}).get("store"), node.state.get("store"))
+    needs = ("store", "useless")
+
+    def tell_step(self, event: Event, node: NodeScene) -> Said | None:
+        me, change = node.id, _change(self.facts.state_before.get(node.id, {}).get("store"), node.state.get("store"))
         if event.message is None:
-            sent = self._sent_in.get(event.id, [])
+            sent = self.facts.sent_in.get(event.id, [])
             if change:
                 return say(f"{me} tidies its store", change)
             if not sent:
                 return None
             partners = list(dict.fromkeys(m.target for m in sent))
-            why = self._unreached(me, partners)
+            why = self.facts.unreached(me, partners)
             return say((f"{me} contacts {listed(partners)}", f"{me} contacts the others"),
                        unaware(me, why) if why else f"It sends {_cargo(sent[0])}.")
         m = self.reading.messages[event.message]
@@ -34,7 +36,7 @@ class Repairs(Plain):
         if "knew" in m.fields:
             knew = m.fields["knew"]
             old = all(knew.values()) if isinstance(knew, dict) else knew
-            stops = node.state.get("hot") == {} != self.state_before[me].get("hot")
+            stops = node.state.get("hot") == {} != self.facts.state_before[me].get("hot")
             return say(f"{me} hears that {m.source} {'knew it already' if old else 'did not know it'}",
                        f"{me} loses interest, and stops telling the rumour." if stops else
                        "This call was useless." if old else "This call has spread the rumour.")
@@ -43,11 +45,12 @@ class Repairs(Plain):
 
     def _reaction(self, event: Event, node: NodeScene, m: MessageRecord) -> str:
         if "knows" in node.state:
-            return "It knew it already." if self.state_before[node.id].get("knows") else "It had not heard it before."
+            knew = self.facts.state_before[node.id].get("knows")
+            return "It knew it already." if knew else "It had not heard it before."
         if m.type == "Rumour":
             return "It knew it already."
-        if sent := self._sent_in.get(event.id):
-            return self._unless_stopped(node.id, sent[0].target, f"It answers with {_cargo(sent[0])}")
+        if sent := self.facts.sent_in.get(event.id):
+            return self.facts.unless_stopped(node.id, sent[0].target, f"It answers with {_cargo(sent[0])}")
         return "It asks for nothing more." if m.type == "Hashes" else "No value in its store changes."
 
 

@@ -8,13 +8,17 @@ from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, index_of, term_of
 from ..words import Said, counted, number_word, payload, say
-from .teller import Teller, is_majority
+from .teller import Facts, Teller, is_majority
 
 
 class Replication(Teller):
     """Tells changes of logs and commit indexes."""
 
-    def _replication(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.committed: list[Any] = []      # the entries that were ever committed, as they stood then
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if "snapshot_index" in changed and node.base > index_of(old.get("snapshot_index")):
             return self._compacts(event, node)
         if "commit_index" in changed and (node.role in LEADING or "log" not in changed):
@@ -47,7 +51,7 @@ class Replication(Teller):
         """A snapshot takes the place of the beginning of the log: one of its own, or another server's."""
         left = counted(len(node.log), "entry", "entries")
         self.committed += [None] * (node.base - len(self.committed))
-        sender = self._sender(event)
+        sender = self.facts.sender(event)
         if sender:
             return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
         headline = (f"{node.id} puts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
@@ -88,7 +92,7 @@ class Replication(Teller):
         if before[same] == (self.committed[base + same] if 0 <= base + same < len(self.committed) else None):
             return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, "
                                  "so this must never happen.")
-        they, sender = "They were" if several else "It was", self._sender(event)
+        they, sender = "They were" if several else "It was", self.facts.sender(event)
         if sender and len(node.log) > same:
             return say(headline, f"{they} never committed, and {sender} has another entry there.")
         return say(headline, f"{they} never committed.")

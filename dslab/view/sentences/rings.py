@@ -6,9 +6,9 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import NodeScene, Reading
+from ..scene import NodeScene
 from ..words import Said, counted, say, shorten, with_pronoun
-from .teller import Teller
+from .teller import SILENT, Facts, Teller, is_routine
 
 WHOLE = "The ring is whole again"
 HEX_FROM_BITS = 24
@@ -20,14 +20,13 @@ class Rings(Teller):
     `fingers` [[start, node], ...] and `buckets` {prefix length: nodes} of nodes that show `bits`.
     """
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
         self.held: dict[int, str] = {}      # key -> who showed it last
         self.stranded: dict[str, Any] = {}  # a member without successors -> the lookups that it showed then
-        words = reading.trace.shown_as
-        self.on_ring = [name for name in reading.servers if "hash_ring" in words[name]]
+        self.on_ring = [name for name in self.reading.servers if name in nodes]
 
-    def _ring(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if bits_of(node.fields) is None and "members" not in node.fields:
             return None
         if "successors" in changed and not node.fields["successors"]:
@@ -44,11 +43,13 @@ class Rings(Teller):
                 return told
         return None
 
-    def _is_dht_server(self, node: NodeScene) -> bool:
-        """Whether all that matters about a node has its own sentence, so that the rest is upkeep."""
-        return "lookups" in node.fields or "copies" in node.fields
+    def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
+        """Silences upkeep. All that matters about a server of a hash table has its own sentence."""
+        if "lookups" in node.fields or "copies" in node.fields:
+            return SILENT
+        return SILENT if bits_of(node.fields) and is_routine(event, node) else None
 
-    def _ring_crash(self, event: Event) -> Said | None:
+    def tell_event(self, event: Event) -> Said | None:
         """Tells whom and which keys a crash concerns."""
         if event.kind != "crash" or event.node not in self.on_ring:
             return None
@@ -56,7 +57,7 @@ class Rings(Teller):
         before = [name for name, fields in others.items() if names_in(fields.get("successors"))[:1] == [me]]
         if before:
             return say(f"{me} crashes", f"{before[0]} has not noticed, and still has {me} as its successor.")
-        fields = self.before.get(me, {})
+        fields = self.facts.before.get(me, {})
         keys = numbers_in(fields.get("keys"))
         if not others or not keys or "successors" in fields:
             return None
@@ -142,7 +143,7 @@ class Rings(Teller):
                    "From this list, it computes again where each key belongs.")
 
     def _stored(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        me, sender, was, now = node.id, self._sender(event), stored_of(old), stored_of(node.fields)
+        me, sender, was, now = node.id, self.facts.sender(event), stored_of(old), stored_of(node.fields)
         new = [name for name in now if now[name] != was.get(name)]
         own = [name for name in new if self._true_owner(now[name][0]) == me]
         name = next(iter(own or new or [name for name in was if name not in now]), None)
@@ -164,7 +165,7 @@ class Rings(Teller):
         return say(f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}", where)
 
     def _stuck_replica(self, event: Event) -> str | None:
-        for record in self._sent_in.get(event.id, ()):
+        for record in self.facts.sent_in.get(event.id, ()):
             if "items" in record.fields and (silence := self.scene.obstacle(record.source, record.target)):
                 return f"It sends a replica to {record.target}, but {with_pronoun(record.source, silence)}."
         return None
@@ -180,7 +181,7 @@ class Rings(Teller):
         what = f"key {key_text(keys[0], node.fields)}" if len(keys) == 1 else f"{len(keys)} keys"
         if not new:
             return say(f"{me} gives up {what}", has)
-        stuck, sender = self._stuck_replica(event), self._sender(event)
+        stuck, sender = self._stuck_replica(event), self.facts.sender(event)
         handed = event.message is not None and "items" in self.reading.messages[event.message].fields
         if stuck or not source or not sender or not handed:
             return say(f"{me} keeps {what}", stuck or has)
@@ -192,7 +193,7 @@ class Rings(Teller):
         """Another node that had a key."""
         last = self.held.get(key)
         if last is None:
-            others = (n for n, fields in self.before.items() if key in numbers_in(fields.get("keys")))
+            others = (n for n, fields in self.facts.before.items() if key in numbers_in(fields.get("keys")))
             last = next(others, None)
         return last if last != me else None
 
@@ -258,7 +259,7 @@ class Rings(Teller):
             dropped = sum(not isinstance(now[i][1], str) for i in new)
             what, they = ("a finger", "it") if dropped == 1 else (f"{dropped} fingers", "they")
             return say(f"{node.id} drops {what}", f"The server that {they} pointed to has not answered in time."
-                       if event.kind == "timer" else f"It does so after a message from {self._sender(event)}.")
+                       if event.kind == "timer" else f"It does so after a message from {self.facts.sender(event)}.")
         new = [i for i in new if now[i][1] == name]
         what = f"finger {new[-1]}"
         if len(new) > 1:
@@ -279,7 +280,7 @@ class Rings(Teller):
             if new:
                 alike = f"{shared} leading bit{'s' * (shared != '1')}"
                 return say(f"{node.id} puts {new[0]} into bucket {shared}",
-                           self._unless_stopped(node.id, new[0], f"Their positions share {alike}"))
+                           self.facts.unless_stopped(node.id, new[0], f"Their positions share {alike}"))
             gone = [n for n in was.get(shared, []) if n not in names]
             if gone:
                 return say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")

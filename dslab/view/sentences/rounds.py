@@ -15,7 +15,7 @@ from .teller import Teller
 class Rounds(Teller):
     """Tells changes of `round`, `step` and `value` (randomised consensus), of `heard`, `decision` and `decided`."""
 
-    def _round(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields, me = node.fields, node.id
         for name in ("decided", "decision"):
             if name in changed and fields[name] is not None:
@@ -58,7 +58,7 @@ class Rounds(Teller):
         if isinstance(node.fields.get("heard"), dict) and node.fields["heard"]:
             return say(f"{node.id} decides: `{what}`", "It works this out from the values that it has heard.")
         if event.message is None:
-            return say(f"{node.id} decides: `{what}`", self._sends(event, node.id) or "Its timer has run out.")
+            return say(f"{node.id} decides: `{what}`", self.facts.sends(event, node.id) or "Its timer has run out.")
         return say(f"{node.id} decides: `{what}`", "It has heard this value from enough servers.")
 
     def _hears_of(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -67,7 +67,7 @@ class Rounds(Teller):
         if event.message is None or not new:
             return None
         path = new[0].split(" ")
-        sender, said = self._sender(event), _short(node.fields["heard"][new[0]])
+        sender, said = self.facts.sender(event), _short(node.fields["heard"][new[0]])
         if len(path) == 1:
             others = [key for key in node.fields["heard"] if key != node.id]
             return say(f"{node.id} hears from {sender}: `{said}`", f"It has heard from {listed(others)} so far.")

@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
 from ..words import Said, in_words, say, shorten
-from .teller import Teller
+from .teller import SILENT, Teller
 
 PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": "the decision",
             "applied": "to apply the writes", "read": "a read's timestamp"}
@@ -23,6 +23,13 @@ LOGGED = {
 class Shards(Teller):
     """Tells a run whose clients and servers have the word "shard"."""
 
+    def tell_event(self, event: Event) -> Said | None:
+        if not any(client in self.nodes for client in self.scene.clients):
+            return None
+        if event.kind in ("deliver", "timer", "invoke", "complete") or event.id == self.facts.first_start:
+            return self._shards(event) or SILENT
+        return self._group_stops(event)
+
     def _shards(self, event: Event) -> Said | None:
         me = event.node or ""
         if event.kind == "start":
@@ -36,7 +43,7 @@ class Shards(Teller):
             if "read" in result:
                 seen = {key: "nothing" if value is None else value for key, value in result["read"].items()}
                 return say(f"{me} sees {_code(seen)}", f"It has read at timestamp {result['timestamp']}.")
-            began = self.invoked[me, event.detail["number"]]
+            began = self.facts.invoked[me, event.detail["number"]]
             return say(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
                        f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
         if me in self.scene.clients:
@@ -75,7 +82,7 @@ class Shards(Teller):
 
     def _shard_step(self, event: Event, me: str) -> Said | None:
         """What a leader does about a transaction."""
-        now, before = self.scene.nodes[me].fields, self.before.get(me, {})
+        now, before = self.scene.nodes[me].fields, self.facts.before.get(me, {})
         if now["role"] != "leader":
             return None
         group = _group_of(me)

@@ -17,7 +17,7 @@ HOW = {"at once": "It has asked no other server.", "waited": "No majority has an
 class Shops(Teller):
     """Tells what servers with the word "shop" do for their clients."""
 
-    def _shop(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for client, (_, result, how) in _new(node, old, "replied"):
             if result == "refuse":
                 return say(f"{node.id} refuses the request of {client}", HOW.get(str(how), ""))
@@ -26,7 +26,7 @@ class Shops(Teller):
             leader = node.fields.get("leader")
             way = ("It knows no leader, so it will try again." if not leader else
                    "The request is in its log, but not yet committed." if leader == node.id else
-                   self._unless_stopped(node.id, leader, f"It passes the request of {client} on to {leader}"))
+                   self.facts.unless_stopped(node.id, leader, f"It passes the request of {client} on to {leader}"))
             does = "waits" if tries == 1 else "still waits"
             return say(f"{node.id} {does} for the others: `{command}`", way)
         return None

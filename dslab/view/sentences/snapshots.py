@@ -15,8 +15,8 @@ from .teller import Teller
 class Snapshots(Teller):
     """Tells of nodes that are shown as "snapshot". It says what a bank did, which a wrong class may do wrongly."""
 
-    def _bank(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        me, fields, sent = node.id, node.fields, self._sent_in.get(event.id, [])
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        me, fields, sent = node.id, node.fields, self.facts.sent_in.get(event.id, [])
         got = None if event.message is None else self.reading.messages[event.message]
         if got is not None and "amount" in got.fields:
             begun = any(bank.fields.get("recorded") is not None for bank in self.scene.nodes.values())
@@ -26,14 +26,14 @@ class Snapshots(Teller):
         if fields.get("recorded") != old.get("recorded"):
             why = f"{got.source}'s marker has arrived." if got else f"{me} starts the snapshot."
             sends = f"{me} sends a marker to {listed(markers)}." if markers else f"{me} sends no marker now."
-            if stopped := self._unreached(me, markers):
+            if stopped := self.facts.unreached(me, markers):
                 sends = f"It sends markers, but {stopped}."
             return say(f"{me} records its balance: {fields.get('recorded')}", (f"{why} {sends}", why))
         if got is not None and got.type == "Marker":
             return self._marker(node, got.source)
         if paid := next((m for m in sent if "amount" in m.fields), None):
             return say(f"{me} pays {paid.fields['amount']} to {paid.target}",
-                       self._unless_stopped(me, paid.target, f"{me} now has {fields.get('balance')}"))
+                       self.facts.unless_stopped(me, paid.target, f"{me} now has {fields.get('balance')}"))
         return say(f"{me} sends its markers", f"They go to {listed(markers)}.") if markers else None
 
     def _marker(self, node: NodeScene, sender: str) -> Said | None:

@@ -14,7 +14,7 @@ from .teller import Teller
 class Tables(Teller):
     """Tells changes of `buckets`, a list of lists of [key, value]."""
 
-    def _hash_table(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         was, now = old.get("buckets"), node.fields.get("buckets")
         if not isinstance(was, list) or not isinstance(now, list):
             return None

@@ -8,40 +8,27 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
-from .teller import Teller
+from .teller import SoleTeller
 
 
-class Takeovers(Teller):
+class Takeovers(SoleTeller):
     """Tells what servers with the word "failover" do. A heartbeat that brings nothing new gets no sentence."""
 
-    def _takeover(self, event: Event) -> Said | None:
-        node = self.scene.nodes[event.node or ""]
+    def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
             return say(f"{node.id} takes over as the primary",
-                       "An action in the schedule made its timer run out early." if self._hurried(event) else
+                       "An action in the schedule made its timer run out early." if self.facts.hurried(event) else
                        "No heartbeat came in time. It can't tell whether the other server crashed.")
         if event.message is None:
             return None
         m = self.reading.messages[event.message]
         if m.source in self.scene.clients:
             return self._order(node, m.source, m.fields.get("command"))
-        new = _orders(node.fields)[len(_orders(self.before.get(node.id, {}))):]
+        new = _orders(node.fields)[len(_orders(self.facts.before.get(node.id, {}))):]
         if not new:
             return None
         what = _named(new[0]) if len(new) == 1 else f"{len(new)} orders"
         return say(f"{node.id} learns of {what}", f"A heartbeat from {m.source} has brought the orders.")
-
-    def _suspicion(self, event: Event) -> Said:
-        """For the word "detector": a server that only suspects, and may take that back."""
-        node, sender = self.scene.nodes[event.node or ""], self._sender(event)
-        suspect, timeout = node.fields.get("suspect"), node.fields.get("timeout")
-        if sender is None:
-            late = "Its timer ran out early." if self._hurried(event) else f"No heartbeat came within {timeout} ms."
-            return say(f"{node.id} suspects {suspect}", f"{late} {self._really(node.id, suspect)}")
-        if suspect != sender and self.before.get(node.id, {}).get("suspect") == sender:
-            return say(f"{node.id} stops suspecting {sender}", f"A heartbeat has come. The timeout is {timeout} ms.")
-        return say(f"{node.id} gets a heartbeat from {sender}",
-                   f"It still suspects {sender}." if suspect == sender else "It suspects nobody.")
 
     def _order(self, node: NodeScene, client: str, order: Any) -> Said:
         if not node.leads:
@@ -58,6 +45,22 @@ class Takeovers(Teller):
         else:
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
         return say(f"{node.id} confirms {_named(order)} to {client}", reason)
+
+
+class Detectors(SoleTeller):
+    """Tells of a server that only suspects, and may take that back."""
+
+    def tell_step(self, event: Event, node: NodeScene) -> Said:
+        sender = self.facts.sender(event)
+        suspect, timeout = node.fields.get("suspect"), node.fields.get("timeout")
+        if sender is None:
+            hurried = self.facts.hurried(event)
+            late = "Its timer ran out early." if hurried else f"No heartbeat came within {timeout} ms."
+            return say(f"{node.id} suspects {suspect}", f"{late} {self.facts.really(node.id, suspect)}")
+        if suspect != sender and self.facts.before.get(node.id, {}).get("suspect") == sender:
+            return say(f"{node.id} stops suspecting {sender}", f"A heartbeat has come. The timeout is {timeout} ms.")
+        return say(f"{node.id} gets a heartbeat from {sender}",
+                   f"It still suspects {sender}." if suspect == sender else "It suspects nobody.")
 
 
 def _orders(fields: dict[str, Any]) -> list[Any]:

@@ -1,4 +1,4 @@
-"""What all narrators know: the run, the scene, and how things were before an event."""
+"""The facts that all topics share, and the methods by which a topic's teller is asked for sentences."""
 
 from __future__ import annotations
 
@@ -9,8 +9,17 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene, Reading, Scene
-from ..words import counted, with_pronoun
+from ..gloss import glossary, plain_senders
+from ..scene import NodeScene, Reading, Scene, changed_state, first_scene
+from ..words import Said, counted, with_pronoun
+
+SILENT: Said = ("", "")     # a teller's answer for an event that needs no sentence
+# Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
+ROUTINE = frozenset({
+    "role", "term", "view", "epoch", "votes", "voted_for", "leader", "log", "commit_index", "last_applied",
+    "next_index", "match_index", "store", "number", "lookups", "keys", "successors", "predecessor", "fingers",
+    "buckets",
+})
 
 
 def is_majority(count: int, scene: Scene) -> bool:
@@ -24,40 +33,45 @@ def term_words(node: NodeScene) -> str:
     return f"{word} {{term:{node.term}}}"
 
 
-class Teller:
-    """Base of the narrators.
+def is_routine(event: Event, node: NodeScene) -> bool:
+    """Whether an event has changed nothing but routine fields."""
+    return set(changed_state(event)) <= ROUTINE & node.declared
+
+
+class Facts:
+    """What all tellers know of a run. The narrator keeps it up to date, and tellers only read it.
 
     Attributes:
         scene: the state after the event that is being told.
-        before: each node's fields before it.
-        elected: the newest leader, until all servers that it reaches know it.
-        committed: the entries that were ever committed, as they stood then.
+        before, state_before: each node's `fields` and `state` before it.
         invoked: when each operation began, us, by client and number.
+        first_start: the event with which all nodes have started.
 
     Later events change the lists in `scene` and `before`, so a teller that keeps one must copy it.
     """
 
     def __init__(self, reading: Reading) -> None:
         self.reading = reading
-        self.scene = Scene([], [], {})
+        self.scene = first_scene(reading, in_place=True)
         self.before: dict[str, dict[str, Any]] = {}
-        self.elected: Any = None
-        self.committed: list[Any] = []
+        self.state_before: dict[str, dict[str, Any]] = {}
         self.invoked: dict[tuple[str | None, int], int] = {}
+        self.first_start = max((event.id for event in reading.events if event.kind == "start"), default=-1)
+        self.templates, self.plain_senders = glossary(reading), plain_senders(reading)
 
     @cached_property
-    def _sent_in(self) -> dict[int | None, list[MessageRecord]]:
+    def sent_in(self) -> dict[int | None, list[MessageRecord]]:
         sent: dict[int | None, list[MessageRecord]] = {}
         for m in self.reading.messages:
             sent.setdefault(m.sent_event, []).append(m)
         return sent
 
-    def _unless_stopped(self, source: str, target: Any, does: str) -> str:
+    def unless_stopped(self, source: str, target: Any, does: str) -> str:
         """Ends a sentence with what keeps a message from its receiver, if anything does."""
         why = self.scene.obstacle(source, str(target))
         return f"{does}, but {with_pronoun(source, why) if does.startswith('It ') else why}." if why else f"{does}."
 
-    def _unreached(self, source: str, targets: Iterable[str]) -> str | None:
+    def unreached(self, source: str, targets: Iterable[str]) -> str | None:
         """Says which receivers would not handle a message that is sent now; None if all would."""
         missed = [target for target in dict.fromkeys(targets) if self.scene.obstacle(source, target)]
         if len(missed) < 2:
@@ -66,24 +80,24 @@ class Teller:
             return f"{listed(missed)} are down"
         return f"{source} cannot reach {listed(missed) if len(missed) <= 3 else f'{len(missed)} of them'}"
 
-    def _unanswered(self, asker: str, asked: Iterable[str]) -> str | None:
+    def unanswered(self, asker: str, asked: Iterable[str]) -> str | None:
         """Says which of those that are asked now would not be heard to answer; None if all would."""
         silent = [name for name in asked if self.scene.silence(asker, name)]
         if all(self.scene.obstacle(asker, name) for name in silent):
-            return self._unreached(asker, silent)
+            return self.unreached(asker, silent)
         return f"no answer can come from {listed(silent)}" if silent[1:] else self.scene.silence(asker, silent[0])
 
-    def _sends(self, event: Event, me: str) -> tuple[str, ...]:
+    def sends(self, event: Event, me: str) -> tuple[str, ...]:
         """Says what an event has sent, and who will not get it."""
-        sent = self._sent_in.get(event.id)
+        sent = self.sent_in.get(event.id)
         if not sent:
             return ()
         targets = list(dict.fromkeys(record.target for record in sent if record.type == sent[0].type))
-        why = self._unreached(me, targets)
+        why = self.unreached(me, targets)
         sends, end = f"It sends `{sent[0].type}`", f", but {with_pronoun(me, why)}." if why else "."
         return f"{sends} to {listed(targets)}{end}", f"{sends} to {counted(len(targets), 'node')}{end}", sends + end
 
-    def _really(self, watcher: str, suspect: Any) -> str:
+    def really(self, watcher: str, suspect: Any) -> str:
         """Says what is true of a server that another has not heard from."""
         suspect = str(suspect)
         if why := self.scene.condition(suspect):
@@ -92,9 +106,62 @@ class Teller:
             return f"{suspect} is running, but a link is cut."
         return f"In fact, {suspect} is running."
 
-    def _hurried(self, event: Event) -> bool:
+    def hurried(self, event: Event) -> bool:
         """Whether an action made this timer run out before its time."""
         return event.cause is not None and self.reading.events[event.cause].kind == "timeout"
 
-    def _sender(self, event: Event) -> str | None:
+    def sender(self, event: Event) -> str | None:
         return None if event.message is None else self.reading.messages[event.message].source
+
+
+class Teller:
+    """Finds the sentences of one topic, and keeps that topic's memory of one run.
+
+    The narrator tries the four methods in this order. Each returns a sentence, `SILENT`, or None to leave the event
+    to the next teller.
+
+    Attributes:
+        nodes: those whose class declares a word of this topic.
+    """
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        self.facts, self.nodes = facts, nodes
+        self.reading, self.scene = facts.reading, facts.scene
+
+    def tell_event(self, event: Event) -> Said | None:
+        """Tells any event of the run, including faults and the steps of nodes without this topic's word."""
+        return None
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        """Tells a message or timer of a server in `nodes`, given its `old` fields and the names of those `changed`."""
+        return None
+
+    def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
+        """Tells such a step if no topic has told its change, in place of the plain sentence."""
+        return None
+
+    def tell_lull(self) -> Said | None:
+        """Tells how things stand, when a step of any server has no sentence."""
+        return None
+
+
+class SoleTeller(Teller):
+    """Tells all messages and timers of its servers, so that no other topic is asked about them.
+
+    Attributes:
+        needs: attributes of which a server must show at least one; if empty, every server is told.
+    """
+
+    needs: tuple[str, ...] = ()
+
+    def tell_event(self, event: Event) -> Said | None:
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes or event.node in self.scene.clients:
+            return None
+        node = self.scene.nodes[event.node]
+        if self.needs and node.state.keys().isdisjoint(self.needs):
+            return None
+        return self.tell_step(event, node) or SILENT
+
+    def tell_step(self, event: Event, node: NodeScene) -> Said | None:
+        """Tells a server's message or timer; None if it needs no sentence."""
+        raise NotImplementedError

@@ -6,24 +6,22 @@ from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
-from ..scene import Reading
 from ..words import Said, as_written, say, shorten
-from .teller import Teller
+from .teller import Facts, Teller
 
 
 class Times(Teller):
     """Tells a run whose server has the word "time_server". The client has no word, so that its values are drawn."""
 
-    def __init__(self, reading: Reading) -> None:
-        super().__init__(reading)
-        self.time_servers = {node for node, words in reading.trace.shown_as.items() if "time_server" in words}
-        self.sent_in = {m.sent_event: m for m in reading.messages} if self.time_servers else {}
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.sent_in = {m.sent_event: m for m in self.reading.messages}
 
-    def _time(self, event: Event) -> Said | None:
-        if not self.time_servers or event.kind not in ("start", "timer", "deliver"):
+    def tell_event(self, event: Event) -> Said | None:
+        if event.kind not in ("start", "timer", "deliver"):
             return None
         state = self.scene.nodes[event.node or ""].state
-        if event.node in self.time_servers:
+        if event.node in self.nodes:
             if event.kind == "start":
                 return say("The client and the time server start", "The lab's own time is the true time.")
             does, name = ("receives a query", "t2") if event.kind == "deliver" else ("replies", "t3")

@@ -16,7 +16,7 @@ from .teller import Teller
 class Vectors(Teller):
     """Tells of nodes that are shown as "stamps" or "hold_back"."""
 
-    def _vector(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, clock = node.id, node.fields.get("clock")
         if not _is_vector(clock):
             return None

@@ -14,10 +14,10 @@ from .chats import quoted
 from .teller import Teller
 
 
-class Waits(Teller):
-    """Tells of nodes that are shown as "total_order" or "mutex"."""
+class TotalOrders(Teller):
+    """Tells of nodes that are shown as "total_order"."""
 
-    def _total_order(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, queue = node.id, triples(node.fields, "queue")
         if delivered := triples(node.fields, "delivered")[len(triples(old, "delivered")):]:
             texts, stamp = listed([quoted(text) for _, _, text in delivered]), delivered[-1][0]
@@ -41,8 +41,12 @@ class Waits(Teller):
         record = self.reading.messages[event.message]
         return say(f"{me} receives `{record.type}` from {record.source}", reason)
 
-    def _mutex(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        me, fields, sender = node.id, node.fields, self._sender(event)
+
+class Mutexes(Teller):
+    """Tells of nodes that are shown as "mutex"."""
+
+    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        me, fields, sender = node.id, node.fields, self.facts.sender(event)
         held, wanted = locks(fields, "held"), locks(fields, "wanted")
         if taken := [lock for lock in held if lock not in locks(old, "held")]:
             missing = [name for name in awaited(old) if name != sender]
@@ -50,10 +54,10 @@ class Waits(Teller):
             return say(f"{me} takes lock {listed(taken)}", f"It now asks for lock {wanted[0]}." if wanted else reason)
         if released := [lock for lock in locks(old, "held") if lock not in held]:
             return say(f"{me} releases {'locks' if released[1:] else 'lock'} {listed(released)}",
-                       self._sends(event, me) or "It sends no reply.")
+                       self.facts.sends(event, me) or "It sends no reply.")
         if wanted and wanted != locks(old, "wanted"):
             return say(f"{me} asks for lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
-                       self._sends(event, me) or "It sends no request.")
+                       self.facts.sends(event, me) or "It sends no request.")
         if event.message is None:
             return None
         record = self.reading.messages[event.message]
@@ -68,10 +72,10 @@ class Waits(Teller):
                       f"and the other is ({record.fields.get('time')}, {sender}).")
         if "deferred" in changed:
             return say(f"{me} defers its reply to {sender}", reason)
-        if event.id not in self._sent_in:
+        if event.id not in self.facts.sent_in:
             return None
         obstacle = self.scene.obstacle(me, record.source)
-        return say(f"{me} replies to {sender} at once", self._sends(event, me) if obstacle else reason)
+        return say(f"{me} replies to {sender} at once", self.facts.sends(event, me) if obstacle else reason)
 
 
 def _few(servers: list[str]) -> str:

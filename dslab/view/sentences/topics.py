@@ -1,0 +1,91 @@
+"""Chooses the tellers of a run by the words that its classes declare in `shown_as`."""
+
+from .agreement import Agreement, ViewChanges
+from .ballots import Ballots
+from .broadcasts import Broadcasts
+from .calls import Calls
+from .chains import Chains
+from .chats import Chats
+from .clients import Clients
+from .counters import Counters
+from .elections import Elections
+from .graphs import Graphs, Trees
+from .groups import Groups
+from .jobs import Jobs
+from .leases import Leases
+from .local_reads import LocalReads
+from .lookups import Lookups
+from .merges import Merges
+from .pings import Pings
+from .programs import Programs
+from .queues import Queues
+from .quorums import Quorums
+from .repairs import Repairs
+from .replication import Replication
+from .rounds import Rounds
+from .shards import Shards
+from .shops import Shops
+from .snapshots import Snapshots
+from .tables import Tables
+from .takeovers import Detectors, Takeovers
+from .teller import Facts, Teller
+from .times import Times
+from .transactions import Transactions
+from .transfers import Transfers
+from .two_generals import TwoGenerals
+from .vectors import Vectors
+from .waits import Mutexes, TotalOrders
+
+# The order matters where a run has several topics, because the first answer counts.
+TOPICS: dict[type[Teller], set[str]] = {
+    Counters: {"counter_client"},
+    Calls: {"caller"},
+    Shards: {"shard"},
+    Leases: {"lease"},
+    Times: {"time_server"},
+    Jobs: {"chunks", "job"},
+    Clients: {"client"},
+    Programs: {"program"},
+    Takeovers: {"failover"},
+    Detectors: {"detector"},
+    Queues: {"queue"},
+    Repairs: {"anti_entropy"},
+    Transfers: {"transfer"},
+    Transactions: {"two_phase_commit"},
+    Broadcasts: {"broadcast"},
+    TwoGenerals: {"two_generals"},
+    LocalReads: {"local_reads"},
+    Groups: {"sharded_store"},
+    Lookups: {"hash_ring"},
+    Tables: {"buckets"},
+    Trees: {"tree"},
+    Pings: {"pings"},
+    Chains: {"chain", "primary_backup"},
+    ViewChanges: {"agreement"},
+    Elections: {"election", "agreement", "primary_backup"},
+    Shops: {"shop"},
+    Replication: {"log"},
+    Agreement: {"agreement"},
+    Quorums: {"quorum"},
+    Merges: {"crdt"},
+    Ballots: {"ballots"},
+    Rounds: {"rounds"},
+    Snapshots: {"snapshot"},
+    Vectors: {"stamps", "hold_back"},
+    Chats: {"chat"},
+    TotalOrders: {"total_order"},
+    Mutexes: {"mutex"},
+}
+
+
+def tellers_for(facts: Facts) -> list[Teller]:
+    """Makes a teller for each topic that a node declares, and a last one for the faults of a topology."""
+    trace = facts.reading.trace
+    tellers = []
+    for topic, words in TOPICS.items():
+        nodes = [node for node, declared in trace.shown_as.items() if not words.isdisjoint(declared)]
+        if nodes:
+            tellers.append(topic(facts, nodes))
+    if trace.topology:
+        tellers.append(Graphs(facts, trace.servers))
+    return tellers
