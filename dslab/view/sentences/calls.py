@@ -53,6 +53,10 @@ class Calls(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
+        # A stub need not have a word. It is the node that a caller calls, or that sends requests and ends calls.
+        self.stub_of = {m.source: m.target for m in self.reading.messages if m.source in nodes}
+        self.stubs = {m.source for m in self.reading.messages if m.type in ("Request", "Return")}
+        self.stubs.update(self.stub_of.values())
         self.open_call: OpenCall | None = None
         self.requests_sent: set[str] = set()
 
@@ -60,10 +64,11 @@ class Calls(Teller):
         if event.kind == "link" and not event.time_us:
             return SILENT     # it only says which nodes share a computer
         if event.kind == "start" and event.node in self.nodes and not event.time_us:
-            return say(f"{event.node} and its stub share a computer", "The network lies between the stub and n1.")
+            return say(f"{event.node} and its stub share a computer",
+                       f"The network lies between the stub and {self._server_name()}.")
         if event.kind == "invoke":
             self.open_call = OpenCall("".join(str(event.detail["command"]).split()[1:2]))
-            why = self.scene.obstacle(event.node or "", "stub")
+            why = self.scene.obstacle(event.node or "", self.stub_of.get(event.node or "", ""))
             return say(f"{event.node} calls {_code(event.detail['command'])}",
                        f"But {why}." if why else "Its stub will talk to the server.")
         if event.kind == "complete":
@@ -77,8 +82,13 @@ class Calls(Teller):
             self.open_call.note(heard, sent)
         if heard and heard.type == "Page":
             return say(f"The printer prints page {_code(heard.fields['text'])}", "Nothing can undo this.")
-        tell = self._call_stub if event.node == "stub" else self._call_server
+        tell = self._call_stub if event.node in self.stubs else self._call_server
         return tell(event, heard, sent[0] if sent else None)
+
+    def _server_name(self) -> str:
+        """Names the server that keeps the `table` of requests."""
+        servers = [name for name in self.scene.servers if "table" in self.scene.nodes[name].state]
+        return servers[-1] if servers else "the server"
 
     def _call_stub(self, event: Event, heard: MessageRecord | None, sent: MessageRecord | None) -> Said | None:
         if sent and sent.type == "Request":

@@ -2,36 +2,39 @@
 
 from __future__ import annotations
 
-from functools import cached_property
-
 from dslab.sim import Event, MessageRecord, Trace
 from dslab.sim.wording import listed
 
 from ..scene import changed_state, ignored
 from ..words import Said, as_written, say, shorten
-from .teller import Teller
+from .teller import Facts, Teller
 
 
 class Jobs(Teller):
     """Tells a run whose client has the word "chunks" or "job". Servers have none, so that their values are drawn."""
 
-    @cached_property
-    def _job_events(self) -> list[Event]:
-        return _job_events(self.reading.trace)
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.client = next((self.scene.nodes[name] for name in self.scene.clients if name in nodes), None)
+        self.coordinator = _coordinator_of(self.reading.trace)
+        self._job_events = _job_events(self.reading.trace)
 
     def tell_event(self, event: Event) -> Said | None:
-        words = self.reading.trace.shown_as.get("c1", ())
+        if self.client is None:
+            return None
+        words = self.client.shown_as
         if event.kind == "invoke" and "chunks" in words:
             return say(f"{event.node} wants to append {_code(event.detail['command'])}",
                        "It needs the master only if it does not know the primary.")
         if event.kind in ("invoke", "complete") and "job" in words:
             return say(f"{event.node} sends no request", "This client only submits its job, and takes no commands.")
-        if "job" in words and event.node == "coordinator" and not self.scene.nodes["c1"].fields.get("finished"):
+        if event.node == self.coordinator and not self.client.fields.get("finished"):
             if event.kind == "crash":
-                return say("The coordinator crashes", "The job is lost with its memory, and c1 does not send it again.")
+                return say("The coordinator crashes",
+                           f"The job is lost with its memory, and {self.client.id} does not send it again.")
             if event.kind == "restart":
                 return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
-        if event.kind not in ("deliver", "timer") or not ("chunks" in words or "job" in words):
+        if event.kind not in ("deliver", "timer"):
             return None
         me, sent = event.node or "", self.facts.sent_in.get(event.id, [])
         m = None if event.message is None else self.reading.messages[event.message]
@@ -44,13 +47,13 @@ class Jobs(Teller):
         return told
 
     def _task(self, event: Event, me: str, m: MessageRecord | None, sent: list[MessageRecord]) -> Said | None:
-        if me == "coordinator":
+        if me == self.coordinator:
             told = _coordinator(m, sent)
             jobless = not sent and not _has_job(self._job_events, event.id)
             return say(told[0], "The coordinator knows of no job, so it has no task to give.") if jobless else told
         if m is None:
             return _worker_timer(me, event.detail, sent, self.scene.nodes[me].state.get("task"))
-        if me == "store":
+        if m.type in ("Write", "Rename"):
             return _store(m, bool(changed_state(event)))
         return _worker(me, m, sent, self.scene.nodes[me].state.get("task"))
 
@@ -58,18 +61,26 @@ class Jobs(Teller):
 def lost_job(trace: Trace) -> str | None:
     """Explains a run that has stopped because a fault made its coordinator hear from a worker without having a job."""
     last = trace.events[len(trace) - 1]
-    if "job" not in trace.shown_as.get("c1", ()) or (last.node, last.kind) != ("coordinator", "deliver"):
+    if (last.node, last.kind) != (_coordinator_of(trace), "deliver"):
         return None
     if not trace.schedule or _has_job(_job_events(trace), last.id):
         return None
     return "The job is lost. MapReduce assumes that the coordinator gets the job first, and never crashes"
 
 
+def _coordinator_of(trace: Trace) -> str | None:
+    """Finds the node that is given a declared job, or is asked for its tasks. It need not have a word itself."""
+    if not any("job" in trace.shown_as[client] for client in trace.clients):
+        return None
+    return next((m.target for m in trace.messages if m.type in ("Job", "Idle")), None)
+
+
 def _job_events(trace: Trace) -> list[Event]:
     """The events in which the coordinator gets the job or loses its memory."""
+    coordinator = _coordinator_of(trace)
     arrivals = {m.end_event for m in trace.messages if m.type == "Job" and m.fate == "delivered"}
     return [event for event in trace.events if event.id in arrivals
-            or (event.node == "coordinator" and event.kind in ("crash", "leave") and not ignored(event))]
+            or (event.node == coordinator and event.kind in ("crash", "leave") and not ignored(event))]
 
 
 def _has_job(events: list[Event], now: int) -> bool:
@@ -113,7 +124,8 @@ def _append_timer(me: str, timer: str) -> Said | None:
 
 def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
     runs = [f"{_code(one.fields['task'])} to {one.target}" for one in sent if one.type == "Run"]
-    does = ("The coordinator tells c1 that the job is finished." if any(one.type == "Finished" for one in sent) else
+    client = next((record.target for record in sent if record.type == "Finished"), None)
+    does = (f"The coordinator tells {client} that the job is finished." if client else
             f"The coordinator gives {listed(runs)}." if runs else "")
     if m is None:
         return say("The coordinator's timer runs out", does or "It hands out no task in this step.")

@@ -46,7 +46,7 @@ class Times(Teller):
 
     def _why_no_reply(self, query: MessageRecord) -> str:
         if condition := self.scene.condition(query.target):
-            return f", but the {condition}"
+            return f", but the server{condition.removeprefix(query.target)}"
         return ", but the link is cut" if self.scene.is_cut(query.source, query.target) else ""
 
     def _time_reply(self, event: Event, state: dict[str, Any]) -> Said:

@@ -11,7 +11,6 @@ from ..waiting import waiting_values
 from ..words import as_written, shorten
 from .canvas import text_width
 
-SPANNER_GROUPS = ("eu", "us")
 NAMED_FROM_LETTERS = 12  # a shorter line has only the value
 ALIKE_LISTS = frozenset({"hold_back", "total_order", "mutex"})  # words of classes whose values need their names
 
@@ -62,13 +61,26 @@ def _values_of(node: NodeScene, beside: str | None) -> dict[str, object]:
         return values | waiting_values(node)
     if "program" in node.shown_as:
         return values | {name: value for name, value in node.state.items() if name != "logged"}
-    if "shard" in node.shown_as and node.id[:2] in SPANNER_GROUPS and beside in (None, "has"):
+    if "shard" in node.shown_as and _has_versions(node) and beside in (None, "has"):
         return _newest_versions(node)
     if "drift" in node.state and node.state.get("display") and "display" in node.timers:
         values["as of"] = round(node.timers["display"][0] / 1000)  # an interval holds for one moment only
     if not node.shown_as:
         return values | node.state
     return values | {str(place): line["text"] for place, line in enumerate(lines_of(node.fields), start=1)}
+
+
+def _has_versions(node: NodeScene) -> bool:
+    """Whether a node shows `versions` as {key: [[timestamp, value], ...]}."""
+    versions = node.state.get("versions")
+    if not isinstance(versions, dict):
+        return False
+    for history in versions.values():
+        match history:
+            case [*_, [int() | float(), _]]:
+                continue
+        return False
+    return True
 
 
 def _newest_versions(node: NodeScene) -> dict[str, object]:
