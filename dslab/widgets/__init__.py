@@ -7,7 +7,7 @@
     speed                   static/time/pace.js; static/shared/foresight.js prepares what static/lab/likely.js expects
     a prediction            predict.py, static/panels/predict.js; what views may know: static/shared/asking.js
     a mark's explanation    view/glossary.py; its small picture: static/stage/legend.js
-    a protocol's own view   static/views/; its sentences in view/sentences/, listed by `Narrator` in view/narrate.py
+    a protocol's own view   static/views/; its sentences in view/sentences/, listed in topics.py there
     threads                 view/strip.py, drawn by static/views/strip.js and view/strippicture.py; orders.py
     progress cards          progress/cards.py; what they know of the course comes from authoring/outline.py
     an answer in files      progress/files.py
