@@ -102,6 +102,7 @@ def test_the_notebooks_show_their_questions_in_jupyterlab(page, write_notebook, 
     picture = page.locator(".jp-MarkdownOutput img").first
     assert picture.evaluate("async (image) => { await image.decode(); return image.naturalWidth }") > 300
     page.get_by_text("Check my answers").first.click()
+    page.get_by_text("Give up and show the solutions").first.click()
     expect(page.locator(".dslab-exam .result").first).to_have_text("0 of 6 points")
 
 

@@ -114,26 +114,58 @@ export function onAnswer(root, store, then) {
   });
 }
 
-function check(button) {
-  const question = button.closest("section"), parts = all(question, "fieldset");
-  const most = Number(question.dataset.points);
+/**
+ * Shows a part's verdict and solution, and returns its points. `data-first` keeps those of the first try.
+ * @param {HTMLElement} part
+ * @param {number} most
+ */
+function markPart(part, most) {
+  const answer = answerOf(part), got = share(part.dataset.form, JSON.parse(part.dataset.key), answer);
+  const sign = got === 1 ? "✓" : got ? "◐" : "✗";
+  const said = answer ? `You answered ${answer}.` : "You gave no answer that can be read.";
+  part.querySelector(".verdict").textContent = `${sign} ${said} Points: ${rounded(got * most)} of ${rounded(most)}.`;
+  for (const mistake of all(part, ".mistake")) mistake.hidden = mistake.dataset.answer !== answer;
+  part.querySelector(".solution").removeAttribute("hidden");
+  part.classList.toggle("lost-points", got < 1);
+  part.dataset.first ??= String(got * most);
+  return got * most;
+}
+
+/** @param {HTMLElement[]} marked parts or questions */
+const firstPoints = (marked) => marked.reduce((total, { dataset }) => total + Number(dataset.first), 0);
+
+/**
+ * Marks the chosen parts and those that were marked before. The replay tells every answer, so it waits for the last part.
+ * @param {HTMLElement} question
+ * @param {(part: HTMLElement) => unknown} isChosen
+ */
+export function markQuestion(question, isChosen) {
+  const parts = all(question, "fieldset"), most = Number(question.dataset.points), open = [];
   let points = 0;
   for (const part of parts) {
-    const answer = answerOf(part), got = share(part.dataset.form, JSON.parse(part.dataset.key), answer);
-    const sign = got === 1 ? "✓" : got ? "◐" : "✗";
-    const said = answer ? `You answered ${answer}.` : "You gave no answer that can be read.";
-    part.querySelector(".verdict").textContent =
-      `${sign} ${said} Points: ${rounded(got * most / parts.length)} of ${rounded(most / parts.length)}.`;
-    for (const mistake of all(part, ".mistake")) mistake.hidden = mistake.dataset.answer !== answer;
-    points += got * most / parts.length;
+    if ("first" in part.dataset || isChosen(part)) points += markPart(part, most / parts.length);
+    else open.push(part.dataset.part);
   }
-  for (const solution of all(question, ".solution")) solution.hidden = false;
-  question.querySelector(".result").textContent = `${rounded(points)} of ${most} points`;
-  question.dataset.first ??= String(points);
-  const checked = all(button.form, "[data-first]");
-  const sum = checked.reduce((total, one) => total + Number(one.dataset.first), 0);
-  button.form.querySelector(".total").textContent =
-    `At the first try, you got ${rounded(sum)} of ${most * checked.length} points in the questions that you checked.`;
+  question.querySelector('[data-do="reveal"]').toggleAttribute("hidden", !open.length);
+  question.querySelector(".result").textContent =
+    open.length ? `Still open: ${open.join(", ")}` : `${rounded(points)} of ${most} points`;
+  if (open.length) return;
+  question.querySelector(".replay").removeAttribute("hidden");
+  question.dataset.first ??= String(firstPoints(parts));
+  const form = question.closest("form"), finished = all(form, "section[data-first]");
+  form.querySelector(".total").textContent =
+    `At the first try, you got ${rounded(firstPoints(finished))} of ${most * finished.length} points in the questions that you finished.`;
+}
+
+/** @param {HTMLElement} button */
+function check(button) {
+  markQuestion(button.closest("section"), answerOf);
+}
+
+/** @param {HTMLElement} button It disappears, so it hands the focus to its neighbour. */
+function reveal(button) {
+  button.parentElement.querySelector("button").focus({ preventScroll: true });
+  markQuestion(button.closest("section"), () => true);
 }
 
 function replay(button) {
@@ -148,7 +180,7 @@ function replay(button) {
 
 /** Brings the element of a practice exam or of a marked one to life. */
 export function attach(root) {
-  const actions = { check, first: replay, next: replay };
+  const actions = { check, reveal, first: replay, next: replay };
   root.addEventListener("submit", (event) => event.preventDefault());
   root.addEventListener("click", (event) => actions[event.target.dataset?.do]?.(event.target));
   if (root.dataset.mode !== "practice") return;

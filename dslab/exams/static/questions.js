@@ -1,5 +1,5 @@
 // Shows a form of practice questions one at a time, with or without a clock. exam.js keeps and checks the answers.
-import { all, attach, writtenIn } from "./exam.js";
+import { all, attach, markQuestion, writtenIn } from "./exam.js";
 import { remembered } from "./scores.js";
 
 const answeredParts = (section) => all(section, "fieldset").map((part) => writtenIn(part) !== "");
@@ -24,17 +24,28 @@ export class Questions {
     this.index = 0;
     this.warned = false;
     attach(form);
-    const { index, started, finished, first } = this.state.get();
+    const { index, started, finished } = this.state.get();
     if (timed && !started) this.state.update({ started: Date.now() });
     this.running = timed && !finished;
-    for (const [i, section] of this.sections.entries()) {
-      if (first?.[i] === undefined) continue;
-      section.dataset.first = first[i];
-      section.querySelector('[data-do="check"]').click();
-    }
+    this.restoreMarks();
     form.addEventListener("input", () => this.draw());
-    form.addEventListener("click", ({ target }) => target.dataset.do === "check" && this.checked(target.closest("section")));
+    form.addEventListener("click", ({ target }) => {
+      if (["check", "reveal"].includes(target.dataset.do)) this.checked(target.closest("section"));
+    });
     this.show(this.sections[index] ? index : 0);
+  }
+
+  /** Marks what was marked at the last visit. Earlier editions stored only `first`, the points of whole questions. */
+  restoreMarks() {
+    const { first, firstByPart } = this.state.get();
+    for (const { dataset } of all(this.form, "fieldset")) {
+      if (firstByPart?.[dataset.part] !== undefined) dataset.first = firstByPart[dataset.part];
+    }
+    for (const [i, section] of this.sections.entries()) {
+      const isFinished = first?.[i] !== undefined;
+      if (isFinished) section.dataset.first = first[i];
+      if (isFinished || section.querySelector("[data-first]")) markQuestion(section, () => isFinished);
+    }
   }
 
   show(index) {
@@ -44,13 +55,17 @@ export class Questions {
     this.draw();
   }
 
-  /** Notes the first try at a question. One that a timed exam left empty says nothing about its topic. */
+  /** Notes the first try at each part, and at a finished question. One that a timed exam left empty says nothing about its topic. */
   checked(section) {
     const index = this.sections.indexOf(section), { first, points, topic } = section.dataset;
-    const earlier = this.state.get().first;
-    this.state.update({ first: { [index]: first, ...earlier } });
-    if (earlier?.[index] === undefined && (!this.timed || answeredParts(section).some(Boolean))) {
-      this.onFirstTry(`${this.code}-${index}`, topic, Math.round(100 * first / points));
+    const earlier = this.state.get();
+    const tries = all(section, "[data-first]").map(({ dataset }) => [dataset.part, dataset.first]);
+    this.state.update({ firstByPart: { ...Object.fromEntries(tries), ...earlier.firstByPart } });
+    if (first !== undefined && earlier.first?.[index] === undefined) {
+      this.state.update({ first: { ...earlier.first, [index]: first } });
+      if (!this.timed || answeredParts(section).some(Boolean)) {
+        this.onFirstTry(`${this.code}-${index}`, topic, Math.round(100 * first / points));
+      }
     }
     this.draw();
   }
@@ -64,7 +79,10 @@ export class Questions {
     }
     this.running = false;
     this.state.update({ finished: Date.now() });
-    for (const button of all(this.form, '[data-do="check"]')) button.click();
+    for (const section of this.sections) {
+      markQuestion(section, () => true);
+      this.checked(section);
+    }
     this.show(0);
   }
 
