@@ -2,6 +2,7 @@
 
 import json
 import zipfile
+from pathlib import Path
 
 import pytest
 
@@ -70,12 +71,12 @@ def test_an_earlier_file_of_a_subclass_that_shows_more_is_recognised():
 
 @pytest.mark.parametrize("release", ["d183a06", "d2fec56", "38b0abc", "d98dc54"])
 def test_a_released_trace_keeps_its_captions_and_digest(release):
-    """Each release wrote its archive's traces. After rewording a sentence, correct expected.json in there."""
+    """Each release wrote its archive's traces. After rewording a sentence, correct released_captions.json."""
+    expected = json.loads(Path(__file__).with_name("released_captions.json").read_text("utf-8"))
     with zipfile.ZipFile(INPUTS / "released" / release / "traces.zip") as archive:
-        for name, expected in json.loads(archive.read("expected.json")).items():
+        for name in archive.namelist():
             trace = Trace.from_json(archive.read(name).decode())
-            assert trace.digest() == expected["digest"], name
-            assert json.loads(json.dumps(captions(trace))) == expected["captions"], name
+            assert json.loads(json.dumps(captions(trace))) == expected[f"{name} {trace.digest()}"], name
 
 
 @pytest.mark.parametrize(
