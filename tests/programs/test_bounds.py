@@ -1,5 +1,6 @@
 """Timers of the operating system, the bounds in `limits`, and what a program leaves behind."""
 
+import ctypes
 import os
 import select
 import shutil
@@ -132,6 +133,13 @@ def test_a_child_that_leaves_its_process_group_ends_with_the_run(run, lifeline, 
     assert (read(), read()) == (b"!", b"")
 
 
+def pidfd_open(pid):
+    """Makes the system call by its number, because conda's Python lacks os.pidfd_open."""
+    handle = ctypes.CDLL(None).syscall(434, pid, 0)
+    assert handle >= 0
+    return handle
+
+
 @pytest.mark.parametrize(("time", "how"), [("virtual", "setsid"), ("real", "child")])
 def test_nothing_stays_behind_when_python_is_killed(probe, scratch, lifeline, time, how):
     path, read = lifeline
@@ -142,7 +150,7 @@ def test_nothing_stays_behind_when_python_is_killed(probe, scratch, lifeline, ti
         try:
             assert read() == b"!" and list(scratch.iterdir())
             children = Path(f"/proc/{python.pid}/task/{python.pid}/children").read_text().split()
-            handles = [os.pidfd_open(int(pid)) for pid in children]      # the program, and who removes its folder
+            handles = [pidfd_open(int(pid)) for pid in children]      # the program, and who removes its folder
         finally:
             python.send_signal(signal.SIGKILL)
     assert handles and read() == b""

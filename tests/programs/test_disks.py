@@ -1,5 +1,6 @@
 """What kills leave of a store's files, with and without torn writes."""
 
+import ctypes
 import os
 import sys
 import warnings
@@ -53,7 +54,10 @@ def recovered(store):
 @pytest.mark.parametrize(("way", "words"), [
     ("rwf-dsync", "ok: "), ("names", "ok: "), ("mmap-async", "violation"), ("mmap-64mb", "more than 32 MiB")])
 def test_a_way_of_saving_under_a_kill(capsys, way, words):
-    status = main([*FLAGS.split(), "--bin", f"{sys.executable} -S {STORE} {way}"])
+    python = sys.executable
+    if way == "rwf-dsync" and not hasattr(os, "RWF_DSYNC"):  # conda builds Python for an old C library
+        python = "/usr/bin/python3"
+    status = main([*FLAGS.split(), "--bin", f"{python} -S {STORE} {way}"])
     said = "".join(capsys.readouterr())
     assert words in said and (status == 0) == (words == "ok: "), said
 
@@ -86,6 +90,7 @@ def test_saved_bytes_count_for_each_name(tmp_path, monkeypatch):
 
 
 def test_the_grader_opens_no_file_of_another_device(tmp_path):
-    with closing(disk.Disk(tmp_path)) as files, os.fdopen(os.memfd_create("other")) as other:
+    in_memory = ctypes.CDLL(None).memfd_create(b"other", 0)  # conda's Python lacks os.memfd_create
+    with closing(disk.Disk(tmp_path)) as files, os.fdopen(in_memory) as other:
         files.sync(other.fileno(), own_device=True)
         assert not files.synced
