@@ -49,7 +49,7 @@ def test_unanswered_parts_stay_open_and_each_parts_first_try_counts(page, tmp_pa
     answer(page, "1a", keys[0])
     answer(page, "1b", keys[1])
     page.reload()
-    expect(page.locator(".result:visible")).to_have_text("Still open: 1b, 1c")
+    expect(page.locator(".result:visible")).to_have_text("Still to answer and check: 1b, 1c")
     expect(page.locator(".solution:visible")).to_have_count(1)
     expect(page.locator(".score:visible")).to_have_text("not tried yet")
     answer(page, "1c", keys[2])
@@ -60,11 +60,24 @@ def test_unanswered_parts_stay_open_and_each_parts_first_try_counts(page, tmp_pa
     expect(page.get_by_role("button", name="Give up")).to_have_count(0)
 
 
+def test_a_first_try_in_another_tab_counts(page, tmp_path):
+    exam = practice_exam("retries", 1)
+    opened(page, tmp_path, pages.practice_page(exam))
+    other = page.context.new_page()
+    other.goto(page.url)
+    answer(other, "1a", "9999")
+    press(other, "Check my answers")
+    page.wait_for_function("Object.values(localStorage).join().includes('firstByPart')")
+    answer_first_question(page, exam)
+    press(page, "Check my answers")
+    expect(page.locator(".score:visible")).to_have_text("67% after 1 question")
+
+
 def test_an_unreadable_answer_costs_no_try(page, tmp_path):
     opened(page, tmp_path, pages.practice_page(practice_exam("retries", 1)))
     answer(page, "1a", "two")
     press(page, "Check my answers")
-    expect(page.locator(".result:visible")).to_have_text("Still open: 1a, 1b, 1c")
+    expect(page.locator(".result:visible")).to_have_text("Still to answer and check: 1a, 1b, 1c")
     expect(page.locator(".solution:visible")).to_have_count(0)
 
 

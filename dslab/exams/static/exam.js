@@ -148,7 +148,7 @@ export function markQuestion(question, isChosen) {
   }
   question.querySelector('[data-do="reveal"]').toggleAttribute("hidden", !open.length);
   question.querySelector(".result").textContent =
-    open.length ? `Still open: ${open.join(", ")}` : `${rounded(points)} of ${most} points`;
+    open.length ? `Still to answer and check: ${open.join(", ")}` : `${rounded(points)} of ${most} points`;
   if (open.length) return;
   question.querySelector(".replay").removeAttribute("hidden");
   question.dataset.first ??= String(firstPoints(parts));

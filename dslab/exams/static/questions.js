@@ -29,18 +29,25 @@ export class Questions {
     this.running = timed && !finished;
     this.restoreMarks();
     form.addEventListener("input", () => this.draw());
+    form.addEventListener("click", () => this.readFirstTries(), { capture: true });
     form.addEventListener("click", ({ target }) => {
       if (["check", "reveal"].includes(target.dataset.do)) this.checked(target.closest("section"));
     });
     this.show(this.sections[index] ? index : 0);
   }
 
-  /** Marks what was marked at the last visit. Earlier editions stored only `first`, the points of whole questions. */
-  restoreMarks() {
-    const { first, firstByPart } = this.state.get();
+  /** Takes over the stored first tries, which another tab may have made. */
+  readFirstTries() {
+    const { firstByPart } = this.state.get();
     for (const { dataset } of all(this.form, "fieldset")) {
       if (firstByPart?.[dataset.part] !== undefined) dataset.first = firstByPart[dataset.part];
     }
+  }
+
+  /** Marks what was marked at the last visit. Earlier editions stored only `first`, the points of whole questions. */
+  restoreMarks() {
+    const { first } = this.state.get();
+    this.readFirstTries();
     for (const [i, section] of this.sections.entries()) {
       const isFinished = first?.[i] !== undefined;
       if (isFinished) section.dataset.first = first[i];
