@@ -63,8 +63,18 @@ install_python() {
         micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "python=$1"
     else
         uv venv --quiet --no-project --python "$1" "$folder"
-    fi
-    touch "$folder/installed"
+    fi && touch "$folder/installed"
+}
+
+# pyenv builds Python without profile-guided optimisation. conda-forge's build of the same version runs the tests sooner.
+# If this makes no .venv, the test command makes one from python3.
+install_optimised_environment() {
+    local version
+    if [ -e .venv ] || ! has micromamba; then return; fi
+    if "$PYTHON" -m sysconfig | grep -e --enable-optimizations >/dev/null; then return; fi
+    version=$("$PYTHON" -c 'import sysconfig; print(sysconfig.get_python_version())')
+    install_uv && install_python "$version" && "$TOOLS/python$version/bin/python" -c \
+        'from dslab.commands.environment import Environment; Environment(tests=True).ensure()'
 }
 
 install_test_programs() {

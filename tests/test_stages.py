@@ -42,6 +42,7 @@ def ci(tmp_path):
         call() { echo "call $*"; [[ "$*" != *"$FAILING" ]]; }
         python3() { call "$@"; }
         install_test_programs() { call install; }
+        install_optimised_environment() { call optimised; }
         install_uv() { call newest-python; exit; }
     """)
 
@@ -74,6 +75,13 @@ def test_a_stage_alone_trusts_no_earlier_quick_run(ci):
 @needs_linux
 def test_a_failed_installation_fails_its_stage(ci):
     assert ci("grading", failing="install").returncode == 1
+
+
+@needs_linux
+def test_the_stages_run_without_an_optimised_python(ci):
+    done = ci("quick", failing="optimised")
+    assert done.returncode == 0
+    assert done.stdout.index("call optimised") < done.stdout.index("call -m dslab test\n")
 
 
 @needs_linux
