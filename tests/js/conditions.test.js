@@ -25,6 +25,18 @@ test("run until finds the next event at which a condition becomes true", () => {
   assert.equal(trace.kind(findUntil(trace, branch, -1, readCondition('kind == "crash"', spec))), "crash");
 });
 
+test("did holds at an action's instant and had from then on, if the action passes their where", () => {
+  const crash = run.events.findIndex((event) => event.kind === "crash"), node = trace.node(crash);
+  const actions = [{ at: trace.time(crash) / 1000, do: "crash", node }];
+  const holds = (text) => [0, crash, trace.n - 1].map((event) => readCondition(text, spec).test({ trace, branch: { actions }, event, frame: trace.frameAt(event) }));
+  assert.deepEqual(holds(`did('crash', '${node}')`), [false, true, false]);
+  assert.deepEqual(holds(`had('crash' where node == '${node}')`), [false, true, true]);
+  assert.deepEqual(holds(`had('crash' where node != '${node}' or source == 'n1')`), [false, false, false]);
+  for (const text of ["did('crash' where)", "did('crash' where at > 1, 2)", "did('crash'", "sent(where at > 1)", "side()"]) {
+    assert.throws(() => readCondition(text, spec), ConditionError, text);
+  }
+});
+
 test("messages are found where they are sent, delivered and dropped, as in the trace itself", () => {
   const { messages } = trace;
   for (const [text, wanted] of [

@@ -19,9 +19,9 @@ function readStage(text, spec) {
   const { test } = readCondition(text, spec);
   return ({ trace, branch, cursor }, from) => {
     for (let { event } = from; event <= cursor.event; event++) {
-      // A gesture runs before the other events of its instant, so a reply of that instant is not its result.
+      // A gesture runs after the other events of its instant, so a reply of that instant is not its result.
       if (text.startsWith("answered(") && trace.time(event) === from.us) continue;
-      if (test({ trace, branch, event, get frame() { return trace.frameAt(event); } })) return { event, us: trace.time(event) };
+      if (test({ trace, branch, event, get frame() { return trace.frameAt(event); } })) return { event, us: Math.max(from.us, trace.time(event)) };
     }
     return null;
   };
@@ -47,10 +47,10 @@ export function followStep(condition, spec) {
 
 /** Follows whether the reader has turned to a step: its own gesture is made, and the step before needs at most more time. */
 function followBeginning(conditions, step, spec) {
-  const [gesture] = conditions[step].split(" then ");
+  const isOwn = (stage) => stage.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(stage));
+  const gesture = conditions[step].split(" then ").find(isOwn);
   const before = conditions[step - 1]?.replace(/\sthen\swait\s\d+$/, "");
-  const isOwn = gesture.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(gesture));
-  return before && isOwn ? followStep(`${before} then ${gesture}`, spec) : () => null;
+  return before && gesture ? followStep(`${before} then ${gesture}`, spec) : () => null;
 }
 
 /** @param {HTMLElement} root */

@@ -2,10 +2,12 @@
 //
 //   condition = and-chain { "or" and-chain } ; and-chain = term { "and" term } ; term = "not" term | comparison
 //   comparison = value [ ("==" | "!=" | ">=" | "<=" | ">" | "<" | "in") value ]
-//   value = number | text | list | true | false | none | "(" condition ")" | call | node "." field | field (inside any, all, count)
+//   value = number | text | list | true | false | none | "(" condition ")" | call | node "." field | field (inside any, all, count, where)
+//   call = name "(" [ value { "," value } ] [ "where" condition ] ")" ; only did, had and answered take "where"
 // A field that is not there compares with nothing: every comparison with it is false.
 
 import { valueText } from "./format.js";
+import { findActions, findReplies } from "./occurrences.js";
 
 const LONGEST = 300;
 const DEEPEST = 40;
@@ -15,6 +17,11 @@ const COMPARISONS = new Set(["==", "!=", ">=", "<=", ">", "<", "in"]);
 const WORDS = new Map([["true", true], ["True", true], ["false", false], ["False", false], ["none", null], ["None", null], ["null", null]]);
 const QUANTIFIERS = new Set(["any", "all", "count"]);
 const EVENT_CALLS = new Map([["sent", null], ["delivered", "deliver"], ["dropped", "drop"]]);
+const OCCURRENCE_CALLS = new Map([
+  ["did", (env, given) => findActions(env, given, env.trace.time(env.event))],
+  ["had", (env, given) => findActions(env, given, 0)],
+  ["answered", findReplies],
+]);
 const STATUS_KINDS = new Set(["start", "crash", "restart", "absent", "join", "leave", "pause", "resume", "turn_traitor", "turn_loyal"]);
 
 /** What is wrong with the text of a condition. */
@@ -66,7 +73,8 @@ export function readCondition(text, spec) {
   const source = String(text ?? "").trim();
   if (!source) throw new ConditionError('Write a condition, such as any(role == "leader").');
   if (source.length > LONGEST) throw new ConditionError(`A condition has at most ${LONGEST} characters.`);
-  const { peek, next, is, fail, take, deeper, several } = tokenReader(source);
+  const reader = tokenReader(source);
+  const { peek, next, is, fail, take, deeper, several } = reader;
   const nodes = [...(spec.servers ?? []), ...(spec.clients ?? [])];
   let everyEvent = false;
 
@@ -173,6 +181,10 @@ export function readCondition(text, spec) {
   }
 
   function call({ name, at: from }, scoped) {
+    if (OCCURRENCE_CALLS.has(name)) {
+      everyEvent = true;
+      return readOccurrence(reader, OCCURRENCE_CALLS.get(name), () => deeper(() => value(scoped)), () => either(true));
+    }
     if (QUANTIFIERS.has(name)) {
       take("(");
       const inner = either(true);
@@ -185,20 +197,43 @@ export function readCondition(text, spec) {
       everyEvent = true;
       return (env) => hasVerdict(env, name, given.map((item) => item(env)));
     }
-    if (name === "did" || name === "answered") {
+    if (name === "side" && given.length === 1) {
       everyEvent = true;
-      return (env) => (name === "did" ? isActionAt : isReplyAt)(env, given.map((item) => item(env)));
+      return (env) => linkedServers(given[0](env), spec.servers, env.frame);
     }
     if (EVENT_CALLS.has(name) && given.length <= 3) {
       everyEvent = true;
       return (env) => messagesAt(env, EVENT_CALLS.get(name)).some((k) => matches(env.trace.messages, k, given.map((item) => item(env))));
     }
-    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} values is unknown; there are any, all, count, len, sent, delivered, dropped, did, answered, violated and reached.`);
+    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} values is unknown; there are any, all, count, len, side, sent, delivered, dropped, did, had, answered, violated and reached.`);
   }
 
   const test = either(false);
   if (!peek().end) fail("“and”, “or” or the end");
   return { test: (env) => truth(test(env)), everyEvent };
+}
+
+/**
+ * Reads the brackets of did, had or answered. Their "where" sees an action or a reply as a quantifier sees a node.
+ * @param {ReturnType<typeof tokenReader>} reader
+ * @param {(env: any, given: unknown[]) => object[]} find
+ * @param {() => (env: any) => unknown} readValue
+ * @param {() => (env: any) => unknown} readWhere
+ */
+function readOccurrence({ peek, next, is, take }, find, readValue, readWhere) {
+  const given = [];
+  take("(");
+  while (!is(")") && peek().name !== "where") {
+    if (given.length) take(",");
+    given.push(readValue());
+  }
+  let where = null;
+  if (!is(")")) {
+    next();
+    where = readWhere();
+  }
+  take(")");
+  return (env) => find(env, given.map((item) => item(env))).some((state) => !where || truth(where({ ...env, node: { state } })));
 }
 
 function tokensOf(source) {
@@ -278,16 +313,9 @@ function hasVerdict({ branch, event }, status, names) {
     && (!names.length || names.includes(verdict.name)));
 }
 
-function isActionAt({ trace, branch, event }, given) {
-  const [verb, ...values] = given;
-  return (branch?.actions ?? []).some((action) => action.do === verb && Math.round(action.at * 1000) === trace.time(event)
-    && values.every((value) => Object.values(action).includes(value)));
-}
-
-function isReplyAt({ trace, event }, commands) {
-  if (trace.kind(event) !== "complete") return false;
-  const asked = trace.frameAt(event - 1).ops.find(({ client, number }) => client === trace.node(event) && number === trace.detail(event).number);
-  return !commands.length || commands.includes(asked?.command);
+/** The servers whose link with `id` is open at least one way, and `id` itself. Undefined if it is no server. */
+function linkedServers(id, servers, { cut }) {
+  return servers.includes(id) ? servers.filter((other) => !cut.has(`${id}>${other}`) || !cut.has(`${other}>${id}`)) : undefined;
 }
 
 const sentBy = new WeakMap();
