@@ -13,6 +13,7 @@ from dslab import Lab, at, raft
 
 from .tabs import choose_item
 from .test_fit import draw
+from .test_verdicts import RESTART
 
 TASK = """1. An earlier task. Press play.
 
@@ -78,6 +79,10 @@ def test_a_new_lab_is_in_view_with_its_steps(laptop: Page, write_notebook: Calla
         choose_item(lab, "Hide the instructions")
         expect(row).to_have_count(0)
         assert not laptop.evaluate("window.ran")
+        laptop.evaluate(RESTART)
+        run(laptop, 2, "Control+Enter")
+        expect(row).to_contain_text("Step 1 of 2")
+        choose_item(lab, "Hide the instructions")
 
     write_notebook("steps.ipynb", new_markdown_cell(FILLER), new_markdown_cell(TASK), LAB, new_markdown_cell("Go on."),
                    new_markdown_cell(FILLER), "1")
@@ -185,3 +190,6 @@ def test_a_step_ticks_by_the_condition_of_its_cell(
     expect(lab).to_have_attribute("data-time-us", "0")
     lab.locator(".dslab-node[data-node=n1]").press("k")
     expect(row).to_contain_text("Step 2 done")
+    run(laptop, 1, "Control+Enter")
+    expect(row).to_contain_text("Step 1 of 2")
+    expect(row.locator(".is-done")).to_have_count(0)

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
+import { placeAfterRun } from "../../dslab/widgets/labextensions/dslab/steps.js";
 import { stepsOf } from "../../dslab/widgets/labextensions/dslab/task.js";
 
 const { body } = new JSDOM("").window.document;
@@ -13,6 +14,19 @@ function steps(html, predicts = false) {
 test("a numbered list gives the steps only if it tells the reader to do something", () => {
   assert.deepEqual(steps("<ol><li>n1 leads. Click it.</li><li>Who leads now?</li></ol>"), ["n1 leads. Click it.", "Who leads now?"]);
   assert.deepEqual(steps("<ol><li>The primary numbers the requests.</li></ol><p>Nobody lies. Press play, and count.</p>"), ["Press play, and count."]);
+});
+
+test("a new run starts at step 1, unless a step has asked for it", () => {
+  body.innerHTML = "<p>Watch the run.</p><p>Press <em>Put</em> for <code>song</code>.</p><p>Change <code>seed</code>.</p><p>Crash n1.</p>";
+  const after = (at, done, isEdited) => placeAfterRun({ at, done: new Set(done) }, [...body.children], isEdited);
+  const first = { at: 0, done: new Set() }, third = { at: 2, done: new Set([0, 1]) };
+  assert.deepEqual(after(3, [0, 1, 2, 3], false), first);
+  assert.deepEqual(after(2, [0, 1, 2], false), first);
+  assert.deepEqual(after(1, [0], false), first);
+  assert.deepEqual(after(0, [0], true), first);
+  assert.deepEqual(after(1, [0, 1], true), third);
+  assert.deepEqual(after(2, [0, 1], true), third);
+  assert.deepEqual(after(3, [0, 1, 3], true), third);
 });
 
 test("answers and earlier sections give no step", () => {

@@ -3,7 +3,7 @@
 // With "dslab-steps" a lab gets the conditions of the steps, and reports those that its run shows done (static/lab/progress.js).
 import { element } from "./cells.js";
 import { about } from "./exercises.js";
-import { stepsOf } from "./task.js";
+import { asksForRun, stepsOf } from "./task.js";
 
 const STYLE = `
 .ds-task {
@@ -31,8 +31,9 @@ const STYLE = `
 @media print { .ds-task { display: none; } }`;
 
 const roleOf = (cell) => about(cell).role;
-/** For each cell, the step at which its reader stands and those that are done: a step may say to edit the cell and run it. */
-const places = new WeakMap();
+
+/** @typedef {{at: number, done: Set<number>}} Place the step at which a reader stands, and those that are done */
+/** @typedef {{place: Place, source: string, output: object}} Run a run of a cell, known by its first output */
 
 /** The text cell that tells what to do with a cell's lab. Only set-up and other cells of the lesson may stand between them. */
 function taskCell(notebook, cell) {
@@ -128,7 +129,37 @@ export function createRow(root, steps, place, conditions = []) {
   return row;
 }
 
-async function addSteps(notebook, root) {
+/**
+ * Where the task stands after its cell has run again: at step 1, unless a step has asked for this run.
+ * @param {Place} place
+ * @param {Element[]} steps
+ * @param {boolean} isEdited whether the cell's code has changed
+ * @returns {Place}
+ */
+export function placeAfterRun({ at, done }, steps, isEdited) {
+  const asks = steps.map(asksForRun);
+  let fresh = 0;
+  if (asks[at] && !done.has(at)) fresh = at;
+  // The reader may have turned to the next step without pressing Next.
+  else if (isEdited) fresh = Math.max(0, asks.lastIndexOf(true, at + 1));
+  return { at: fresh, done: new Set([...done].filter((step) => step < fresh)) };
+}
+
+/**
+ * Notes the cell's present run, and returns its place. A lab that is only drawn again keeps its place.
+ * @param {Map<object, Run>} runs the latest run of each cell in this kernel
+ * @param {any} cell
+ * @param {Element[]} steps
+ */
+function enterRun(runs, cell, steps) {
+  const last = runs.get(cell), source = cell.sharedModel.getSource(), output = cell.outputs.get(0);
+  if (last && last.output === output) return last.place;
+  const place = last ? placeAfterRun(last.place, steps, source !== last.source) : { at: 0, done: new Set() };
+  runs.set(cell, { place, source, output });
+  return place;
+}
+
+async function addSteps(notebook, root, runs) {
   const cell = notebook.widgets.find(({ node }) => node.contains(root));
   const isFirst = cell?.node.querySelector(".dslab-lab") === root;
   const task = isFirst && !root.matches("[data-guide]") && taskCell(notebook, cell.model);
@@ -136,8 +167,7 @@ async function addSteps(notebook, root) {
   const predicts = Boolean(root.querySelector(".ds-predict:not([hidden])"));
   const steps = stepsOf(await rendered(notebook.rendermime, task), predicts);
   if (!steps.length) return;
-  if (!places.has(cell.model)) places.set(cell.model, { at: 0, done: new Set() });
-  const place = places.get(cell.model);
+  const place = enterRun(runs, cell.model, steps);
   for (const step of steps) linkTabs(root, step);
   const row = createRow(root, steps, place, about(cell.model).done);
   root.prepend(row);
@@ -148,5 +178,12 @@ async function addSteps(notebook, root) {
 /** @type {import("./cells.js").Feature} */
 export function activate({ onNotebook, addStyle }) {
   addStyle(STYLE);
-  onNotebook(({ content }) => content.node.addEventListener("dslab-placed", ({ target }) => addSteps(content, target)));
+  onNotebook(({ content, sessionContext }) => {
+    const runs = new Map();
+    sessionContext.kernelChanged.connect(() => runs.clear());
+    sessionContext.statusChanged.connect((_, status) => {
+      if (["restarting", "autorestarting"].includes(status)) runs.clear();
+    });
+    content.node.addEventListener("dslab-placed", ({ target }) => addSteps(content, target, runs));
+  });
 }

@@ -8,6 +8,8 @@ const BEGINS_STEP = new RegExp(`^${THEN}(?!(?:a|each|the) )`);
 const POINTS_BACK = /^\w+ (?:(?:one|each) of )?(?:it|its|them|their|this time)\b/;
 const ANSWERING = /\banswer (?:the|its) question/i;
 const DONE = /^Run (?:the|this)(?: next)? cell(?: when [^,.]*)?\.$/;      // or there would be no lab
+const RUNS_CELL = /\b(?:re)?run\s(?:it|them|again|(?:\w+\s){1,2}cells?)\b|\b(?:in\sthe\scell|change\syour|own\sedits)\b/i;
+const EDITS = /\b(?:add|change|decrease|delete|do\sthe\ssame|edit|find\sa\svalue|increase|lower|make|put|raise|remove|repeat|replace|set|try|use)\b/i;
 const STEP_LETTERS = 190;        // two lines of the row
 
 /** The sentences of a paragraph, each with its `text` and a `range`. A full stop inside code ends none. */
@@ -33,6 +35,15 @@ const isOrder = ({ text }) => ORDER.test(text);
 const isQuestion = (sentence) => Boolean(sentence?.text.endsWith("?"));
 const isShort = (step) => step.length === 1 && step[0].text.split(" ").length < 4;      // as "Press play." is
 const namesControl = ({ range }) => Boolean(range.cloneContents().querySelector("em"));
+
+/**
+ * Whether a step tells the reader to run a cell, or to change its code. A verb in italics is a control's name.
+ * @param {Element} step
+ */
+export function asksForRun(step) {
+  const words = [...step.childNodes].filter(({ nodeName }) => nodeName !== "EM").map(({ textContent }) => textContent).join("");
+  return RUNS_CELL.test(words) || (EDITS.test(words) && Boolean(step.querySelector("code")));
+}
 
 /** A numbered list may also tell a story or an algorithm. */
 const isTask = (block) => block.matches("ol") && [...block.children].map(sentencesOf).some((item) => item.some(isOrder) || isQuestion(item.at(-1)));
