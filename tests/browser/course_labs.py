@@ -9,6 +9,7 @@ import linecache
 import re
 import sys
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 from unittest import mock
 
@@ -34,6 +35,11 @@ def course_labs(*only: str) -> Iterator[tuple[str, Lab]]:
     return ((name, shown) for name, shown in _shown_by(MAKES_A_LAB, only) if isinstance(shown, Lab))
 
 
+def edited_lab(name: str, old: str, new: str) -> Lab:
+    """The lab of a cell in which the reader has replaced some code."""
+    return dict(_shown_by(MAKES_A_LAB, (name,), (old, new)))[name]
+
+
 def course_questions(*only: str) -> Iterator[tuple[str, Any]]:
     """(name of the cell, its widget) for each cell that asks for a prediction, or only for those with these names."""
     return _shown_by(ASKS, only)
@@ -50,13 +56,18 @@ def course_charts() -> Iterator[tuple[str, Chart]]:
     return ((name, shown) for name, shown in _shown_by(SHOWS, only) if isinstance(shown, Chart))
 
 
-def _shown_by(pattern: re.Pattern[str], only: tuple[str, ...]) -> Iterator[tuple[str, Any]]:
+def _shown_by(pattern: re.Pattern[str], only: tuple[str, ...],
+              edit: tuple[str, str] | None = None) -> Iterator[tuple[str, Any]]:
     for part in (part for source in shipped_sources() for part in source.parts):
         cells = [cell for cell in part if cell.kind == "code" and not NOT_SHOWN & set(cell.tags)]
         wanted = [cell for cell in cells if pattern.search(cell.text) and (not only or cell.name in only)]
         names: dict[str, Any] = {"__name__": "__main__"}
         for cell in with_what_they_need(wanted, cells):
-            shown = _run_until_it_measures(cell, names)
+            text = cell.text
+            if edit and cell in wanted:
+                assert edit[0] in text
+                text = text.replace(*edit)
+            shown = _run_until_it_measures(replace(cell, text=text), names)
             if cell in wanted:
                 yield cell.name, shown
 

@@ -41,7 +41,7 @@ def owner(points, position):
 # 2. Press *Start over*. Click the name n3 in the ring, and choose *Crash*. How many keys do the running servers still
 #    hold?
 
-# %% name="placement-join" tags=["play"] done=["did('join') then wait 200", "did('crash', 'n3') then wait 2000"]
+# %% name="placement-join" tags=["play"] done=["did('join', 'n6') then wait 200 then not had('crash')", "did('crash', 'n3') then wait 2000"]
 case = consistent_hashing.cases.ONE_MORE
 Lab(consistent_hashing.cases.stage(6, clients=4, copies=1), seed=case.seed, schedule=case.schedule, until=case.until,
     start=2_990, tab="Ring table", title="One more server")

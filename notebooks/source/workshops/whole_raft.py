@@ -445,7 +445,7 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 #
 # Note one run in which a check has caught you, with its schedule. You will need it for the written pages.
 
-# %% name="build-own" tags=["play"] done=["answered('x=1')", "did('crash') then not any(role == 'leader') then any(role == 'leader')"]
+# %% name="build-own" tags=["play"] done=["answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"]
 Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 
 # %% [markdown] name="whole-raft-assumptions" tags=["written"] points=13 title="Where your code keeps each assumption"

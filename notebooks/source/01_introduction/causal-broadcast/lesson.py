@@ -32,7 +32,7 @@ from dslab.protocols.causal_delivery.questions import STAMP_WHILE_HOLDING
 # 2. Go back until "Yes!" is on its way to Cem. Click it, choose *Delay…*, and press *Apply*. If the lab stays paused,
 #    press play.
 
-# %% name="vector-break" tags=["play"] done=["end", "did('delay') then end"]
+# %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then end"]
 def less_than(a, b):
     return a < b
 

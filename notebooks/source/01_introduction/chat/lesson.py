@@ -28,7 +28,7 @@ from dslab.protocols import chat
 # 1. Ada's question "Lunch?" is on its way. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
 # 2. Watch the messages arrive, and compare the three windows.
 
-# %% name="chat-play" tags=["play"] done=["did('delay')", "did('delay') then end"]
+# %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"]
 Lab(chat.cluster(), start=118, title="In the order of arrival")
 
 # %% [markdown] name="chat-server-task" tags=["play"]

@@ -43,7 +43,7 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # 3. Click the server and choose *Pause*. Wait for a few retries.
 # 4. Click the server again and choose *Resume*. What is the counter now?
 
-# %% name="lost-play" tags=["play"] done=["did('drop') then answered()", "did('pause')", "did('pause') then wait 700", "did('resume') then end"]
+# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"]
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, speed=0.1, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
@@ -215,7 +215,7 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 #    the reply. Then click the server and choose *Crash*.
 # 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
 
-# %% name="lost-own" tags=["play"] done=["did('drop') or did('resume') then end", "did('drop') then did('crash')", "did('restart') then end"]
+# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"]
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75, speed=0.1,
     title="Your server")
 

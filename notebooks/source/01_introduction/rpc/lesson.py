@@ -130,7 +130,7 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 #    the call end?
 # 3. Set `start` to 80, before the page is printed. Run the cell, and repeat step 1. What is different?
 
-# %% name="rpc-break" tags=["play"] done=["did('restart', 'n1') then end", "", ""]
+# %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0) then did('restart', 'n1') then end", "", ""]
 server = rpc.PrintsFirst
 start = 140  # ms
 
@@ -454,7 +454,7 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # 2. Press *Start over*. Click n1, choose *Pause*, and wait until the call has ended.
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
-# %% name="rpc-own" tags=["play"] done=["did('drop') then answered()", "did('pause', 'n1') then answered()", "did('resume', 'n1') then end"]
+# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"]
 Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, speed=0.1, request="print B",
     title="Your stub")
 

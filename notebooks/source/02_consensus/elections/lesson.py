@@ -55,7 +55,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins
 # In the next cell, `delay` is the time that the first message from n3 to n2 takes. Increase `delay`, run the cell and
 # press play, until two servers lead at the same time.
 
-# %% name="election-break" tags=["play"] catalogue="C1" done=["count(role == 'leader') > 1"]
+# %% name="election-break" tags=["play"] catalogue="C1" done=["count(role == 'leader') > 1 and had('delay_next' where latency > 20)"]
 delay = 20  # ms
 
 slow = {"at": 0, "do": "delay_next", "source": "n3", "target": "n2", "latency": delay}
@@ -171,7 +171,7 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # 1. Press play, and see which server becomes the leader.
 # 2. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
-# %% name="election-own-ring" tags=["play"] done=["end", "did('crash') then end"]
+# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"]
 Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]

@@ -75,7 +75,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 #    request per number* is broken.
 # 3. Choose number 1 in the lab's table of phases. Which two quorums have decided, and which servers do they share?
 
-# %% name="liars-play" tags=["play"] done=["answered('y=2')", "violated('same_order')", ""]
+# %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""]
 byzantine = ["n1"]
 
 case = pbft.cases.TWO_LIARS

@@ -46,7 +46,7 @@ Lab(mutual_exclusion.cluster(3, starts=(40, 10, None)), schedule=slow, start=35,
 # 1. Click n3 and choose *Crash*.
 # 2. Watch the run to its end. Two of three servers still run. Does either get the lock?
 
-# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "end"]
+# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "did('crash', 'n3') then end"]
 Lab(mutual_exclusion.cluster(3, starts=(10, 10, None)), start=5, until=200, title="n3 wants no lock")
 
 # %% [markdown] name="defer-a-reply-statement" tags=["exercise"]

@@ -58,7 +58,7 @@ Lab(total_order.cluster(plan=plan), schedule=[at(14, "crash", node="n3")], until
 # 1. Click the update from n1 to n2, and choose *Drop*.
 # 2. Watch n2. Why does it not wait for the lost update?
 
-# %% name="total-break" tags=["play"] done=["did('drop')", "violated()"]
+# %% name="total-break" tags=["play"] done=["did('drop' where type == 'Update' and source == 'n1' and target == 'n2')", "did('drop' where type == 'Update' and source == 'n1' and target == 'n2') then violated()"]
 Lab(total_order.cluster(), until=100, start=14, title="Lose one update")
 
 # %% [markdown] name="total-break-answer" tags=["play"]

@@ -239,7 +239,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # choose *Crash*. Does c2 still get 5? Then press *Start over*, and press *Step* (right of play) once, so that the lab
 # stays paused. Crash both n1 and n2, and press play.
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered()", "n1.status == 'crashed' and n2.status == 'crashed' then wait 500"]
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 500"]
 Lab(quorum.steps.reading(Reading, 3, clients=2),
     schedule=[*write, at(345, "request", client="c2", command="x", to="n3")], start=346, until=700, title="Your store")
 

@@ -28,7 +28,7 @@ from dslab.protocols import spanner
 # 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash both eu1 and eu2,
 #    and press play. Can eu3 become the leader?
 
-# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered()", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"]
+# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"]
 Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",
     title="Two Paxos groups")
 
@@ -73,7 +73,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 #    and press *Apply*.
 # 3. Repeat step 2 with 1000. When the lab stops at a broken property, press play. What does the boss see?
 
-# %% name="spanner-break" tags=["play"] done=["answered('album photo')", "did('skew', 90) then answered('album photo')", "did('skew', 1000) then answered('album photo')"]
+# %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"]
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",
     title="Commit wait")
 

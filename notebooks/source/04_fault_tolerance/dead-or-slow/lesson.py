@@ -58,7 +58,7 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # 2. Press *Start over*. Click n1 and choose *Pause*. When n2 has `d`, click n1 and choose *Resume*. Which server
 #    answers each client?
 
-# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1') then n2.role == 'primary'", "did('resume', 'n1') then wait 1200"]
+# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
 Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has", speed=0.2,
     title="A backup that decides alone")
 
@@ -162,7 +162,7 @@ show_detector(failover.steps.primaries(), choose_timeout)
 # 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
 #    split brain?
 
-# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') then n2.role == 'primary'", "did('resume', 'n1') then wait 1200"]
+# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
 Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
     beside="has", speed=0.2, title="Your backup")
 

@@ -1,0 +1,283 @@
+"""For each step of the lessons, ways to do it and ways to just miss it.
+
+An attempt is a list of gestures such as "118 crash Server", after which the run plays on. It may begin with an edit
+of the cell, "OLD => NEW". A gesture's time is in ms, or one of these words:
+
+    start     where the lab opens
+    stepped   where Step back and then Step lead from there
+    stop      where play stops, because the step before is done
+
+A drop or a delay names the sender and the receiver of its message. A partition names one side.
+"""
+
+from __future__ import annotations
+
+
+class Step:
+    """The attempts that must tick a step, and those that must not."""
+
+    def __init__(self, *ways: str, misses: list[str]) -> None:
+        assert ways
+        assert misses
+        self.ticks = dict.fromkeys(ways, True) | dict.fromkeys(misses, False)
+
+
+BY_HAND = None  # the step has no condition
+PLAY = ""
+LEAVES_EARLY = "leave early"  # the miss of a step that asks only to watch until the end
+
+PEERS = "chat.ByServer => chat.Peer"
+CUT = "400 partition n1 n2"
+WRITES = "900 request x=1 c1 n4, 1000 request x=2 c2 n1"
+PUT = "start request song=1 c1 n1"
+FORGETS = "stepped drop n1 c1, stepped crash n1"
+DELAYS_QUESTION = Step(
+    "start delay Ada Cem 200",
+    "140 delay Ada Cem 500",
+    misses=["start delay Ada Ben 200", "125 delay Cem Ada 200", "200 delay Ben Cem 200"],
+)
+DELAYS_ANY = Step("start delay Ada Server 200", "160 delay Server Ben 50", misses=["start drop Ada Server"])
+SKEWS_CLIENT = Step(
+    "start skew client -2000", "600 skew client -2000", misses=["start skew client 2000", "start skew client -200"]
+)
+SKEWS_SERVER = Step(
+    "start skew server -1000", "900 skew server -1000", misses=["start skew server 1000", "start skew client -1000"]
+)
+DROPS_UPDATE = Step("start drop n1 n2", misses=["start drop n2 n1", "start drop n1 n3", "25 drop n1 n2"])
+CRASHES_N3 = Step("start crash n3", misses=["start crash n2"])
+CRASHES_WORKER = Step("1400 crash w1", "1200 crash w3", misses=["500 crash w1", "1400 crash store"])
+SPLITS_BRAIN = Step(
+    "start pause n1, 2700 resume n1", misses=["start pause n1, 1600 resume n1", "start pause n2, 2700 resume n2"]
+)
+READS_CART = Step(PLAY, misses=["750 crash c3"])
+
+CASES: dict[str, list[Step | None]] = {
+    "nines-chat": [
+        Step(PLAY, misses=["start crash Server"]),
+        Step("start crash Server", "160 crash Server", misses=["start crash Ada"]),
+        BY_HAND,
+        Step(f"{PEERS}, start crash Cem", misses=["start crash Cem", f"{PEERS}, start crash Ben"]),
+    ],
+    "lost-play": [
+        Step("start drop n1 c1", misses=["25 drop c1 n1"]),
+        Step("0 pause n1", "30 pause n1", misses=["0 pause c1", "start pause n1"]),
+        Step("0 pause n1", "0 pause n1, 650 resume n1", misses=["0 pause c1", "0 pause n1, 100 resume n1"]),
+        Step(
+            "0 pause n1, stop resume n1",
+            "1 pause n1, 800 resume n1",
+            misses=["0 pause c1, 800 resume c1", "0 pause n1, 100 resume n1"],
+        ),
+    ],
+    "lost-own": [
+        Step(
+            "start drop n1 c1", "0 pause n1, 800 resume n1", misses=["25 drop c1 n1", "start pause c1, 800 resume c1"]
+        ),
+        Step(
+            FORGETS,
+            "start drop n1 c1, 200 crash n1",
+            misses=["start drop n1 c1, start crash c1", "start crash n1", "start drop n1 c1, 500 crash n1"],
+        ),
+        Step(
+            f"{FORGETS}, stepped restart n1",
+            "start drop n1 c1, 100 crash n1, 900 restart n1",
+            misses=["start crash n1, start restart n1"],
+        ),
+    ],
+    "chat-play": [DELAYS_QUESTION, DELAYS_QUESTION],
+    "chat-server": [DELAYS_ANY, DELAYS_ANY],
+    "chat-own": [Step(PLAY, misses=[LEAVES_EARLY]), BY_HAND],
+    "rpc-break": [
+        Step(
+            "stepped crash n1, stepped restart n1",
+            "start crash n1, 500 restart n1",
+            misses=["start crash stub, start restart stub", "400 crash n1, 400 restart n1"],
+        ),
+        BY_HAND,
+        BY_HAND,
+    ],
+    "rpc-own": [
+        Step("start drop stub n1", misses=["190 drop n1 stub"]),
+        Step("start pause n1", misses=["start pause printer", "start pause n1, 200 resume n1"]),
+        Step(
+            "start pause n1, stop resume n1",
+            "start pause n1, 1900 resume n1",
+            misses=["start pause n1, 200 resume n1", "500 pause n1, 1900 resume n1"],
+        ),
+    ],
+    "time-play": [
+        Step("start delay server client 200", misses=["start delay server client 20", "420 delay client server 200"]),
+        BY_HAND,
+    ],
+    "time-wall": [SKEWS_CLIENT, SKEWS_CLIENT],
+    "time-own": [
+        Step("1500 crash server", misses=["1500 crash client", "10 crash server"]),
+        SKEWS_SERVER,
+        SKEWS_SERVER,
+    ],
+    "vector-break": [
+        Step(PLAY, misses=["200 delay Ben Cem 200"]),
+        Step("200 delay Ben Cem 200", misses=["200 delay Ben Ada 200", "120 delay Ada Cem 200"]),
+    ],
+    "election-break": [Step("delay = 20 => delay = 200", misses=["delay = 20 => delay = 21", "start partition n3"])],
+    "election-own-ring": [
+        Step(PLAY, misses=["1 crash n2"]),
+        Step("start crash n2", "15 crash n4", misses=["start pause n2"]),
+    ],
+    "paxos-play": [Step(PLAY, "1 crash a1", misses=["1 crash a1, 1 crash a2"])],
+    "paxos-own-mind-broken": [Step(PLAY, misses=["start crash a3"])],
+    "raft-play": [
+        Step(CUT, "700 partition n3 n4 n5", misses=["400 partition n1 n3", "400 partition n1"]),
+        Step(
+            f"{CUT}, stop request x=1 c1 n4",
+            f"{CUT}, 900 request x=2 c2 n1, 1000 request x=1 c1 n4",
+            misses=[
+                "900 request x=1 c1 n1",
+                f"{CUT}, 900 request x=1 c1 n3",
+                f"{CUT}, 900 request x=1 c2 n4",
+                f"{CUT}, 900 request x=3 c1 n4",
+            ],
+        ),
+        Step(
+            f"{CUT}, 900 request x=1 c1 n4, stop request x=2 c2 n1",
+            f"{CUT}, 900 request x=2 c2 n1",
+            misses=[
+                "900 request x=2 c1 n1",
+                "900 request x=2 c2 n1",
+                f"{CUT}, 900 request x=2 c2 n4",
+                f"{CUT}, 900 request x=2 c1 n1",
+            ],
+        ),
+        Step(
+            f"{CUT}, {WRITES}, stop heal",
+            f"{CUT}, {WRITES}, 1200 heal",
+            misses=[f"400 partition n5, {WRITES}, 2000 heal"],
+        ),
+    ],
+    "raft-own": [
+        Step("400 request x=1 c1 n1", "400 request y=7 c2 n3", misses=["300 crash n5, 400 request x=1 c1 n1"]),
+        Step(
+            "400 request x=1 c1 n1, stop crash n1",
+            "400 request x=1 c1 n1, 600 crash n1",
+            misses=["400 request x=1 c1 n1, 600 crash n2", "600 crash n1", "10 crash n2"],
+        ),
+    ],
+    "commit-break": [Step(PLAY, misses=["start crash n1"]), Step("start crash n1", misses=["start pause n1"])],
+    "liars-play": [
+        Step(PLAY, misses=['["n1"] => ["n1","n2"]']),
+        Step('["n1"] => ["n1","n2"]', misses=['["n1"] => ["n1","n3"]', '["n1"] => ["n2"]']),
+        BY_HAND,
+    ],
+    "total-play": [Step(PLAY, misses=[LEAVES_EARLY])],
+    "total-break": [DROPS_UPDATE, DROPS_UPDATE],
+    "mutex-break": [CRASHES_N3, CRASHES_N3],
+    "mutex-two-locks": [Step(PLAY, misses=['"BA" => "AB"'])],
+    "histories-lag": [Step(PLAY, misses=["start crash c2, 300 request x c1 n1"]), BY_HAND],
+    "sessions-play": [Step(PLAY, misses=[LEAVES_EARLY])],
+    "quorum-own": [
+        Step(
+            "start crash n1",
+            misses=["start crash n2", "start crash n1, start crash n2", "600 crash n1, 610 request y=1 c1 n2"],
+        ),
+        Step(
+            "start crash n1, start crash n2",
+            "355 crash n2, 355 crash n1",
+            misses=["start crash n1, start crash n3", "start crash n1, 600 crash n2"],
+        ),
+    ],
+    "siblings-cut": [READS_CART, BY_HAND],
+    "siblings-own": [READS_CART],
+    "chord-dht": [
+        Step(
+            PUT,
+            "2500 request song=la c1 n3",
+            misses=[
+                "start crash n1, 2100 request blues c1 n2",
+                "start request song c1 n1",
+                "start request jazz=1 c1 n1",
+            ],
+        ),
+        Step(
+            f"{PUT}, stop crash n5",
+            "start crash n5, 4000 request song=1 c1 n1, 5000 crash n6",
+            misses=["start crash n1, 2100 request blues c1 n2", "start crash n5", f"{PUT}, 2500 crash n6"],
+        ),
+        Step(
+            f"{PUT}, 2100 crash n5, stop request song c1 n1",
+            f"{PUT}, 2100 crash n5, 2100 request song c1 n1",
+            misses=[
+                f"{PUT}, 2100 crash n5, 2200 request blues c1 n1",
+                f"{PUT}, 2100 crash n2, 2200 request song c1 n1",
+            ],
+        ),
+        Step("start join n8", misses=["start crash n5, 2100 restart n5"]),
+        Step(
+            "start partition n3 n4 n5 n6",
+            "start partition n1 n2, 3000 heal",
+            misses=["start partition n1 n2, 2100 heal"],
+        ),
+        Step("start partition n1 n2, 4000 heal", misses=["start heal"]),
+    ],
+    "transfer-break": [Step("start drop n1 n2", "start drop n1 n3", misses=["25 drop n1 n2", "35 drop n2 n1"])],
+    "spanner-play": [
+        Step("start crash eu1", misses=["start crash us1", "start crash eu1, start crash eu2"]),
+        Step(
+            "start crash eu1, start crash eu2",
+            "100 crash eu2, 100 crash eu1",
+            misses=["start crash eu1, start crash eu3"],
+        ),
+    ],
+    "spanner-break": [
+        Step(PLAY, misses=["start skew eu1 90"]),
+        Step("start skew eu1 90", misses=["start skew us1 90", "start skew eu1 1000"]),
+        Step("start skew eu1 1000", misses=["start skew us1 1000", "start skew eu1 90"]),
+    ],
+    "dead-play": [Step("start crash n1", misses=["start crash n2", "1500 crash n1"]), SPLITS_BRAIN],
+    "dead-own": [
+        Step("start crash n1", "1500 crash n1", misses=["start crash n2", "start pause n1, 2700 crash n1"]),
+        SPLITS_BRAIN,
+    ],
+    "lease-play": [
+        Step("start pause n3", misses=["start pause n2", "start pause n3, 320 resume n3", "2000 pause n3"]),
+        Step(
+            "start pause n3, stop resume n3",
+            "start pause n3, 2000 resume n3",
+            misses=["start pause n3, 320 resume n3", "2000 pause n3, 2100 resume n3"],
+        ),
+    ],
+    "job-play": [
+        Step("start pause w3", misses=["start pause w2", "start pause w3, 1500 resume w3"]),
+        Step("start pause w3, stop resume w3", misses=["start pause w3, 1500 resume w3"]),
+        BY_HAND,
+    ],
+    "job-own": [CRASHES_WORKER, CRASHES_WORKER],
+    "elect-own": [
+        Step(PLAY, misses=["1 crash n1, 1 crash n2, 1 crash n3"]),
+        Step(
+            "stop crash n1",
+            "600 crash n1",
+            misses=["600 crash n2", "10 crash n1", "185 crash n1", "stop crash n1, stop crash n2, stop crash n3"],
+        ),
+    ],
+    "chain-play": [
+        Step(PLAY, misses=["start crash c2, 700 request x c1 n3"]),
+        Step(PLAY, misses=["800 crash c1, 905 request x=4 c2 n1"]),
+    ],
+    "merging-rights-play": [
+        Step(PLAY, misses=["start drop n1 n2"]),
+        Step("start drop n1 n2", misses=["155 drop n1 n2", "105 drop c1 n1"]),
+    ],
+    "tree-own": [BY_HAND, Step("10 drop n0 n1", "71 drop n2 n1", misses=["10 delay n0 n1 50"])],
+    "repair-play": [
+        Step(PLAY, misses=["60 heal"]),
+        Step(
+            "stop request tea=3 c1 n1",
+            "1000 request tea=3 c1 n3",
+            misses=["1000 request milk=3 c1 n1", "start request tea=3 c1 n1"],
+        ),
+    ],
+    "placement-join": [Step(PLAY, misses=["start crash n3"]), CRASHES_N3],
+    "build-own": [
+        Step("400 request x=1 c1 n3", misses=["400 request x=2 c1 n3"]),
+        Step("400 request x=1 c1 n3, stop crash n3", misses=["400 request x=1 c1 n3, stop crash n1", "400 crash n3"]),
+    ],
+}
