@@ -39,8 +39,11 @@ def provider():
         (pytest.fail if os.environ.get("DSLAB_TEST_ALL") else pytest.skip)(reason)
     command = [find("node").path, SCRIPT, json.dumps(SERVER)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as node:
-        port = next(int(line) for line in node.stdout if line.strip().isdigit())
-        yield wsgi.forwarding(send)
+        try:
+            port = next(int(line) for line in node.stdout if line.strip().isdigit())
+            yield wsgi.forwarding(send)
+        finally:
+            node.kill()  # leaving the block would wait for a stuck process for ever
     close_browsers()
 
 
