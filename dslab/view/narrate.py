@@ -22,6 +22,7 @@ from .sentences.plain import tell_plainly
 from .sentences.teller import SILENT, Facts, is_routine
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
+from .story.draft import Draft
 from .words import Said, in_words, number_word, say
 
 
@@ -34,9 +35,15 @@ def narrate(reading: Reading) -> dict[int, Said]:
     Returns:
         {event id: (headline, reason)}, for the events that change the picture.
     """
+    return narrate_with_story(reading)[0]
+
+
+def narrate_with_story(reading: Reading) -> tuple[dict[int, Said], Draft | None]:
+    """Returns what `narrate` does, and the draft of the story. Threads have none, because each step counts."""
     if run := interleaving(reading):
-        return {moment.event: tell_step(run, step) for step, moment in enumerate(run.moments)}
-    return dict(Narrator(reading).tell())
+        return {moment.event: tell_step(run, step) for step, moment in enumerate(run.moments)}, None
+    narrator = Narrator(reading)
+    return dict(narrator.tell()), narrator.draft
 
 
 class Narrator:
@@ -46,6 +53,7 @@ class Narrator:
         self.facts = Facts(reading)
         self.reading, self.scene = reading, self.facts.scene
         self.tellers = tellers_for(self.facts)
+        self.draft = Draft(self.facts, self.tellers)
         self.tellers_of = {server: [teller for teller in self.tellers if server in teller.nodes]
                            for server in reading.trace.servers}
 
@@ -56,9 +64,14 @@ class Narrator:
             if event.kind == "invoke" and not ignored(event):
                 self.facts.invoked[event.node, event.detail["number"]] = event.time_us
             said = self._event(event, changed)
-            if said is not None and said is not SILENT:
-                yield event.id, self._note_stopped_sender(event, said)
-            if (behind.apply(event) or changed_state(event)) and event.node is not None:
+            if said is SILENT:
+                said = None
+            if said is not None:
+                yield event.id, self._note_stopped_sender(event, (said[0], said[1]))
+            changes_state = bool(changed_state(event))
+            self.draft.follow(event, said, changes_state)
+            behind.apply(event)
+            if changes_state and event.node is not None:
                 node = behind.nodes[event.node]
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from dslab.sim import wording
 
-HEADLINE, REASON = 45, 75
+HEADLINE, REASON, SITUATION = 45, 75, 110
 MARKUP = re.compile(r"\{term:(\d+)\}|`([^`]*)`")
 NODE = re.compile(r"[a-z]+\d+")
 EMPTY = "''"

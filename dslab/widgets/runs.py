@@ -18,12 +18,15 @@ from dslab.sim.network import latency_range_us
 from dslab.sim.schedule import to_us
 from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
-from dslab.view import announce, narrate, pack, read, shared_prefix, survey
+from dslab.view import announce, pack, read, shared_prefix, survey
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
 from dslab.view.interleaving import Interleaving, interleaving
+from dslab.view.narrate import narrate_with_story
 from dslab.view.pack import pack_words
 from dslab.view.sentences.jobs import lost_job
+from dslab.view.story.draft import Draft
+from dslab.view.story.edit import edit
 from dslab.view.strip import strip
 from dslab.view.words import Said
 
@@ -137,8 +140,17 @@ class Run:
         return survey(self.reading)
 
     @cached_property
+    def _narration(self) -> tuple[dict[int, Said], Draft | None]:
+        return narrate_with_story(self.reading)
+
+    @cached_property
     def says(self) -> dict[int, Said]:
-        return narrate(self.reading)
+        return self._narration[0]
+
+    def story(self, verdicts: Sequence[Verdict], start_us: int) -> dict[str, list[Any]] | None:
+        """The turning points and situations, for a reader who sees these verdicts and begins at this time."""
+        says, draft = self._narration
+        return edit(draft, self.reading.events, says, verdicts, start_us) if draft else None
 
     @cached_property
     def interleaving(self) -> Interleaving | None:
@@ -225,6 +237,7 @@ class Runs:
     """
 
     simulated = True    # so a run can be repeated without a fault, and its end can be foreseen
+    start_us = 0        # where the lab opens
 
     def __init__(
         self,
@@ -329,6 +342,7 @@ class Runs:
         histories = run.histories if judged else {}
         assumptions = run.assumptions if judged and self.simulated else {}
         ending = run.dead_end if self.simulated and not run.pending else None
+        story = None if run.pending else run.story(verdicts, self.start_us)
         description = {
             "id": branch.id,
             "parent": branch.parent,
@@ -341,6 +355,7 @@ class Runs:
             "until_us": to_us(branch.until),
             "verdicts": [_verdict(v, assumptions.get(v.name)) for v in verdicts],
             **({"dead_end": list(ending)} if ending else {}),
+            **({"story": story} if story else {}),
             **({"long": True, "pending": run.pending} if run.long else {}),
             **({"histories": histories} if histories else {}),
             **({"strip": run.strip} if run.strip else {}),

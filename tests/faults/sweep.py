@@ -4,6 +4,7 @@
     python -m tests.faults.sweep --seed 1 --show 17         # the sentences of one run
 
 Each module `*_claims.py` in this folder has `false_claims(truth, text)`, and may list labs in `WEAK`.
+The situation is checked after every event for as long as it stands; see situations.py.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from dslab.sim.simulation import Simulation
 
 from .gestures import draw
 from .labs import Cell, Opened, cells, open_labs
+from .situations import false_situations
 from .truth import Truth
 
 WATCHED_MS = 1_500      # after the last gesture
@@ -114,7 +116,15 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
     if run.stopped and re.search(r"Error\b| in on_", run.stopped) and not EXPLAINED.match(run.stopped):
         yield "Python error", run.stopped
     truth = Truth(run.trace)
+    situations, situation = dict(description["story"]["situations"]), ""
+    turns = {turn["event"]: (turn["headline"], turn["reason"]) for turn in description["story"]["turns"]}
+    truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
     for event in truth.follow():
+        situation = situations.get(event.id, situation)
+        for why in false_situations(truth, without_markup([situation])):
+            yield "false claim", f"{without_markup([situation])} ({why}, event {event.id})"
+        if (turn := turns.get(event.id)) and not set(turn) <= {"", *run.says.get(event.id, ())}:
+            yield from _judge_sentence(truth, turn, cell.startswith(OWN_DESIGNS))
         if event.id in run.says:
             yield from _judge_sentence(truth, run.says[event.id], cell.startswith(OWN_DESIGNS))
     if not run.stopped and not lab._runs.system.by_hand:

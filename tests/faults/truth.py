@@ -14,6 +14,7 @@ class Truth:
     Attributes:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
         memory: notes of the checks, empty when the run starts.
+        verdicts: what the checker found, by title, if the caller has put that here.
     """
 
     event: Event
@@ -22,6 +23,7 @@ class Truth:
     def __init__(self, trace: Trace) -> None:
         self.trace, self.servers = trace, trace.servers
         self.memory: dict[str, Any] = {}
+        self.verdicts: dict[str, Any] = {}
         self._sides: dict[str, int] = {}
         self._cuts: set[tuple[str, str]] = set()
 

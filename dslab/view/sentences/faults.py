@@ -208,7 +208,7 @@ def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
     big = next((side for side in sides if any(map(scene.reaches_majority, side))), None)
     if big is None:
         if scene.running() != scene.voters:
-            return say(headline, f"No side has a majority running, since {_stopped(scene)}.")
+            return say(headline, f"No side has a majority running, since {stopped_servers(scene)}.")
         return say(headline, "No server reaches a majority." if scene.cuts or scene.configuration else
                    "No side has a majority of the servers.")
     leader = next(iter(scene.leaders()), None)
@@ -221,7 +221,7 @@ def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
     return say(headline, f"{leader.id} leads, and it can still reach a majority.")
 
 
-def _stopped(scene: Scene) -> str:
+def stopped_servers(scene: Scene) -> str:
     """Names the servers that do not run, as in "n2 and n3 are down". Absent ones count only if they have a vote."""
     voters = scene.voters if uses_majorities(scene) else []
     names = [name for name in scene.servers
@@ -238,7 +238,7 @@ def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
         return say(
             "The network heals", f"{leaders[-1].id} steps down once it hears of term {{term:{leaders[0].term}}}."
         )
-    if stopped := _stopped(scene):
+    if stopped := stopped_servers(scene):
         return say("The network heals", f"No link is cut any more, but {stopped}.")
     return say("The network heals", "Every server reaches every other again.")
 

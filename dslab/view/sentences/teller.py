@@ -22,6 +22,32 @@ ROUTINE = frozenset({
 })
 
 
+class TurningPoint(tuple[str, str]):
+    """A headline and a reason that are told while a run plays. `turning` makes one, and explains its attributes."""
+
+    kind: str
+    news: str
+    major: bool
+    why: bool
+    times: int
+
+
+def turning(said: Said, kind: str, *news: object, major: bool = False, why: bool = False,
+            times: int = 3) -> TurningPoint:
+    """Declares a sentence a turning point. All others of a topic are routine, and are told only when one steps.
+
+    Args:
+        kind: a name for what happens, such as "wins election".
+        news: the values that tell it from others of its kind. With the same values, it is told once in a chapter.
+        major: play lingers here. A minor turning point may go straight into the list.
+        why: the reason is told too, which takes a few seconds to read.
+        times: how many of this kind are told in a chapter, which each fault and each repair begins.
+    """
+    turn = TurningPoint(said)
+    turn.kind, turn.news, turn.major, turn.why, turn.times = kind, repr(news), major, why, times
+    return turn
+
+
 def is_majority(count: int, scene: Scene) -> bool:
     """Whether so many servers are more than half, whatever number the servers themselves wait for."""
     return 2 * count > len(scene.voters)
@@ -117,8 +143,8 @@ class Facts:
 class Teller:
     """Finds the sentences of one topic, and keeps that topic's memory of one run.
 
-    The narrator tries the four methods in this order. Each returns a sentence, `SILENT`, or None to leave the event
-    to the next teller.
+    The narrator tries the first four methods in order. Each returns a sentence, `SILENT`, or None to leave the event
+    to the next teller. The last two add to the story.
 
     Attributes:
         nodes: those whose class declares a word of this topic.
@@ -142,6 +168,14 @@ class Teller:
 
     def tell_lull(self) -> Said | None:
         """Tells how things stand, when a step of any server has no sentence."""
+        return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        """Gives any event a turning point in place of its caption `said`, or declares it routine with `SILENT`."""
+        return None
+
+    def tell_situation(self) -> str | None:
+        """Tells what holds now, in whole sentences. It is asked after each fault, sentence and change of state."""
         return None
 
 
