@@ -13,6 +13,7 @@ class Truth:
 
     Attributes:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
+        waiting: the clients that have begun an operation, and have neither its result nor crashed.
         memory: notes of the checks, empty when the run starts.
         verdicts: what the checker found, by title, if the caller has put that here.
     """
@@ -24,6 +25,7 @@ class Truth:
         self.trace, self.servers = trace, trace.servers
         self.memory: dict[str, Any] = {}
         self.verdicts: dict[str, Any] = {}
+        self.waiting: set[str | None] = set()
         self._sides: dict[str, int] = {}
         self._cuts: set[tuple[str, str]] = set()
 
@@ -41,6 +43,10 @@ class Truth:
                 self._cuts.add((event.detail["source"], event.detail["target"]))
             elif event.kind == "mend":
                 self._cuts.discard((event.detail["source"], event.detail["target"]))
+            elif event.kind == "invoke":
+                self.waiting.add(event.node)
+            elif event.kind in ("complete", "crash"):
+                self.waiting.discard(event.node)
             yield event
 
     def get(self, name: str, attribute: str) -> Any:
