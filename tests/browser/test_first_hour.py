@@ -16,6 +16,7 @@ from tests.lite.test_lesson import answer
 from tests.newcomer import FIRST, Terminal, grading_line, try_lab
 from tests.places import ROOT
 from tests.sections import section
+from tests.thorough import only_thorough
 
 pytestmark = [pytest.mark.needs("uv"), pytest.mark.timeout(900),
               pytest.mark.skipif(os.name == "nt", reason="Unix paths")]
@@ -38,7 +39,7 @@ def student(tmp_path):
 
 
 @pytest.mark.notebook("00-start-here")
-@pytest.mark.parametrize("way", ["lab", "uv", pytest.param("pip", marks=pytest.mark.thorough)])
+@pytest.mark.parametrize("way", ["lab", only_thorough("uv"), only_thorough("pip")])
 def test_nbval_fails_the_exercise_until_it_is_answered_in_the_browser(student, page, way):
     if way == "pip":
         student.run(student.python, "-m", "venv", ".venv")

@@ -14,6 +14,7 @@ from dslab.protocols.consistent_hashing import placement_steps
 from dslab.protocols.offers import offer
 from dslab.sim.assumptions import CONNECTED, CRASH_STOP, assumes
 from tests.sections import shipped_sources
+from tests.thorough import only_thorough
 
 from .labs import _statement, _with_needs
 
@@ -212,9 +213,11 @@ def wrong_answers(source):
 
 
 @pytest.mark.slow
-def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch):
+@pytest.mark.parametrize("stride", [4, only_thorough(1)])
+def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch, stride):
     told = {}
-    for name, statements in (answer for source in shipped_sources() for answer in wrong_answers(source)):
+    answers = [answer for source in shipped_sources() for answer in wrong_answers(source)]
+    for name, statements in answers[::stride]:
         monkeypatch.setitem(sys.modules, "notebook_cell", module := ModuleType("notebook_cell"))
         try:
             for statement in statements:
@@ -223,5 +226,5 @@ def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch):
             if failed.system and (case := failed.case):
                 run = described(failed.system, *case.schedule, until=case.until, seed=case.seed)
                 told[name] = str([run["truncated"], *(verdict.get("assumption") for verdict in run["verdicts"])])
-    assert len(told) > 50
+    assert len(told) > 50 / stride
     assert not {name: text for name, text in told.items() if re.search("assumes? that", text)}
