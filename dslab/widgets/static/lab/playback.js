@@ -3,7 +3,9 @@
 import { decisiveUs } from "../shared/asking.js";
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
-import { autoSpeed, isAtRest } from "../time/pace.js";
+import { autoSpeed, isAtRest, plainMsAt } from "../time/pace.js";
+import { createStoryPace, nextStoryEvent, readingMsUntil, stepReadingMs } from "../time/storypace.js";
+import { showsStory } from "../time/story.js";
 import { createPlayer, interestingEvents, INTERESTING } from "../time/transport.js";
 import { createConsequence } from "./consequence.js";
 /** @import { Refresh, Settings } from "../shared/context.js" */
@@ -33,19 +35,23 @@ export const lockReason = (store) => (store.locked ? "answer first" : store.aski
 export function createPlayback(root, { session, narration, settings, refresh, drawInstant, closePopover, paced, stepDone }) {
   const { store, spec } = session;
   const { say, notice, narrate } = narration;
-  const pace = (ms) => (store.autoSpeed ? autoSpeed(store.trace, store.cursor.time_us, store.playing, ms) : store.speed);
-  const haste = () => goal?.haste ?? (store.guided && spec.guide && store.autoSpeed ? GUIDED_HASTE : 1);
-  const consequence = createConsequence(store, settings, () => isRunOver(session) || play(1));
+  const win = root.ownerDocument.defaultView;
+  const storyPace = createStoryPace(store);
+  const waitsForStory = () => storyPace.applies() && !goal && !settings.reducedMotion;
+  const consequence = createConsequence(store, settings, (eventBefore) => isRunOver(session) || play(1, eventBefore));
   const { step, toEnd, interesting, replay } = createJumps(session, { seek, play, say, stepped: () => consequence.note("step") });
-  const player = createPlayer(root.ownerDocument.defaultView, {
+  const player = createPlayer(win, {
     advance, stepOnce: stepPlaying, reduced: () => settings.reducedMotion,
-    speed: (ms) => (consequence.standsAfter(ms) ? 0 : haste() * pace(haste() * ms)),
+    stepMs: () => (showsStory(store) ? stepReadingMs(store) : 0),
+    speed: (ms) => consequence.speedFor(ms, waitsForStory() ? storyPace.speedFor(ms) : plainSpeed(session, goal, ms)),
     visible: () => visible?.seen() ?? true, paced, leastFrameMs: () => settings.leastFrameMs ?? 0,
   });
   const only = onePlays(root, pause);
   const search = createUntilSearch(session, { seek, pause, notice });
   let visible = null;
   let goal = null;               // where play stops by itself
+  let hasArrived = false;        // play has come to a stop, and ends when the story has caught up
+  let haltedAt = 0;
   store.interesting = new Set(Object.keys(INTERESTING));
 
   function seek(target) {
@@ -53,13 +59,14 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     halt();
     search.cancel();
     notice("");
+    store.sight = null;
     session.placeCursor(target);
     session.shareCursor();
     refresh("seek");
     narration.sayHeadline();
   }
 
-  function play(way) {
+  function play(way, eventBeforeAct = undefined) {
     const why = way > 0 && store.locked && lockReason(store);
     if (why) return say(`Play unavailable: ${why}.`);
     closePopover();
@@ -69,8 +76,9 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     consequence.note("play");
     only.announce();
     search.cancel();
-    goal = null;
-    store.playing = way;
+    const pausedMs = store.playing ? 0 : win.performance.now() - haltedAt;
+    [goal, hasArrived, store.playing] = [null, false, way];
+    storyPace.resume(pausedMs, eventBeforeAct);
     player.play(way);
     refresh("play");
   }
@@ -80,12 +88,11 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const us = place.us ?? store.trace.time(place.event);
     if (settings.reducedMotion || us <= store.cursor.time_us || store.cursor.event >= store.trace.n - 1) return seek(place);
     play(1);
-    let ms = LONGEST_WAY_MS;
-    while (pace(ms) * ms * 1000 < us - store.cursor.time_us) ms *= 1.25;
-    goal = { place, us, haste: ms / LONGEST_WAY_MS };
+    goal = { place, us, haste: hasteUntil(store, us) };
   }
 
   function halt() {
+    if (store.playing) haltedAt = win.performance.now();
     store.playing = 0;
     player.stop();
   }
@@ -100,30 +107,29 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     narration.sayHeadline();
   }
 
-  // One animation frame: only what moves is drawn, unless an event was passed.
-  function advance(us) {
+  // One animation frame: only what moves is drawn, unless an event was passed or the story has gone on.
+  function advance(us, ms) {
     const from = store.cursor;
-    session.placeCursor({ us: Math.min(from.time_us + us, goal?.us ?? Infinity) });
-    const { cursor } = store;
-    if (stopOnTheWay(from)) return false;
-    if (cursor.event !== from.event) {
-      narrate(from.event, cursor.event);
-      refresh("play");
-    } else {
-      drawInstant();
+    if (!hasArrived) {
+      session.placeCursor({ us: Math.min(from.time_us + us, goal?.us ?? Infinity) });
+      hasArrived = stopOnTheWay(from) || runsOut(session, from, us);
     }
-    session.lookAhead();
-    if (us > 0 && session.extending()) return true;
-    if (cursor.time_us === from.time_us || cursor.time_us <= 0) {
-      if (us !== 0) pause();
-      return us === 0;
-    }
+    const hasTold = waitsForStory() && storyPace.tell(ms);
+    if (hasArrived && !(waitsForStory() && storyPace.isBehind())) return end();
+    if (store.cursor.event !== from.event) narrate(from.event, store.cursor.event);
+    if (store.cursor.event !== from.event || hasTold) refresh("play");
+    else drawInstant();
     return true;
+  }
+
+  function end() {
+    pause();
+    return false;
   }
 
   function stepPlaying(way) {
     const from = store.cursor;
-    const next = from.event + way;
+    const next = showsStory(store) ? nextStoryEvent(store, way) : from.event + way;
     if (next >= store.trace.n && session.extending()) return true;
     if (next < 0 || next >= store.trace.n) {
       if (way > 0 && store.asking) toEnd();      // the outcome may lie after the last event
@@ -131,7 +137,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       return false;
     }
     session.placeCursor({ event: next });
-    if (stopOnTheWay(from)) return false;
+    if (stopOnTheWay(from)) return end();
+    if (showsStory(store)) narrate(from.event, next);
     refresh("play");
     session.lookAhead();
     return true;
@@ -142,7 +149,6 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     if (!stop) return false;
     session.forgetMove();      // what lies beyond the stop was never drawn, so an action here must not fork
     session.placeCursor(stop);
-    pause();
     return true;
   }
 
@@ -168,6 +174,28 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       only.destroy();
     },
   };
+}
+
+/** The speed of a frame that does not wait for a story. */
+function plainSpeed({ store, spec }, goal, ms) {
+  const haste = goal?.haste ?? (store.guided && spec.guide && store.autoSpeed ? GUIDED_HASTE : 1);
+  if (!store.autoSpeed) return haste * store.speed;
+  return haste * autoSpeed(store.trace, store.cursor.time_us, store.playing, haste * ms);
+}
+
+/** How much faster than usual the way to a goal plays. It leaves time to read its turns, but is never long. */
+function hasteUntil(store, us) {
+  const { trace, cursor: { time_us: from } } = store;
+  const usualMs = store.autoSpeed ? plainMsAt(trace, us) - plainMsAt(trace, from) : (us - from) / store.speed / 1000;
+  const readMs = store.autoSpeed && showsStory(store) && !store.asking ? readingMsUntil(store, us) : 0;
+  return usualMs / Math.min(LONGEST_WAY_MS, Math.max(usualMs, readMs));
+}
+
+/** Asks for more of the run if it is time to. Returns whether a move by `us` has met an end that stays. */
+function runsOut({ store, lookAhead, extending }, from, us) {
+  lookAhead();
+  if (us === 0 || (us > 0 && extending())) return false;
+  return store.cursor.time_us === from.time_us || store.cursor.time_us <= 0;
 }
 
 /**

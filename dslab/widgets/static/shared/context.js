@@ -46,6 +46,7 @@
  * @property {number} playing 1 forwards, -1 backwards, 0 paused
  * @property {number} speed simulated time per real time
  * @property {boolean} autoSpeed `speed` holds only while messages fly; see time/pace.js
+ * @property {import("../time/story.js").Sight | null} [sight] how far play has told the story
  * @property {string} layout "wide", "one" or "small"
  * @property {boolean} [presenting] it is laid out for the back row
  * @property {boolean} causalOnly only the causal past of the selection is shown

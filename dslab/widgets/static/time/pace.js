@@ -1,7 +1,9 @@
-// The speed "auto": messages fly slowly, and time without news passes quickly.
+// The plain pace of the speed "auto": messages fly slowly, and time without news passes quickly.
+// storypace.js fits it to the story of a run that has one.
 
-const MESSAGE_SPEED = 0.02;             // simulated time per real time
-const ROUTINE_SPEED = 0.2;              // heartbeats can still be seen
+export const MESSAGE_SPEED = 0.02;      // simulated time per real time
+export const ROUTINE_SPEED = 0.2;       // heartbeats can still be seen
+export const BRAKING_US = 70_000;       // in this real time, braking divides the speed by e
 const APPROACH_US = 5000;               // the end of each stretch is slow, so that one sees a timer run out
 const QUIET_REAL_US = 800_000;
 const LONGEST_REAL_US = 3_000_000;      // between two pieces of news, even if a slow or held message is on its way
@@ -29,9 +31,8 @@ export function newsEvents(trace) {
 }
 
 /** The run as pieces `{to, speed}` in order of time. A message is routine if its link has had its type before and it brings no news. */
-function piecesOf(trace) {
+function piecesOf(trace, news) {
   const { messages, n } = trace;
-  const news = newsEvents(trace);
   const edges = [...news];
   const takeOffs = new Int32Array(n + 1);
   const routine = new Set();
@@ -65,17 +66,62 @@ function piecesOf(trace) {
   return [...pieces, { to: from, speed: MESSAGE_SPEED }, { to: Infinity, speed: busy || flying ? ROUTINE_SPEED : 1 }];
 }
 
+/** How many items pass a test, if all of them come before those that fail it. It is a binary search. */
+export function leadingCount(items, passes) {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (passes(items[middle])) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The times of a run's news, and its pieces with the simulated and the real time at which each begins. */
+function paceOf(trace) {
+  if (!paces.has(trace)) {
+    const news = newsEvents(trace);
+    const pieces = [];
+    let [from, fromMs] = [0, 0];
+    for (const { to, speed } of piecesOf(trace, news)) {
+      pieces.push({ from, fromMs, to, speed });
+      [from, fromMs] = [to, fromMs + (to - from) / speed / 1000];
+    }
+    paces.set(trace, { pieces, newsUs: trace.events.time.filter((_, i) => news[i]) });
+  }
+  return paces.get(trace);
+}
+
+function lastPiece(trace, hasBegun) {
+  const { pieces } = paceOf(trace);
+  return pieces[Math.max(0, leadingCount(pieces, hasBegun) - 1)];
+}
+
+/** The real time that the plain pace takes from the start of a run to `us`. */
+export function plainMsAt(trace, us) {
+  const { from, fromMs, speed } = lastPiece(trace, (piece) => piece.from <= us);
+  return fromMs + (us - from) / speed / 1000;
+}
+
+/** The simulated time that the plain pace reaches in `ms` from the start of a run. */
+export function plainUsAt(trace, ms) {
+  const { from, fromMs, speed } = lastPiece(trace, (piece) => piece.fromMs <= ms);
+  return from + (ms - fromMs) * speed * 1000;
+}
+
+/** A share of the plain speed at `us`, which slows down in time for the next messages. */
+export function brakingSpeed(trace, us, share) {
+  const { to, speed } = lastPiece(trace, (piece) => piece.from <= us);
+  return Math.min(share * speed, share * MESSAGE_SPEED + (to - us) / BRAKING_US);
+}
+
+/** The time of the last news up to `us`, or 0. */
+export function latestNewsUs(trace, us) {
+  const { newsUs } = paceOf(trace);
+  return newsUs[leadingCount(newsUs, (time) => time <= us) - 1] ?? 0;
+}
+
 /** The mean speed of the next `realMs` of play from `us`, forwards (1) or backwards (-1). */
 export function autoSpeed(trace, us, way, realMs) {
-  if (!paces.has(trace)) paces.set(trace, piecesOf(trace));
-  const pieces = paces.get(trace);
-  let left = realMs * 1000;
-  let at = us;
-  for (let i = pieces.findIndex(({ to }) => to > us); left > 0; i += way) {
-    const edge = way > 0 ? pieces[i].to : pieces[i - 1]?.to ?? -Infinity;
-    const spent = Math.min(left, Math.abs(edge - at) / pieces[i].speed);
-    at += way * spent * pieces[i].speed;
-    left -= spent;
-  }
-  return realMs > 0 ? Math.abs(at - us) / (realMs * 1000) : 0;
+  return realMs > 0 ? Math.abs(plainUsAt(trace, plainMsAt(trace, us) + way * realMs) - us) / (realMs * 1000) : 0;
 }

@@ -1,17 +1,99 @@
-// Which sentences of a run's story are in sight at the cursor.
+// Which sentences of a run's story are in sight at the cursor, and how long they take to read.
+
+import { plainText } from "../shared/format.js";
+import { leadingCount, plainMsAt } from "./pace.js";
+/** @import { Store } from "../shared/context.js" */
 
 /** @typedef {{event: number, headline: string, reason: string, major: boolean}} Turn */
+/**
+ * @typedef {object} Sight how far the story has been told at a cursor
+ * @property {Store["cursor"]} cursor
+ * @property {number} told how many turns have been shown
+ * @property {number} heading the index of a turn, or -1
+ * @property {boolean} showsSituation whether the situation lasts long enough to be shown during play
+ */
 
 /** How many turning points stay in sight beside the heading. */
 export const LISTED = 3;
+export const SHORTEST_READING_MS = 1500;
+const WORD_MS = 1000 / 3;
+
+/** Whether a lab shows a story. A guide and the site's first page have sentences of their own. */
+export const showsStory = (store) => Boolean(store.branch.story) && !store.guided;
+
+/** @param {string} text */
+export const readingMs = (text) => Math.max(SHORTEST_READING_MS, plainText(text).trim().split(/\s+/).length * WORD_MS);
+
+/** How long a turn takes to read as the heading. An open prediction hides its reason. */
+export const headingMs = ({ asking }, { headline, reason }) => readingMs(asking ? headline : `${headline} ${reason}`);
+
+/** Whether the list is not enough for a turn. */
+export const needsHeading = ({ major, reason }) => major || reason !== "";
+
+/** How many turns have happened up to an event, and with it. */
+export const turnsUntil = ({ turns }, event) => leadingCount(turns, (turn) => turn.event <= event);
+
+/** The index of the situation that holds after an event, or -1. */
+export const situationIndex = ({ situations }, event) => leadingCount(situations, ([from]) => from <= event) - 1;
+
+/**
+ * How long a situation lasts if play neither lingers nor hurries.
+ * @param {Store} store
+ * @param {number} index
+ */
+export function situationLastsMs({ branch, trace, autoSpeed: auto, speed }, index) {
+  const [from, to] = branch.story.situations.slice(index, index + 2).map(([event]) => trace.time(event));
+  if (to === undefined) return Infinity;
+  return auto ? plainMsAt(trace, to) - plainMsAt(trace, from) : (to - from) / speed / 1000;
+}
+
+/** Whether a situation can be read although play does not wait for it. */
+export function isLastingSituation(store, index) {
+  const text = store.branch.story.situations[index]?.[1];
+  return Boolean(text) && !store.asking && situationLastsMs(store, index) >= readingMs(text);
+}
+
+/** The latest turn, unless it is minor and comes just after one that needs the heading. */
+function headingIndex(store, told) {
+  const { branch: { story: { turns } }, trace, cursor } = store;
+  const ageMs = (turn) => (cursor.time_us - trace.time(turn.event)) / store.speed / 1000;
+  const latest = told - 1;
+  if (latest < 0 || (turns[latest].event === cursor.event && ageMs(turns[latest]) === 0)) return latest;
+  for (let i = latest; i >= Math.max(0, latest - LISTED); i--) {
+    if (needsHeading(turns[i])) return ageMs(turns[i]) < headingMs(store, turns[i]) ? i : latest;
+  }
+  return latest;
+}
+
+/**
+ * What play has left in sight, if it has brought the cursor here (see reading.js). Otherwise the cursor alone decides.
+ * @param {Store} store
+ * @returns {Sight}
+ */
+export function sightAt(store) {
+  const { branch: { story }, cursor, sight } = store;
+  const told = turnsUntil(story, cursor.event);
+  const isHere = sight && ["branch", "event", "time_us"].every((name) => sight.cursor[name] === cursor[name]);
+  if (isHere && sight.told <= told) return sight;
+  const showsSituation = !store.playing || isLastingSituation(store, situationIndex(story, cursor.event));
+  return { cursor, told, heading: headingIndex(store, told), showsSituation };
+}
 
 /**
  * The story at the cursor, or null if the run has none. The list is oldest first, and without the heading.
+ * @param {Store} store
  * @returns {{heading: Turn | null, list: Turn[], situation: string} | null}
  */
-export function storyAt({ branch, cursor }) {
-  if (!branch.story) return null;
-  const passed = branch.story.turns.filter(({ event }) => event <= cursor.event);
-  const situation = branch.story.situations.findLast(([event]) => event <= cursor.event)?.[1] ?? "";
-  return { heading: passed.at(-1) ?? null, list: passed.slice(-1 - LISTED, -1), situation };
+export function storyAt(store) {
+  const { story } = store.branch;
+  if (!story) return null;
+  const sight = sightAt(store);
+  const heading = story.turns[sight.heading] ?? null;
+  const recent = story.turns.slice(Math.max(0, sight.told - LISTED - 1), sight.told);
+  const situation = story.situations[situationIndex(story, store.cursor.event)]?.[1] ?? "";
+  return {
+    heading,
+    list: recent.filter((turn) => turn !== heading).slice(-LISTED),
+    situation: store.asking || (store.playing && !sight.showsSituation) ? "" : situation,
+  };
 }

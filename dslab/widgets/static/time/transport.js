@@ -25,14 +25,16 @@ export function nextSpeed(speed, direction) {
 }
 
 /**
- * The frame loop. It asks `advance(virtualUs)` for every frame and stops when that returns false; in reduced motion it
- * calls `stepOnce(direction)` once a second instead. `paced(ms)`, if given, hears how long each frame took.
+ * The frame loop. It asks `advance(virtualUs, realMs)` for every frame and stops when that returns false. In reduced
+ * motion it calls `stepOnce(direction)` instead, and then waits a second, or `stepMs()` if that is longer.
+ * `paced(ms)`, if given, hears how long each frame took.
  */
-export function createPlayer(win, { advance, stepOnce, speed, reduced, visible, paced, leastFrameMs = () => 0 }) {
+export function createPlayer(win, needs) {
+  const { advance, stepOnce, speed, reduced, visible, paced, stepMs = () => 0, leastFrameMs = () => 0 } = needs;
   let direction = 0;
   let handle = 0;
   let last = null;
-  let owed = 0;
+  let untilStepMs = 0;
 
   function frame(now) {
     handle = 0;
@@ -42,12 +44,12 @@ export function createPlayer(win, { advance, stepOnce, speed, reduced, visible, 
     const elapsed = last === null ? 0 : Math.min(LONGEST_FRAME_MS, now - last);
     last = now;
     if (reduced()) {
-      owed += elapsed;
-      if (owed >= REDUCED_STEP_MS) {
-        owed -= REDUCED_STEP_MS;
+      untilStepMs -= elapsed;
+      if (untilStepMs <= 0) {
         if (!stepOnce(direction)) return;
+        untilStepMs = Math.max(REDUCED_STEP_MS, stepMs());
       }
-    } else if (advance(elapsed * 1000 * speed(elapsed) * direction) === false) {
+    } else if (advance(elapsed * 1000 * speed(elapsed) * direction, elapsed) === false) {
       return;
     }
     paced?.(now - (before ?? now));
@@ -62,7 +64,7 @@ export function createPlayer(win, { advance, stepOnce, speed, reduced, visible, 
     play(way) {
       direction = way;
       last = null;
-      owed = REDUCED_STEP_MS;
+      untilStepMs = 0;
       schedule();
     },
     stop() {
@@ -163,7 +165,7 @@ function createSpeedControl({ doc, store, spec }, choose) {
     if (menu.value !== value) menu.value = value;
   }
 
-  const title = "Speed, as a share of real time. With Auto, messages fly slowly and quiet time passes quickly.";
+  const title = "Speed, as a share of real time. Auto lingers at turning points and hurries through routine.";
   return { el: h(doc, "span", { class: "ds-speed", title }, icon(doc, "speed"), menu), update };
 }
 
