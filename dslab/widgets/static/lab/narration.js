@@ -1,63 +1,99 @@
-// What the lab says: the sentence at the cursor, a notice below it, and both again for a screen reader.
+// What the lab says: the sentence at the cursor, the situation, a notice, and all of them again for a screen reader.
 
-import { asSentence } from "../panels/chips.js";
-import { clockText, countText, h, markup, plainText, setAttrs } from "../shared/format.js";
+import { h, markup, plainText, setAttrs } from "../shared/format.js";
 import { runButton } from "../shared/kernel.js";
 import { createSpeaker } from "./shortcuts.js";
-import { violationsOf } from "../time/moments.js";
+import { wordsAt } from "./telling.js";
 /** @import { Context } from "../shared/context.js" */
+/** @import { Words } from "./telling.js" */
 
 /** @typedef {Readonly<ReturnType<typeof createNarration>>} Narration */
 
-function lastSentence(store, spec) {
-  const stopped = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.truncated;
-  if (stopped) return ["The run stops here", `${stopped}.`];
-  const early = spec.words?.program && !store.asking && !store.cursor.time_us && store.branch.truncated;
-  if (early) return [`This run stops after ${clockText(store.trace.endUs)} s`, `${early}.`];
-  if (store.branch.pending) return ["This long run is not described yet", "Its sentences and verdicts come from the kernel in a moment."];
-  const at = store.trace.saidAt(store.cursor.event);
-  const broken = store.presenting && !store.asking && !spec.hide_properties && violationsOf(store.branch).find(({ event }) => at <= event && event <= store.cursor.event);
-  if (broken && at >= 0) return [store.trace.says(at)[0], asSentence(broken.text)];      // the bar that explains it is hidden
-  const deadEnd = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.dead_end;
-  if (deadEnd) {      // play stops at the last event, so that event's own headline shares the head with it
-    const isFresh = at === store.cursor.event && store.cursor.time_us <= store.trace.endUs;
-    return isFresh ? [store.trace.says(at)[0], deadEnd.join(". ")] : deadEnd;
+const LASTING_MS = 1500;         // a situation is spoken once it has stood for this long
+
+/**
+ * An element for a narrated text. Its `show` returns whether the text is new.
+ * @param {HTMLElement} el
+ */
+function createNarratedLine(el) {
+  let drawn = "";
+
+  /** @param {string} text */
+  function show(text) {
+    if (text === drawn) return false;
+    drawn = text;
+    el.replaceChildren(...markup(el.ownerDocument, text));
+    return true;
   }
-  return at < 0 ? [`The run begins with ${countText(spec.servers.length, "server")}`, "Press play, or step through the events."] : store.trace.says(at);
+
+  return { el, show };
 }
 
 /**
  * @param {Pick<Context, "doc" | "store" | "spec">} ctx
- * @param {() => string[]} sentence the headline and the reason at the cursor
+ * @param {() => Words} words what there is to say at the cursor
  */
-export function createNarration({ doc, store, spec }, sentence = () => lastSentence(store, spec)) {
-  const headline = h(doc, "div", { class: "ds-headline" });
-  const because = h(doc, "p", {});
+export function createNarration({ doc, store, spec }, words = () => wordsAt(store, spec)) {
+  const win = doc.defaultView;
+  const headline = createNarratedLine(h(doc, "div", { class: "ds-headline" }));
+  const because = createNarratedLine(h(doc, "p", {}));
+  const situation = createNarratedLine(h(doc, "div", { class: "ds-situation" }));
   const run = h(doc, "span", {});
   const noticeBar = h(doc, "p", { class: "ds-notice", hidden: true });
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
-  const speaker = createSpeaker(live, doc.defaultView);
-  let drawn = "";
+  const speaker = createSpeaker(live, win);
+  /** @type {Words | null} */
+  let shown = null;
+  let wasPlaying = false;
+  let lastingTimer = 0;
   let remark = "";
   let waiting = "";
   let over = "";                 // why Python answers no more, once that is so
 
-  const plainHeadline = () => plainText(sentence()[0]);
+  const plainHeadline = () => plainText(words().sentence[0]);
+  const plainSentence = () => [headline, because].map(({ el }) => el.textContent).filter(Boolean).join(". ");
 
+  /** Draws the words at the cursor, and returns them. */
   function update() {
-    const [head, said] = sentence();
-    const tail = over || (store.asking ? "" : said);
-    const key = `${head}\n${tail}`;
-    setAttrs(headline, { "data-letter": store.branch.id });
-    if (key !== drawn) {
-      drawn = key;
-      headline.replaceChildren(...markup(doc, head));
-      because.replaceChildren(...markup(doc, tail));
-    }
+    const before = shown;
+    shown = words();
+    setAttrs(headline.el, { "data-letter": store.branch.id });
+    headline.show(shown.sentence[0]);
+    because.show(over || (store.asking ? "" : shown.sentence[1]));
+    if (situation.show(over ? "" : shown.situation ?? "") && before) sayIfLasting();
+    if (before && (store.playing || wasPlaying) && store.telling) sayNewTurns(before);
+    wasPlaying = Boolean(store.playing);
+    return shown;
   }
 
-  /** Says what happened between two events that play has passed. */
+  function sayIfLasting() {
+    win.clearTimeout(lastingTimer);
+    if (!store.guided) lastingTimer = win.setTimeout(() => speaker.say(situation.el.textContent), LASTING_MS);
+  }
+
+  /** @param {Words} before */
+  function sayNewTurns(before) {
+    if (!shown.turn || shown.turn.event === before.turn?.event) return;
+    const heardUntil = (before.turn ?? before.earlier?.at(-1))?.event ?? -1;
+    for (const turn of shown.earlier.filter(({ event }) => event > heardUntil)) speaker.tell(plainText(turn.headline));
+    speaker.tell(shown.turn.major ? plainSentence() : plainHeadline());
+  }
+
+  /** Whether the story has moved on since it was drawn, as it can between two events. */
+  function isBehind() {
+    if (!store.branch.story) return false;
+    const now = words();
+    return now.turn?.event !== shown.turn?.event || now.situation !== shown.situation;
+  }
+
+  /** Says the headline, unless it is a turning point, which was told as it came. */
+  function sayHeadline() {
+    if (!shown?.turn) speaker.say(plainHeadline());
+  }
+
+  /** Says what happened between two events that play has passed, if the run has no story to tell. */
   function narrate(from, to) {
+    if (store.branch.story) return;
     if (store.speed > 1) return speaker.hush();
     const [low, high] = from < to ? [from, to] : [to, from];
     for (let i = low + 1; i <= high; i++) {
@@ -89,9 +125,20 @@ export function createNarration({ doc, store, spec }, sentence = () => lastSente
     speaker.say(why);
   }
 
+  /** Says the sentence on show with its reason, in place of all that waits to be said. */
+  function saySentence() {
+    speaker.hush();
+    speaker.say(plainSentence());
+  }
+
+  function destroy() {
+    win.clearTimeout(lastingTimer);
+    speaker.destroy();
+  }
+
   return {
-    el: h(doc, "div", { class: "ds-say" }, headline, because), run, noticeBar, live,
-    update, narrate, notice, busy, end, ended: () => Boolean(over), headline: plainHeadline,
-    say: speaker.say, sayHeadline: () => speaker.say(plainHeadline()), destroy: speaker.destroy,
+    el: h(doc, "div", { class: "ds-say" }, headline.el, because.el, situation.el), run, noticeBar, live,
+    update, isBehind, narrate, notice, busy, end, ended: () => Boolean(over), headline: plainHeadline,
+    say: speaker.say, sayHeadline, saySentence, destroy,
   };
 }

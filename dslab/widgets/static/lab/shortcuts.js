@@ -1,5 +1,6 @@
 // The keyboard map, and what the live region says.
 
+const JOINED = { sentences: 2, turns: 5 };       // how many the live region says at once
 const PLAIN_KEYS = {
   " ": "play", ",": "stepback", ".": "step", "<": "prev", ">": "next", "[": "slower", "]": "faster", Home: "start", End: "end",
   "?": "help", "/": "condition",
@@ -35,6 +36,7 @@ export function keyIsTaken(target, key) {
  */
 export function createSpeaker(el, win, everyMs = 1000) {
   let queue = [];
+  let most = JOINED.sentences;
   let heartbeats = 0;
   let timer = 0;
   let last = -Infinity;
@@ -42,7 +44,8 @@ export function createSpeaker(el, win, everyMs = 1000) {
 
   function speak() {
     timer = 0;
-    const words = queue.slice(-2);
+    const words = queue.slice(-most);
+    most = JOINED.sentences;
     if (heartbeats) words.unshift(heartbeats === 1 ? "1 heartbeat" : `${heartbeats} heartbeats`);
     queue = [];
     heartbeats = 0;
@@ -57,11 +60,18 @@ export function createSpeaker(el, win, everyMs = 1000) {
     timer = win.setTimeout(speak, Math.max(0, last + everyMs - now()));
   }
 
+  function say(text) {
+    if (!text) return;
+    if (queue.at(-1) !== text) queue.push(text.replace(/\.$/, ""));
+    schedule();
+  }
+
   return {
-    say(text) {
-      if (!text) return;
-      if (queue.at(-1) !== text) queue.push(text.replace(/\.$/, ""));
-      schedule();
+    say,
+    /** Says a turning point. More of these may pile up before one is dropped. */
+    tell(text) {
+      most = JOINED.turns;
+      say(text);
     },
     heartbeat() {
       heartbeats += 1;

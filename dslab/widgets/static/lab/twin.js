@@ -35,6 +35,7 @@ function createTwin(lab, id) {
     const trace = lab.traceOf(id);
     const us = lab.store.cursor.time_us;
     Object.assign(store, lab.store, { trace, branch: branch(), selection: null, cursor: { branch: id, time_us: us, event: trace.eventAt(us) } });
+    store.telling &&= { cursor: store.cursor };
     stage.update(trace.frameAt(store.cursor.event, us));
     narration.update();
     chips.update();
@@ -44,6 +45,7 @@ function createTwin(lab, id) {
 
   function remove() {
     stopFitting();
+    narration.destroy();
     el.remove();
   }
 

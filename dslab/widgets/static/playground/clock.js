@@ -12,7 +12,7 @@ export function keepOneClock(holder) {
 
   function keepTime() {
     if (!holder.contains(leading)) return;
-    const detail = Number(leading.dataset.timeUs);
+    const detail = { us: Number(leading.dataset.timeUs), telling: leading.dataset.telling === "true" };
     for (const lab of holder.querySelectorAll(".dslab-lab")) {
       if (lab !== leading) lab.dispatchEvent(new CustomEvent("dslab-follow", { detail }));
     }

@@ -44,6 +44,8 @@
  * @property {Selected | null} selection
  * @property {number} round how often the reader has started over
  * @property {number} playing 1 forwards, -1 backwards, 0 paused
+ * @property {{cursor: Store["cursor"], turn?: import("../time/story.js").Turn} | null} [telling] set while the heading
+ *   tells the story, not single events; `turn` is the one that the reader went back to
  * @property {number} speed simulated time per real time
  * @property {boolean} autoSpeed `speed` holds only while messages fly; see time/pace.js
  * @property {import("../time/story.js").Sight | null} [sight] how far play has told the story

@@ -57,7 +57,8 @@ function createThreadLab(model, root, uid, presenting) {
   let timer = 0;
   let stops = [];
 
-  const narration = createNarration({ doc, store, spec }, () => store.branch.strip.moments[shown().step].says);
+  const words = () => ({ sentence: store.branch.strip.moments[shown().step].says });
+  const narration = createNarration({ doc, store, spec }, words);
   const { say, notice } = narration;
   const noKernel = () => (narration.ended() ? "that needs the kernel" : spec.recorded ?? (session.live ? null : NO_KERNEL));
   const fixed = () => (spec.verbs.includes("timeout") ? null : "this lab shows one order only")

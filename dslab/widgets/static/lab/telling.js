@@ -1,0 +1,140 @@
+// Chooses the words of a lab at the cursor: its story after play, and single events after a step or a seek.
+
+import { asSentence } from "../panels/chips.js";
+import { clockText, countText } from "../shared/format.js";
+import { violationsOf } from "../time/moments.js";
+import { LISTED, storyAt } from "../time/story.js";
+/** @import { Store, Why } from "../shared/context.js" */
+/** @import { Turn } from "../time/story.js" */
+
+/**
+ * @typedef {object} Words
+ * @property {string[]} sentence the headline and the reason
+ * @property {string} [situation]
+ * @property {Turn | null} [turn] the turning point that the sentence tells
+ * @property {Turn[]} [earlier] the turning points to list, oldest first; missing if the run has no story
+ */
+
+/**
+ * Sets `store.telling` before a lab is drawn. Play begins it, and any other move of the cursor ends it.
+ * @param {Store} store
+ * @param {Why} why
+ */
+export function followTelling(store, why) {
+  const { cursor, telling } = store;
+  const stays = telling?.cursor.branch === cursor.branch && telling.cursor.event === cursor.event;
+  if (store.playing || why === "play" || why === "pause") store.telling = { cursor };
+  else if (why === "seek" || !stays) store.telling = null;
+}
+
+/**
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @returns {Words}
+ */
+export function wordsAt(store, spec) {
+  const story = storyAt(store);
+  const limit = limitSentence(store, spec);
+  const saidAt = store.trace.saidAt(store.cursor.event);
+  const deadEnd = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.dead_end;
+  if (!story) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
+
+  const passed = story.heading ? [...story.list, story.heading] : story.list;
+  const turns = store.asking ? bareTurns(store, passed) : passed;
+  const tellsStory = store.telling && !standsAtMainMoment(store, story.heading);
+  const turn = store.telling?.turn ?? (tellsStory ? turns.at(-1) : null);
+  const event = turn?.event ?? (tellsStory ? -1 : saidAt);
+  const [headline, reason] = turn ? [turn.headline, reasonOfTurn(store, turn)] : eventSentence(store, spec, event);
+  const situation = deadEnd ? deadEnd.join(". ") : story.situation;
+  return {
+    sentence: limit ?? [headline, presentedViolation(store, spec, event) ?? (reason === situation ? "" : reason)],
+    situation: store.asking ? "" : situation,
+    turn,
+    earlier: turns.filter((other) => limit || other.event !== event).slice(-LISTED),
+  };
+}
+
+/**
+ * A turn without a reason takes that of its event if the reader went back to it, or if that announces a branch.
+ * @param {Store} store
+ * @param {Turn} turn
+ */
+function reasonOfTurn({ trace, branch, telling }, { event, reason }) {
+  const opensBranch = branch.parent && event >= branch.fork_event && trace.saidAt(event - 1) < branch.fork_event;
+  if (reason || !(telling.turn || opensBranch)) return reason;
+  return trace.says(event)?.[1] ?? "";
+}
+
+/**
+ * The turning points without what the story concludes, for an open question: each says only what its event says.
+ * @param {Store} store
+ * @param {Turn[]} turns
+ */
+function bareTurns({ trace, branch, locked }, turns) {
+  if (locked) return [];
+  const broken = new Set(violationsOf(branch).map(({ event }) => event));
+  const facts = turns.filter(({ event }) => trace.says(event) && !broken.has(event));
+  return facts.map((turn) => ({ ...turn, headline: trace.says(turn.event)[0], reason: "" }));
+}
+
+/**
+ * Whether a presenter's remote has stopped at an event that the story passes over.
+ * @param {Store} store
+ * @param {Turn | null} heading
+ */
+function standsAtMainMoment({ presenting, playing, trace, cursor: { event, time_us } }, heading) {
+  return presenting && !playing && heading?.event !== event && trace.says(event) && trace.time(event) === time_us;
+}
+
+/**
+ * What is said of a run that is cut short or not described yet, or null.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ */
+function limitSentence({ asking, cursor, trace, branch }, spec) {
+  const why = !asking && branch.truncated;
+  if (why && cursor.event === trace.n - 1) return ["The run stops here", `${why}.`];
+  if (why && spec.words?.program && !cursor.time_us) {
+    return [`This run stops after ${clockText(trace.endUs)} s`, `${why}.`];
+  }
+  if (!branch.pending) return null;
+  return ["This long run is not described yet", "Its sentences and verdicts come from the kernel in a moment."];
+}
+
+/**
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @param {number} event one with a caption, or -1 before the first
+ */
+function eventSentence(store, spec, event) {
+  if (event >= 0) return store.trace.says(event);
+  const hint = store.playing ? "" : "Press play, or step through the events.";
+  return [`The run begins with ${countText(spec.servers.length, "server")}`, hint];
+}
+
+/**
+ * Explains a property that broke since this event, because presenter mode hides the bar that does.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @param {number} since
+ */
+function presentedViolation({ presenting, asking, branch, cursor }, spec, since) {
+  if (!presenting || asking || spec.hide_properties || since < 0) return null;
+  const broken = violationsOf(branch).find(({ event }) => since <= event && event <= cursor.event);
+  return broken ? asSentence(broken.text) : null;
+}
+
+/**
+ * Without a line for the situation, a dead end shares the head with the last event, at which play stops.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @param {number} event
+ * @param {string[] | false} deadEnd
+ */
+function sentenceWithoutStory(store, spec, event, deadEnd) {
+  const [headline, reason] = eventSentence(store, spec, event);
+  const violation = presentedViolation(store, spec, event);
+  if (violation || !deadEnd) return [headline, violation ?? reason];
+  const isFresh = event === store.cursor.event && store.cursor.time_us <= store.trace.endUs;
+  return isFresh ? [headline, deadEnd.join(". ")] : deadEnd;
+}
