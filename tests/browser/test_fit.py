@@ -50,7 +50,8 @@ CLICK = """selector => {
   return find()?.dispatchEvent(new MouseEvent('click', { bubbles: true }));
 }"""
 # What counts as a control: neither servers, words of the glossary, answers, fault bars nor a view's own fields.
-CONTROLS = """() => [...document.querySelectorAll('.dslab-lab :is(button, select, input, [role=slider])')]
+CONTROLS = """() => [...document.querySelectorAll(
+    '.dslab-lab :is(button, select, input, [role=slider], [role=listbox])')]
   .filter(el => el.checkVisibility({ visibilityProperty: true }) && !el.closest('.ds-predict, .ds-faults, .ds-side'))
   .map(el => el.ariaLabel ?? el.textContent)"""
 

@@ -73,10 +73,11 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
 
   /** @param {Words} before */
   function sayNewTurns(before) {
-    if (!shown.turn || shown.turn.event === before.turn?.event) return;
-    const heardUntil = (before.turn ?? before.earlier?.at(-1))?.event ?? -1;
-    for (const turn of shown.earlier.filter(({ event }) => event > heardUntil)) speaker.tell(plainText(turn.headline));
-    speaker.tell(shown.turn.major ? plainSentence() : plainHeadline());
+    const heard = new Set([before.turn, ...(before.listed ?? [])].map((turn) => turn?.event));
+    const fresh = [shown.turn, ...(shown.listed ?? [])].filter((turn) => turn && !heard.has(turn.event));
+    for (const turn of fresh.sort((a, b) => a.event - b.event)) {
+      speaker.tell(turn === shown.turn ? plainSentence() : plainText(turn.headline));
+    }
   }
 
   /** Whether the story has moved on since it was drawn, as it can between two events. */

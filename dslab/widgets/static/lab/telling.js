@@ -12,7 +12,7 @@ import { LISTED, storyAt } from "../time/story.js";
  * @property {string[]} sentence the headline and the reason
  * @property {string} [situation]
  * @property {Turn | null} [turn] the turning point that the sentence tells
- * @property {Turn[]} [earlier] the turning points to list, oldest first; missing if the run has no story
+ * @property {Turn[]} [listed] the turning points to list, oldest first; missing if the run has no story
  */
 
 /**
@@ -45,12 +45,13 @@ export function wordsAt(store, spec) {
   const turn = store.telling?.turn ?? (tellsStory ? turns.at(-1) : null);
   const event = turn?.event ?? (tellsStory ? -1 : saidAt);
   const [headline, reason] = turn ? [turn.headline, reasonOfTurn(store, turn)] : eventSentence(store, spec, event);
+  const others = turns.filter((other) => limit || other.event !== event);
   const situation = deadEnd ? deadEnd.join(". ") : story.situation;
   return {
     sentence: limit ?? [headline, presentedViolation(store, spec, event) ?? (reason === situation ? "" : reason)],
     situation: store.asking ? "" : situation,
     turn,
-    earlier: turns.filter((other) => limit || other.event !== event).slice(-LISTED),
+    listed: others.sort((a, b) => a.event - b.event).slice(-LISTED),
   };
 }
 
