@@ -61,13 +61,17 @@ class Narrator:
         behind = first_scene(self.reading, in_place=True)    # it gets each event once that is told
         for event in self.reading.events:
             changed = self.scene.apply(event)
-            if event.kind == "invoke" and not ignored(event):
+            if ignored(event):
+                if refusal := tell_action(event, self.scene, self.reading):
+                    yield event.id, refusal
+                continue
+            if event.kind == "invoke":
                 self.facts.invoked[event.node, event.detail["number"]] = event.time_us
             said = self._event(event, changed)
             if said is SILENT:
                 said = None
             if said is not None:
-                yield event.id, self._note_stopped_sender(event, (said[0], said[1]))
+                yield event.id, self.facts.note_stopped_sender(event, (said[0], said[1]))
             changes_state = bool(changed_state(event))
             self.draft.follow(event, said, changes_state)
             behind.apply(event)
@@ -75,23 +79,8 @@ class Narrator:
                 node = behind.nodes[event.node]
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state
 
-    def _note_stopped_sender(self, event: Event, said: Said) -> Said:
-        """Adds that the sender of a message no longer runs, where a sentence makes the sender act."""
-        sender = self.facts.sender(event) if event.kind == "deliver" else None
-        if sender is None or not (condition := self.scene.condition(sender)):
-            return said
-        headline, reason = said
-        stopped = self.scene.nodes[sender].status.replace("absent", "left")
-        if not any(text.startswith(f"{sender} ") for text in said) or condition in reason or stopped in reason:
-            return said
-        note = f"{sender} sent this before it {stopped}."
-        return say(headline, (f"{reason} {note}", f"{reason} {condition} now.",
-                              note if headline.startswith(f"{sender} ") else reason))
-
     def _event(self, event: Event, changed: list[str]) -> Said | None:
         kind = event.kind
-        if ignored(event):
-            return tell_action(event, self.scene, self.reading)
         for teller in self.tellers:
             if told := teller.tell_event(event):
                 return told

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from copy import copy
@@ -15,7 +16,7 @@ from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.invariants import NOT_YET, VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
 from dslab.sim.network import latency_range_us
-from dslab.sim.schedule import to_us
+from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
 from dslab.view import announce, pack, read, shared_prefix, survey
@@ -26,7 +27,7 @@ from dslab.view.narrate import narrate_with_story
 from dslab.view.pack import pack_words
 from dslab.view.sentences.jobs import lost_job
 from dslab.view.story.draft import Draft
-from dslab.view.story.edit import edit
+from dslab.view.story.edit import Reader, edit
 from dslab.view.strip import strip
 from dslab.view.words import Said
 
@@ -120,6 +121,8 @@ class Run:
         self._histories: dict[str, Chart] = {}
         self.looked_at = False
         self.packed: dict[tuple[Any, ...], bytes] = {}
+        self._reader: Reader | None = None
+        self._story: dict[str, list[Any]] | None = None
 
     @property
     def long(self) -> bool:
@@ -147,10 +150,12 @@ class Run:
     def says(self) -> dict[int, Said]:
         return self._narration[0]
 
-    def story(self, verdicts: Sequence[Verdict], start_us: int) -> dict[str, list[Any]] | None:
-        """The turning points and situations, for a reader who sees these verdicts and begins at this time."""
+    def story(self, reader: Reader) -> dict[str, list[Any]] | None:
+        """The turning points and situations. The latest story is kept, because each click describes all branches."""
         says, draft = self._narration
-        return edit(draft, self.reading.events, says, verdicts, start_us) if draft else None
+        if draft and reader != self._reader:
+            self._story, self._reader = edit(draft, self.reading.events, says, reader), reader
+        return self._story
 
     @cached_property
     def interleaving(self) -> Interleaving | None:
@@ -177,10 +182,18 @@ class Run:
 
     @cached_property
     def dead_end(self) -> Said | None:
+        return self._dead_end(knows_goals=True)
+
+    @cached_property
+    def unjudged_dead_end(self) -> Said | None:
+        """The dead end for a reader who must not learn whether a goal is reached."""
+        return self._dead_end(knows_goals=False)
+
+    def _dead_end(self, knows_goals: bool) -> Said | None:
         system = self._properties.system
         if self.stopped or self.interleaving or system.by_hand:
             return None
-        unreached = bool(system.eventually) and any(verdict.status == NOT_YET for verdict in self.verdicts)
+        unreached = knows_goals and bool(system.eventually) and any(v.status == NOT_YET for v in self.verdicts)
         return dead_end(self.reading, unreached, sum(latency_range_us(system.disk, "disk")))
 
     def history(self, name: str) -> Chart:
@@ -237,7 +250,8 @@ class Runs:
     """
 
     simulated = True    # so a run can be repeated without a fault, and its end can be foreseen
-    start_us = 0        # where the lab opens
+    reader = Reader()   # of the stories, without verdicts and acts
+    scenario: Sequence[Action] | None = None    # once a reader has come, the actions that are not their own
 
     def __init__(
         self,
@@ -341,8 +355,10 @@ class Runs:
         events = run.reading.events
         histories = run.histories if judged else {}
         assumptions = run.assumptions if judged and self.simulated else {}
-        ending = run.dead_end if self.simulated and not run.pending else None
-        story = None if run.pending else run.story(verdicts, self.start_us)
+        ending = None
+        if self.simulated and not run.pending:
+            ending = run.unjudged_dead_end if self.hidden else run.dead_end
+        story = None if run.pending else run.story(self.reader._replace(verdicts=verdicts, acts=self._acts(branch)))
         description = {
             "id": branch.id,
             "parent": branch.parent,
@@ -373,6 +389,14 @@ class Runs:
         if (first,) not in run.packed:
             run.packed[first,] = pack(run.reading, None, first, glossed=False)
         return description, run.packed[first,]
+
+    def _acts(self, branch: Branch) -> list[tuple[int, str]]:
+        """The time and the verb of each action that the reader has added."""
+        if self.scenario is None:
+            return []
+        done, given = (Counter((action["at"], action["do"]) for action in actions)
+                       for actions in (branch.actions, self.scenario))
+        return [(to_us(at), verb) for at, verb in done - given]
 
     def words(self, tree: Tree) -> dict[str, bytes]:
         """The words of the long branches that have been looked at."""

@@ -1,6 +1,7 @@
-"""What the situations of any protocol claim: faults, waiting clients and properties."""
+"""What the situations of any protocol claim: faults, waiting clients, silence and properties."""
 
 import re
+from itertools import permutations, product
 
 from .network_claims import NAMES, NUMBERS, STATUS, named
 
@@ -29,13 +30,59 @@ def are_broken(truth, titles):
     return all(verdict.status == "violated" and verdict.event <= truth.event.id for verdict in verdicts)
 
 
+def link_does(truth, source, target, does):
+    if does.endswith("cut"):
+        return truth.cut(source, target)
+    setting = "loss" if does.startswith("lose") else "duplicate"
+    shares = [link[setting] for link in truth.link_settings
+              if link["source"] in (source, "*") and link["target"] in (target, "*") and link.get(setting) is not None]
+    return bool(shares and shares[-1])
+
+
+def links_do(truth, sources, targets, does):
+    return all(link_does(truth, *link, does) for link in product(named(truth, sources), named(truth, targets)))
+
+
+def both_ways(truth, one, others, does):
+    return links_do(truth, one, others, does) and links_do(truth, others, one, does)
+
+
+def so_many_links(truth, count, does):
+    least = 2 if count == "Several" else NUMBERS.index(count.lower())
+    return sum(link_does(truth, *link, does) for link in permutations(truth.nodes, 2)) >= least
+
+
+def sent(truth):
+    return [message for message in truth.trace.messages if message.sent_us <= truth.event.time_us]
+
+
+def is_silent(truth):
+    return all(message.end_event is not None and message.end_event <= truth.event.id for message in sent(truth))
+
+
+def is_silent_since_loss(truth, source, name, target):
+    if not sent(truth) or not is_silent(truth):
+        return False
+    last = max(sent(truth), key=lambda message: message.end_event)
+    return (last.source, last.type.lower(), last.target, last.fate) == (source, name.lower(), target, "dropped")
+
+
+DOES = r"(is cut|are cut|loses? messages|duplicates? messages)\."
 CLAIMS = {
+    rf"(?:The link|Links) from {NAMES} to {NAMES} {DOES}": links_do,
+    rf"Links (?:between|of) (\w+) (?:and|with) {NAMES} {DOES}": both_ways,
+    rf"(\w+) links {DOES}": so_many_links,
+    rf"{NAMES} (?:is|are) faulty\.": lambda t, names: set(named(t, names)) == t.traitors,
+    r"Nothing has been sent yet\.": lambda t: not sent(t),
+    r"Nothing more is being sent\.": is_silent,
+    r"Nothing has been sent since (\w+)'s (\w+) to (\w+) was lost\.": is_silent_since_loss,
     r"(\w+) is (down|paused|absent)\.": lambda t, name, word: t.nodes[name].status == STATUS[word],
     rf"{NAMES} are (down|stopped)\.": have_stopped,
     r"(\w+) servers are (down|stopped)\.": so_many_have_stopped,
     r"The network is split\.": is_split,
     r"(\w+) still waits for its reply\.": lambda t, client: client in t.waiting,
     rf"{NAMES} still wait for replies\.": lambda t, names: set(re.split(", | and ", names)) <= t.waiting,
-    r"(\d+) clients still wait for replies\.": lambda t, count: int(count) <= len(t.waiting),
-    r"Broken propert(?:y|ies): (“.*”)\.": are_broken,
+    r"Many clients still wait for replies\.": lambda t: len(t.waiting) > 3,
+    r"Broken(?: property| properties)?: (“.*”)\.": are_broken,
+    r"A property is broken\.": lambda t: any(are_broken(t, f"“{title}”") for title in t.verdicts),
 }

@@ -20,22 +20,20 @@ def story_lines(lab, branch, captions=False):
     description, _ = lab._runs.describe(branch, {})
     turns = {turn["event"]: turn for turn in description["story"]["turns"]}
     situations = dict(description["story"]["situations"])
-    opening = ""
-    for event in run.reading.events:
-        if event.time_us < lab.spec["start_us"]:
-            opening = situations.get(event.id, opening)
-            continue
-        if opening:
-            yield f"{lab.spec['start_us'] / 1000:7.0f} = {without_markup([opening])}"
-            opening = ""
-        time = f"{event.time_us / 1000:7.0f}"
-        if turn := turns.get(event.id):
+    situation = shown = ""
+    events, start_us = run.reading.events, lab.spec["start_us"]
+    for event in events:
+        time = f"{max(event.time_us, start_us) / 1000:7.0f}"
+        if event.time_us >= start_us and (turn := turns.get(event.id)):
             text = without_markup(filter(None, (turn["headline"], turn["reason"])))
             yield f"{time} {'!' if turn['major'] else '-'} {text}"
-        elif captions and event.id in run.says:
+        elif event.time_us >= start_us and captions and event.id in run.says:
             yield f"{time}         ({without_markup(run.says[event.id])})"
-        if event.id in situations:
-            yield f"{time} = {without_markup([situations[event.id]])}"
+        situation = situations.get(event.id, situation)
+        ends_instant = event is events[-1] or events[event.id + 1].time_us > max(event.time_us, start_us)
+        if ends_instant and situation != shown:
+            shown = situation
+            yield f"{time} = {without_markup([situation])}"
     if ending := description.get("dead_end"):
         yield f"    end = {without_markup(ending)}"
 

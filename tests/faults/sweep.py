@@ -115,9 +115,14 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
     description, _ = lab._runs.describe(branch, {})
     if run.stopped and re.search(r"Error\b| in on_", run.stopped) and not EXPLAINED.match(run.stopped):
         yield "Python error", run.stopped
+    if error := run._narration[1].error:
+        yield "Python error", error
     truth = Truth(run.trace)
     situations, situation = dict(description["story"]["situations"]), ""
     turns = {turn["event"]: (turn["headline"], turn["reason"]) for turn in description["story"]["turns"]}
+    for verdict in description["verdicts"]:
+        if verdict["status"] == "violated":     # its reason is in the property's own words
+            turns[verdict["event"]] = turns[verdict["event"]][0], ""
     truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
     for event in truth.follow():
         situation = situations.get(event.id, situation)

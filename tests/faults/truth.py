@@ -14,6 +14,8 @@ class Truth:
     Attributes:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
         waiting: the clients that have begun an operation, and have neither its result nor crashed.
+        traitors: the nodes that lie.
+        link_settings: the arguments of each action "link" so far.
         memory: notes of the checks, empty when the run starts.
         verdicts: what the checker found, by title, if the caller has put that here.
     """
@@ -26,6 +28,8 @@ class Truth:
         self.memory: dict[str, Any] = {}
         self.verdicts: dict[str, Any] = {}
         self.waiting: set[str | None] = set()
+        self.traitors: set[str | None] = set()
+        self.link_settings: list[dict[str, Any]] = []
         self._sides: dict[str, int] = {}
         self._cuts: set[tuple[str, str]] = set()
 
@@ -47,6 +51,12 @@ class Truth:
                 self.waiting.add(event.node)
             elif event.kind in ("complete", "crash"):
                 self.waiting.discard(event.node)
+            elif event.kind == "link":
+                self.link_settings.append(event.detail)
+            elif event.kind == "turn_traitor":
+                self.traitors.add(event.node)
+            elif event.kind == "turn_loyal":
+                self.traitors.discard(event.node)
             yield event
 
     def get(self, name: str, attribute: str) -> Any:

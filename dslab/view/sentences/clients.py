@@ -5,7 +5,7 @@ from dslab.sim import Event
 from ..scene import NodeScene, changed_state
 from ..words import Said, say, with_pronoun
 from .plain import tell_plainly
-from .teller import SILENT, Teller
+from .teller import SILENT, Teller, turning
 
 
 class Clients(Teller):
@@ -13,7 +13,10 @@ class Clients(Teller):
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind in ("deliver", "timer") and event.node in self.nodes and event.node in self.scene.clients:
-            return self._client(event) or SILENT
+            said = self._client(event)
+            if said and event.kind == "timer" and event.detail == "retry":
+                return turning(said, "client tries again", times=1)
+            return said or SILENT
         return None
 
     def _client(self, event: Event) -> Said | None:

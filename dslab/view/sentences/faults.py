@@ -265,7 +265,7 @@ def _mend(event: Event, scene: Scene, reading: Reading) -> Said:
 
 
 def _link(event: Event, scene: Scene, reading: Reading) -> Said:
-    source, target, changes = event.detail["source"], event.detail["target"], _link_changes(event.detail)
+    source, target, changes = event.detail["source"], event.detail["target"], link_changes(event.detail)
     link = link_words(source, target)
     link = link[0].upper() + link[1:]
     if not changes:
@@ -282,7 +282,7 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
     )
 
 
-def _link_changes(detail: dict[str, Any]) -> list[str]:
+def link_changes(detail: dict[str, Any]) -> list[str]:
     """What a link does from now on. Lost and duplicated messages come first, if there are any."""
     faults, others = [], []
     if detail.get("latency") is not None:

@@ -11,7 +11,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import glossary, plain_senders
 from ..scene import NodeScene, Reading, Scene, changed_state, first_scene
-from ..words import Said, counted, with_pronoun
+from ..words import Said, counted, say, with_pronoun
 
 SILENT: Said = ("", "")     # a teller's answer for an event that needs no sentence
 # Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
@@ -30,6 +30,17 @@ class TurningPoint(tuple[str, str]):
     major: bool
     why: bool
     times: int
+
+    @property
+    def told(self) -> Said:
+        """The headline, and the reason if the story tells it."""
+        return self[0], self[1] if self.why else ""
+
+    def retold(self, said: Said) -> TurningPoint:
+        """The same turning point in other words, all of which are told."""
+        turn = TurningPoint(said)
+        vars(turn).update(vars(self), why=True)
+        return turn
 
 
 def turning(said: Said, kind: str, *news: object, major: bool = False, why: bool = False,
@@ -131,6 +142,19 @@ class Facts:
         if self.scene.silence(watcher, suspect):
             return f"{suspect} is running, but a link is cut."
         return f"In fact, {suspect} is running."
+
+    def note_stopped_sender(self, event: Event, said: Said) -> Said:
+        """Adds that the sender of a message no longer runs, where a sentence makes the sender act."""
+        sender = self.sender(event) if event.kind == "deliver" else None
+        if sender is None or not (condition := self.scene.condition(sender)):
+            return said
+        headline, reason = said
+        stopped = self.scene.nodes[sender].status.replace("absent", "left")
+        if not any(text.startswith(f"{sender} ") for text in said) or condition in reason or stopped in reason:
+            return said
+        note = f"{sender} sent this before it {stopped}."
+        return say(headline, (f"{reason} {note}".lstrip(), f"{reason} {condition} now.",
+                              note if headline.startswith(f"{sender} ") else reason))
 
     def hurried(self, event: Event) -> bool:
         """Whether an action made this timer run out before its time."""

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from dslab.sim import Event
 
-from ..scene import ignored
 from ..sentences.teller import SILENT, Facts, Teller, TurningPoint
+from ..sentences.topics import OF_ANY_PROTOCOL
 from ..words import Said
-from .general import FAULTS, LONG_WAIT_US, general_turn, standing_faults, waiting_clients
+from .general import FAULTS, general_turn, lost_message
+from .standing import Faults, Silence, Waits
+
+ODD_STATE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 
 
 class Draft:
@@ -16,48 +19,70 @@ class Draft:
     Attributes:
         turns: the turning points, by event.
         situations: the sentences that hold from an event on, the most important first.
+        error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
 
     def __init__(self, facts: Facts, tellers: list[Teller]) -> None:
         self.turns: dict[int, TurningPoint] = {}
         self.situations: dict[int, tuple[str, ...]] = {}
-        self._facts, self._tellers = facts, tellers
-        self._with_topic = {node for teller in tellers for node in teller.nodes}
-        self._waiting_since: dict[str, int] = {}
-        self._faults = self._declared = ""
-        self._situation: tuple[str, ...] = ("", "")
+        self.error: str | None = None
+        self._facts = facts
+        self._with_turns = [teller for teller in tellers if type(teller).tell_turn is not Teller.tell_turn]
+        self._with_situations = [teller for teller in tellers
+                                 if type(teller).tell_situation is not Teller.tell_situation]
+        declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
+        self._with_topic = declared | set(facts.scene.clients)
+        self._faults, self._waits = Faults(facts), Waits()
+        self._silence = None if declared else Silence(facts)
+        self._unrepaired: tuple[str, ...] = ()
+        self._declared = self._waiting = self._silent = ""
 
     def follow(self, event: Event, said: Said | None, changes_state: bool) -> None:
-        """Takes the next event, with its caption."""
-        if ignored(event):
-            return
+        """Takes the next event that has had an effect, with its caption."""
+        silent = self._silence.follow(event) if self._silence else ""
+        waiting, declared = self._waits.follow(event), self._declared
         if turn := self._turn(event, said):
-            self.turns[event.id] = turn
+            noted = self._facts.note_stopped_sender(event, turn.told)
+            self.turns[event.id] = turn if noted == turn.told else turn.retold(noted)
+        if begins_chapter := event.kind in FAULTS or event.id == self._facts.first_start:
+            self._unrepaired = self._faults.follow(event)
         if event.id < self._facts.first_start:
             return
-        if event.kind in FAULTS:
-            self._faults = standing_faults(self._facts)
-        if said or turn or changes_state or event.kind in FAULTS:
-            self._declared = next(filter(None, (teller.tell_situation() for teller in self._tellers)), "")
-        situation = self._declared or self._faults, self._waiting(event)
-        if situation != self._situation:
-            self.situations[event.id] = self._situation = situation
+        if said or turn or changes_state or begins_chapter:
+            declared = self._situation()
+        if begins_chapter or declared != self._declared or waiting != self._waiting or silent != self._silent:
+            self._declared, self._waiting, self._silent = declared, waiting, silent
+            cause, *others = (declared,) if declared or not self._unrepaired else self._unrepaired
+            self.situations[event.id] = cause, silent, waiting, *others
 
     def _turn(self, event: Event, said: Said | None) -> TurningPoint | None:
-        for teller in self._tellers:
-            told = teller.tell_turn(event, said)
-            if isinstance(told, TurningPoint):
-                return told
+        for teller in self._with_turns:
+            try:
+                told = teller.tell_turn(event, said)
+            except ODD_STATE as error:
+                self.error = f"{type(teller).__name__}.tell_turn: {error!r}"
+                continue
             if told is SILENT:
                 return None
-        if said is None or isinstance(said, TurningPoint):
+            if told and isinstance(told, TurningPoint):
+                return told
+        if said is None:
+            return self._loss(event) if event.kind == "drop" else None
+        if isinstance(said, TurningPoint):
             return said
         return general_turn(self._facts, event, said, event.node in self._with_topic)
 
-    def _waiting(self, event: Event) -> str:
-        if event.kind == "invoke":
-            self._waiting_since[str(event.node)] = event.time_us
-        elif event.kind in ("complete", "crash", "restart", "leave"):
-            self._waiting_since.pop(str(event.node), None)
-        long_ago = event.time_us - LONG_WAIT_US
-        return waiting_clients([client for client, since in self._waiting_since.items() if since <= long_ago])
+    def _loss(self, event: Event) -> TurningPoint | None:
+        """A topic knows which losses between its servers matter. Without one, any may, and most of all the last."""
+        if self._silence:
+            return lost_message(self._facts, event, major=self._silence.has_begun)
+        return lost_message(self._facts, event, major=False) if event.node in self._facts.scene.clients else None
+
+    def _situation(self) -> str:
+        for teller in self._with_situations:
+            try:
+                if told := teller.tell_situation():
+                    return told
+            except ODD_STATE as error:
+                self.error = f"{type(teller).__name__}.tell_situation: {error!r}"
+        return ""

@@ -1,43 +1,95 @@
-"""The turning points and situations of any protocol: faults, requests, and the steps of classes without a topic."""
+"""The turning points of any protocol: faults, requests, lost messages, and the steps of classes without a topic."""
 
 from __future__ import annotations
 
 from dslab.sim import Event
+from dslab.sim.topology import link_words
 from dslab.sim.wording import listed
 
+from ..gloss import short_name
 from ..scene import changed_state
-from ..sentences.faults import TELL, stopped_servers
+from ..sentences.faults import TELL, link_changes
 from ..sentences.teller import Facts, TurningPoint, turning
-from ..words import Said
+from ..words import Said, number_word, say
 
-LONG_WAIT_US = 250_000
-FAULTS = frozenset(TELL) - {"request", "invoke", "drop"}     # and their repairs
+GENERAL, STEP = "(general)", "(step)"       # kinds that `Chapters` rations by rules of its own
+ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
+FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}     # and their repairs
+MINOR = frozenset({"link", "load_dice", "deliver_now"})
+PLURALS = {"crash": "crash", "restart": "restart", "pause": "pause", "resume": "resume", "join": "start to join",
+           "leave": "leave", "lose_disk": "lose their disks", "turn_loyal": "are no longer faulty",
+           "load_dice": "get fixed random choices"}
+
+
+def is_intervention(event: Event) -> bool:
+    """Whether an event is a fault, a repair, or something that a schedule does to a message."""
+    return event.kind in FAULTS or event.kind in ON_MESSAGES or (event.kind == "drop" and event.detail == "action")
 
 
 def general_turn(facts: Facts, event: Event, said: Said, has_topic: bool) -> TurningPoint | None:
     """Returns the turning point that a caption is in any protocol, or None if it is routine."""
-    if event.kind in FAULTS or (event.kind, event.detail) == ("drop", "action"):
-        return turning(said, "fault", event.id, major=True)
-    if event.kind in ("start", "invoke", "complete", "drop"):
-        return turning(said, event.kind, event.id)
-    if event.kind in ("deliver", "timer") and not has_topic and (changed := changed_state(event)):
+    if event.kind in ("deliver", "timer"):
+        if has_topic:
+            return None
+        changed = changed_state(event)
         cause = event.detail if event.message is None else facts.reading.messages[event.message].type
-        return turning(said, f"{cause} changes {changed}", event.node, why=True, times=2)
-    return None
+        return turning(said, STEP, cause, changed, why=bool(changed) or event.kind == "timer")
+    if is_intervention(event):
+        why = event.kind == "turn_traitor" or (event.kind == "crash" and bool(event.detail))
+        return turning(said, GENERAL, major=event.time_us > 0 and event.kind not in MINOR, why=why)
+    if event.kind == "drop":
+        return turning(said, "lost on its link", facts.reading.messages[event.message or 0].type)
+    return turning(said, GENERAL) if event.kind in ("start", "invoke", "complete") else None
 
 
-def standing_faults(facts: Facts) -> str:
-    """Says which servers do not run, and whether the network is whole."""
-    scene = facts.scene
-    stopped = stopped_servers(scene)
-    sentences = [f"{stopped}."] if stopped else []
-    if scene.groups and len(scene.sides()) > 1:
-        sentences.append("The network is split.")
-    return " ".join(sentences)
+def lost_message(facts: Facts, event: Event, major: bool) -> TurningPoint:
+    """Tells a message that has met a cut link or a stopped node, for which there is no caption."""
+    record = facts.reading.messages[event.message or 0]
+    why = "The link was cut" if event.detail == "cut" else facts.scene.condition(record.target)
+    said = say((f"{short_name(record)} to {record.target} is lost", f"A message to {record.target} is lost"),
+               f"{why}." if why else "")
+    return turning(said, "lost at a fault", record.type, major=major, why=True, times=2)
 
 
-def waiting_clients(clients: list[str]) -> str:
-    """Says who has waited long for a reply."""
-    if len(clients) < 2:
-        return f"{clients[0]} still waits for its reply." if clients else ""
-    return f"{listed(clients) if len(clients) <= 3 else f'{len(clients)} clients'} still wait for replies."
+def together(events: list[Event]) -> Said | None:
+    """Tells faults of one kind and one instant as one; None if each needs its own words."""
+    kind = events[0].kind
+    if kind in ("cut", "mend", "link"):
+        return _links(events)
+    nodes = list(dict.fromkeys(str(event.node) for event in events))
+    if kind not in PLURALS or len(nodes) < 2:
+        return None
+    wiped = [str(event.node) for event in events if kind == "restart" and not event.detail.get("disk", True)]
+    return say((f"{listed(nodes)} {PLURALS[kind]}", f"{number_word(len(nodes)).capitalize()} nodes {PLURALS[kind]}"),
+               (f"The disk is empty at {listed(wiped)}.", "Some disks are empty.") if wiped else "")
+
+
+def links_named(links: list[tuple[str, str]]) -> str:
+    """Names several links at the start of a sentence, by their ends where that is short."""
+    sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*links, strict=True))
+    if "*" in sources or "*" in targets:
+        return "Several links"
+    if len(links) == len(sources) * len(targets) <= 4:
+        return f"Links from {listed(sources)} to {listed(targets)}"
+    for hub in links[0] if len(links) <= 6 else ():
+        if all(hub in link and link[::-1] in links for link in links):
+            others = [name for name in sources if name != hub]
+            return f"Links of {hub} with {listed(others)}" if others[1:] else f"Links between {listed(sources)}"
+    return f"{number_word(len(links)).capitalize()} links"
+
+
+def _links(events: list[Event]) -> Said | None:
+    settings = {(event.detail["source"], event.detail["target"]): link_changes(event.detail) for event in events}
+    if len(settings) < 2:
+        return None
+    links, changes = links_named(list(settings)), next(iter(settings.values()))
+    if events[0].kind != "link":
+        does = "are cut" if events[0].kind == "cut" else "are mended"
+    elif changes and all(other == changes for other in settings.values()):
+        verb, _, rest = changes[0].partition(" ")
+        does = f"{verb.removesuffix('s')} {rest}"
+    else:
+        each = [f"{link_words(*link).removeprefix('the link from ')} {changed[0]}"
+                for link, changed in settings.items() if changed]
+        return say("Several links change", (f"Now {listed(each)}.", "") if each else "")
+    return say((f"{links} {does}", f"Several links {does}"), "")

@@ -1,0 +1,115 @@
+"""Chooses the turning points that are news. Each fault or repair that is told begins a chapter."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from dslab.sim import Event
+
+from ..sentences.teller import TurningPoint
+from ..words import payload, say
+from .general import FAULTS, GENERAL, STEP, is_intervention
+from .standing import LONG_WAIT_US
+
+MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7      # from where the lab opens
+MORE_IN_A_CHAPTER = 3
+MOST_LATE_REPLIES = 2       # in a chapter, to requests that were not told
+
+
+class Ration:
+    """Allows the first few of a series, and then those after a gap. The gap doubles, so a steady series falls quiet."""
+
+    def __init__(self, first: int) -> None:
+        self._left, self._gap_us, self._last_us = first, LONG_WAIT_US, 0
+        self._has_refused = False
+
+    def allows(self, time_us: int) -> bool:
+        """Takes the next of the series."""
+        gap_us, self._last_us = time_us - self._last_us, time_us
+        if self._left:
+            self._left -= 1
+        elif gap_us >= self._gap_us:
+            self._gap_us *= 2
+        else:
+            self._has_refused = True
+            return False
+        return True
+
+    def renew(self) -> None:
+        """Allows a few more, or only one of a series that has proved long."""
+        self._left = max(self._left, 1 if self._has_refused else MORE_IN_A_CHAPTER)
+
+
+class Chapters:
+    """Remembers what a reader has been told.
+
+    Args:
+        start_us: where the lab opens. What came before is not taken for known.
+        own: the events of the reader's own acts, which are always told.
+
+    Attributes:
+        beginnings: the first event of each chapter.
+    """
+
+    def __init__(self, start_us: int, own: Collection[int]) -> None:
+        self.beginnings: set[int] = set()
+        self._start_us, self._own, self._has_opened = start_us, own, False
+        self._told: dict[str, list[str]] = {}
+        self._asked: dict[str | None, tuple[Event, bool]] = {}     # a client's open request, and whether it was told
+        self._fill_rations()
+
+    def choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
+        """Takes the next turning point of the draft. Returns it as it is told, or None."""
+        if not self._has_opened and event.time_us >= self._start_us:
+            self._has_opened = True
+            self._fill_rations()
+            self._begin(event)
+        if event.kind == "complete" and event.node in self._asked:
+            return self._reply(event, turn)
+        is_told = event.id in self._own or self._is_news(event, turn)
+        if event.kind == "invoke":
+            self._asked[event.node] = event, is_told
+        if event.id in self._own or (is_told and event.kind in FAULTS):
+            self._begin(event)
+        return turn if is_told else None
+
+    def _fill_rations(self) -> None:
+        self._faults, self._on_messages = Ration(MOST_FAULTS), Ration(MOST_ON_MESSAGES)
+        self._links, self._requests, self._steps = Ration(MOST_ON_MESSAGES), Ration(MOST_REQUESTS), Ration(MOST_STEPS)
+
+    def _begin(self, event: Event) -> None:
+        self.beginnings.add(event.id)
+        self._told.clear()
+        self._requests.renew()
+        self._steps.renew()
+
+    def _is_news(self, event: Event, turn: TurningPoint) -> bool:
+        if is_intervention(event):
+            if event.kind == "link":
+                return self._links.allows(event.time_us)
+            return (self._faults if event.kind in FAULTS else self._on_messages).allows(event.time_us)
+        if turn.kind == GENERAL:
+            return event.kind == "start" or self._requests.allows(event.time_us)
+        if turn.kind == STEP:
+            return self._is_new(STEP + turn.news, "", 1) and self._steps.allows(event.time_us)
+        return self._is_new(turn.kind, turn.news, turn.times)
+
+    def _is_new(self, kind: str, news: str, times: int) -> bool:
+        alike = self._told.setdefault(kind, [])
+        if len(alike) >= times or news in alike:
+            return False
+        alike.append(news)
+        return True
+
+    def _reply(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
+        """A reply is told if its request was, or if it is late. It names a request that the reader has not seen."""
+        request, was_told = self._asked.pop(event.node)
+        if turn.kind != GENERAL:
+            return turn if self._is_news(event, turn) or was_told else None
+        if not request.time_us < self._start_us <= event.time_us:
+            if was_told:
+                return turn
+            is_late = event.time_us - request.time_us >= LONG_WAIT_US
+            if not is_late or not self._is_new("late reply", str(event.node), MOST_LATE_REPLIES):
+                return None
+        return turn.retold(say(turn[0], f"Its request was `{payload(request.detail['command'])}`."))

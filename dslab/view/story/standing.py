@@ -1,0 +1,117 @@
+"""The situations of any protocol: faults that last, clients that wait, and a network that has fallen silent."""
+
+from __future__ import annotations
+
+from dslab.sim import Event, MessageRecord
+from dslab.sim.topology import covers
+from dslab.sim.wording import listed
+
+from ..gloss import short_name
+from ..sentences.faults import stopped_servers
+from ..sentences.teller import Facts
+from .general import links_named
+
+LONG_WAIT_US = 250_000
+
+
+class Faults:
+    """Says which faults are not repaired yet."""
+
+    def __init__(self, facts: Facts) -> None:
+        self._scene = facts.scene
+        self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set()}
+
+    def follow(self, event: Event) -> tuple[str, ...]:
+        """Takes a fault or a repair, and returns the sentences that hold after it."""
+        if event.kind == "link":
+            self._set_links(event)
+        scene, sentences = self._scene, []
+        if stopped := stopped_servers(scene):
+            starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
+            sentences.append(f"{stopped if starts_with_name else stopped[0].upper() + stopped[1:]}.")
+        if scene.groups and len(scene.sides()) > 1:
+            sentences.append("The network is split.")
+        if traitors := [node.id for node in scene.nodes.values() if node.traitor]:
+            sentences.append(f"{listed(traitors)} {'are' if traitors[1:] else 'is'} faulty.")
+        for links, one, several in (
+            (sorted(scene.cuts), "is cut", "are cut"),
+            (sorted(self._links["loss"]), "loses messages", "lose messages"),
+            (sorted(self._links["duplicate"]), "duplicates messages", "duplicate messages"),
+        ):
+            if len(links) == 1:
+                sentences.append(f"The link from {links[0][0]} to {links[0][1]} {one}.")
+            elif links:
+                sentences.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
+        return tuple(sentences)
+
+    def _set_links(self, event: Event) -> None:
+        ends = event.detail["source"], event.detail["target"]
+        sources, targets = (list(self._scene.nodes) if end == "*" else [end] for end in ends)
+        for setting, links in self._links.items():
+            if event.detail.get(setting):
+                links.update((source, target) for source in sources for target in targets if source != target)
+            elif event.detail.get(setting) is not None:
+                links -= {link for link in links if covers(ends, *link)}
+
+
+class Waits:
+    """Says which clients have waited long for a reply."""
+
+    def __init__(self) -> None:
+        self._overdue_at: dict[str, int] = {}       # in order of time
+        self._overdue: list[str] = []
+        self._sentence = ""
+
+    def follow(self, event: Event) -> str:
+        """Takes the next event, and returns the sentence that holds after it, or ""."""
+        if event.kind in ("invoke", "complete", "crash", "leave") and event.node is not None:
+            self._overdue_at.pop(event.node, None)
+            if event.node in self._overdue:
+                self._tell([client for client in self._overdue if client != event.node])
+            if event.kind == "invoke":
+                self._overdue_at[event.node] = event.time_us + LONG_WAIT_US
+        while self._overdue_at and self._overdue_at[first := next(iter(self._overdue_at))] <= event.time_us:
+            del self._overdue_at[first]
+            self._tell([*self._overdue, first])
+        return self._sentence
+
+    def _tell(self, clients: list[str]) -> None:
+        self._overdue = clients
+        if len(clients) < 2:
+            self._sentence = f"{clients[0]} still waits for its reply." if clients else ""
+        else:
+            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still wait for replies."
+
+
+class Silence:
+    """Says that nothing is sent any more. While timers run, the silence must outlast all earlier ones by far."""
+
+    def __init__(self, facts: Facts) -> None:
+        self._scene, self._messages = facts.scene, facts.reading.messages
+        self._sent = self._ended = self._since_us = 0
+        self._patience_us = LONG_WAIT_US
+        self._lost: MessageRecord | None = None     # the message that ended last, if it was lost
+
+    @property
+    def has_begun(self) -> bool:
+        """Whether no message is under way, and none is sent in this instant."""
+        return self._sent == self._ended
+
+    def follow(self, event: Event) -> str:
+        """Takes the next event, and returns the sentence that holds after it, or ""."""
+        while self._sent < len(self._messages) and self._messages[self._sent].sent_us <= event.time_us:
+            if self.has_begun:
+                self._patience_us = max(self._patience_us, 2 * (event.time_us - self._since_us))
+            self._sent += 1
+        if event.message is not None and event.kind in ("deliver", "drop"):
+            self._ended, self._since_us = self._ended + 1, event.time_us
+            self._lost = self._messages[event.message] if event.kind == "drop" else None
+        if not self.has_begun or (event.time_us - self._since_us < self._patience_us and self._may_end()):
+            return ""
+        if self._lost:
+            return f"Nothing has been sent since {short_name(self._lost)} to {self._lost.target} was lost."
+        return "Nothing more is being sent." if self._sent else "Nothing has been sent yet."
+
+    def _may_end(self) -> bool:
+        is_between_requests = bool(self._scene.clients) and not self._lost
+        return is_between_requests or any(node.timers and node.status == "up" for node in self._scene.nodes.values())
