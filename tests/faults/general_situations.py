@@ -33,10 +33,12 @@ def are_broken(truth, titles):
 def link_does(truth, source, target, does):
     if does.endswith("cut"):
         return truth.cut(source, target)
-    setting = "loss" if does.startswith("lose") else "duplicate"
-    shares = [link[setting] for link in truth.link_settings
+    setting = "loss" if does.startswith("lose") else "latency" if does.endswith("slow") else "duplicate"
+    values = [link[setting] for link in truth.link_settings
               if link["source"] in (source, "*") and link["target"] in (target, "*") and link.get(setting) is not None]
-    return bool(shares and shares[-1])
+    if values and setting == "latency":
+        return (min(values[-1]) if isinstance(values[-1], list) else values[-1]) >= 100
+    return bool(values and values[-1])
 
 
 def links_do(truth, sources, targets, does):
@@ -67,12 +69,13 @@ def is_silent_since_loss(truth, source, name, target):
     return (last.source, last.type.lower(), last.target, last.fate) == (source, name.lower(), target, "dropped")
 
 
-DOES = r"(is cut|are cut|loses? messages|duplicates? messages)\."
+DOES = r"((?:is|are) (?:cut|slow)|loses? messages|duplicates? messages)\."
 CLAIMS = {
     rf"(?:The link|Links) from {NAMES} to {NAMES} {DOES}": links_do,
     rf"Links (?:between|of) (\w+) (?:and|with) {NAMES} {DOES}": both_ways,
     rf"(\w+) links {DOES}": so_many_links,
     rf"{NAMES} (?:is|are) faulty\.": lambda t, names: set(named(t, names)) == t.traitors,
+    r"(\w+)'s clock is wrong\.": lambda t, name: t.clocks.get(name, (0, 1)) != (0, 1),
     r"Nothing has been sent yet\.": lambda t: not sent(t),
     r"Nothing more is being sent\.": is_silent,
     r"Nothing has been sent since (\w+)'s (\w+) to (\w+) was lost\.": is_silent_since_loss,

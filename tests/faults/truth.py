@@ -15,6 +15,7 @@ class Truth:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
         waiting: the clients that have begun an operation, and have neither its result nor crashed.
         traitors: the nodes that lie.
+        clocks: the offset and the rate of those that were skewed.
         link_settings: the arguments of each action "link" so far.
         memory: notes of the checks, empty when the run starts.
         verdicts: what the checker found, by title, if the caller has put that here.
@@ -29,6 +30,7 @@ class Truth:
         self.verdicts: dict[str, Any] = {}
         self.waiting: set[str | None] = set()
         self.traitors: set[str | None] = set()
+        self.clocks: dict[str | None, tuple[float, float]] = {}
         self.link_settings: list[dict[str, Any]] = []
         self._sides: dict[str, int] = {}
         self._cuts: set[tuple[str, str]] = set()
@@ -51,6 +53,8 @@ class Truth:
                 self.waiting.add(event.node)
             elif event.kind in ("complete", "crash"):
                 self.waiting.discard(event.node)
+            elif event.kind == "skew":
+                self.clocks[event.node] = event.detail["offset"], event.detail["rate"]
             elif event.kind == "link":
                 self.link_settings.append(event.detail)
             elif event.kind == "turn_traitor":

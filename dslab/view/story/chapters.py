@@ -56,13 +56,13 @@ class Chapters:
         self._start_us, self._own, self._has_opened = start_us, own, False
         self._told: dict[str, list[str]] = {}
         self._asked: dict[str | None, tuple[Event, bool]] = {}     # a client's open request, and whether it was told
-        self._fill_rations()
+        self._forget()
 
     def choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         """Takes the next turning point of the draft. Returns it as it is told, or None."""
         if not self._has_opened and event.time_us >= self._start_us:
             self._has_opened = True
-            self._fill_rations()
+            self._forget()
             self._begin(event)
         if event.kind == "complete" and event.node in self._asked:
             return self._reply(event, turn)
@@ -73,9 +73,10 @@ class Chapters:
             self._begin(event)
         return turn if is_told else None
 
-    def _fill_rations(self) -> None:
+    def _forget(self) -> None:
         self._faults, self._on_messages = Ration(MOST_FAULTS), Ration(MOST_ON_MESSAGES)
         self._links, self._requests, self._steps = Ration(MOST_ON_MESSAGES), Ration(MOST_REQUESTS), Ration(MOST_STEPS)
+        self._known_steps: set[str] = set()
 
     def _begin(self, event: Event) -> None:
         self.beginnings.add(event.id)
@@ -91,7 +92,9 @@ class Chapters:
         if turn.kind == GENERAL:
             return event.kind == "start" or self._requests.allows(event.time_us)
         if turn.kind == STEP:
-            return self._is_new(STEP + turn.news, "", 1) and self._steps.allows(event.time_us)
+            is_routine = not turn.why and turn.news in self._known_steps     # it changes nothing
+            self._known_steps.add(turn.news)
+            return not is_routine and self._is_new(STEP + turn.news, "", 1) and self._steps.allows(event.time_us)
         return self._is_new(turn.kind, turn.news, turn.times)
 
     def _is_new(self, kind: str, news: str, times: int) -> bool:

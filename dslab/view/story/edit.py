@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
 from dslab.check.invariants import REACHED, VIOLATED, Verdict
@@ -49,9 +49,10 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
             if verdict.event not in broken:
                 turns[verdict.event] = _violation(verdict, drafted.get(verdict.event) or says.get(verdict.event))
             broken.setdefault(verdict.event, []).append(verdict.title)
-        elif verdict.status == REACHED and verdict.event is not None and verdict.time_us:
-            if all(events[number].time_us != verdict.time_us for number in turns):
-                turns[verdict.event] = _goal(verdict)
+    for verdict in reader.verdicts:
+        is_untold = all(events[number].time_us != verdict.time_us for number in turns)
+        if verdict.status == REACHED and verdict.event is not None and is_untold:
+            turns[verdict.event] = _goal(verdict)
     return {
         "turns": [{"event": number, "headline": turn[0], "reason": "" if reader.is_predicting else turn.told[1],
                    "major": turn.major} for number, turn in sorted(turns.items())],
@@ -69,7 +70,7 @@ def _events_of(events: Sequence[Event], time_us: int, verb: str) -> Iterator[Eve
         if verb == "timeout":
             yield from (later for later in events[event.id:end] if later.kind == "timer" and later.cause == event.id)
         elif verb == "request" and not ignored(event):
-            for later in events[event.id:]:
+            for later in (events[number] for number in range(event.id, len(events))):
                 is_sent = later.kind == "invoke" and later.node == event.node
                 if is_sent and later.detail["command"] == event.detail["command"]:
                     yield later
@@ -77,7 +78,7 @@ def _events_of(events: Sequence[Event], time_us: int, verb: str) -> Iterator[Eve
 
 
 def _with_faults_joined(turns: dict[int, TurningPoint], events: Sequence[Event]) -> dict[int, TurningPoint]:
-    """Tells like faults of one instant at the last of them, when all have happened."""
+    """Tells like faults of one instant at the last of them, when all have happened. Play lingers only once."""
     joined = dict(turns)
     faults = [events[number] for number in sorted(turns) if events[number].kind in FAULTS]
     for _, group in groupby(faults, lambda event: (event.time_us, event.kind)):
@@ -86,6 +87,10 @@ def _with_faults_joined(turns: dict[int, TurningPoint], events: Sequence[Event])
             for event in alike:
                 del joined[event.id]
             joined[alike[-1].id] = turns[alike[-1].id].retold(said)
+    majors = [event for event in faults if event.id in joined and joined[event.id].major]
+    for event, following in pairwise(majors):
+        if event.time_us == following.time_us:
+            joined[event.id] = turning(joined[event.id].told, GENERAL, why=True)
     return joined
 
 

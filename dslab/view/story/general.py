@@ -10,12 +10,13 @@ from ..gloss import short_name
 from ..scene import changed_state
 from ..sentences.faults import TELL, link_changes
 from ..sentences.teller import Facts, TurningPoint, turning
-from ..words import Said, number_word, say
+from ..words import HEADLINE, Said, fit, number_word, say
 
 GENERAL, STEP = "(general)", "(step)"       # kinds that `Chapters` rations by rules of its own
 ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
 FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}     # and their repairs
-MINOR = frozenset({"link", "load_dice", "deliver_now"})
+MINOR = frozenset({"link", "load_dice"})
+SET_UP_US = 1_000       # faults until then set the stage, and play does not linger at them
 PLURALS = {"crash": "crash", "restart": "restart", "pause": "pause", "resume": "resume", "join": "start to join",
            "leave": "leave", "lose_disk": "lose their disks", "turn_loyal": "are no longer faulty",
            "load_dice": "get fixed random choices"}
@@ -29,17 +30,25 @@ def is_intervention(event: Event) -> bool:
 def general_turn(facts: Facts, event: Event, said: Said, has_topic: bool) -> TurningPoint | None:
     """Returns the turning point that a caption is in any protocol, or None if it is routine."""
     if event.kind in ("deliver", "timer"):
-        if has_topic:
-            return None
-        changed = changed_state(event)
-        cause = event.detail if event.message is None else facts.reading.messages[event.message].type
-        return turning(said, STEP, cause, changed, why=bool(changed) or event.kind == "timer")
+        return None if has_topic else _step(facts, event, said)
+    if event.kind == "deliver_now":     # the delivery itself comes next
+        return None
     if is_intervention(event):
         why = event.kind == "turn_traitor" or (event.kind == "crash" and bool(event.detail))
-        return turning(said, GENERAL, major=event.time_us > 0 and event.kind not in MINOR, why=why)
+        return turning(said, GENERAL, major=event.time_us > SET_UP_US and event.kind not in MINOR, why=why)
     if event.kind == "drop":
-        return turning(said, "lost on its link", facts.reading.messages[event.message or 0].type)
+        return turning(said, "lost on its link", facts.reading.messages[event.message or 0].type, times=2)
     return turning(said, GENERAL) if event.kind in ("start", "invoke", "complete") else None
+
+
+def _step(facts: Facts, event: Event, said: Said) -> TurningPoint | None:
+    changed = changed_state(event)
+    if event.message is None:
+        return turning(said, STEP, event.detail, changed, why=True)
+    record = facts.reading.messages[event.message]
+    if not changed and (record.source == event.node or record.source in facts.scene.clients):
+        return None
+    return turning(said, STEP, record.type, changed, why=bool(changed))
 
 
 def lost_message(facts: Facts, event: Event, major: bool) -> TurningPoint:
@@ -92,4 +101,7 @@ def _links(events: list[Event]) -> Said | None:
         each = [f"{link_words(*link).removeprefix('the link from ')} {changed[0]}"
                 for link, changed in settings.items() if changed]
         return say("Several links change", (f"Now {listed(each)}.", "") if each else "")
-    return say((f"{links} {does}", f"Several links {does}"), "")
+    headline = fit(HEADLINE, f"{links} {does}", f"Several links {does}")
+    if any(end == "*" or end in headline.split() for link in settings for end in link):
+        return headline, ""
+    return say(headline, (f"They go {listed([f'from {source} to {target}' for source, target in settings])}.", ""))

@@ -12,6 +12,7 @@ from ..sentences.teller import Facts
 from .general import links_named
 
 LONG_WAIT_US = 250_000
+SLOW_MS = 100       # the least latency of a link that is called slow
 
 
 class Faults:
@@ -19,12 +20,15 @@ class Faults:
 
     def __init__(self, facts: Facts) -> None:
         self._scene = facts.scene
-        self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set()}
+        self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set(), "latency": set()}
+        self._skewed: dict[str, bool] = {}
 
     def follow(self, event: Event) -> tuple[str, ...]:
         """Takes a fault or a repair, and returns the sentences that hold after it."""
         if event.kind == "link":
             self._set_links(event)
+        elif event.kind == "skew":
+            self._skewed[str(event.node)] = bool(event.detail["offset"]) or event.detail["rate"] != 1
         scene, sentences = self._scene, []
         if stopped := stopped_servers(scene):
             starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
@@ -37,20 +41,25 @@ class Faults:
             (sorted(scene.cuts), "is cut", "are cut"),
             (sorted(self._links["loss"]), "loses messages", "lose messages"),
             (sorted(self._links["duplicate"]), "duplicates messages", "duplicate messages"),
+            (sorted(self._links["latency"]), "is slow", "are slow"),
         ):
             if len(links) == 1:
                 sentences.append(f"The link from {links[0][0]} to {links[0][1]} {one}.")
             elif links:
                 sentences.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
+        sentences += [f"{node}'s clock is wrong." for node, is_wrong in self._skewed.items() if is_wrong]
         return tuple(sentences)
 
     def _set_links(self, event: Event) -> None:
         ends = event.detail["source"], event.detail["target"]
         sources, targets = (list(self._scene.nodes) if end == "*" else [end] for end in ends)
         for setting, links in self._links.items():
-            if event.detail.get(setting):
+            value = event.detail.get(setting)
+            if setting == "latency" and value is not None:
+                value = (value[0] if isinstance(value, list) else value) >= SLOW_MS
+            if value:
                 links.update((source, target) for source in sources for target in targets if source != target)
-            elif event.detail.get(setting) is not None:
+            elif value is not None:
                 links -= {link for link in links if covers(ends, *link)}
 
 
