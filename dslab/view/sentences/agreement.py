@@ -7,9 +7,10 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import LEADING, NodeScene, Scene
+from ..scene import LEADING, NodeScene, Scene, changed_state
 from ..words import Said, number_word, say
-from .teller import Teller
+from .leaders import out_of_reach
+from .teller import Facts, Teller, turning
 
 CHANGING = "changing view"
 STATES = ("empty", "pre-prepared", "prepared", "committed", "executed")
@@ -30,10 +31,12 @@ class ViewChanges(Teller):
                 late = f"A request has waited too long. {me} hears {_of(self.scene, heard)}."
             if self.facts.hurried(event):
                 late = "An action in the schedule made its timer run out early."
-            return say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
+            said = say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
+            return turning(said, "asks for view", view, why=was != CHANGING, times=2)
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
-                return say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
+                said = say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
+                return turning(said, "begins view", view, major=True)
             sender = self.facts.sender(event)
             return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
         return None
@@ -68,19 +71,23 @@ class Agreement(Teller):
         if state == "executed":
             headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
             does = "counts that as a quorum" if same["commits"] > 1 else "waits for no more"
-            return say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
+            said = say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
+            is_first = str(number) == "1"
+            return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
         if state == "committed":
             return say(f"{me} marks number {number} as committed", "It has to execute the lower numbers first.")
         if state == "prepared":
-            return say(
+            said = say(
                 f"{me} is prepared for number {number}",
                 f"It counts {_of(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
             )
+            return turning(said, "prepared")
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {why}."
         if node.role in LEADING:
             headline = (f"{me} gives number {number} to `{digest}`", f"{me} gives out number {number}")
-            return say(headline, in_vain or "It tells the others, who then tell one another what they heard.")
+            said = say(headline, in_vain or "It tells the others, who then tell one another what they heard.")
+            return turning(said, "gives number", node.term)
         headline = (f"{me} accepts `{digest}` as number {number}", f"{me} accepts number {number}")
         return say(headline, in_vain or "It tells the others, so that all see whether they heard the same.")
 
@@ -96,10 +103,11 @@ class Agreement(Teller):
             return say(f"{me} hears from {sender} about number {number}", "It still waits for the primary's message.")
         if said != digest:
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
-            return say(
+            told = say(
                 f"{sender} contradicts {me} about number {number}",
                 (f"{sender} says `{said}`, but {me} has heard `{digest}`. {why}", why),
             )
+            return told if node.traitor else turning(told, "contradicts", major=True, why=True)
         same = sum(other == digest for other in slot[phase].values())
         if phase == "prepares":
             reason = f"{me} has this request from {_of(self.scene, same + 1)}, including the primary."
@@ -113,6 +121,47 @@ class Agreement(Teller):
             return say(f"{node.id} resets its open requests", "Each needs a quorum again in the new view.")
         what = f"numbers {gone[0]} to {gone[-1]}" if len(gone) > 1 else f"number {gone[0]}"
         return say(f"{node.id} forgets {what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
+
+
+class Orders(Teller):
+    """Tells the situation of the replicas: who is faulty, and whether the others execute requests in one order."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.executed: dict[str, tuple[str, Any]] = {}     # by number, the first correct replica and its digest
+        self.disagreement = ""
+
+    def tell_event(self, event: Event) -> None:
+        if event.node not in self.nodes or "last_executed" not in changed_state(event):
+            return
+        node = self.scene.nodes[event.node]
+        for number, slot in _agreement(node.fields.get("slots")).items():
+            if slot["state"] == "executed" and not node.traitor and not self.disagreement:
+                first, digest = self.executed.setdefault(number, (node.id, slot["digest"]))
+                if digest != slot["digest"]:
+                    who = f"{first} has" if first == node.id else f"{first} and {node.id} have"
+                    self.disagreement = f"{who} executed different requests as number {number}."
+
+    def tell_situation(self) -> str | None:
+        running = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
+        if self.disagreement:
+            return self.disagreement
+        if 3 * len(running) <= 2 * len(self.nodes):
+            return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas run."
+        faulty = faulty_servers(self.scene)
+        if 3 * sum(node.role == CHANGING for node in running) >= len(self.nodes):
+            return f"{faulty}Replicas wait for a quorum to begin a new view."
+        if self.executed:
+            return f"{faulty}Correct replicas agree on what they have executed."
+        return f"{faulty}No correct replica has executed a request." if faulty else None
+
+
+def faulty_servers(scene: Scene) -> str:
+    """Names the Byzantine servers in a sentence with a space after it; "" if there are none."""
+    names = [name for name in scene.servers if scene.nodes[name].traitor]
+    if len(names) > 1:
+        return f"{len(names)} of {len(scene.servers)} are Byzantine. "
+    return f"{names[0]} is Byzantine. " if names else ""
 
 
 def _of(scene: Scene, count: int) -> str:

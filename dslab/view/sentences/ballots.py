@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
-from ..scene import LEADING, NodeScene
+from ..scene import LEADING, STATUS, WORLD, NodeScene, changed_state
 from ..words import Said, counted, in_words, payload, say, shorten, without_none
-from .teller import Teller
+from .leaders import out_of_reach
+from .teller import Facts, Teller, turning
 
 FINAL = "From now on, no other value may be chosen."
 
@@ -32,12 +34,11 @@ class Ballots(Teller):
         if "accepted_ballot" in changed:
             value = _short(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
-            return say(
-                (f"{accepts} under {named(ballot)}", accepts),
-                f"It does so although it has promised {named(old['promised'])}."
-                if _below(ballot, old.get("promised"))
-                else "It remembers no promise for a higher ballot.",
-            )
+            headline = (f"{accepts} under {named(ballot)}", accepts)
+            if _below(ballot, old.get("promised")):
+                said = say(headline, f"It does so although it has promised {named(old['promised'])}.")
+                return turning(said, "breaks promise", major=True, why=True)
+            return turning(say(headline, "It remembers no promise for a higher ballot."), "accepts", value)
         if "promised" in changed:
             return self._promises(event, node)
         if "chosen" in changed and fields["chosen"] is not None:
@@ -63,11 +64,13 @@ class Ballots(Teller):
         slot, what = slots[number], payload(slots[number].get("value"))
         if slot["chosen"]:
             if node.role in LEADING:
-                return say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
+                said = say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
+                return turning(said, "slot chosen", number, times=2)
             return say(f"{node.id} hears that slot {number} is `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
-            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
+            said = say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
+            return turning(said, "proposes slot", number, times=2)
         return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -79,9 +82,11 @@ class Ballots(Teller):
             if old.get("phase") in ("prepare", "accept"):
                 acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
                 why = self.facts.unreached(me, acceptors)
-                return say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
+                said = say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
                            "Its timer ran out before its last ballot had succeeded.")
-            return say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
+                return turning(said, "tries again", me, times=2)
+            said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
+            return turning(said, "starts ballot", me)
         if phase == "accept":
             value = fields.get("value")
             if value == fields.get("wish"):
@@ -92,7 +97,8 @@ class Ballots(Teller):
         if phase == "chosen":
             chosen = _short(fields.get("chosen"))
             if event.message is not None and self.reading.messages[event.message].type == "Accepted":
-                return say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
+                said = say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
+                return turning(said, "chosen", me, major=True)
             return say(f"{me} hears that `{chosen}` is chosen", FINAL)
         return None
 
@@ -135,10 +141,123 @@ class Ballots(Teller):
         ballot = record.fields.get("ballot")
         if record.type not in ("Prepare", "Accept") or not _below(ballot, node.fields["promised"]):
             return None
-        return say(
+        said = say(
             f"{node.id} {'refuses' if event.id in self.facts.sent_in else 'does not answer'} {named(ballot)}",
             f"It has promised {named(node.fields['promised'])}, which is higher.",
         )
+        return turning(said, "refuses ballot", record.source, major=True, why=True, times=2)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.node not in self.nodes:
+            return None
+        node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+        if event.kind == "restart" and old.get("promised") is not None:
+            lost = [what for name, what in (("promised", "its promise"), ("accepted_value", "its accepted value"))
+                    if node.fields.get(name) != old.get(name)]
+            reason = f"It has forgotten {listed(lost)}." if lost else f"It remembers {named(old['promised'])}."
+            return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
+        if event.kind not in ("deliver", "timer"):
+            return None
+        if node.fields.get("phase") == "accept" != old.get("phase"):
+            said = say(said[0], self._why_this_value(event, node, old))
+            return turning(said, "proposes", node.id, node.fields.get("value"), major=True, why=True)
+        slots = node.fields.get("slots")
+        if node.role in LEADING and old.get("role") not in LEADING and isinstance(slots, dict):
+            again = [f"`{payload(slot.get('value'))}` for slot {number}" for number, slot in slots.items()
+                     if isinstance(slot, dict) and slot.get("ballot") == node.fields.get("ballot")]
+            said = say(said[0], (f"It proposes {listed(again)}.", "It proposes values for the open slots."))
+            return turning(said, "wins", node.id, node.era, major=True, why=bool(again))
+        return None
+
+    def _why_this_value(self, event: Event, node: NodeScene, old: dict[str, Any]) -> str:
+        """Compares a proposal with what the promises have reported."""
+        if event.message is None or not isinstance(old.get("promises"), dict):
+            return ""
+        last = self.reading.messages[event.message].fields
+        promises = [*old["promises"].values(), [last.get("accepted_ballot"), last.get("accepted_value")]]
+        if not all(isinstance(promise, list) and len(promise) == 2 for promise in promises):
+            return ""
+        highest = reported = None
+        for ballot, value in promises:
+            if ballot is not None and (highest is None or _below(highest, ballot)):
+                highest, reported = ballot, value
+        if highest is None:
+            return f"It has {counted(len(promises), 'promise')}, and none reports a value."
+        if reported != node.fields.get("value"):
+            return f"It ignores `{_short(reported)}`, which was reported with the highest ballot."
+        wish = node.fields.get("wish")
+        wanted = "" if wish in (None, reported) else f"It wanted `{_short(wish)}`, but "
+        return f"{wanted}`{_short(reported)}` was reported with the highest ballot."
+
+
+class Choices(Teller):
+    """Tells the situation of a single decree: what is chosen, or why nothing is."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.accepted: dict[str, set[str]] = {}     # by ballot and value, all who have ever accepted them
+        self.chosen: list[Any] = []                 # the values that a majority has accepted under one ballot
+        self.proposers: list[str] = []
+        self.outbid: list[tuple[str, str]] = []     # whose message came too late, and for whose ballot
+        self.situation: str | None = None
+
+    def tell_event(self, event: Event) -> None:
+        is_news = event.node in self.nodes and self._note(event, self.scene.nodes[event.node])
+        if event.kind in STATUS or event.kind in WORLD:
+            is_news, self.outbid = True, []
+        if is_news:
+            self.situation = self._outcome() or self._hindrance()
+
+    def tell_situation(self) -> str | None:
+        return self.situation
+
+    def _acceptors(self) -> list[str]:
+        return [name for name in self.nodes if "accepted_ballot" in self.scene.nodes[name].fields]
+
+    def _note(self, event: Event, node: NodeScene) -> bool:
+        """Remembers what a step adds, and returns whether the situation may have changed."""
+        fields, changed = node.fields, changed_state(event)
+        is_news = "chosen" in changed
+        if ("accepted_ballot" in changed or "accepted_value" in changed) and fields.get("accepted_ballot") is not None:
+            is_news, value = True, fields.get("accepted_value")
+            voters = self.accepted.setdefault(repr((fields["accepted_ballot"], value)), set())
+            voters.add(node.id)
+            if 2 * len(voters) > len(self._acceptors()) and value not in self.chosen:
+                self.chosen.append(value)
+        if fields.get("phase") == "prepare" and node.id not in self.proposers:
+            is_news = True
+            self.proposers.append(node.id)
+        if event.kind == "deliver" and not changed and isinstance(promised := fields.get("promised"), list):
+            got = self.reading.messages[event.message or 0]
+            if got.type in ("Prepare", "Accept") and _below(got.fields.get("ballot"), promised):
+                rivals = got.source, str(promised[-1])
+                if rivals not in self.outbid:
+                    is_news = True
+                    self.outbid.append(rivals)
+        return is_news
+
+    def _outcome(self) -> str | None:
+        if len(self.chosen) > 1:
+            return f"One majority has accepted `{_short(self.chosen[0])}`, and another `{_short(self.chosen[1])}`."
+        learned = {name: self.scene.nodes[name].fields.get("chosen") for name in self.nodes}
+        for name, value in learned.items():
+            if value is not None and value not in self.chosen and self._acceptors():
+                return f"{name} takes `{_short(value)}` as chosen, without a majority in any ballot."
+        if self.chosen and self.chosen[0] in learned.values():
+            return f"Only `{_short(self.chosen[0])}` is chosen: a majority has accepted it."
+        return f"A majority has accepted `{_short(self.chosen[0])}`." if self.chosen else None
+
+    def _hindrance(self) -> str | None:
+        scene, acceptors = self.scene, self._acceptors()
+        running = list(filter(scene.is_up, self.proposers))
+        if not acceptors or not running:
+            return None
+        for first, second in self.outbid:
+            if first < second and (second, first) in self.outbid and first in running and second in running:
+                return f"{first} and {second} keep outbidding each other, so nothing is chosen."
+        if all(2 * len({*scene.reach(name)} & {*acceptors}) <= len(acceptors) for name in running):
+            return f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} has no majority of the acceptors."
+        return "No ballot has been accepted by a majority yet."
 
 
 def named(ballot: Any) -> str:

@@ -11,7 +11,7 @@ from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, changed_state, 
 from ..words import Said, payload, say
 from .ballots import named
 from .faults import uses_majorities
-from .teller import Facts, Teller, term_words
+from .teller import Facts, Teller, term_words, turning
 
 
 class Elections(Teller):
@@ -28,18 +28,22 @@ class Elections(Teller):
         if node.fields.get("voted_for") is not None:
             self.votes_given.setdefault((node.id, node.term), (event.id, node.fields["voted_for"]))
         if now in LEADING and was not in LEADING:
-            return self._wins(event, node, old)
+            return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True)
         if now in ASKING and was not in ASKING:
-            return self._asks(node)
+            return turning(self._asks(node), "asks first", why=True)
         if now in STANDING and (was not in STANDING or term_grew):
-            return self._stands(event, node, old)
+            said = self._stands(event, node, old)
+            if was in STANDING and not self.facts.hurried(event):
+                return turning(said, "stands again", why=True)
+            misses_leader = bool(old.get("leader")) and event.kind == "timer" and not self.facts.hurried(event)
+            return turning(said, "stands", why=misses_leader)
         if was in LEADING and now not in LEADING and not term_grew:
-            return say(f"{node.id} steps down", self._why_down(event, node))
+            return turning(say(f"{node.id} steps down", self._why_down(event, node)), "steps down", node.id, why=True)
         if was in LEADING and now not in LEADING:
-            return say(
-                (f"{node.id} steps down: {term_words(node)} is newer", f"{node.id} steps down"),
-                self._newer_term(event, node),
-            )
+            headline = (f"{node.id} steps down: {term_words(node)} is newer", f"{node.id} steps down")
+            by_candidate = not node.fields.get("leader") and not self.scene.leaders()
+            said = say(headline, self._newer_term(event, node))
+            return turning(said, "steps down", node.id, major=True, why=by_candidate)
         if was in STANDING and now not in STANDING:
             return self._gives_up(event, node, term_grew)
         if "votes" in changed and now in STANDING:
@@ -55,8 +59,10 @@ class Elections(Teller):
         if write is None or write.type != "Write" or "command" not in write.fields:
             return None
         does = "accepts" if changed_state(event) else "refuses"
-        return say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
+        said = say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
                    f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest is {term_words(store)}.")
+        stale = term_of(write.fields) < store.term
+        return turning(said, "stale write" if stale else "write", said, major=stale, why=stale, times=2)
 
     def _why_down(self, event: Event, node: NodeScene) -> str:
         if node.id not in self.scene.voters:
@@ -194,13 +200,14 @@ class Elections(Teller):
         have, total = granted(node.fields["votes"]), len(self.scene.voters_of(node.id))
         voter = self.facts.sender(event)
         if have <= granted(old.get("votes")) and voter:
-            return say(
+            said = say(
                 (
                     f"{voter} refuses {node.id} its vote in {term_words(node)}",
                     f"{voter} refuses {node.id} its vote",
                 ),
                 self._why_refused(voter, node, node.term, self._answered(event)),
             )
+            return turning(said, "refuses vote", why=True)
         return say(
             (
                 f"{node.id} has {have} of {total} votes for {term_words(node)}",
@@ -241,9 +248,8 @@ class Elections(Teller):
         )
         if "log" in node.fields and choice in self.scene.nodes:
             if _last(node) > _last(self.scene.nodes[choice]):
-                return say(
-                    headline, f"It gives its vote although its own log is newer than {choice}'s."
-                )
+                said = say(headline, f"It gives its vote although its own log is newer than {choice}'s.")
+                return turning(said, "votes for older log", major=True, why=True)
             return say(headline, f"{choice}'s log is at least as new as its own.")
         return say(headline, "A server may vote for only one candidate in each term.")
 
@@ -269,6 +275,54 @@ class Elections(Teller):
                 self._why_refused(node.id, candidate, node.term, request),
             )
         return say(f"{node.id} moves to {term_words(node)}", self._newer_term(event, node))
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+            return None
+        node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+        if said and node.role in LEADING and old.get("role") not in LEADING:
+            why = self._why_it_wins(event, node)
+            return turning(say(said[0], why), "wins", node.id, node.era, major=True, why=True) if why else None
+        if said and (vote := node.fields.get("voted_for")) and vote != old.get("voted_for"):
+            _, first = self.votes_given.get((node.id, node.term), (0, vote))
+            if first != vote:
+                said = say(f"{node.id} votes twice in {term_words(node)}", f"It voted for {first}, and now for {vote}.")
+                return turning(said, "votes twice", major=True, why=True)
+        return self._passes_on(event, node) if "successor" in node.fields else None
+
+    def _why_it_wins(self, event: Event, node: NodeScene) -> str | None:
+        """Explains a victory that needs no votes: by the highest number heard, by Bully, or round a ring."""
+        if isinstance(heard := node.fields.get("heard"), dict):
+            if silent := [name for name in self.nodes if name not in heard]:
+                return f"It has not heard from {listed(silent)} in time."
+            numbers = [number for number in heard.values() if isinstance(number, int)]
+            is_highest = heard[node.id] == max(numbers, default=None)
+            return "It has heard from all, and its own number is the highest." if is_highest else None
+        if event.kind == "timer" and event.detail == "answer":
+            return "No server with a higher number has answered it in time."
+        number = self._ring_number(event)
+        if number is None or number != node.state.get("number"):
+            return None
+        for name in self.nodes:
+            if name != node.id and self.scene.nodes[name].state.get("number") == number:
+                return f"It receives its own number {number}, but {name} has the same number."
+        return f"Its own number {number} has come all the way round the ring."
+
+    def _ring_number(self, event: Event) -> int | None:
+        got = None if event.message is None else self.reading.messages[event.message]
+        number = got.fields.get("number") if got and got.type == "Election" else None
+        return number if isinstance(number, int) else None
+
+    def _passes_on(self, event: Event, node: NodeScene) -> Said | None:
+        """Tells what a server of a ring does with another's number."""
+        number, own = self._ring_number(event), node.state.get("number")
+        if number is None or not isinstance(own, int) or number == own:
+            return None
+        sent = [record.fields.get("number") for record in self.facts.sent_in.get(event.id, [])]
+        size = "higher" if number > own else "lower"
+        does = "passes on" if number in sent else "replaces" if sent else "drops"
+        instead = f" with {payload(sent[0])}" if does == "replaces" else ""
+        return turning(say(f"{node.id} {does} the {size} number {number}{instead}", ""), f"{does} {size} number")
 
     def tell_lull(self) -> Said | None:
         """Once, when all servers that a new leader reaches know it."""

@@ -8,7 +8,7 @@ from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, index_of, term_of
 from ..words import Said, counted, number_word, payload, say
-from .teller import Facts, Teller, is_majority
+from .teller import Facts, Teller, is_majority, turning
 
 
 class Replication(Teller):
@@ -31,9 +31,7 @@ class Replication(Teller):
         before, log = old["log"] if isinstance(old.get("log"), list) else [], node.log
         if not before and not log:
             return None
-        same = min(change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log")
-        while same < min(len(before), len(log)) and before[same] == log[same]:
-            same += 1
+        same = common_prefix(event, before, log)
         if same < len(before):
             return self._truncates(event, node, before, same)
         base = node.base
@@ -53,9 +51,10 @@ class Replication(Teller):
         self.committed += [None] * (node.base - len(self.committed))
         sender = self.facts.sender(event)
         if sender:
-            return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
+            said = say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
+            return turning(said, "installs snapshot", node.id, major=True)
         headline = (f"{node.id} puts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
-        return say(headline, f"They are committed and applied. The log keeps {left}.")
+        return turning(say(headline, f"They are committed and applied. The log keeps {left}."), "takes snapshot")
 
     def _needs(self, leader: str) -> str:
         total = len(self.scene.voters_of(leader))
@@ -77,11 +76,11 @@ class Replication(Teller):
         if self._changing():
             return "It needs a majority of the old servers and a majority of the new ones."
         if not is_majority(held, self.scene):
-            return f"{_hold(held, total)}, which is not a majority."
+            return f"{held_by(held, total)}, which is not a majority."
         if 0 < term_of(entry) < term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
             return "A majority holds it, but it is from an older term, so it is not safe yet."
-        return f"{_hold(held, total)}{'' if held == total else ', which is a majority'}."
+        return f"{held_by(held, total)}{'' if held == total else ', which is a majority'}."
 
     def _truncates(self, event: Event, node: NodeScene, before: list[Any], same: int) -> Said:
         several, base = len(before) > same + 1, node.base
@@ -119,10 +118,18 @@ class Replication(Teller):
         if self._changing():
             return "A majority of the old servers and a majority of the new ones hold it."
         if not is_majority(held, self.scene):
-            return f"Only {_hold(held, total).lower()}, so a later leader may lack it."
+            return f"Only {held_by(held, total).lower()}, so a later leader may lack it."
         if 0 < term_of(entry) < term:
             return f"It is from the older term {{term:{term_of(entry)}}}, so a later leader may still erase it."
-        return f"{_hold(held, total)}, so it will survive any later election."
+        return f"{held_by(held, total)}, so it will survive any later election."
+
+
+def common_prefix(event: Event, before: list[Any], log: list[Any]) -> int:
+    """Counts the first entries that have stayed the same in an event that changed a log."""
+    same: int = min(change[1] if len(change) > 2 else 0 for change in event.patch if change[0] == "log")
+    while same < min(len(before), len(log)) and before[same] == log[same]:
+        same += 1
+    return same
 
 
 def _about_last(reason: str, index: int, several: bool) -> str:
@@ -132,7 +139,8 @@ def _about_last(reason: str, index: int, several: bool) -> str:
     return f"Entry {index}{reason[2:]}" if reason.startswith("It ") else reason.replace(" it", f" entry {index}", 1)
 
 
-def _hold(held: int, total: int) -> str:
+def held_by(held: int, total: int) -> str:
+    """Says how many servers hold an entry."""
     if held == total:
         return {1: "The only server holds it", 2: "Both servers hold it"}.get(
             total, f"All {number_word(total)} servers hold it")

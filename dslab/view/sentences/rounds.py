@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import Any
 
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, in_words, say, shorten, without_none
-from .teller import Teller
+from ..words import Said, counted, in_words, say, shorten, without_none
+from .agreement import faulty_servers
+from .leaders import out_of_reach
+from .teller import Teller, turning
 
 
 class Rounds(Teller):
@@ -23,17 +26,20 @@ class Rounds(Teller):
         if "round" in changed and "step" in fields:
             value = _short(fields.get("value"))
             if not old.get("round"):
-                return say(f"{me} starts: it prefers `{value}`", "It tells the others and waits for their values.")
+                said = say(f"{me} starts: it prefers `{value}`", "It tells the others and waits for their values.")
+                return turning(said, "prefers", value)
             reason = (
                 "It heard no proposal with a value, so it tossed a coin."
                 if fields.get("tossed")
                 else f"A server has proposed `{value}`, so it takes this value."
             )
-            return say(f"{me} goes to round {fields['round']} with `{value}`", reason)
+            said = say(f"{me} goes to round {fields['round']} with `{value}`", reason)
+            return turning(said, "next round", bool(fields.get("tossed")), why=True)
         if "step" in changed and fields["step"] == "propose" and isinstance(fields.get("proposals"), dict):
             mine = _latest(fields["proposals"]).get(me)
             if mine is None:
-                return say(f"{me} proposes nothing in round {fields.get('round')}", "It saw no majority for a value.")
+                said = say(f"{me} proposes nothing in round {fields.get('round')}", "It saw no majority for a value.")
+                return turning(said, "proposes nothing", why=True)
             return say(
                 f"{me} proposes `{_short(mine)}` in round {fields.get('round')}", "Most servers prefer this value."
             )
@@ -53,6 +59,40 @@ class Rounds(Teller):
                 return say(f"{me} receives a proposal from {record.source}",
                            f"It is for round {record.fields.get('round')}, and {me} no longer needs it.")
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+            return None
+        node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+        decision, heard = _decision(node.fields), node.fields.get("heard")
+        if decision is not None and decision != _decision(old):
+            if node.role == "commander":
+                return turning(say(f"The commander {node.id} orders `{_short(decision)}`", ""), "orders")
+            if isinstance(heard, dict):
+                counts = Counter(map(_short, heard.values()))
+                values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
+                said = say(said[0], f"It has heard {listed(values) or 'nothing'}.")
+            return None if node.traitor else turning(said, "decides", decision, major=True, why=True)
+        got = None if event.message is None else self.reading.messages[event.message]
+        if got and got.forged and "value" in got.forged and got.forged["value"] != got.fields.get("value"):
+            lie = say(said[0], f"That is a lie: {got.source} should have sent `{_short(got.forged['value'])}`.")
+            return turning(lie, "lie", got.source, major=True, why=True)
+        return None
+
+    def tell_situation(self) -> str | None:
+        nodes = [self.scene.nodes[name] for name in self.nodes]
+        correct = [node for node in nodes if node.status == "up" and not node.traitor]
+        decided = [(node.id, value) for node in correct if (value := _decision(node.fields)) is not None]
+        faulty = faulty_servers(self.scene)
+        for name, value in decided:
+            first, expected = decided[0]
+            if value != expected:
+                return f"{faulty}{first} has decided `{_short(expected)}`, but {name} `{_short(value)}`."
+        if decided and len(decided) == len(correct):
+            return f"{faulty}All correct servers that run have decided `{_short(decided[0][1])}`."
+        if "step" in nodes[0].fields and 2 * len(self.scene.running()) <= len(nodes):
+            return f"{out_of_reach(self.scene, self.nodes)}, so no server has a majority."
+        return faulty.strip()
 
     def _decides(self, event: Event, node: NodeScene, what: str) -> Said:
         if isinstance(node.fields.get("heard"), dict) and node.fields["heard"]:
@@ -75,6 +115,10 @@ class Rounds(Teller):
             f"{sender} tells {node.id}: {path[-2]} said `{said}`",
             f"{node.id} knows this only from {sender}.",
         )
+
+
+def _decision(fields: dict[str, Any]) -> Any:
+    return fields.get("decided", fields.get("decision"))
 
 
 def _latest(table: dict[str, Any]) -> dict[str, Any]:

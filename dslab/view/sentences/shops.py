@@ -8,7 +8,7 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
-from .teller import Teller
+from .teller import Teller, turning
 
 HOW = {"at once": "It has asked no other server.", "waited": "No majority has answered in time.",
        "majority": "The request is committed, so a majority has it."}
@@ -19,9 +19,10 @@ class Shops(Teller):
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for client, (_, result, how) in _new(node, old, "replied"):
-            if result == "refuse":
-                return say(f"{node.id} refuses the request of {client}", HOW.get(str(how), ""))
-            return say(f"{node.id} replies `{shorten(in_words(result), 20)}` to {client}", HOW.get(str(how), ""))
+            refuses = result == "refuse"
+            does = "refuses the request of" if refuses else f"replies `{shorten(in_words(result), 20)}` to"
+            said = say(f"{node.id} {does} {client}", HOW.get(str(how), ""))
+            return turning(said, "replies", node.id, how, refuses, major=how != "majority", why=True, times=4)
         for client, (_, command, tries) in _new(node, old, "asking"):
             leader = node.fields.get("leader")
             way = ("It knows no leader, so it will try again." if not leader else

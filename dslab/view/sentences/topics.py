@@ -1,7 +1,7 @@
 """Chooses the tellers of a run by the words that its classes declare in `shown_as`."""
 
-from .agreement import Agreement, ViewChanges
-from .ballots import Ballots
+from .agreement import Agreement, Orders, ViewChanges
+from .ballots import Ballots, Choices
 from .broadcasts import Broadcasts
 from .calls import Calls
 from .chains import Chains
@@ -12,8 +12,10 @@ from .elections import Elections
 from .graphs import Graphs, Trees
 from .groups import Groups
 from .jobs import Jobs
+from .leaders import Leaders
 from .leases import Leases
 from .local_reads import LocalReads
+from .log_turns import LogTurns
 from .lookups import Lookups
 from .merges import Merges
 from .pings import Pings
@@ -61,14 +63,18 @@ TOPICS: dict[type[Teller], set[str]] = {
     Trees: {"tree"},
     Pings: {"pings"},
     Chains: {"chain", "primary_backup"},
+    Leaders: {"election"},
+    LogTurns: {"log"},
     ViewChanges: {"agreement"},
     Elections: {"election", "agreement", "primary_backup"},
     Shops: {"shop"},
     Replication: {"log"},
     Agreement: {"agreement"},
+    Orders: {"agreement"},
     Quorums: {"quorum"},
     Merges: {"crdt"},
     Ballots: {"ballots"},
+    Choices: {"ballots"},
     Rounds: {"rounds"},
     Snapshots: {"snapshot"},
     Vectors: {"stamps", "hold_back"},

@@ -1,11 +1,12 @@
 """The words for two-phase commit between a transaction manager and resource managers."""
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
-from ..scene import NodeScene, changed_state
+from ..scene import NodeScene, Scene, changed_state
 from ..words import DECIDES, Said, say
 from .plain import tell_plainly
-from .teller import SoleTeller
+from .teller import SoleTeller, turning
 
 
 class Transactions(SoleTeller):
@@ -17,7 +18,30 @@ class Transactions(SoleTeller):
         me, state, sender, changed = node.id, str(node.state["state"]), self.facts.sender(event), changed_state(event)
         if "state" in changed and state in DECIDES:
             cause = f"It has heard the decision from {sender}." if sender else "It decides this by itself."
-            return say(f"{me} {DECIDES[state]} the transaction", self.facts.sends(event, me) or cause)
+            said = say(f"{me} {DECIDES[state]} the transaction", self.facts.sends(event, me) or cause)
+            return turning(said, "decides", state, sender or me, major=not sender, why=not sender)
         if "state" in changed:
-            return say(f"{me} is {state}", "It saves this first, and then tells the transaction manager.")
+            said = say(f"{me} is {state}", "It saves this first, and then tells the transaction manager.")
+            return turning(said, "prepares", me)
         return tell_plainly(self.facts, event, node, values=False)
+
+    def tell_situation(self) -> str | None:
+        managers = [name for name in self.nodes if "prepared" in self.scene.nodes[name].state]
+        return commit_situation(self.scene, self.nodes, managers[0]) if managers else None
+
+
+def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | None:
+    """Says how a two-phase commit has come out, or who is in doubt and why."""
+    states = {name: scene.nodes[name].state.get("state") for name in nodes if name != coordinator}
+    committed, aborted, prepared = ([name for name in states if states[name] == state]
+                                    for state in ("committed", "aborted", "prepared"))
+    if committed and aborted:
+        return f"{committed[0]} has committed, but {aborted[0]} has aborted."
+    if states and len(committed or aborted) == len(states):
+        return f"All participants have {'committed' if committed else 'aborted'}."
+    waiting = list(filter(scene.is_up, prepared))
+    for name in waiting:
+        if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):
+            blocked = [name] if scene.is_up(coordinator) else waiting[:3]
+            return f"{listed(blocked)} voted yes, but no decision can be sent while {why}."
+    return "Those that voted yes are in doubt until they learn the decision." if waiting else None

@@ -5,7 +5,8 @@ from dslab.sim import Event
 from ..scene import NodeScene, changed_state
 from ..words import DECIDES, Said, say
 from .plain import tell_plainly
-from .teller import SoleTeller
+from .teller import SoleTeller, turning
+from .transactions import commit_situation
 
 
 class Transfers(SoleTeller):
@@ -19,29 +20,49 @@ class Transfers(SoleTeller):
         got = None if event.message is None else self.reading.messages[event.message]
         balance = f"Its balance {'is now' if 'balance' in changed else 'stays at'} {node.state.get('balance')}."
         if sent and sent.type == "Vote" and "yes" in sent.fields:
-            return say(
+            said = say(
                 f"{me} votes {'yes' if sent.fields.get('yes') else 'no'}",
                 self.facts.unless_stopped(me, sent.target, f"It is {state}, and tells {sent.target} its vote"),
             )
+            return turning(said, "votes", me, major=not sent.fields["yes"])
         if "state" in changed and state in DECIDES:
             cause = f"It has heard from {got.source}." if got else "Its timer has run out."
-            return say(
+            said = say(
                 f"{me} {DECIDES[state]} the transfer",
                 f"{cause} {balance}" if "balance" in node.state else self.facts.sends(event, me) or cause,
             )
+            is_account = "balance" in node.state
+            return turning(said, "decides", me, state, major=not (is_account and got), why=is_account)
         if "balance" in changed:
-            return say(f"{me} changes its balance", balance)
+            return turning(say(f"{me} changes its balance", balance), "changes balance", me, why=True)
         if sent and sent.type == "Prepare":
-            return say(f"{me} asks the accounts to vote", self.facts.sends(event, me))
+            return turning(say(f"{me} asks the accounts to vote", self.facts.sends(event, me)), "asks for votes")
         if sent and sent.type == "Ask":
             why = self.scene.silence(me, sent.target)
-            return say(
+            said = say(
                 f"{me} asks {sent.target} for the decision",
                 f"It is {state}, and gets no answer while {why}." if why else f"It is {state}, and waits.",
             )
+            return turning(said, "asks for decision", why=True)
         if got and got.type == "Vote" and "yes" in got.fields:
             return say(
                 f"{me} hears that {got.source} votes {'yes' if got.fields.get('yes') else 'no'}",
                 f"It has {state} the transfer already." if state in DECIDES else "It has not decided yet.",
             )
         return tell_plainly(self.facts, event, node, values=False)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.node not in self.nodes or "state" not in changed_state(event):
+            return None
+        state, was = self.scene.nodes[event.node].state["state"], self.facts.state_before.get(event.node, {})
+        if event.kind == "restart":
+            reason = f"Its state was `{was.get('state')}` before the crash, and is now `{state}`."
+            return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
+        if event.kind == "timer" and event.detail == "votes":
+            said = say(said[0], "Not all votes have arrived in time.")
+            return turning(said, "decides", event.node, state, major=True, why=True)
+        return None
+
+    def tell_situation(self) -> str | None:
+        coordinators = [name for name in self.nodes if "balance" not in self.scene.nodes[name].state]
+        return commit_situation(self.scene, self.nodes, coordinators[0]) if coordinators else None

@@ -1,0 +1,133 @@
+"""The situations of servers that elect a leader: who leads, who only believes so, and who has no majority."""
+
+from __future__ import annotations
+
+from dslab.sim import Event
+from dslab.sim.wording import listed
+
+from ..scene import LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, changed_state, counter_of, term_of
+from ..words import payload
+from .faults import uses_majorities
+from .teller import Facts, Teller, is_majority
+
+LEADERSHIP = frozenset({"role", "term", "ballot", "leader", "successor", "configuration"})
+
+
+class Leaders(Teller):
+    """Tells who leads, and what holds up the leader's log."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.outdated = True
+        self.situation: str | None = None
+        self.working: NodeScene | None = None     # the only leader, if it reaches a majority
+        self.failed_elections = 0                 # since the last leader or fault
+
+    def tell_event(self, event: Event) -> None:
+        if event.kind in STATUS or event.kind in WORLD:
+            self.outdated, self.failed_elections = True, 0
+        elif event.node and not LEADERSHIP.isdisjoint(changed_state(event)):
+            self.outdated = True
+            node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+            if node.role in LEADING or old.get("role") in LEADING:
+                self.failed_elections = 0
+            elif event.kind == "timer" and old.get("role") in STANDING:
+                self.failed_elections += node.era > (term_of(old) or counter_of(old.get("ballot")))
+
+    def tell_situation(self) -> str | None:
+        if self.outdated:
+            self.outdated, self.working = False, None
+            self.situation = self._with_majorities() if uses_majorities(self.scene) else self._without_majorities()
+        if self.working and (backlog := _backlog(self.scene, self.working)):
+            return backlog
+        return self.situation
+
+    def _with_majorities(self) -> str:
+        scene, leaders = self.scene, self.scene.leaders()
+        if not leaders:
+            return self._leaderless()
+        if len(leaders) > 1:
+            return self._rivals(leaders[0], leaders[1])
+        leader = leaders[0].id
+        if not scene.is_up(leader):
+            return f"The leader {leader} is paused."
+        why = out_of_reach(scene, scene.voters_of(leader), leader)
+        if not scene.reaches_majority(leader):
+            return f"{why}, so {leader} has no majority." if why else f"{leader} leads."
+        self.working = leaders[0]
+        return f"{why}, but {leader} leads with a majority." if why else f"{leader} leads, and reaches all the others."
+
+    def _leaderless(self) -> str:
+        scene = self.scene
+        why = out_of_reach(scene, scene.voters)
+        if not any(map(scene.reaches_majority, scene.servers)):
+            if why and len(scene.running()) < scene.majority:
+                return f"{why}, so no server has a majority. Nobody leads."
+            return "Nobody leads, and no server reaches a majority."
+        if self.failed_elections >= 3:
+            return "Nobody leads, because candidates keep timing out before they win."
+        return f"{why}, and nobody leads." if why else "Nobody leads."
+
+    def _rivals(self, new: NodeScene, old: NodeScene) -> str:
+        if self.scene.voters_of(new.id) != self.scene.voters_of(old.id):
+            return f"{old.id} and {new.id} both lead, and count majorities of different members."
+        if new.era == old.era:
+            return f"{new.id} and {old.id} both believe that they lead."
+        if self.scene.reaches_majority(old.id):
+            return f"{new.id} leads. {old.id} believes that it still leads."
+        why = "has no majority" if old.status == "up" else "is paused"
+        return f"{new.id} leads. {old.id} believes that it still leads, but {why}."
+
+    def _without_majorities(self) -> str | None:
+        scene, leaders = self.scene, self.scene.leaders()
+        members = [name for name in self.nodes if scene.nodes[name].role is not None]
+        if not members:
+            return None
+        if len(leaders) > 1:
+            return f"{leaders[0].id} and {leaders[1].id} both believe that they lead."
+        running = [scene.nodes[name] for name in members if scene.is_up(name)]
+        if leaders:
+            leader = leaders[0].id
+            if not scene.is_up(leader):
+                return f"The leader {leader} is paused."
+            if all(node.fields.get("leader") == leader for node in running):
+                return f"{leader} leads, and all running servers know it."
+            why = out_of_reach(scene, members, leader)
+            return f"{why}, and {leader} leads." if why else f"{leader} leads."
+        for node in running:
+            if "successor" in node.fields and (gap := scene.obstacle(node.id, str(node.fields["successor"]))):
+                return f"{gap}, so no message gets round the ring. Nobody leads."
+        why = out_of_reach(scene, members)
+        return f"{why}, and nobody leads." if why else "Nobody leads."
+
+
+def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> str:
+    """Says which of these servers do not run, or cannot talk with `asker`, as in "3 of 5 are down"; "" if none."""
+    reached = set(scene.reach(asker) if asker else filter(scene.is_up, among))
+    names = [name for name in among if name not in reached]
+    if not names:
+        return ""
+    words = {"crashed": "down", "paused": "paused", "absent": "absent", "up": "unreachable"}
+    conditions = {words[scene.nodes[name].status] for name in names}
+    how = conditions.pop() if len(conditions) == 1 else "unreachable"
+    who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)}"
+    return f"{who} {'are' if names[1:] else 'is'} {how}"
+
+
+def _backlog(scene: Scene, leader: NodeScene) -> str | None:
+    """Says what a leader has not finished, other than the usual wait for copies."""
+    members = leader.fields.get("configuration")
+    if isinstance(members, dict) and members.get("outgoing"):
+        return f"{leader.id} leads a joint configuration of the old and the new members."
+    entry = leader.entry_at(leader.committed + 1)
+    if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
+        if is_majority(len(scene.holders(leader.committed + 1, entry)), scene):
+            return f"A majority holds `{payload(entry)}` of an older term, but {leader.id} has not committed it."
+        return f"{leader.id} leads, but has not committed `{payload(entry)}` of an older term."
+    slots = leader.fields.get("slots")
+    if isinstance(slots, dict):
+        chosen = {str(number) for number, slot in slots.items() if isinstance(slot, dict) and slot.get("chosen")}
+        for number in range(1, len(chosen) + 1):
+            if str(number) not in chosen:
+                return f"{leader.id} leads, but has a gap at slot {number}, before a chosen slot."
+    return None

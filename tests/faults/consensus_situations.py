@@ -1,0 +1,212 @@
+"""What the situations of elections, logs, ballots, Byzantine agreement, rounds and two-phase commit claim."""
+
+import re
+from collections import defaultdict
+
+from .network_claims import NAMES, is_newest, leads, majority, named
+from .truth import Truth
+
+AWAY = r"((?:\d+ of \d+|\w+(?: and \w+)?) (?:is|are) (?:down|paused|absent|unreachable))"
+OBSTACLE = r"(\w+ is (?:down|paused|absent)|\w+ cannot reach \w+)"
+
+
+class Past:
+    """What has happened up to an event, from a second replay of the trace."""
+
+    def __init__(self, trace):
+        self.truth = Truth(trace)
+        self.events, self.last = self.truth.follow(), -1
+        self.byzantine, self.too_late, self.roles, self.timeouts = set(), set(), {}, 0
+        self.accepted, self.executed = defaultdict(set), defaultdict(set)
+
+    def step(self):
+        event, t = next(self.events), self.truth
+        self.last, name = event.id, event.node
+        if name is None:
+            return
+        if event.kind == "turn_traitor":
+            self.byzantine.add(name)
+        elif event.kind == "turn_loyal":
+            self.byzantine.discard(name)
+        self.timeouts += event.kind == "timer" and self.roles.get(name) == "candidate"
+        self.roles[name] = t.get(name, "role")
+        if leads(t, name):
+            self.timeouts = 0
+        if t.get(name, "accepted_ballot") is not None:
+            self.accepted[str(t.get(name, "accepted_ballot")), str(t.get(name, "accepted_value"))].add(name)
+        if event.kind == "deliver" and (promised := t.get(name, "promised")):
+            ballot = t.trace.messages[event.message].fields.get("ballot")
+            if isinstance(ballot, list) and ballot < list(promised):
+                self.too_late.add((ballot[1], promised[1]))
+        for number, slot in (t.get(name, "slots") or {}).items():
+            if slot.get("state") == "executed" and name not in self.byzantine:
+                self.executed[int(number)].add((name, slot["digest"]))
+
+
+def past(t):
+    if "consensus" not in t.memory:
+        t.memory["consensus"] = Past(t.trace)
+    while t.memory["consensus"].last < t.event.id:
+        t.memory["consensus"].step()
+    return t.memory["consensus"]
+
+
+def having(t, attribute):
+    return [name for name in t.servers if attribute in vars(t.nodes[name])]
+
+
+def members(t, name):
+    own = t.get(name, "configuration")
+    return {*own.voters, *own.outgoing} if own else set(t.servers)
+
+
+def away(t, clause, asker=None):
+    """Whether a clause such as "3 of 5 are down" is true of the servers that count."""
+    who, how = re.split(" is | are ", clause)
+    words = {name: t.nodes[name].status.replace("crashed", "down") for name in t.servers if not t.up(name)}
+    words |= {name: "cut off" for name in t.running() if asker and name not in t.reach(asker)}
+    fitting = {name for name in words if how in (words[name], "unreachable")}
+    groups = [having(t, "role"), having(t, "promised"), *(members(t, name) for name in t.servers)]
+    if " of " in who:
+        return any(who == f"{len(fitting & set(group))} of {len(group)}" for group in groups)
+    return set(who.split(" and ")) <= fitting
+
+
+def obstacle(t, clause):
+    return t.cut(*named(t, clause)) if "reach" in clause else away(t, clause)
+
+
+def has_majority(t, name):
+    own = t.get(name, "configuration")
+    groups = [own.voters, own.outgoing] if own else [t.servers]
+    return all(len(set(group) & set(t.reach(name))) > len(group) / 2 for group in groups if group)
+
+
+def nobody_leads(t):
+    return not any(leads(t, name) for name in t.servers)
+
+
+def no_majority(t):
+    return all(False in majority(t, name) for name in t.servers)
+
+
+def is_replaced(t, name, but):
+    eras = {other: t.get(other, "term") or t.get(other, "ballot") for other in t.servers if leads(t, other)}
+    reasons = {None: True, "is paused": not t.up(name), "has no majority": not has_majority(t, name)}
+    return name in eras and eras[name] < max(eras.values()) and reasons[but]
+
+
+def inherited(t, name, shown):
+    """Counts the copies of a leader's first uncommitted entry; 0 unless it has this command and an older term."""
+    logs = {n: ["snapshot"] * (t.get(n, "snapshot_index") or 0) + list(t.get(n, "log") or []) for n in t.servers}
+    place = t.get(name, "commit_index")
+    for entry in logs[name][place:place + 1]:
+        fits = not isinstance(entry.command, str) or same(shown, entry.command)
+        if fits and leads(t, name) and entry.term < t.get(name, "term"):
+            return sum(logs[other][place:place + 1] in ([entry], ["snapshot"]) for other in members(t, name))
+    return 0
+
+
+def has_gap(t, name, gap):
+    known = [int(number) for number, slot in t.get(name, "slots").items() if slot["chosen"]]
+    return leads(t, name) and int(gap) not in known and int(gap) < max(known, default=0)
+
+
+def same(shown, value):
+    return str(value).startswith(shown[:-1]) if shown.endswith("…") else shown == str(value)
+
+
+def chosen(t):
+    return {value for (_, value), names in past(t).accepted.items() if len(names) > len(having(t, "promised")) / 2}
+
+
+def is_chosen(t, shown):
+    return any(same(shown, value) for value in chosen(t))
+
+
+def has_decided(t, name, shown):
+    return same(shown, t.get(name, "decided")) or same(shown, t.get(name, "decision"))
+
+
+def behind(t):
+    return [a for a in t.servers if any((t.get(a, "applied") or 0) < (t.get(b, "applied") or 0) for b in t.servers)]
+
+
+def participants(t):
+    return having(t, "balance") or [name for name in t.servers if name not in having(t, "prepared")]
+
+
+CLAIMS = {
+    r"Nobody leads\.": nobody_leads,
+    r"(?!Nobody)(\w+) leads\.": lambda t, name: leads(t, name) and is_newest(t, name),
+    r"(\w+) leads, and reaches all the others\.":
+        lambda t, name: leads(t, name) and members(t, name) <= set(t.reach(name)),
+    r"(\w+) leads, and all running servers know it\.":
+        lambda t, name: leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name},
+    r"The leader (\w+) is paused\.": lambda t, name: leads(t, name) and not t.up(name),
+    rf"{AWAY}, so (\w+) has no majority\.": lambda t, why, name: away(t, why, name) and not has_majority(t, name),
+    rf"{AWAY}, but (\w+) leads with a majority\.":
+        lambda t, why, name: away(t, why, name) and leads(t, name) and has_majority(t, name),
+    rf"{AWAY}, so no server has a majority\.": lambda t, why: away(t, why) and no_majority(t),
+    rf"{AWAY}, and nobody leads\.": lambda t, why: away(t, why) and nobody_leads(t),
+    rf"{AWAY}, and (?!nobody)(\w+) leads\.": lambda t, why, name: away(t, why, name) and leads(t, name),
+    r"Nobody leads, and no server reaches a majority\.": lambda t: nobody_leads(t) and no_majority(t),
+    r"Nobody leads, because candidates keep timing out before they win\.":
+        lambda t: nobody_leads(t) and past(t).timeouts > 1,
+    r"(\w+) and (\w+) both believe that they lead\.": lambda t, a, b: leads(t, a) and leads(t, b),
+    r"(\w+) and (\w+) both lead, and count majorities of different members\.":
+        lambda t, a, b: leads(t, a) and leads(t, b) and members(t, a) != members(t, b),
+    r"(\w+) believes that it still leads(?:, but (has no majority|is paused))?\.": is_replaced,
+    rf"{OBSTACLE}, so no message gets round the ring\.":
+        lambda t, why: obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers),
+    r"(\w+) leads a joint configuration of the old and the new members\.":
+        lambda t, name: leads(t, name) and bool(t.get(name, "configuration").outgoing),
+    r"(\w+) leads, but has not committed (.*) of an older term\.": lambda t, name, what: inherited(t, name, what) > 0,
+    r"A majority holds (.*) of an older term, but (\w+) has not committed it\.":
+        lambda t, what, name: inherited(t, name, what) > len(members(t, name)) / 2,
+    r"(\w+) leads, but has a gap at slot (\d+), before a chosen slot\.": has_gap,
+
+    r"No ballot has been accepted by a majority yet\.": lambda t: not chosen(t),
+    r"A majority has accepted (.*)\.": is_chosen,
+    r"Only (.*) is chosen: a majority has accepted it\.": lambda t, value: is_chosen(t, value) and len(chosen(t)) == 1,
+    r"One majority has accepted (.*), and another (.*)\.": lambda t, v, w: is_chosen(t, v) and is_chosen(t, w),
+    r"(\w+) takes (.*) as chosen, without a majority in any ballot\.":
+        lambda t, name, value: same(value, t.get(name, "chosen")) and not is_chosen(t, value),
+    r"(\w+) and (\w+) keep outbidding each other, so nothing is chosen\.":
+        lambda t, a, b: {(a, b), (b, a)} <= past(t).too_late and t.up(a) and t.up(b) and not chosen(t),
+    rf"{AWAY}, so (\w+) has no majority of the acceptors\.": lambda t, why, name: away(t, why, name)
+        and sum(other in t.reach(name) for other in having(t, "promised")) <= len(having(t, "promised")) / 2,
+
+    r"(\w+) is Byzantine\.": lambda t, name: past(t).byzantine == {name},
+    r"(\d+ of \d+) are Byzantine\.": lambda t, count: count == f"{len(past(t).byzantine)} of {len(t.servers)}",
+    rf"{NAMES} ha(?:s|ve) executed different requests as number (\d+)\.": lambda t, names, number:
+        len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1,
+    rf"{AWAY}, so at most two thirds of the replicas run\.":
+        lambda t, why: away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3,
+    r"Replicas wait for a quorum to begin a new view\.":
+        lambda t: any(t.get(name, "role") == "changing view" for name in t.running()),
+    r"Correct replicas agree on what they have executed\.":
+        lambda t: all(len({digest for _, digest in runs}) <= 1 for runs in past(t).executed.values()),
+    r"No correct replica has executed a request\.":
+        lambda t: not any(t.get(name, "last_executed") for name in set(t.servers) - past(t).byzantine),
+    r"(\w+) has decided (.*), but (\w+) (.*)\.": lambda t, a, v, b, w: has_decided(t, a, v) and has_decided(t, b, w),
+    r"All correct servers that run have decided (.*)\.":
+        lambda t, value: all(has_decided(t, name, value) for name in set(t.running()) - past(t).byzantine),
+    r"The two generals have decided (alike|differently)\.": lambda t, how:
+        len({t.get(n, "decision") for n in t.servers}) == 1 + (how != "alike")
+        and all(t.get(n, "decision") for n in t.servers),
+
+    r"(.*) ha(?:s|ve) not applied the latest command\.":
+        lambda t, who: named(t, who) == behind(t) or who == f"{len(behind(t))} replicas",
+    r"All replicas have applied the same number of commands\.": lambda t: not behind(t),
+    r"The leader (\w+) serves (.*)\.": lambda t, name, shards: leads(t, name) and t.get(name, "serves") == shards,
+    r"(\w+) has committed, but (\w+) has aborted\.":
+        lambda t, a, b: (t.get(a, "state"), t.get(b, "state")) == ("committed", "aborted"),
+    r"All participants have (committed|aborted)\.":
+        lambda t, state: {t.get(name, "state") for name in participants(t)} == {state},
+    rf"{NAMES} voted yes, but no decision can be sent while {OBSTACLE}\.": lambda t, names, why:
+        {t.get(name, "state") for name in named(t, names)} == {"prepared"} and obstacle(t, why)
+        and named(t, why)[0] not in participants(t),
+    r"Those that voted yes are in doubt until they learn the decision\.":
+        lambda t: any(t.get(name, "state") == "prepared" for name in participants(t)),
+}

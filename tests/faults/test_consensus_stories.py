@@ -1,0 +1,86 @@
+"""The stories of consensus protocols tell their lessons, and the oracle catches false situations."""
+
+import pytest
+
+from dslab import Lab, Node, System, at
+from dslab.protocols import bully, generals, paxos, pbft, raft, ring, transfer, two_generals, two_phase_commit
+
+from .situations import false_situations
+from .stories import story_lines
+from .sweep import judge
+from .truth import Truth
+
+TWO_SIDES = [at(400, "partition", groups=[["n1", "n2"]]), at(900, "request", command="x=1", to="n4", client="c1"),
+             at(1_100, "request", command="x=2", to="n1", client="c2"), at(1_900, "heal")]
+# A system, its schedule and its end, what its story says, and situations that are false at the end.
+RUNS = {
+    "two sides": (
+        raft.cluster(5, clients=2), TWO_SIDES, 2_600,
+        ["n1 appends x=2, but has no majority", "n1 believes that it still leads", "throws away x=2", "commits x=2"],
+        ["n1 leads.", "Nobody leads.", "n4 leads, but has not committed x=2 of an older term."]),
+    "no majority": (
+        raft.cluster(5), [at(400, "crash", node=name) for name in ("n2", "n3", "n4")], 500,
+        ["3 of 5 are down, so n1 has no majority."],
+        ["4 of 5 are down, so n1 has no majority.", "3 of 5 are down, but n1 leads with a majority."]),
+    "broken ring": (
+        ring.cluster(4), [at(1, "crash", node="n3")], 200, ["n3 is down, so no message gets round the ring."],
+        ["n2 is down, so no message gets round the ring."]),
+    "two bullies": (
+        bully.cluster(3, starters=("n1", "n3")), [at(0, "partition", groups=[["n3"]])], 500,
+        ["No server with a higher number has answered", "n2 and n3 both believe that they lead."],
+        ["n3 leads, and all running servers know it."]),
+    "duel": (
+        paxos.cases.stage(), paxos.cases.duel(4).schedule, 100, ["p1 and p2 keep outbidding each other"],
+        ["A majority has accepted v.", "p1 and a1 keep outbidding each other, so nothing is chosen."]),
+    "small quorums": (
+        pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), pbft.cases.ONE_MORE_NODE.schedule, 100,
+        ["n1 is Byzantine.", "executed different requests as number 1."],
+        ["Correct replicas agree on what they have executed.", "n2 is Byzantine."]),
+    "lying lieutenant": (
+        generals.cluster(3), generals.cases.THREE_LIEUTENANT.schedule, 100, ["n3 should have sent attack"],
+        ["All correct servers that run have decided attack."]),
+    "blocked transfer": (
+        transfer.bank(), [at(35, "crash", node="n1")], 200, ["no decision can be sent while n1 is down"],
+        ["All participants have aborted.", "n2 has committed, but n3 has aborted."]),
+    "silent database": (
+        two_phase_commit.cluster(), [at(0, "cut", source="rm1", target="tm")], 2_000,
+        ["tm aborts the transaction", "All participants have aborted."], ["All participants have committed."]),
+    "lost acknowledgement": (
+        two_generals.cluster(), [at(0, "cut", source="n2", target="n1")], 500, ["have decided differently"],
+        ["The two generals have decided alike."]),
+}
+
+
+@pytest.mark.parametrize("name", RUNS)
+def test_story_tells_the_lesson_and_planted_situations_are_caught(name):
+    system, schedule, until, told, planted = RUNS[name]
+    lab = Lab(system, seed=7, schedule=schedule, until=until)
+    branch = lab._tree[lab.branch]
+    story = "\n".join(story_lines(lab, branch))
+    assert [words for words in told if words not in story] == [], story
+    assert [text for kind, text in judge(name, lab, branch, weak=True) if kind == "false claim"] == []
+    truth = Truth(lab.trace())
+    list(truth.follow())
+    for sentence in planted:
+        assert list(false_situations(truth, sentence)) == [f"untrue: {sentence}"]
+
+
+@pytest.mark.parametrize("words", ["election log", "election", "ballots", "agreement", "rounds", "local_reads",
+                                   "sharded_store", "transfer", "two_phase_commit", "two_generals"])
+def test_half_written_class_has_a_story(words):
+    class Odd(Node):
+        shown_as = tuple(words.split())
+
+        def on_start(self):
+            self._values = [None, 3, "text", [1], {"key": [2]}]
+            self.set_timer("change", after=1)
+
+        def on_change_timeout(self):
+            self.role, value = "leader" if self.id == "n1" else "follower", self._values.pop()
+            self.log = self.commit_index = self.slots = self.chosen = self.decision = self.heard = value
+            self.state = self.applied = self.serves = self.store = self.last_applied = self.last_executed = value
+            if self._values:
+                self.set_timer("change", after=1)
+
+    lab = Lab(System({"n1": Odd, "n2": Odd}), until=10)
+    assert list(story_lines(lab, lab._tree[lab.branch]))
