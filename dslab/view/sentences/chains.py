@@ -7,9 +7,9 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import NodeScene, Scene
-from ..words import Said, payload, say
-from .teller import Teller
+from ..scene import NodeScene, Scene, changed_state
+from ..words import Said, counted, payload, say
+from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
 PAIR = ("primary", "backup", "idle")
@@ -26,6 +26,87 @@ class Chains(Teller):
     `chain`, `hist` and `acknowledged`.
     """
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.answered: set[tuple[str, str]] = set()     # (client, number of its request)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+            return None
+        node = self.scene.nodes[event.node]
+        if said and event.kind == "timer" and "silent" in node.fields:
+            return self._verdict(node, said)
+        for record in self.facts.sent_in.get(event.id, ()):
+            if record.type == "ClientReply" and record.fields.get("ok"):
+                return self._reply(event, node, record.target, str(record.fields.get("number")))
+        return None
+
+    def _verdict(self, node: NodeScene, said: Said) -> Said | None:
+        """Explains a chain that has lost a server, and a new primary that may lack data."""
+        old = self.facts.before.get(node.id, {})
+        gone = [name for name in _members(old.get("chain")) if name not in _members(node.fields.get("chain"))]
+        (number, primary, backup), (_, successor, _) = _view(old), _view(node.fields)
+        if gone:
+            reason = f"It believes that {gone[0]} has failed. {self.facts.really(node.id, gone[0])}"
+        elif primary is None or successor in (None, primary):
+            return None
+        elif successor != backup:
+            reason = f"But {successor} was not the backup, so it may lack {primary}'s data."
+        elif old.get("at_work") != number:
+            reason = f"But {primary} has not confirmed that {successor} has its data."
+        else:
+            reason = said[1]
+        return turning(say(said[0], reason), "fails over", gone, successor, major=True, why=True)
+
+    def _reply(self, event: Event, node: NodeScene, client: str, number: str) -> Said | None:
+        """Tells a reply that a server gives on its own, or for a write that it has run before."""
+        me, chain, is_repeated = node.id, _members(node.fields.get("chain")), (client, number) in self.answered
+        self.answered.add((client, number))
+        is_direct, changed = self.facts.sender(event) == client, changed_state(event)
+        if is_repeated and node.role == "primary" and "store" in changed:
+            said = say(f"{me} runs {client}'s request a second time", "The retry changes the store again.")
+        elif "hist" in changed and chain and chain[-1] != me:
+            said = say(f"{me} replies to {client} as {node.role}", f"It does not wait for the tail {chain[-1]}.")
+        elif is_direct and node.role == "primary" and (backup := _view(node.fields)[2]):
+            said = say(f"{me} replies to {client} on its own", f"It does not wait for {backup}.")
+        elif is_direct and node.role == "tail" and not is_repeated and "hist" not in changed:
+            said = say(f"{me} replies to {client} without asking the master", self._lag(node))
+        else:
+            return None
+        return turning(said, "replies", is_repeated, major=True, why=True)
+
+    def _lag(self, tail: NodeScene) -> str:
+        """Says what a tail lacks that another tail has."""
+        for other in self.scene.nodes.values():
+            if other.role == "tail" and (lag := len(_updates(other.fields)) - len(_updates(tail.fields))) > 0:
+                return f"It lacks {counted(lag, 'update')} that {other.id} has taken as tail."
+        return "It does not check that it is still the tail."
+
+    def tell_situation(self) -> str | None:
+        servers = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
+        master = next((node for node in servers if "silent" in node.fields), None)
+        if master is None:
+            return None
+        if chain := _members(master.fields.get("chain")):
+            text = f"The chain is {' → '.join(chain)}"
+            for node in servers:
+                if node.role in CHAIN and node.id not in chain:
+                    return f"{text}, but {node.id} still believes that it is the {node.role}."
+            why = self.scene.condition(chain[0]) or self._broken_link(chain)
+            return f"{text}, but {why}, so new updates get stuck." if why else f"{text}."
+        number, primary, backup = _view(master.fields)
+        if primary is None:
+            return None
+        text = f"The primary is {primary}, with {f'backup {backup}' if backup else 'no backup'}"
+        for node in servers:
+            if node.role == "primary" and node.id != primary:
+                return f"{text}, but {node.id} still believes that it is the primary."
+        if why := self.scene.condition(str(primary)):
+            unconfirmed = "" if master.fields.get("at_work") == number else " This view is not confirmed."
+            return f"{text}, but {why}.{unconfirmed}"
+        why = self.scene.silence(str(primary), str(backup)) if backup else None
+        return f"{text}, but {why}." if why else f"{text}."
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         view = node.fields.get("view")
         if isinstance(view, list) and len(view) == 3 and isinstance(view[0], int):
@@ -38,7 +119,8 @@ class Chains(Teller):
         if node.role in CHAIN:
             return self._link(event, node, old, changed)
         if old.get("role") in CHAIN:
-            return say(f"{node.id} hears that it is out of the chain", "The master has made a chain without it.")
+            said = say(f"{node.id} hears that it is out of the chain", "The master has made a chain without it.")
+            return turning(said, "leaves chain", node.id)
         if "chain" in changed and node.id not in (chain := _members(node.fields["chain"])) and chain:
             return say((f"{node.id} hears of the chain {' → '.join(chain)}", f"{node.id} hears of a new chain"),
                        "It has no place in this chain.")
@@ -52,11 +134,12 @@ class Chains(Teller):
         if "view" in changed and number:
             pair = f"View {number} has primary {primary} and {f'backup {backup}' if backup else 'no backup'}."
             if not isinstance(before, list) or len(before) != 3 or before[1] is None:
-                return say(f"{node.id} makes {primary} the primary", pair)
+                return turning(say(f"{node.id} makes {primary} the primary", pair), "first primary")
             if before[1] != primary:
                 return say(f"{node.id} makes {primary} the primary",
                            f"It believes that {before[1]} has failed. {self.facts.really(node.id, before[1])}")
-            return say(f"{node.id} makes {backup} the backup" if backup else f"{primary} has no backup now", pair)
+            said = say(f"{node.id} makes {backup} the backup" if backup else f"{primary} has no backup now", pair)
+            return turning(said, "changes backup", backup, major=True)
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
                        "Only now may its backup take its place." if backup else "This view has no backup.")
@@ -93,12 +176,15 @@ class Chains(Teller):
             if node.role == "primary":
                 confirmed = self.facts.sender(event) == view[2]
                 backup = f"{view[2]} has run it, too." if confirmed else f"It does not wait for {view[2]}."
-                return say(f"{me} runs operation {run} and answers",
+                said = say(f"{me} runs operation {run} and answers",
                            backup if view[2] else "It has no backup to wait for.")
+                return turning(said, "runs as primary")
             if "tag" not in changed:
-                return say(f"{me} runs operation {run} as backup", "Only after that may the primary answer.")
+                said = say(f"{me} runs operation {run} as backup", "Only after that may the primary answer.")
+                return turning(said, "runs as backup")
         if "tag" in changed and node.role == "backup":
-            return say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
+            said = say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
+            return turning(said, "copies data", me)
         if event.message is not None and self.reading.messages[event.message].type == "Transfer":
             return say(f"{me} receives {self.facts.sender(event)}'s data",
                        "A primary sends all its data to a new backup.")
@@ -110,7 +196,8 @@ class Chains(Teller):
             first = (
                 f"{chain[0]} is its head, {chain[-1]} its tail." if len(chain) > 1 else f"{chain[0]} is alone in it."
             )
-            return say((f"{node.id} makes the chain {' → '.join(chain)}", f"{node.id} makes a new chain"), first)
+            said = say((f"{node.id} makes the chain {' → '.join(chain)}", f"{node.id} makes a new chain"), first)
+            return turning(said, "makes chain", chain)
         return self._silence(event, node, changed)
 
     def _silence(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
@@ -144,13 +231,17 @@ class Chains(Teller):
             )
             if after and (why := self.scene.obstacle(me, after)):
                 reason = f"It has to pass updates on to {after}, but {why}."
-            return say(f"{me} stays {role} of a new chain", reason)
+            said = say(f"{me} stays {role} of a new chain", reason)
+            if any(record.type == "Update" for record in self.facts.sent_in.get(event.id, ())):
+                return turning(said, "resends", major=True, why=True)
+            return said
         updates, had = _updates(fields), _updates(old)
         if len(updates) > len(had) + 1:
-            return say(
+            said = say(
                 f"{me} takes over {len(updates)} updates as {role}",
                 "It has to catch up with the servers before it in the chain.",
             )
+            return turning(said, "catches up", me)
         if len(updates) > len(had):
             what = payload(updates[-1][2] if isinstance(updates[-1], list) and len(updates[-1]) == 3 else updates[-1])
             reason = {
@@ -163,7 +254,8 @@ class Chains(Teller):
                 reason = f"It passes the update on, but {why}."
             elif role == "head" and (why := self._broken_link(chain)):
                 reason = f"It passes the update down the chain, but {why}."
-            return say((f"{me} takes `{what}` as {role}", f"{me} takes an update as {role}"), reason)
+            said = say((f"{me} takes `{what}` as {role}", f"{me} takes an update as {role}"), reason)
+            return turning(said, f"takes as {role}", what, major=role == "tail", times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
             return say(f"{me} hears that update {known} is at the tail", "It never has to send this update again.")
@@ -183,6 +275,12 @@ def _members(chain: Any) -> list[str]:
     """The servers of a chain, head first; each may stand with the configuration in which it joined."""
     items = chain if isinstance(chain, list) else []
     return [str(item[0]) if isinstance(item, list) and item else str(item) for item in items]
+
+
+def _view(fields: dict[str, Any]) -> list[Any]:
+    """Returns [number, primary, backup]."""
+    view = fields.get("view")
+    return view if isinstance(view, list) and len(view) == 3 else [0, None, None]
 
 
 def _updates(fields: dict[str, Any]) -> list[Any]:

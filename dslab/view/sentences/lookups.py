@@ -9,10 +9,10 @@ from typing import Any
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import STATUS, NodeScene
 from ..words import Said, say, shorten, unaware
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, positions_of, stored_of
-from .teller import Facts
+from .teller import Facts, turning
 
 
 @dataclass
@@ -36,15 +36,21 @@ class Lookups(Rings):
         super().__init__(facts, nodes)
         self.searches: dict[tuple[str, str], Search] = {}
         self.keys_of_commands: dict[str, int] = {}
+        self.ownership: str | None = None   # who really owns the key that was last found for a client
         self.ring_commands = {(event.node, event.detail.get("number")): str(event.detail.get("command"))
                               for event in (self.reading.events if self.on_ring else ()) if event.kind == "invoke"}
 
     def tell_event(self, event: Event) -> Said | None:
+        if event.kind in STATUS:
+            self.ownership = None
         return self._ring_reply(event) if event.kind == "complete" else super().tell_event(event)
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         told = self._lookup(event, node, old) if "lookups" in changed else None
         return told or super().tell_change(event, node, old, changed) or self._passed_on(event, node)
+
+    def tell_situation(self) -> str | None:
+        return self.ownership
 
     def _command_in(self, event: Event) -> str:
         record = None if event.message is None else self.reading.messages[event.message]
@@ -60,9 +66,10 @@ class Lookups(Rings):
             return None
         silence = self.facts.unanswered(node.id, targets)
         whom = listed(["itself" if target == node.id else target for target in targets])
-        return say((f"{node.id} passes `{shorten(command, 16)}` to {whom}", f"{node.id} passes the request on"),
+        said = say((f"{node.id} passes `{shorten(command, 16)}` to {whom}", f"{node.id} passes the request on"),
                    unaware(node.id, silence) if silence
                    else "It computes from the key's hash where the key belongs.")
+        return turning(said, "passes on", bool(silence), major=bool(silence), why=True, times=1)
 
     def _lookup(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before, told = lookups_of(old), None
@@ -89,22 +96,31 @@ class Lookups(Rings):
         silent = [name for name in waited if name not in waiting] if event.kind == "timer" else []
         why = self._why_silent(me, silent) if silent else ()
         if lookup.get("state") == "failed":
-            return say(f"{me} finds no way into the ring" if search.joins else f"{me} gives up on key {key}",
+            said = say(f"{me} finds no way into the ring" if search.joins else f"{me} gives up on key {key}",
                        why or "The answers have led it round in a circle.")
+            return turning(said, "lookup fails", key, major=True, why=True, times=2)
         if lookup.get("state") == "refused":
-            return say(f"{owner} refuses to store key {key}", "It is not sure that it owns the key.")
+            said = say(f"{owner} refuses to store key {key}", "It is not sure that it owns the key.")
+            return turning(said, "refuses", key, why=True, times=1)
         asked = [name for name in waiting if name not in waited]
         if asked and search.reads and self.facts.sender(event) == was.get("owner") is not None:
             search.missed = True
         if search.missed:
-            return say(f"{me} tries {asked[0]} for a replica of key {key}",
-                       why or "It has found no value so far.") if asked else None
+            if not asked:
+                return None
+            said = say(f"{me} tries {asked[0]} for a replica of key {key}", why or "It has found no value so far.")
+            return turning(said, "tries replica", asked, times=2)
         ends = node.fields.get("metric") == "xor" and lookup.get("state") == "found" != was.get("state")
         has_value = event.message is not None and "value" in self.reading.messages[event.message].fields
         if ends and search.reads and not has_value and owner not in self._holders(lookup["key"]):
-            return say(f"{me} ends its search for key {key}", why or "No server has answered with a value.")
+            said = say(f"{me} ends its search for key {key}", why or "No server has answered with a value.")
+            return turning(said, "lookup fails", key, major=True, why=True, times=2)
         if isinstance(owner, str) and owner != was.get("owner"):
-            return self._owner_named(node, search, lookup["key"], owner)
+            said = self._owner_named(node, search, lookup["key"], owner)
+            if search.command:
+                self.ownership = self._ownership(node, lookup["key"])
+                return turning(said, "finds owner", key, owner, major=True, why=True, times=2)
+            return turning(said, "finds successor", times=1) if search.joins else said
         path = names_in(was.get("path"))
         asked = asked or [name for name in names_in(lookup.get("path"))[1:] if name not in [*path, *waited]]
         sender = self.facts.sender(event)
@@ -119,10 +135,26 @@ class Lookups(Rings):
             if search.command and not was and not search.command.startswith("#"):
                 source = f"`{shorten(search.command.partition('=')[0], 16)}` hashes to {key}."
             left = self._distance_left(teller or me, lookup["key"], asked)
-            return say(f"{me} asks {others} for key {key}", why or (f"{source} {left}".strip(), source))
+            said = say(f"{me} asks {others} for key {key}", why or (f"{source} {left}".strip(), source))
+            if not search.command:
+                return said
+            if why or not was:
+                return turning(said, "detour" if why else "first hop", silent, major=True, why=True, times=2)
+            return turning(said, "hop", key, asked, times=4)
         if teller and node.fields.get("metric") == "xor" and lookup.get("state") != "found":
             return say(f"{teller} answers {me} about key {key}", f"{me} asks no further server for now.")
-        return say(f"{me} stops waiting for {listed(silent)}", why) if silent else None
+        if not silent:
+            return None
+        said = say(f"{me} stops waiting for {listed(silent)}", why)
+        return turning(said, "detour", silent, major=True, why=True, times=2) if search.command else said
+
+    def _ownership(self, node: NodeScene, key: int) -> str | None:
+        if len(self._members()) < sum(map(self.scene.is_up, self.on_ring)) or not (owner := self._true_owner(key)):
+            return None
+        text = key_text(key, node.fields)
+        if node.fields.get("metric") == "xor":
+            return f"By XOR distance, {owner} is the nearest running server to key {text}."
+        return f"On the ring, {owner} is the first running server at or after key {text}."
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
         silence, fact = self.facts.unanswered(me, names), f"No answer came from {listed(names)}"
@@ -194,4 +226,5 @@ class Lookups(Rings):
             why = f"It hashes to {key}. {near[0]} holds key {key}, but the read has found no value."
         elif key is not None:
             why = f"It hashes to {key}. {why}"
-        return say(f"{event.node} gets no value for `{shorten(command, 16)}`", why)
+        said = say(f"{event.node} gets no value for `{shorten(command, 16)}`", why)
+        return turning(said, "no value", command, major=True, why=bool(holders))

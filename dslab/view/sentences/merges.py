@@ -4,15 +4,22 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene
 from ..words import Said, counted, plain_value, say, shorten
-from .teller import Teller
+from .replicas import separation, values_at
+from .teller import SILENT, Facts, Teller, turning
 
 
 class Merges(Teller):
     """Tells changes of `state`, `value` and `seen` {replica: number of its updates} at nodes that show `crdt`."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.values: dict[int | None, str] = {}         # by event: the value of the replica after it
+        self.commands: dict[int | None, str] = {}       # by event: the update that a client has asked for
+        self.delivered: set[tuple[int | None, str, str]] = set()
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields, me = node.fields, node.id
@@ -60,6 +67,61 @@ class Merges(Teller):
             (f"{me} catches up with {sender}: `{value}`", f"{me} catches up with {sender}"),
             f"{sender} had seen {updates} that {me} did not know about.",
         )
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "complete" and event.detail["result"] == "ok":
+            return SILENT       # the update itself has been told
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+            return None
+        me, fields, old = event.node, self.scene.nodes[event.node].fields, self.facts.before.get(event.node, {})
+        value = self.values[event.id] = _short(fields.get("value"))
+        if event.message is None or said is None:
+            return None
+        record = self.reading.messages[event.message]
+        if record.source in self.nodes:
+            return self._arrival(record, said, fields, old)
+        if fields.get("seen") == old.get("seen"):
+            return None
+        command = self.commands[event.id] = _short(record.fields.get("command"))
+        if fields.get("state") == old.get("state"):
+            said = say(f"`{command}` has no effect at {me}",
+                       f"Its state is `{shorten(plain_value(old.get('state')), 58)}`.")
+            return turning(said, "no effect", command, major=True, why=True, times=1)
+        said = say((f"After `{command}`, {me} holds `{value}`", said[0]), said[1])
+        return turning(said, "update", event.id, times=4)
+
+    def _arrival(self, record: MessageRecord, said: Said, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
+        """Tells what another replica's state or update has done to the value."""
+        me, sender, was, now = record.target, record.source, _short(old.get("value")), _short(fields.get("value"))
+        stays = old.get("value") == fields.get("value")
+        effect = f"Its value stays `{now}`." if stays else f"Its value goes from `{was}` to `{now}`."
+        message = record.sent_event, me, repr(record.fields.get("effect"))
+        if message in self.delivered:
+            return turning(say(f"{me} gets {sender}'s message twice", effect), "duplicate", stays, major=True, why=True)
+        self.delivered.add(message)
+        if command := self.commands.get(record.sent_event):
+            said = say(f"{me} gets `{command}` from {sender}", effect)
+            return turning(said, "applies", command, was, why=True, times=4)
+        had, theirs = _counts(old.get("seen")), _counts(record.fields.get("seen"))
+        if fields.get("seen") == old.get("seen"):
+            return None if stays else turning(said, "merges again", major=True, why=True)
+        sent = self.values.get(record.sent_event)
+        if theirs and sent and any(count > theirs.get(name, 0) for name, count in had.items()):
+            said = say(said[0], (f"It had `{was}` and {sender} had `{sent}`, after concurrent updates.", said[1]))
+            return turning(said, "merges", now, major=True, why=True, times=2)
+        return turning(said, "catches up", now, times=2)
+
+    def tell_situation(self) -> str | None:
+        replicas = {name: self.scene.nodes[name].fields for name in self.nodes if self.scene.is_up(name)}
+        if len(replicas) < 2 or not any(fields.get("seen") for fields in replicas.values()):
+            return None
+        first, *others = replicas.values()
+        if any(fields.get("seen") != first.get("seen") for fields in others):
+            return f"Some updates have not reached every replica. {separation(self.scene, self.nodes)}".strip()
+        values = {name: f"`{_short(fields.get('value'))}`" for name, fields in replicas.items()}
+        if all(fields.get("value") == first.get("value") for fields in others):
+            return f"The replicated `{_short(first.get('crdt'))}` is {values_at(values)}."
+        return f"Despite the same updates, the value is {values_at(values)}." if len({*values.values()}) > 1 else None
 
 
 def _counts(value: Any) -> dict[str, int]:

@@ -10,7 +10,10 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, counted, number_word, plain_value, say, shorten, without_none
-from .teller import Teller
+from .replicas import separation, values_at
+from .teller import Facts, Teller, turning
+
+MOST_FOLLOWED = 6       # writes; after more, the situation no longer follows single values
 
 
 class Quorums(Teller):
@@ -18,6 +21,14 @@ class Quorums(Teller):
     {key: ...}}, and of `reads` and `writes` {name: {"key", "version", "value", "asked", "answers", "acks", "need",
     "state", "repairs"}}; a version is [counter, writer] or a vector {node: counter}.
     """
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.latest: dict[str, dict[str, Any]] = {}     # the last of the "reads" and of the "writes" to begin
+        self.writes_begun = 0
+        self.has_failed = False
+        self.versions: dict[str, Any] = {}              # the first version of each write, by its name
+        self.retold: dict[int, Said] = {}               # turning points in other words than their captions
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for name in ("reads", "writes"):
@@ -28,6 +39,68 @@ class Quorums(Teller):
                 return told
         return None
 
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        return self.retold.pop(event.id, None)
+
+    # ---- how things stand
+
+    def tell_situation(self) -> str | None:
+        running = [name for name in self.nodes if self.scene.is_up(name)]
+        if len(running) < len(self.nodes) or self.scene.groups or self.scene.cuts:
+            for me, call in self._going(running, "writes") + self._going(running, "reads"):
+                need = call.get("need")
+                reached = sum(not self.scene.silence(me, name) for name in _names(call.get("asked")))
+                if isinstance(need, int) and reached < need:
+                    return (f"{me} needs {counted(need, 'replica')} of `{_short(call.get('key'))}` for a quorum, "
+                            f"but reaches {f'only {number_word(reached)}' if reached else 'none'}.")
+        if self.writes_begun > MOST_FOLLOWED or "writes" not in self.latest:
+            return None if separation(self.scene, self.nodes) else self._sizes()
+        if writes := [call for _, call in self._going(running, "writes")]:
+            if writes[1:]:
+                return "Several writes are under way at the same time."
+            return f"The write of `{_short(writes[0].get('key'))}={_short(writes[0].get('value'))}` is not complete."
+        key, replicas = str(self.latest["writes"].get("key")), _names(self.latest["writes"].get("asked"))
+        values = {name: " + ".join(sorted(f"`{_short(value)}`" for _, value in self._copies(name, key))) or "missing"
+                  for name in running if name in replicas}
+        if not values:
+            return None
+        why = separation(self.scene, self.nodes)
+        if self.has_failed:
+            why = "A write was reported as failed."
+        elif not why and len({*values.values()}) > 1:
+            why = self._sizes()
+        return f"`{_short(key)}` is {values_at(values)}. {why}".strip()
+
+    def _going(self, servers: list[str], field: str) -> list[tuple[str, dict[str, Any]]]:
+        return [(name, call) for name in servers for call in _records(self.scene.nodes[name].fields.get(field)).values()
+                if call.get("state") == "going"]
+
+    def _sizes(self) -> str:
+        """Says whether every read quorum of a key's replicas meets every write quorum."""
+        r, w = (self.latest.get(name, {}).get("need") for name in ("reads", "writes"))
+        if not isinstance(r, int) or not isinstance(w, int):
+            return ""
+        n = len(_names(self.latest["writes"].get("asked")))
+        if r + w <= n:
+            return f"Quorums of R={r} and W={w} need not overlap."
+        return "" if "hints" in self.scene.nodes[self.nodes[0]].fields else f"Quorums of R={r} and W={w} overlap."
+
+    def _copies(self, replica: str, key: str) -> list[tuple[Any, Any]]:
+        """Returns each (version, value) that a replica has of a key."""
+        fields = self.scene.nodes[replica].fields
+        if isinstance(siblings := _table(fields.get("siblings")).get(key), list):
+            return [_pair(item) for item in siblings]
+        version, value = _pair(_table(fields.get("versions")).get(key))
+        return [] if value is None else [(version, value)]
+
+    def _newer_copy(self, call: dict[str, Any], replicas: list[str]) -> tuple[str, str] | None:
+        """Finds a running replica with a version that an operation's own does not cover, and its value."""
+        for name in filter(self.scene.is_up, replicas):
+            for version, value in self._copies(name, str(call.get("key"))):
+                if _is_newer(version, call.get("version")):
+                    return name, f"`{_short(value)}`"
+        return None
+
     # ---- reads and writes, at whoever asks for a client
 
     def _request(self, event: Event, node: NodeScene, old: dict[str, Any], name: str) -> Said | None:
@@ -36,17 +109,65 @@ class Quorums(Teller):
         if not new:
             return None
         call, was = now[new[-1]], before.get(new[-1], {})
+        if not was:
+            self.latest[name] = call
+        if name == "writes":
+            self._note_write(event, new[-1], call, was)
         tell = self._read if name == "reads" else self._write
         if told := tell(event, node.id, call, was):
+            if call.get("state") == "done" != was.get("state"):
+                self.retold[event.id] = (self._read_turn(told, call, was) if name == "reads"
+                                         else self._write_turn(told, call))
             return told
         added = [other for other in _names(call.get("asked")) if other not in _names(was.get("asked"))]
         if was and added:
-            return say(f"{node.id} asks {listed(added)}, too", "Too few replicas have answered in time.")
+            said = say(f"{node.id} asks {listed(added)}, too", "Too few replicas have answered in time.")
+            return turning(said, "asks others", why=True, times=1)
         if event.kind == "timer":
             why = self.facts.unanswered(node.id, _names(call.get("asked")))
+            answers = [_held(_pair(item)[1]) for item in _table(call.get("answers")).values()]
+            if name == "reads" and call.get("version") is None and call.get("need") in range(1, len(answers) + 1):
+                waits = say(f"{node.id} holds back its reply",
+                            f"A quorum has answered, but it does not settle for {listed(sorted({*answers}))}.")
+                self.retold[event.id] = turning(waits, "holds back", major=True, why=True)
             return say(f"{node.id} asks again for {_short(call.get('key'))}",
                        f"Some replicas have not answered yet{f', and {why}' if why else ''}.")
         return None
+
+    def _note_write(self, event: Event, name: str, call: dict[str, Any], was: dict[str, Any]) -> None:
+        if not was:
+            self.writes_begun += 1
+        self.has_failed = call.get("state") == "failed"
+        version = call.get("version")
+        if version and not was.get("version") and (first := self.versions.setdefault(name, version)) != version:
+            said = say(f"{event.node} writes `{_short(call.get('value'))}` a second time",
+                       f"The same request had version {version_words(first)}, and now gets {version_words(version)}.")
+            self.retold[event.id] = turning(said, "writes twice", major=True, why=True)
+
+    def _read_turn(self, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
+        """Explains a read that has missed a value, or had a choice."""
+        answers = {name: _held(_pair(item)[1]) for name, item in _table(call.get("answers")).items()}
+        if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
+            reason = f"It has not waited for {newer[0]}, which holds {newer[1]}."
+        elif was.get("repairs"):
+            return said
+        elif len({*answers.values()}) > 1:
+            reason = f"The answers differ: {listed([f'{value} from {name}' for name, value in answers.items()])}."
+        elif isinstance(value := call.get("value"), list) and len(value) != 1:      # no sibling, or several
+            return turning(said, "reads siblings", len(value), why=bool(value), times=2)
+        else:
+            return said
+        return turning(say(said[0], (reason, said[1])), "chooses", call.get("value"), major=True, why=True, times=2)
+
+    def _write_turn(self, said: Said, call: dict[str, Any]) -> Said:
+        """Explains a write that is lost at once, or that rests on stand-ins or on a single replica."""
+        acks, asked = _names(call.get("acks")), _names(call.get("asked"))
+        newer = None if isinstance(call.get("version"), dict) else self._newer_copy(call, acks)
+        if newer:
+            said = say(said[0], f"But {newer[0]} keeps {newer[1]}, whose version is higher.")
+        if newer or len(acks) == 1 or not {*acks} <= {*asked}:
+            return turning(said, "weak write", bool(newer), major=True, why=True)
+        return turning(say((f"{listed(acks)} acknowledge the write", said[0]), ""), "completes") if acks else said
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
         key, answers = _short(call.get("key")), _table(call.get("answers"))
@@ -66,7 +187,11 @@ class Quorums(Teller):
                 reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            return say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
+            said = say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
+            return turning(said, "gives up", key, major=True, why=True, times=2)
+        if repairs and call.get("state") == "going":
+            said = say(f"{me} writes {value} back", "Before it replies, it waits for replicas to confirm this value.")
+            self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
             return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
         if repairs:
@@ -100,13 +225,15 @@ class Quorums(Teller):
             still = f" {me} does not wait for {listed(rest)}." if rest else ""
             return say(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            return say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
+            said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
+            return turning(said, "gives up", what, major=True, why=True, times=2)
         if call.get("version") is not None and was.get("version") is None:
             waits = f" and waits for {number_word(need)}" if isinstance(need, int) else ""
-            return say(
+            said = say(
                 (f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"),
                 f"It sends the write to {counted(len(asked), 'replica')}{waits}.",
             )
+            return turning(said, "gives version", what, call["version"], times=2)
         if not was:
             return say(
                 f"{me} starts the write {what}", "It first asks the replicas for their versions, to choose a newer one."
@@ -143,7 +270,7 @@ class Quorums(Teller):
         reason = (_its(version) + held, _its(version))
         sender = self.facts.sender(event)
         if sender and self._repairs(sender, node.id, str(key), version):
-            return say(f"{sender}'s read repairs {node.id}: {what}", reason)
+            return turning(say(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
         return say(f"{node.id} stores {what}", reason)
 
     def _repairs(self, reader: str, replica: str, key: str, version: Any) -> bool:
@@ -163,13 +290,20 @@ class Quorums(Teller):
         if len(held) > 1 and len(held) > len(had or []):
             keeps = f"{node.id} keeps {number_word(len(held))} siblings of {_short(key)}"
             if any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(held, 2)):
-                return say(keeps, "The vector of one covers that of another.")
-            return say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
+                said = say(keeps, "The vector of one covers that of another.")
+                return turning(said, "siblings", len(held), major=True, why=True, times=2)
+            said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
+            return turning(said, "siblings", len(held), major=True, why=True, times=2)
         if len(held) == 1 and len(had or []) > 1:
-            return say(
+            said = say(
                 (f"{node.id}'s siblings of {_short(key)} become {values[0]}", f"{node.id}'s siblings become one"),
                 "The new version replaces all of them.",
             )
+            return turning(said, "resolves siblings", values, major=True)
+        if had and len(held) == 1 and _loses(had[0], held[0]):
+            drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}`",
+                        f"It keeps only {values[0]}, and no sibling.")
+            self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
         return say(
             (f"{node.id} stores {values[-1]} for {_short(key)}", f"{node.id} stores {_short(key)}"),
             _its(_pair(held[-1])[0]),
@@ -185,15 +319,17 @@ class Quorums(Teller):
                 if _table(now[kept[-1]])[key] != _table(before.get(kept[-1])).get(key)
             ]
             if keys:
-                return say(
+                said = say(
                     f"{node.id} keeps {_short(keys[-1])} for {kept[-1]}",
                     f"{kept[-1]} has not answered. It will get this hint when it can be reached.",
                 )
+                return turning(said, "keeps hint", major=True, why=True)
         gone = [home for home in before if before[home] and not now.get(home)]
         if gone:
-            return say(
+            said = say(
                 f"{node.id} deletes its hint for {gone[-1]}", f"{gone[-1]} has now stored the value itself."
             )
+            return turning(said, "hands hint over", major=True, why=True)
         return None
 
 
@@ -207,6 +343,23 @@ def version_words(version: Any) -> str:
 def _covers(one: Any, other: Any) -> bool:
     counts = [(_table(one).get(name, 0), count) for name, count in _table(other).items() if name != "@"]
     return bool(counts) and all(isinstance(a, int) and isinstance(b, int) and a >= b for a, b in counts)
+
+
+def _loses(old: Any, new: Any) -> bool:
+    """Whether a sibling that replaces another neither covers its vector nor includes its items."""
+    (old_version, old_value), (version, value) = _pair(old), _pair(new)
+    includes = isinstance(old_value, list) and {*_names(old_value)} <= {*_names(value)}
+    return not includes and not _covers(version, old_version)
+
+
+def _is_newer(version: Any, other: Any) -> bool:
+    """Whether a version is higher than another, or a vector has a write that the other lacks."""
+    if isinstance(version, dict):
+        return not _covers(other, version)
+    try:
+        return bool(version > other)
+    except TypeError:
+        return False
 
 
 def _its(version: Any) -> str:

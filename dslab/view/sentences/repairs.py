@@ -7,15 +7,22 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import STATUS, WORLD, NodeScene, changed_state
 from ..words import Said, as_written, counted, say, shorten, unaware
-from .teller import SoleTeller
+from .replicas import MOST_SURVEYED, separation, values_at
+from .teller import SILENT, Facts, SoleTeller, turning
 
 
 class Repairs(SoleTeller):
     """Tells of sites whose `store` is {key: [stamp, value, ...]}. They may be anybody's, so only facts are told."""
 
     needs = ("store", "useless")
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.erased: set[tuple[str, str]] = set()       # (site, entry) that it has had, and has no more
+        self.disputed: str | None = None                # the key in which alone the sites have last differed
+        self.situation: str | None = None
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, change = node.id, _change(self.facts.state_before.get(node.id, {}).get("store"), node.state.get("store"))
@@ -52,6 +59,92 @@ class Repairs(SoleTeller):
         if sent := self.facts.sent_in.get(event.id):
             return self.facts.unless_stopped(node.id, sent[0].target, f"It answers with {_cargo(sent[0])}")
         return "It asks for nothing more." if m.type == "Hashes" else "No value in its store changes."
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        changed = changed_state(event)
+        if event.kind in STATUS or event.kind in WORLD or not {"store", "hot", "knows"}.isdisjoint(changed):
+            self.situation = None
+        if event.kind == "complete" and event.detail["result"] == "ok":
+            return SILENT       # the change itself has been told
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+            return None
+        me, state, old = event.node, self.scene.nodes[event.node].state, self.facts.state_before.get(event.node, {})
+        if said is None:
+            if state.get("knows") and isinstance(useless := state.get("useless"), int) and useless > 0:
+                said = say(f"{me} no longer tells the rumour", f"It has counted {counted(useless, 'useless call')}.")
+                return turning(said, "loses interest", major=True, why=True)
+            return None
+        if "hot" in changed and not state["hot"]:
+            return turning(said, "loses interest", major=True, why=True)
+        if "knows" in changed or ("hot" in state and "store" in changed):
+            return turning(said, "spreads", me)
+        if "store" in changed and (change := _change(old.get("store"), state["store"])):
+            return self._store_turn(event, me, said, change)
+        hashes = None if event.message is None else self.reading.messages[event.message].fields.get("hashes")
+        if isinstance(hashes, dict) and hashes:
+            depth = len(str(next(iter(hashes))))
+            descends = event.id in self.facts.sent_in
+            if descends or depth == 0:
+                return turning(said, "descends" if descends else "equal roots", depth, why=depth == 0, times=4)
+        return None
+
+    def _store_turn(self, event: Event, me: str, said: Said, change: tuple[str, ...]) -> Said:
+        before, now = ({_entry(key, entry) for key, entry in state["store"].items() if _core(entry)[1] is not None}
+                       for state in (self.facts.state_before[me], self.scene.nodes[me].state))
+        self.erased.update((me, entry) for entry in before - now)
+        sender = self.facts.sender(event)
+        if sender not in self.nodes:
+            headlines = tuple(me + text.removeprefix("It").removesuffix(".") for text in change)
+            return turning(say(headlines, ""), "changes" if sender else "tidies", change, major=not sender)
+        if back := sorted(entry for entry in now - before if (me, entry) in self.erased):
+            said = say(f"{back[0]} comes back to {me}", f"{me} had removed it, but {sender} still had it.")
+            return turning(said, "comes back", back, major=True, why=True)
+        return turning(said, "repairs", change, major=True, why=True, times=2)
+
+    def tell_situation(self) -> str | None:
+        if self.situation is None and len(self.nodes) <= MOST_SURVEYED:
+            states = {name: self.scene.nodes[name].state for name in self.nodes if self.scene.is_up(name)}
+            gossips = any("hot" in state or "knows" in state for state in states.values())
+            self.situation = _spread(states) if gossips else self._differences(states)
+        return self.situation
+
+    def _differences(self, states: dict[str, dict[str, Any]]) -> str:
+        if len(states) < 2 or not all(isinstance(state.get("store"), dict) for state in states.values()):
+            return ""
+        stores = {name: {key: _core(entry)[1] for key, entry in state["store"].items()}
+                  for name, state in states.items()}
+        first, *others = stores.values()
+        keys = {key for store in others if store != first for key in first | store
+                if key not in first or key not in store or first[key] != store[key]}
+        if keys:
+            self.disputed = min(keys) if len(keys) == 1 else None
+        if self.disputed is not None:
+            values = {name: _value_in(store, self.disputed) for name, store in stores.items()}
+            text = f"The entry `{shorten(self.disputed, 14)}` is {values_at(values)}."
+        else:
+            text = f"The running replicas {'differ in several keys' if keys else 'agree on every key'}."
+        return f"{text} {separation(self.scene, self.nodes)}".strip()
+
+
+def _spread(states: dict[str, dict[str, Any]]) -> str:
+    """Says how far a single rumour has come among the running peers."""
+    news = {name: state.get("knows", state.get("store")) for name, state in states.items()}
+    known = [item for item in news.values() if item]
+    if not known or any(item != known[0] for item in known):
+        return ""
+    missed = [name for name in news if not news[name]]
+    if not missed:
+        return "The rumour has reached every running peer."
+    if all(state.get("hot") == {} for state in states.values()):
+        return f"No running peer tells the rumour any more, and it has missed {counted(len(missed), 'peer')}."
+    share = "most running peers, but not all" if len(known) > len(missed) else "at most half of the running peers"
+    return f"The rumour has reached {share}."
+
+
+def _value_in(values: dict[str, Any], key: str) -> str:
+    if key not in values:
+        return "missing"
+    return "a tombstone" if values[key] is None else f"`{shorten(as_written(values[key]), 14)}`"
 
 
 def _cargo(m: MessageRecord) -> str:

@@ -8,11 +8,11 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, counted, say, shorten, with_pronoun
-from .teller import SILENT, Facts, Teller, is_routine
+from .replicas import MOST_SURVEYED
+from .teller import SILENT, Facts, Teller, is_routine, turning
 
 WHOLE = "The ring is whole again"
 HEX_FROM_BITS = 24
-MOST_SURVEYED = 64      # servers; the shape of a larger ring is not told
 
 
 class Rings(Teller):
@@ -74,7 +74,7 @@ class Rings(Teller):
     def _is_joining(self, node: NodeScene) -> bool:
         """Whether a server knows no neighbour, and has last looked up its own position."""
         fields = node.fields
-        if fields.get("successors") != [] or any(name for _, name in _pairs(fields.get("fingers"))):
+        if fields.get("successors") != [] or any(name for _, name in pairs_in(fields.get("fingers"))):
             return False
         if node.id in self.stranded and self.stranded[node.id] is fields.get("lookups"):
             return False
@@ -139,8 +139,9 @@ class Rings(Teller):
 
     def _membership(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         self.held.update(dict.fromkeys(numbers_in(old.get("keys")), node.id))
-        return say(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}",
+        said = say(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}",
                    "From this list, it computes again where each key belongs.")
+        return turning(said, "learns members", why=True, times=1)
 
     def _stored(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         me, sender, was, now = node.id, self.facts.sender(event), stored_of(old), stored_of(node.fields)
@@ -158,11 +159,14 @@ class Rings(Teller):
         if not new:
             return say(f"{me} drops its spare replica of {what}", where)
         if event.message is not None and "value" in self.reading.messages[event.message].fields:
-            return say(f"{me} stores `{shorten(f'{name}={now[name][2]}', 24)}`", self._stuck_replica(event) or where)
+            said = say(f"{me} stores `{shorten(f'{name}={now[name][2]}', 24)}`", self._stuck_replica(event) or where)
+            return turning(said, "stores", name, now[name][2], times=2)
         if name in was:
-            return say(f"{me} replaces its value of {what}",
+            said = say(f"{me} replaces its value of {what}",
                        f"It had `{shorten(str(was[name][2]), 16)}`, and now has `{shorten(str(now[name][2]), 16)}`.")
-        return say(f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}", where)
+            return turning(said, "replaces value", name, major=True, why=True, times=1)
+        said = say(f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}", where)
+        return turning(said, "hands over", bool(own), name, major=bool(own), times=2)
 
     def _stuck_replica(self, event: Event) -> str | None:
         for record in self.facts.sent_in.get(event.id, ()):
@@ -184,10 +188,11 @@ class Rings(Teller):
         stuck, sender = self._stuck_replica(event), self.facts.sender(event)
         handed = event.message is not None and "items" in self.reading.messages[event.message].fields
         if stuck or not source or not sender or not handed:
-            return say(f"{me} keeps {what}", stuck or has)
+            return turning(say(f"{me} keeps {what}", stuck or has), "keeps key", me)
         if self.scene.is_up(sender) and new[0] in numbers_in(self.scene.nodes[sender].fields.get("keys")):
-            return say(f"{me} gets {what} from {sender}", has)
-        return say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has)
+            return turning(say(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
+        said = say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has)
+        return turning(said, "hands over", sender, me, times=2)
 
     def _holder(self, key: int, me: str) -> str | None:
         """Another node that had a key."""
@@ -207,13 +212,15 @@ class Rings(Teller):
             return say(f"{me} renews its list of successors", f"The list is now {self._listed(now)}.")
         shape = self._ring_shape()
         if not now:
-            return say(f"{me} knows no successor any more", f"{shape or 'It acts as a ring of its own'}.")
+            said = say(f"{me} knows no successor any more", f"{shape or 'It acts as a ring of its own'}.")
+            return turning(said, "loses successors", me, major=True)
         silence = self.scene.silence(me, now[0])
         if not was:
-            returns = old.get("predecessor") or any(name for _, name in _pairs(old.get("fingers")))
+            returns = old.get("predecessor") or any(name for _, name in pairs_in(old.get("fingers")))
             does = "turns to" if returns else "enters the ring before"
-            return say(f"{me} {does} {now[0]}",
+            said = say(f"{me} {does} {now[0]}",
                        f"But {silence}." if silence else f"{shape or 'It now knows a successor'}.")
+            return turning(said, "enters ring", me, major=True)
         why = self.scene.silence(me, was[0]) or (
             f"{was[0]} has not answered in time" if event.kind == "timer" else f"Its old successor was {was[0]}")
         if self._nearer(node, now[0], was[0]):
@@ -223,7 +230,8 @@ class Rings(Teller):
         outcome = f" {shape}." if shape else ""
         if silence:
             outcome = f" {me} does not know yet that {with_pronoun(me, silence)}."
-        return say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
+        said = say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
+        return turning(said, "changes successor", me, now[0], major=True, why=bool(silence or shape), times=4)
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
         here = positions_of(node.fields)
@@ -242,15 +250,17 @@ class Rings(Teller):
             fact = f"{node.id}'s predecessor is now {now}"
             if silence := self.scene.silence(node.id, now):
                 return say(fact, f"It claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
-            return say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
+            said = say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
+            return turning(said, "closes ring" if shape else "changes predecessor", why=bool(shape), times=1)
         if isinstance(was, str):
             why = self.scene.silence(node.id, was) or f"It has had no answer from {was}"
             outlook = shape or f"{node.id} waits for a new one"
-            return say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
+            said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
+            return turning(said, "drops predecessor", times=1)
         return None
 
     def _fingers(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        was, now = _pairs(old.get("fingers")), _pairs(node.fields.get("fingers"))
+        was, now = pairs_in(old.get("fingers")), pairs_in(node.fields.get("fingers"))
         new = [i for i, pair in enumerate(now) if i >= len(was) or pair != was[i]]
         if not new:
             return None
@@ -270,8 +280,9 @@ class Rings(Teller):
         right, shape = f"It is the first running server at or after {key_text(start, node.fields)}.", self._ring_shape()
         starts = [now[i][0] for i in reversed(new) if isinstance(now[i][0], int)]
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
-        return say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
+        said = say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
                    (f"{why} {shape}.", why) if shape and shape != WHOLE else why)
+        return turning(said, "changes finger", times=1)
 
     def _buckets(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = _buckets_of(old), _buckets_of(node.fields)
@@ -283,7 +294,8 @@ class Rings(Teller):
                            self.facts.unless_stopped(node.id, new[0], f"Their positions share {alike}"))
             gone = [n for n in was.get(shared, []) if n not in names]
             if gone:
-                return say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")
+                said = say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")
+                return turning(said, "drops contact", gone[0], times=2)
         return None
 
 
@@ -342,7 +354,8 @@ def numbers_in(value: Any) -> list[int]:
     return [item for item in found if isinstance(item, int) and not isinstance(item, bool) and item >= 0]
 
 
-def _pairs(value: Any) -> list[list[Any]]:
+def pairs_in(value: Any) -> list[list[Any]]:
+    """The lists of two items in a list; none if it is no list."""
     return [item for item in value if isinstance(item, list) and len(item) == 2] if isinstance(value, list) else []
 
 

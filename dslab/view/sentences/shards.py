@@ -6,9 +6,9 @@ from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
-from ..scene import changed_state
+from ..scene import STATUS, WORLD, changed_state
 from ..words import Said, in_words, say, shorten
-from .teller import SILENT, Teller
+from .teller import SILENT, Facts, Teller, turning
 
 PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": "the decision",
             "applied": "to apply the writes", "read": "a read's timestamp"}
@@ -22,6 +22,57 @@ LOGGED = {
 
 class Shards(Teller):
     """Tells a run whose clients and servers have the word "shard"."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.prepared: dict[str, Any] = {}      # timestamps by transaction
+        self.decided: dict[str, Any] = {}
+        self.waiting: dict[str, str] = {}       # transaction -> the leader that is in its commit wait
+        self.clocks: dict[str | None, str] = {}
+        self.stopped: list[str] = []
+        self.order = self.anomaly = ""
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind in STATUS or event.kind in WORLD:
+            self.stopped = self._stopped_groups()
+        if event.kind == "skew" and said:
+            self.clocks[event.node] = f"{said[0]}."
+        if said is None or event.kind not in ("deliver", "timer") or "ledger" not in changed_state(event):
+            return None
+        node = self.scene.nodes[event.node or ""]
+        if node.role != "leader":
+            return None
+        for name, entry in node.fields.get("ledger", {}).items():
+            if entry["step"] == "prepared" and name not in self.prepared:
+                self.prepared[name] = entry["timestamp"]
+                return turning(said, "prepares", name, why=True, times=2)
+            if entry["step"] == "decided" and name not in self.decided:
+                self._note_decision(name, entry["timestamp"])
+                self.waiting[name] = node.id
+                hurries = "There is no commit wait." if name in node.state.get("waited", ()) else ""
+                reason = f"{self.clocks.get(node.id, '')} {hurries}".strip()
+                return turning(say(said[0], reason), "decides", name, major=True, why=bool(reason))
+        return None
+
+    def _note_decision(self, name: str, timestamp: float) -> None:
+        if self.decided:
+            earlier = next(reversed(self.decided.values()))
+            verb = "rise" if timestamp > earlier else "do not rise"
+            self.order = f"The timestamps of the last two commits {verb}: {earlier}, then {timestamp}."
+        if timestamp < self.prepared.get(name, timestamp):
+            self.anomaly = f"The commit timestamp {timestamp} is below the prepare timestamp {self.prepared[name]}."
+        self.decided[name] = timestamp
+
+    def tell_situation(self) -> str | None:
+        if self.stopped:
+            return f"Group {self.stopped[0]} has no working majority, so new writes to its keys must wait."
+        for name, leader in list(self.waiting.items()):
+            node = self.scene.nodes[leader]
+            if not node.leads or name in node.state.get("waited", ()):
+                del self.waiting[name]
+            elif not self.anomaly:
+                return f"{leader} is in the commit wait for timestamp {self.decided[name]}, and keeps its locks."
+        return self.anomaly or self.order
 
     def tell_event(self, event: Event) -> Said | None:
         if not any(client in self.nodes for client in self.scene.clients):
@@ -42,7 +93,8 @@ class Shards(Teller):
             result = event.detail["result"]
             if "read" in result:
                 seen = {key: "nothing" if value is None else value for key, value in result["read"].items()}
-                return say(f"{me} sees {_code(seen)}", f"It has read at timestamp {result['timestamp']}.")
+                said = say(f"{me} sees {_code(seen)}", f"It has read at timestamp {result['timestamp']}.")
+                return turning(said, "sees", seen, major=True, why=True)
             began = self.facts.invoked[me, event.detail["number"]]
             return say(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
                        f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
@@ -71,9 +123,12 @@ class Shards(Teller):
             return None
         return say(f"{event.node} crashes", f"Group {group} has no working majority, so writes to its keys must wait.")
 
-    def _why_no_result(self) -> str:
+    def _stopped_groups(self) -> list[str]:
         working = {_group_of(server) for server in self.scene.running() if not self._group_shortfall(server)}
-        stopped = sorted({_group_of(server) for server in self.scene.servers} - working)
+        return sorted({_group_of(server) for server in self.scene.servers} - working)
+
+    def _why_no_result(self) -> str:
+        stopped = self._stopped_groups()
         if len(stopped) > 1:
             return "It has no result yet. Neither group has a working majority."
         if stopped:
@@ -98,14 +153,16 @@ class Shards(Teller):
             return say(f"{me} proposes {PROPOSED[now['proposal'][0]]}",
                        self._group_shortfall(me) or "It counts once a majority has accepted it.")
         if "waited" in changed_state(event):
-            return say(f"{me} ends the commit wait", "Now its group may apply the writes.")
+            said = say(f"{me} ends the commit wait", "Now its group may apply the writes.")
+            return turning(said, "ends wait", event.id, times=2)
         return None
 
     def _shard_paxos(self, event: Event, me: str) -> Said | None:
         changed, role = changed_state(event), self.scene.nodes[me].fields["role"]
         if "role" in changed and role == "leader":
-            return say(f"{me} leads its group",
+            said = say(f"{me} leads its group",
                        self._group_shortfall(me) or "It goes on from what the group's log holds.")
+            return turning(said, "leads", me)
         if "role" in changed and role == "candidate":
             return say(f"{me} wants to lead its group",
                        self._group_shortfall(me) or "It needs promises from a majority of the group.")

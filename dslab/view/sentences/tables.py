@@ -8,7 +8,7 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, as_written, counted, say, shorten
-from .teller import Teller
+from .teller import Teller, turning
 
 
 class Tables(Teller):
@@ -21,15 +21,25 @@ class Tables(Teller):
         before, after = _entries(was), _entries(now)
         if len(now) > len(was):
             moved = sum(key in after and after[key][0] != bucket for key, (bucket, _) in before.items())
-            return say(f"The table grows from {len(was)} to {len(now)} buckets",
+            said = say(f"The table grows from {len(was)} to {len(now)} buckets",
                        f"It had {counted(len(before), 'key')}, and it moves {counted(moved, 'key')} to another bucket.")
+            return turning(said, "grows", len(now), major=True, why=True)
         size = f"The table has {counted(len(after), 'key')} in {counted(len(now), 'bucket')}."
         for key, (bucket, value) in (before | after).items():
             if key not in after:
-                return say(f"{node.id} deletes `{shorten(key, 16)}` from bucket {bucket}", size)
+                said = say(f"{node.id} deletes `{shorten(key, 16)}` from bucket {bucket}", size)
+                return turning(said, "deletes", key)
             if after[key] != before.get(key):
-                return say(f"{node.id} puts `{shorten(f'{key}={value}', 16)}` into bucket {bucket}", size)
+                said = say(f"{node.id} puts `{shorten(f'{key}={value}', 16)}` into bucket {bucket}", size)
+                return turning(said, "puts", key, value)
         return None
+
+    def tell_situation(self) -> str | None:
+        buckets = self.scene.nodes[self.nodes[0]].fields.get("buckets")
+        if len(self.nodes) > 1 or not self.scene.is_up(self.nodes[0]) or not isinstance(buckets, list):
+            return None
+        collide = any(isinstance(bucket, list) and len(bucket) > 1 for bucket in buckets)
+        return f"The table has {counted(len(buckets), 'bucket')}, and {'some' if collide else 'no'} keys share one."
 
 
 def _entries(buckets: list[Any]) -> dict[str, tuple[int, str]]:

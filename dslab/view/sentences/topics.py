@@ -24,6 +24,7 @@ from .queues import Queues
 from .quorums import Quorums
 from .repairs import Repairs
 from .replication import Replication
+from .ring_surveys import Placements, Successors
 from .rounds import Rounds
 from .shards import Shards
 from .shops import Shops
@@ -58,6 +59,8 @@ TOPICS: dict[type[Teller], set[str]] = {
     TwoGenerals: {"two_generals"},
     LocalReads: {"local_reads"},
     Groups: {"sharded_store"},
+    Placements: {"hash_ring"},
+    Successors: {"hash_ring"},
     Lookups: {"hash_ring"},
     Tables: {"buckets"},
     Trees: {"tree"},

@@ -1,0 +1,306 @@
+"""What the situations of stores claim: quorums, rings, tables, CRDTs, anti-entropy, chains and Spanner."""
+
+import re
+from itertools import combinations, pairwise
+
+from .network_claims import NUMBERS, STATUS
+
+WHY = r"(\w+ is (?:down|paused|absent)|\w+ cannot reach \w+)"
+VALUES = r"(.* at (?:all running replicas|n\d+(?:, n\d+)*))"
+CHAIN = r"The chain is (\w+(?: → \w+)*)"
+PAIR = r"The primary is (\w+), with (?:backup (\w+)|no backup)"
+
+
+def number(word):
+    return 0 if word == "none" else int(word) if word.isdigit() else NUMBERS.index(word)
+
+
+def is_so(truth, why):
+    first, verb, *_, last = why.split()
+    return truth.nodes[first].status == STATUS[last] if verb == "is" else truth.cut(first, last)
+
+
+def shown(truth, attribute):
+    return {name: truth.get(name, attribute) for name in truth.running()}
+
+
+def past(truth, attribute):
+    """Returns (event, value) for each value that a server's attribute has taken so far."""
+    if ("past", attribute) not in truth.memory:
+        found, values = [], {}
+        for event in truth.trace.events:
+            for name, *change in event.patch:
+                if name == attribute and event.node in truth.servers:
+                    value = change[-1]
+                    if len(change) == 3:
+                        old = values[event.node]
+                        value = old[: change[0]] + value + old[change[0] + change[1] :]
+                    values[event.node] = value
+                    found.append((event, value))
+        truth.memory["past", attribute] = found
+    return [(event, value) for event, value in truth.memory["past", attribute] if event.id <= truth.event.id]
+
+
+def spells(text, value):
+    """Whether a text has the words and numbers of a value, up to an ellipsis."""
+    told, real = (" ".join(re.findall(r"[\w-]+", item)) for item in (text.partition("…")[0], str(value)))
+    return real.startswith(told) if "…" in text else real == told
+
+
+def are_held(text, values):
+    """Checks "5 at n1 and 3 at n2, n3" against the value of each replica."""
+    if text == "not the same at all running replicas":
+        return len({str(value) for value in values.values()}) > 1
+    text = text.replace("all running replicas", ", ".join(values))
+    groups = re.findall(r"(.*?) at (n\d+(?:, n\d+)*)(?:, | and |$)", text)
+    told = {name: value for value, names in groups for name in names.split(", ")}
+    return told.keys() == values.keys() and all(spells(told[name], values[name]) for name in told)
+
+
+# ---- quorums
+
+def going(truth, attribute, servers):
+    return [call for name in servers for call in (truth.get(name, attribute) or {}).values()
+            if call["state"] == "going"]
+
+
+def calls_so_far(truth, attribute):
+    return [call for _, calls in past(truth, attribute) for call in calls.values()]
+
+
+def lacks_quorum(truth, name, need, key, reached):
+    calls = going(truth, "reads", [name]) + going(truth, "writes", [name])
+    return truth.up(name) and any(
+        spells(key, call["key"]) and call["need"] == number(need) > number(reached)
+        and number(reached) == len({*call["asked"]} & {*truth.reach(name)}) for call in calls)
+
+
+def key_is(truth, text, values):
+    write = next(call for call in calls_so_far(truth, "writes") if spells(text, call["key"]))
+    held = {}
+    for name in filter(truth.up, write["asked"]):
+        copies = (truth.get(name, "siblings") or {}).get(write["key"])
+        copies = copies or [(truth.get(name, "versions") or {}).get(write["key"], [0, None])]
+        held[name] = sorted(str(value).replace("'", "") for _, value in copies if value is not None) or "missing"
+    return are_held(values, held)
+
+
+def quorums_overlap(truth, r, w, need_not):
+    read, write = calls_so_far(truth, "reads")[-1], calls_so_far(truth, "writes")[-1]
+    meet = all({*readers} & {*writers} for readers in combinations(write["asked"], int(r))
+               for writers in combinations(write["asked"], int(w)))
+    return (read["need"], write["need"]) == (int(r), int(w)) and meet != bool(need_not)
+
+
+# ---- rings
+
+def nearest(truth, key):
+    size = 2 ** truth.get(truth.running()[0], "bits")
+    if "xor" in shown(truth, "metric").values():
+        return min(truth.running(), key=lambda name: truth.get(name, "position") ^ key)
+    return min(truth.running(), key=lambda name: (truth.get(name, "position") - key) % size)
+
+
+def successor(truth, name):
+    return [*truth.get(name, "successors"), name][0]
+
+
+def misled(truth):
+    return [name for name, at in shown(truth, "position").items() if successor(truth, name) != nearest(truth, at + 1)]
+
+
+def successors_are_right(truth, but_fingers):
+    fingers = (finger for table in shown(truth, "fingers").values() for finger in table)
+    return not misled(truth) and (not but_fingers or any(name and name != nearest(truth, at) for at, name in fingers))
+
+
+def form_rings(truth, count, whole):
+    rings = set()
+    for name in truth.running():
+        walk = [name]
+        for _ in range(2 * len(truth.servers)):
+            walk.append(successor(truth, walk[-1]))
+        rings.add(frozenset(walk[len(truth.servers) :]))
+    return len(rings) == int(count) and not (whole and any(truth.reach(n) != truth.running() for n in truth.running()))
+
+
+def available(truth):
+    return {name: {*(truth.get(name, "keys") or ()), *(item[0] for item in (truth.get(name, "stored") or {}).values())}
+            for name in truth.running()}
+
+
+def ever_placed(truth):
+    return {key for _, keys in past(truth, "keys") for key in keys} | {
+        item[0] for _, stored in past(truth, "stored") for item in stored.values()}
+
+
+def lost(truth):
+    return ever_placed(truth).difference(*available(truth).values())
+
+
+def were_on_hosts(truth, count):
+    [key] = lost(truth) or ever_placed(truth)
+    hosts = {event.node: host for event, host in past(truth, "host")}
+    return number(count) == len({hosts[event.node] for event, keys in past(truth, "keys") if key in keys})
+
+
+def have_moved(truth, newcomer, count, total, only):
+    if "joins" not in truth.memory:
+        truth.memory["joins"] = [event for event in truth.trace.events
+                                 if event.kind == "join" and "ignored" not in event.detail]
+    joined = max(event.id for event in truth.memory["joins"] if event.node == newcomer and event.id <= truth.event.id)
+    held, old, moves = {}, set(), set()
+    for event, keys in past(truth, "keys"):
+        if event.id < joined:
+            old.update(keys)
+        else:
+            moves.update((key, event.node) for key in keys if key in old and key not in held.get(event.node, ()))
+        held[event.node] = keys
+    counts = not count or (int(count), int(total)) == (len({key for key, _ in moves}), len(old))
+    return bool(moves) and counts and bool(only) == all(name == newcomer for _, name in moves)
+
+
+def loads_are(truth, least, most):
+    loads = sorted(map(len, available(truth).values()))
+    return (loads[0], loads[-1]) == (int(least), int(most))
+
+
+def table_is(truth, count, some):
+    [buckets] = shown(truth, "buckets").values()
+    return len(buckets) == number(count) and (sum(map(len, buckets)) > sum(map(bool, buckets))) == (some == "some")
+
+
+# ---- CRDTs and anti-entropy
+
+def alike(values):
+    return all(a == b for a, b in pairwise(values.values()))
+
+
+def entries(truth, key):
+    values = {name: store.get(key, [0, "missing"])[1] for name, store in shown(truth, "store").items()}
+    return {name: "a tombstone" if value is None else value for name, value in values.items()}
+
+
+def disputed(truth):
+    return [key for key in set().union(*shown(truth, "store").values()) if not alike(entries(truth, key))]
+
+
+def unaware(truth):
+    return sum(not truth.get(name, "knows") and not truth.get(name, "store") for name in truth.running())
+
+
+# ---- chains and pairs
+
+def at_master(truth, attribute):
+    return next(truth.get(name, attribute) for name in truth.running() if truth.get(name, "silent") is not None)
+
+
+def chain_is(truth, text):
+    return [name for name, _ in at_master(truth, "chain")] == text.split(" → ")
+
+
+def chain_is_stuck(truth, text, why):
+    chain = text.split(" → ")
+    passes = truth.up(chain[0]) and all(truth.delivers(*link) for link in pairwise(chain))
+    return chain_is(truth, text) and is_so(truth, why) and not passes
+
+
+def pair_is(truth, primary, backup):
+    return at_master(truth, "view")[1:] == [primary, backup]
+
+
+# ---- Spanner
+
+def timestamps(truth, step):
+    """Returns the timestamp of each transaction, in the order in which they have taken a step."""
+    return {name: entry["timestamp"] for _, ledger in past(truth, "ledger") for name, entry in ledger.items()
+            if entry["step"] == step}
+
+
+def commits_rise(truth, do_not, first, second):
+    told = [float(first), float(second)]
+    return list(timestamps(truth, "decided").values())[-2:] == told and (told[0] < told[1]) != bool(do_not)
+
+
+def commits_too_low(truth, commit, prepare):
+    decided = timestamps(truth, "decided")
+    return any(decided.get(name) == float(commit) < float(prepare) == timestamp
+               for name, timestamp in timestamps(truth, "prepared").items())
+
+
+def is_in_commit_wait(truth, leader, timestamp):
+    return truth.nodes[leader].status != "crashed" and truth.get(leader, "role") == "leader" and any(
+        (entry["step"], entry["timestamp"]) == ("decided", float(timestamp)) and name not in truth.get(leader, "waited")
+        for name, entry in truth.get(leader, "ledger").items())
+
+
+def group_is_stopped(truth, group):
+    members = {name for name in truth.servers if re.fullmatch(rf"{group}\d+", name)}
+    return all(len(members & {*truth.reach(name)}) <= len(members) / 2 for name in members)
+
+
+CLAIMS = {
+    r"(\w+ cannot reach \w+)\.": is_so,
+    r"(\w+) needs (\w+) replicas? of (.*) for a quorum, but reaches (?:only )?(\w+)\.": lacks_quorum,
+    r"Several writes are under way at the same time\.": lambda t: len(going(t, "writes", t.running())) > 1,
+    r"The write of (.*) is not complete\.":
+        lambda t, text: any(spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())),
+    rf"(\S+) is {VALUES}\.": key_is,
+    r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
+    r"Quorums of R=(\d+) and W=(\d+) (need not )?overlap\.": quorums_overlap,
+
+    r"By XOR distance, (\w+) is the nearest running server to key (\d+)\.":
+        lambda t, name, key: t.get(name, "metric") == "xor" and nearest(t, int(key)) == name,
+    r"On the ring, (\w+) is the first running server at or after key (\d+)\.":
+        lambda t, name, key: t.get(name, "metric") != "xor" and nearest(t, int(key)) == name,
+    r"Each running server has the right successor(, but some fingers are wrong)?\.": successors_are_right,
+    rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.":
+        lambda t, name, after, why: t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why),
+    rf"(\w+) still has (\w+) as its predecessor, but {WHY}\.":
+        lambda t, name, before, why: shown(t, "predecessor").get(name) == before and is_so(t, why),
+    r"(\w+) knows no successor, so it is in no ring with the others\.":
+        lambda t, name: name in misled(t) and successor(t, name) == name,
+    r"The successors form (\d+) separate rings(, although the network is whole)?\.": form_rings,
+    r"Several servers have a wrong successor, so lookups can go wrong\.": lambda t: len(misled(t)) > 1,
+    r"(\w+)'s successor is (\w+), so the ring skips (\w+)\.":
+        lambda t, name, after, skipped: successor(t, name) == after and t.up(skipped)
+        and all(successor(t, other) != skipped for other in t.running()),
+    r"No running server has key (\d+) any more\.": lambda t, key: int(key) in lost(t),
+    r"(\d+) keys are on no running server any more\.": lambda t, count: int(count) == len(lost(t)),
+    r"Key (\d+) is available on (.*)\.":
+        lambda t, key, who: {*re.split(", | and ", who)} == {n for n, has in available(t).items() if int(key) in has},
+    r"Its replicas were put on (\w+) hosts?\.": were_on_hosts,
+    r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, (?:(all) to \1|also to other servers)\.": have_moved,
+    r"The running servers hold between (\d+) and (\d+) keys\.": loads_are,
+    r"Each has (\w+) points? on the ring\.": lambda t, n: {*map(len, shown(t, "tokens").values())} == {number(n)},
+    r"The table has (\w+) buckets?, and (some|no) keys share one\.": table_is,
+
+    r"Some updates have not reached every replica\.": lambda t: not alike(shown(t, "seen")),
+    rf"The replicated (\S+) is {VALUES}\.":
+        lambda t, kind, text: {*shown(t, "crdt").values()} == {kind} and are_held(text, shown(t, "value")),
+    rf"Despite the same updates, the value is {VALUES}\.":
+        lambda t, text: alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value")),
+    rf"The entry (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
+    r"The running replicas differ in several keys\.": lambda t: len(disputed(t)) > 1,
+    r"The running replicas agree on every key\.": lambda t: not disputed(t),
+    r"The rumour has reached every running peer\.": lambda t: not unaware(t),
+    r"The rumour has reached most running peers, but not all\.": lambda t: 0 < unaware(t) < len(t.running()) / 2,
+    r"The rumour has reached at most half of the running peers\.": lambda t: unaware(t) >= len(t.running()) / 2,
+    r"No running peer tells the rumour any more, and it has missed (\w+) peers?\.":
+        lambda t, count: not any(shown(t, "hot").values()) and unaware(t) == number(count),
+
+    rf"{CHAIN}\.": chain_is,
+    rf"{CHAIN}, but {WHY}, so new updates get stuck\.": chain_is_stuck,
+    rf"{CHAIN}, but (\w+) still believes that it is the (\w+)\.":
+        lambda t, text, name, role: chain_is(t, text) and name not in text.split() and shown(t, "role")[name] == role,
+    rf"{PAIR}(?:, but {WHY})?\.":
+        lambda t, primary, backup, why: pair_is(t, primary, backup) and (not why or is_so(t, why)),
+    rf"{PAIR}, but (\w+) still believes that it is the primary\.":
+        lambda t, primary, backup, name: pair_is(t, primary, backup) and shown(t, "role")[name] == "primary",
+    r"This view is not confirmed\.": lambda t: at_master(t, "at_work") < at_master(t, "view")[0],
+
+    r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
+    r"(\w+) is in the commit wait for timestamp (\S+), and keeps its locks\.": is_in_commit_wait,
+    r"The timestamps of the last two commits (do not )?rise: (\S+), then (\S+)\.": commits_rise,
+    r"The commit timestamp (\S+) is below the prepare timestamp (\S+)\.": commits_too_low,
+}

@@ -1,0 +1,41 @@
+"""The stories of stores tell their lessons, and the oracle refuses a situation with one fact changed."""
+
+import pytest
+
+from .labs import cells, open_labs
+from .situations import false_situations
+from .stories import story_lines
+from .sweep import judge
+from .truth import Truth
+
+LESSONS = [     # the lab, a part of a turning point, a situation, and a change that makes it false
+    ("sessions-predict", "not waited for n1, which holds 5", "x is 5 at n1 and 3 at n2, n3.", ("3 at", "4 at")),
+    ("quorum-sizes", "3 from n3 and 5 from n2", "Quorums of R=2 and W=2 overlap.", ("overlap", "need not overlap")),
+    ("stand-in-strict", "gives up", "n3 needs two replicas of b for a quorum, but reaches only one.", ("n3", "n1")),
+    ("churn-predict", "n5's successor is now n6", "n5's successor is n2, so the ring skips n6.", ("n6", "n4")),
+    ("kademlia-predict", "n4 owns it", "By XOR distance, n4 is the nearest running server to key 8.", ("n4", "n3")),
+    ("ring-copies-play", "n1 and n2 are down", "Key 5 is available on n3.", ("n3", "n2")),
+    ("merging-predict-operation", "twice", "Despite the same updates, the value is 3 at n1 and 6 at n2.", ("6", "3")),
+    ("repair-predict-deleted", "comes back", "The entry tea is missing at n1 and 1 at n2, n3.", ("missing", "2")),
+    ("primary-predict", "n3 was not the backup", "The primary is n3, with no backup.", ("no backup", "backup n2")),
+    ("spanner-predict", "no commit wait", "The timestamps of the last two commits do not rise: 210, then 70.",
+     ("do not ", "")),
+]
+
+
+@pytest.mark.parametrize(("name", "turn", "situation", "change"), LESSONS, ids=[lesson[0] for lesson in LESSONS])
+def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, situation, change):
+    [cell] = [cell for cell in cells() if cell.name.endswith(f"/{name}")]
+    [(lab, _)] = open_labs(cell)
+    branch = lab._tree[lab.branch]
+    story = "\n".join(story_lines(lab, branch))
+    assert turn in story
+    assert situation in story
+    assert not list(judge(cell.name, lab, branch))
+    truth, planted = Truth(lab.trace()), situation.replace(*change)
+    told = dict(lab._runs.describe(branch, {})[0]["story"]["situations"])
+    verdicts = [list(false_situations(truth, planted)) for event in truth.follow()
+                if situation in told.get(event.id, "").replace("`", "")]
+    assert verdicts
+    assert all(verdict == [f"untrue: {planted}"] for verdict in verdicts)
+    lab.close()
