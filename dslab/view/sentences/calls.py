@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import dataclass, field
 
 from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
 from ..words import Said, as_written, say, shorten, unaware
-from .teller import SILENT, Facts, Teller
+from .counters import how_often
+from .teller import SILENT, Facts, Teller, turning
 
 _STATUSES = {
     "UNAVAILABLE": "The server can't work on the request just now.",
@@ -59,6 +61,8 @@ class Calls(Teller):
         self.stubs.update(self.stub_of.values())
         self.open_call: OpenCall | None = None
         self.requests_sent: set[str] = set()
+        self._prints: Counter[str] = Counter()
+        self._page = self._status = ""      # of the latest call
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind == "link" and not event.time_us:
@@ -84,6 +88,35 @@ class Calls(Teller):
             return say(f"The printer prints page {_code(heard.fields['text'])}", "Nothing can undo this.")
         tell = self._call_stub if event.node in self.stubs else self._call_server
         return tell(event, heard, sent[0] if sent else None)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "invoke" and self.open_call:
+            self._page, self._status = self.open_call.page, ""
+        if said and event.kind == "complete":
+            self._status = _code(event.detail["result"])
+            return turning(said, "call ends", event.id, major=True, why=event.detail["result"] != "OK")
+        if said is None or event.kind not in ("deliver", "timer"):
+            return None
+        heard = None if event.message is None else self.reading.messages[event.message]
+        sent = next(iter(self.facts.sent_in.get(event.id, ())), None)
+        if heard and heard.type == "Page":
+            self._prints[str(heard.fields["text"])] += 1
+            return turning(said, "prints", event.id, major=True)
+        if heard and heard.type == "Request":
+            return turning(said, "gets request", _number(heard), sent and sent.fields.get("status"), why=True)
+        if heard is None and sent and sent.type in ("Request", "Reply"):
+            return turning(said, f"sends {sent.type}", _number(sent))
+        if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
+            return turning(said, "old reply", major=True, why=True)
+        return SILENT
+
+    def tell_situation(self) -> str | None:
+        prints = self._prints[self._page]
+        if not self._page or not (prints or self._status):
+            return None
+        printed = f"printed {how_often(prints)}" if prints else "not printed"
+        call = f", and the call has ended with {self._status}" if self._status else ""
+        return f"Page {_code(self._page)} is {printed}{call}."
 
     def _server_name(self) -> str:
         """Names the server that keeps the `table` of requests."""

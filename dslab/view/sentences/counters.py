@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from dslab.sim import Event, MessageRecord
 
 from ..scene import changed_state
 from ..words import Said, as_written, say, shorten
-from .teller import Facts, Teller
+from .teller import Facts, Teller, turning
 
 
 class Counters(Teller):
@@ -14,7 +16,9 @@ class Counters(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.requests_seen: set[tuple[str, str, str]] = set()
+        self._arrivals: Counter[tuple[str, str, str]] = Counter()       # by client, server and number
+        self._effects: Counter[tuple[str, str, str]] = Counter()
+        self._latest: tuple[str, str, str] | None = None
 
     def tell_event(self, event: Event) -> Said | None:
         me = event.node or ""
@@ -29,7 +33,8 @@ class Counters(Teller):
                 return say(f"The {what} is lost", f"The network tells neither {m.source} nor {m.target}.")
             return self._counter_reply(m) if me in self.nodes else self._counter_request(event, m)
         if event.kind == "timer" and event.detail == "expiry" and "table" in changed_state(event):
-            return say(f"{me} forgets a reply", "Its timer has run out. A late retry would look like a new request.")
+            said = say(f"{me} forgets a reply", "Its timer has run out. A late retry would look like a new request.")
+            return turning(said, "forgets", major=True)
         if me not in self.nodes:
             return None
         if event.kind == "invoke":
@@ -44,13 +49,36 @@ class Counters(Teller):
                        f"It no longer waits for request {event.detail['number']}.")
         return None
 
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.node in self.nodes and event.kind in ("invoke", "timer"):
+            for m in self.facts.sent_in.get(event.id, ()):
+                self._latest = m.source, m.target, as_written(m.fields.get("number"))
+                if said and event.kind == "timer":
+                    headline = f"{said[0]}, as request {self._latest[2]}"
+                    return turning(say((headline, said[0]), "No reply came in time."), "retries", self._latest)
+        return None
+
+    def tell_situation(self) -> str | None:
+        if self._latest is None:
+            return None
+        client, server, number = self._latest
+        if arrivals := self._arrivals[self._latest]:
+            effects = self._effects[self._latest]
+            effect = f"changed the counter {how_often(effects)}" if effects else "left the counter as it was"
+            return f"Request {number} of {client} has arrived {how_often(arrivals)}, and {effect}."
+        why = self.scene.obstacle(client, server)
+        return f"Request {number} of {client} has not arrived{f', and {why}' if why else ''}."
+
     def _counter_request(self, event: Event, m: MessageRecord) -> Said:
         number = as_written(m.fields.get("number"))
-        again = " again" if (m.source, m.target, number) in self.requests_seen else ""
-        self.requests_seen.add((m.source, m.target, number))
+        request = self._latest = m.source, m.target, number
+        again = " again" if self._arrivals[request] else ""
+        self._arrivals[request] += 1
+        self._effects[request] += "counter" in changed_state(event)
         value = _code(self.scene.nodes[m.target].state.get("counter"))
-        return say(f"{m.target} receives request {number} of {m.source}{again}",
+        said = say(f"{m.target} receives request {number} of {m.source}{again}",
                    f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}.")
+        return turning(said, "counts", request, again, major=True, why=True, times=4)
 
     def _counter_reply(self, m: MessageRecord) -> Said:
         number, result = shorten(as_written(m.fields.get("number")), 16), _code(m.fields.get("result"))
@@ -58,6 +86,11 @@ class Counters(Teller):
         if waited.get("command") is not None and waited.get("number") == m.fields.get("number"):
             return say(f"{m.target} receives the reply {result}", f"It belongs to request {number}.")
         return say(f"{m.target} ignores the reply {result}", f"It is not waiting for a reply to request {number}.")
+
+
+def how_often(count: int) -> str:
+    """Words for a count of at least one, which are the same from three on."""
+    return {1: "once", 2: "twice"}.get(count, "several times")
 
 
 def _code(value: object) -> str:

@@ -8,9 +8,10 @@ from dslab.sim import Event
 from dslab.sim.topology import components, hops
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import NodeScene, changed_state
 from ..words import Said, number_word, say
-from .teller import Teller
+from .teller import Facts, Teller, turning
+from .waits import few
 
 
 class Graphs(Teller):
@@ -47,8 +48,9 @@ class Graphs(Teller):
             return f"{some}: {', and '.join(splits)}.", f"{some}."
         if len(groups) > 1:
             split = f"The network is split into {number_word(len(groups))} groups of servers."
-            few = min(groups[::-1], key=len)
-            return (f"{listed(few)} {_are(few)} cut off from the other servers.", split) if len(groups) == 2 else split
+            smallest = min(groups[::-1], key=len)
+            cut_off = f"{listed(smallest)} {_are(smallest)} cut off from the other servers."
+            return (cut_off, split) if len(groups) == 2 else split
         first = groups[0][0]
         back: dict[str, tuple[str, ...]] = dict.fromkeys(links, ())
         for name, others in links.items():
@@ -66,6 +68,12 @@ class Graphs(Teller):
 class Trees(Teller):
     """Tells changes of `parent` and `done`."""
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._sent = self._ended = 0
+        self._repeats = False
+        self._reached: dict[str, set[str]] = {}     # by each root, until the next fault
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         servers, parent = self.scene.servers, node.fields.get("parent")
         outside = [name for name in servers if self.scene.nodes[name].fields.get("parent") is None]
@@ -74,15 +82,52 @@ class Trees(Teller):
         if why := next(filter(None, (self.scene.condition(name) for name in servers if name not in outside)), None):
             count = f"The tree has {inside} of the {len(servers)} servers, but {why}."
         if "done" in changed and node.fields["done"] and parent == node.id:
-            return say(f"{node.id} says that the tree is complete",
+            said = say(f"{node.id} says that the tree is complete",
                        (f"But {listed(outside)} {_are(outside)} not in the tree.", count) if outside else count)
+            return turning(said, "tree complete", major=True, why=True)
         if "parent" in changed and parent in servers and parent != node.id:
             was = old.get("parent")
-            return say(f"{node.id} takes {parent} as its parent", count if was is None else f"Its parent was {was}.")
+            said = say(f"{node.id} takes {parent} as its parent", count if was is None else f"Its parent was {was}.")
+            return turning(said, "parent" if was is None else "new parent", parent, why=was is not None)
         if event.message is not None and not event.patch and parent is not None:
             record = self.reading.messages[event.message]
             return say(f"{node.id} receives `{record.type}` from {record.source}", f"{node.id} is already in the tree.")
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        me, sent = str(event.node), self.facts.sent_in.get(event.id, [])
+        self._sent += len(sent)
+        self._ended += event.kind in ("deliver", "drop")
+        if event.kind not in ("deliver", "timer", "drop"):
+            self._reached.clear()
+        if event.kind != "deliver" or not {"parent", "done"}.isdisjoint(changed_state(event)):
+            return None
+        if sent and sent[0].type == "Echo":
+            return turning(say(f"{me} sends an echo back to {sent[0].target}", ""), "echo", me, times=2)
+        if self._sent == self._ended:
+            return turning(say(f"The network is quiet after {self._sent} messages", ""), "quiet", major=True)
+        if self.facts.before.get(me, {}).get("parent") and self.reading.messages[event.message or 0].type == "Wave":
+            relays = any(m.type == "Wave" for m in sent)
+            self._repeats |= relays
+            reason = f"It is already in the tree, {'but passes it on' if relays else 'and does not pass it on'}."
+            return turning(say(f"{me} gets another wave", reason), "second wave", relays, major=True, why=True)
+        return None
+
+    def tell_situation(self) -> str | None:
+        parents = {me: self.scene.nodes[me].fields.get("parent") for me in self.nodes if self.scene.is_up(me)}
+        root = next((me for me in parents if parents[me] == me), None)
+        if root is None:
+            return None
+        if self._repeats:
+            return "Waves have been passed on by servers that were already in the tree."
+        outside = [me for me in parents if parents[me] is None]
+        if not outside:
+            return "The wave has reached every running server, and each has a parent."
+        if root not in self._reached:
+            self._reached[root] = set(hops(self.scene.open_links(), root) if self.scene.topology else self.nodes)
+        if apart := [me for me in outside if me not in self._reached[root]]:
+            return f"No way leads from {root} to {few(apart)}, which {_are(apart)} not in the tree."
+        return f"Some running servers have not joined the tree of {root}."
 
 
 def _are(names: list[str]) -> str:

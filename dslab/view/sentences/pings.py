@@ -6,26 +6,30 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import NodeScene
+from ..scene import NodeScene, Scene
 from ..words import Said, say, unaware
-from .teller import Teller
+from .teller import Teller, turning
 
 
 class Pings(Teller):
     """Tells of servers with the word "pings". They may be anybody's, so only what has happened is told."""
 
+    _was_helped = False
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, waited, servers = node.id, old.get("waits_for"), self.scene.servers
         if event.message is None:
             if event.detail == "period" and "suspects" in changed and waited in servers:
-                return say(f"{me} suspects {waited}",
+                said = say(f"{me} suspects {waited}",
                            f"The period has ended without an ack. {self.facts.really(me, waited)}")
+                return turning(said, "suspects", waited, major=True, why=True, times=2)
             if event.detail == "period" and node.fields.get("waits_for") in servers:
-                return say(f"{me} pings {node.fields['waits_for']}", "A new period begins.")
+                return turning(say(f"{me} pings {node.fields['waits_for']}", "A new period begins."), "pings")
             if event.detail == "ping" and waited in servers:
                 why = self.scene.silence(me, waited)
-                return say(f"{me} has no ack from {waited} yet",
+                said = say(f"{me} has no ack from {waited} yet",
                            unaware(me, why) if why else "The ack should have arrived by now.")
+                return turning(said, "no ack", me, waited, times=2)
             return None
         m = self.reading.messages[event.message]
         about = m.fields.get("server")
@@ -34,12 +38,41 @@ class Pings(Teller):
         if about not in servers:
             return None
         if m.type == "PingRequest":
-            if why := self.scene.silence(me, about):
-                return say(f"{m.source} asks {me} to ping {about}", f"Neither knows that {why}.")
-            return say(f"{m.source} asks {me} to ping {about}", f"The links between {me} and {about} may still work.")
+            why = self.scene.silence(me, about)
+            reason = f"Neither knows that {why}." if why else f"The links between {me} and {about} may still work."
+            return turning(say(f"{m.source} asks {me} to ping {about}", reason), "helper", m.source, about, times=2)
         way = f"an ack from {about}" if about == m.source else f"{about}'s ack through {m.source}"
         if why := self.scene.condition(about):
             return say(f"{me} receives {way}", f"The ack was sent earlier. Now {why}.")
         if "suspects" in changed:
-            return say(f"{me} receives {way}", f"It no longer suspects {about}.")
-        return say(f"{me} receives {way}", f"The ack says that {about} is running.")
+            return turning(say(f"{me} receives {way}", f"It no longer suspects {about}."), "trusts", why=True)
+        said = say(f"{me} receives {way}", f"The ack says that {about} is running.")
+        if about == waited != m.source:
+            self._was_helped = True
+            return turning(said, "helped", me, about, major=True, times=2)
+        return said
+
+    def tell_situation(self) -> str | None:
+        for me in filter(self.scene.is_up, self.nodes):
+            suspects = self.scene.nodes[me].fields.get("suspects")
+            if isinstance(suspects, list) and suspects:
+                return suspicion(self.scene, me, suspects[0])
+        if self._was_helped and all(map(self.scene.is_up, self.nodes)):
+            return "Nobody is suspected. An ack that was missing has come through a helper."
+        return no_suspicion(self.scene)
+
+
+def suspicion(scene: Scene, watcher: str, suspect: Any) -> str | None:
+    """Tells whether a suspicion is right."""
+    if suspect not in scene.servers:
+        return None
+    if scene.nodes[suspect].status in ("crashed", "absent"):
+        return f"{watcher} rightly suspects {suspect}: {scene.condition(suspect)}."
+    why = scene.silence(watcher, suspect)
+    return f"{watcher} wrongly suspects {suspect}: {why or f'{suspect} is running'}."
+
+
+def no_suspicion(scene: Scene) -> str:
+    """Tells that no running server has a suspect, and whom they overlook."""
+    why = next(filter(None, map(scene.condition, scene.servers)), None)
+    return f"Nobody is suspected, although {why}." if why else "Nobody is suspected."

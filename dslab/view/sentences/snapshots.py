@@ -4,16 +4,22 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import NodeScene, changed_state
 from ..words import Said, say
-from .teller import Teller
+from .teller import Facts, Teller, turning
 
 
 class Snapshots(Teller):
     """Tells of nodes that are shown as "snapshot". It says what a bank did, which a wrong class may do wrongly."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._opening: dict[str, int] = {}
+        self._saved_in: dict[str, int] = {}     # the event of each bank's record or latest checkpoint
+        self._orphans: list[MessageRecord] = []
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, fields, sent = node.id, node.fields, self.facts.sent_in.get(event.id, [])
@@ -36,12 +42,71 @@ class Snapshots(Teller):
                        self.facts.unless_stopped(me, paid.target, f"{me} now has {fields.get('balance')}"))
         return say(f"{me} sends its markers", f"They go to {listed(markers)}.") if markers else None
 
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        me, changed = str(event.node), changed_state(event)
+        if me not in self.nodes:
+            return None
+        self._opening.setdefault(me, _money(self.scene.nodes[me].fields.get("balance")))
+        if event.kind == "restart":
+            self._saved_in.pop(me, None)
+            self._orphans.clear()
+        if event.kind not in ("deliver", "timer"):
+            return None
+        got = None if event.message is None else self.reading.messages[event.message]
+        if "recorded" in changed or "checkpoints" in changed:
+            self._saved_in[me] = event.id
+            self._orphans = [m for m in self._orphans if m.source != me]
+        if said and got and "amount" in got.fields:
+            return self._receipt(got, said, changed)
+        if said and "recorded" in changed:
+            is_first = len(self._saved_in) == 1
+            return turning(said, "records", me, major=is_first, why=is_first)
+        return turning(said, "pays", event.id) if said and got is None else None
+
+    def _receipt(self, m: MessageRecord, said: Said, changed: list[str]) -> Said | None:
+        """Tells a payment that crosses the cut."""
+        sent_inside = (m.sent_event or 0) <= self._saved_in.get(m.source, -1)
+        if "checkpoints" in changed:
+            if not sent_inside:
+                self._orphans.append(m)
+            return turning(said, "checkpoint", m.target, why=True, times=2)
+        sent_outside = m.source in self._saved_in and not sent_inside
+        if sent_outside and (m.target not in self._saved_in or "channels" in changed):
+            reason = f"{m.source} recorded before it paid, so this money counts twice."
+            return turning(say(said[0], reason), "counts twice", major=True, why=True)
+        if "channels" in changed:
+            return turning(said, "records link", major=True, why=True)
+        if not sent_outside and m.target in self._saved_in:
+            reason = f"It left before {m.source} recorded, but {m.target}'s record misses it."
+            return turning(say(said[0], reason), "misses money", major=True, why=True)
+        return None
+
+    def tell_situation(self) -> str | None:
+        banks = {me: self.scene.nodes[me].fields for me in self.nodes}
+        began = f"The banks began with {sum(self._opening.values())}."
+        if all(bank.get("recorded") is None for bank in banks.values()):
+            for m in self._orphans:
+                return f"{m.target}'s checkpoint has an orphan message: {m.source} has saved nothing since it paid."
+            return f"{began} No snapshot is recorded."
+        missing = [(me, str(peer)) for me, bank in banks.items() if isinstance(bank.get("waiting"), list)
+                   for peer in bank["waiting"]]
+        for me, peer in missing:
+            if why := self.scene.condition(peer) or self.scene.obstacle(peer, me):
+                return f"{me} lacks {peer}'s marker, and {why}."
+        if any(bank.get("recorded") is None for bank in banks.values()):
+            return "Only some banks have recorded their balances."
+        balances, links = (_money([bank.get(name) for bank in banks.values()]) for name in ("recorded", "channels"))
+        if missing:
+            return f"{began} The recorded balances add up to {balances}."
+        return f"{began} The snapshot has {balances}, plus {links} on its way."
+
     def _marker(self, node: NodeScene, sender: str) -> Said | None:
         banks = [self.scene.nodes[name].fields for name in self.scene.servers]
         if all(bank.get("recorded") is not None and bank.get("waiting") == [] for bank in banks):
             balances, links = (_money([bank.get(name) for bank in banks]) for name in ("recorded", "channels"))
-            return say(f"The snapshot is complete and shows {balances + links}",
+            said = say(f"The snapshot is complete and shows {balances + links}",
                        f"The banks have recorded {balances} as balances and {links} as money on its way.")
+            return turning(said, "snapshot complete", major=True)
         waiting = node.fields.get("waiting")
         if not isinstance(waiting, list):
             return None

@@ -8,7 +8,8 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
-from .teller import SoleTeller
+from .pings import no_suspicion, suspicion
+from .teller import SoleTeller, turning
 
 
 class Takeovers(SoleTeller):
@@ -16,9 +17,10 @@ class Takeovers(SoleTeller):
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
-            return say(f"{node.id} takes over as the primary",
+            said = say(f"{node.id} takes over as the primary",
                        "An action in the schedule made its timer run out early." if self.facts.hurried(event) else
                        "No heartbeat came in time. It can't tell whether the other server crashed.")
+            return turning(said, "takes over", major=True, why=True)
         if event.message is None:
             return None
         m = self.reading.messages[event.message]
@@ -28,7 +30,28 @@ class Takeovers(SoleTeller):
         if not new:
             return None
         what = _named(new[0]) if len(new) == 1 else f"{len(new)} orders"
-        return say(f"{node.id} learns of {what}", f"A heartbeat from {m.source} has brought the orders.")
+        said = say(f"{node.id} learns of {what}", f"A heartbeat from {m.source} has brought the orders.")
+        return turning(said, "copies orders")
+
+    def tell_situation(self) -> str | None:
+        if len(self.nodes) != 2:
+            return None
+        primary, other = sorted((self.scene.nodes[me] for me in self.nodes),
+                                key=lambda node: (node.role != "primary", node.status != "up"))
+        if primary.role != "primary":
+            return None
+        if other.role != "primary":
+            if why := self.scene.condition(primary.id) or self.scene.obstacle(primary.id, other.id):
+                return f"{other.id} is still the backup, and {why}."
+            return f"{primary.id} is the primary, and its heartbeats can reach the backup {other.id}."
+        if primary.status != "up":
+            return None
+        own, others = _orders(primary.fields), _orders(other.fields)
+        if why := self.scene.condition(other.id):
+            lacks = next((f", but lacks {other.id}'s {_named(order)}" for order in others if order not in own), "")
+            return f"{primary.id} is the primary while {why}{lacks}."
+        differ = ", with different orders" if own != others else ""
+        return f"{primary.id} and {other.id} both act as the primary{differ}: a split brain."
 
     def _order(self, node: NodeScene, client: str, order: Any) -> Said:
         if not node.leads:
@@ -44,7 +67,7 @@ class Takeovers(SoleTeller):
             reason = f"{other.id} does not have it, and gets no heartbeat while {why}."
         else:
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
-        return say(f"{node.id} confirms {_named(order)} to {client}", reason)
+        return turning(say(f"{node.id} confirms {_named(order)} to {client}", reason), "confirms", node.id, why=True)
 
 
 class Detectors(SoleTeller):
@@ -56,11 +79,19 @@ class Detectors(SoleTeller):
         if sender is None:
             hurried = self.facts.hurried(event)
             late = "Its timer ran out early." if hurried else f"No heartbeat came within {timeout} ms."
-            return say(f"{node.id} suspects {suspect}", f"{late} {self.facts.really(node.id, suspect)}")
+            said = say(f"{node.id} suspects {suspect}", f"{late} {self.facts.really(node.id, suspect)}")
+            return turning(said, "suspects", timeout, major=True, why=True)
         if suspect != sender and self.facts.before.get(node.id, {}).get("suspect") == sender:
-            return say(f"{node.id} stops suspecting {sender}", f"A heartbeat has come. The timeout is {timeout} ms.")
-        return say(f"{node.id} gets a heartbeat from {sender}",
+            said = say(f"{node.id} stops suspecting {sender}", f"A heartbeat has come. The timeout is {timeout} ms.")
+            return turning(said, "trusts", timeout, why=True)
+        said = say(f"{node.id} gets a heartbeat from {sender}",
                    f"It still suspects {sender}." if suspect == sender else "It suspects nobody.")
+        return turning(said, "keeps suspecting", why=True) if suspect == sender else said
+
+    def tell_situation(self) -> str | None:
+        suspicions = (suspicion(self.scene, me, self.scene.nodes[me].fields.get("suspect"))
+                      for me in self.nodes if self.scene.is_up(me))
+        return next(filter(None, suspicions), None) or no_suspicion(self.scene)
 
 
 def _orders(fields: dict[str, Any]) -> list[Any]:

@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 
 from ..words import Said, as_written, say, shorten
-from .teller import Facts, Teller
+from .teller import SILENT, Facts, Teller, turning
 
 
 class Times(Teller):
@@ -16,6 +16,9 @@ class Times(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.sent_in = {m.sent_event: m for m in self.reading.messages}
+        self._query_ms: dict[str, int | None] = {}      # by t1, how long a query took; None if it came twice
+        self._width: int | None = None
+        self._situation: str | None = None
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind not in ("start", "timer", "deliver"):
@@ -28,7 +31,8 @@ class Times(Teller):
             clock, time = state.get("clock"), event.time_us / 1000
             wrong = isinstance(clock, int | float) and abs(clock - time) >= 1
             truth = f", but the true time is {time:.0f}" if wrong else ""
-            return say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.")
+            said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.")
+            return turning(said, "wrong server", why=True) if wrong else said
         if event.kind == "deliver":
             return self._time_reply(event, state)
         if event.kind == "start":
@@ -43,6 +47,53 @@ class Times(Teller):
                        f"Its wall clock has counted {state['wall']} ms, and its monotonic clock "
                        f"{state['monotonic']} ms.")
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.kind not in ("timer", "deliver"):
+            return None
+        state = self.scene.nodes[event.node or ""].state
+        if event.message is not None:
+            self._measure(event, self.reading.messages[event.message])
+        if event.node in self.nodes:
+            return None
+        if event.kind == "deliver":
+            is_sample = "estimate" in state
+            return turning(said, "sample", state.get("estimate"), major=is_sample, why=is_sample, times=2)
+        if event.detail == "display":
+            return self._interval_turn(said, state.get("display"), event.time_us / 1000)
+        if all(isinstance(state.get(clock), int) for clock in ("wall", "monotonic")):
+            ahead, waits = state["wall"] - state["monotonic"], state.get("waiting")
+            counted = "as much as" if abs(ahead) <= 1 else "more than" if ahead > 0 else "less than"
+            self._situation = f"At the last check, the wall clock had counted {counted} the monotonic clock."
+            return turning(said, "checks clock", counted, waits, major=not waits, why=True)
+        return turning(said, "query")
+
+    def tell_situation(self) -> str | None:
+        return self._situation
+
+    def _measure(self, event: Event, m: MessageRecord) -> None:
+        """Compares the times that a query and its reply took."""
+        t1, took = as_written(m.fields.get("t1")), round((event.time_us - m.sent_us) / 1000)
+        if m.target in self.nodes:
+            self._query_ms[t1] = took if t1 not in self._query_ms and m.copy_of is None else None
+        elif "estimate" in self.scene.nodes[m.target].state:
+            there, self._situation = self._query_ms.get(t1), None
+            if there is not None and m.copy_of is None:
+                effect = f"makes NTP's estimate {abs(took - there) / 2:g} ms too {'low' if took > there else 'high'}"
+                self._situation = (f"The query took {there} ms and the reply {took} ms, which "
+                                   f"{'adds no error' if took == there else effect}.")
+
+    def _interval_turn(self, said: Said, display: Any, time: float) -> Said:
+        if not _is_interval(display):
+            self._width = None
+            return SILENT
+        before, width, holds = self._width, display[1] - display[0], display[0] <= time <= display[1]
+        self._width = width
+        self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
+        if before is None or not holds:
+            return turning(said, "interval", holds, major=True, why=not holds)
+        does = "widens to" if width > before else "narrows to" if width < before else "keeps its width of"
+        return turning(say(f"The interval {does} {width} ms", said[1]), f"interval {does}", width.bit_length())
 
     def _why_no_reply(self, query: MessageRecord) -> str:
         if condition := self.scene.condition(query.target):
@@ -59,8 +110,12 @@ class Times(Teller):
                    f"It carries {', '.join(f'{name} = {_ms(value)}' for name, value in fields.items())}.")
 
 
+def _is_interval(display: Any) -> bool:
+    return isinstance(display, list) and len(display) == 2 and all(type(end) is int for end in display)
+
+
 def _interval(display: Any, time: float) -> Said:
-    if not (isinstance(display, list) and len(display) == 2 and all(type(end) is int for end in display)):
+    if not _is_interval(display):
         return say("The client has no interval", f"It tried to compute one at the true time {time:.0f}.")
     earliest, latest = display
     width = f"It is {latest - earliest} ms wide" if earliest <= latest else "It is empty"

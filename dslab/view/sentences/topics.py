@@ -11,6 +11,7 @@ from .counters import Counters
 from .elections import Elections
 from .graphs import Graphs, Trees
 from .groups import Groups
+from .job_stories import Appends, Tasks
 from .jobs import Jobs
 from .leaders import Leaders
 from .leases import Leases
@@ -47,6 +48,8 @@ TOPICS: dict[type[Teller], set[str]] = {
     Leases: {"lease"},
     Times: {"time_server"},
     Jobs: {"chunks", "job"},
+    Appends: {"chunks"},
+    Tasks: {"job"},
     Clients: {"client"},
     Programs: {"program"},
     Takeovers: {"failover"},

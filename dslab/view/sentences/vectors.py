@@ -10,11 +10,17 @@ from dslab.sim.wording import listed
 from ..scene import NodeScene
 from ..words import Said, say
 from .chats import lines_of, quoted
-from .teller import Teller
+from .teller import Facts, Teller, turning
 
 
 class Vectors(Teller):
     """Tells of nodes that are shown as "stamps" or "hold_back"."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._last_written: dict[str, Any] = {}
+        self._relation: str | None = None
+        self._found_concurrent = False
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, clock = node.id, node.fields.get("clock")
@@ -27,16 +33,45 @@ class Vectors(Teller):
             return None
         text, stamp = quoted(line["text"]), line["stamp"]
         if "text" not in received:
+            if "hold_back" not in node.shown_as:
+                self._compare(line)
             return say(f"{me} writes {text}", f"The message carries the stamp {stamp}.")
         if "hold_back" not in node.shown_as:
-            return say((f"{me} receives {text} with {stamp}", f"{me} receives {text}"),
-                       f"{me}'s clock goes from {old.get('clock')} to {clock}.")
+            return turning(say((f"{me} receives {text} with {stamp}", f"{me} receives {text}"),
+                               f"{me}'s clock goes from {old.get('clock')} to {clock}."), "merges clocks", why=True)
         if freed := [quoted(other["text"]) for other in shown if other["text"] != line["text"]]:
-            return say(f"{me} receives {text}", (f"Now the window also shows {listed(freed)}, which had to wait.",
+            said = say(f"{me} receives {text}", (f"Now the window also shows {listed(freed)}, which had to wait.",
                                                  "Now the window also shows messages that had to wait."))
+            return turning(said, "releases", me, major=True, why=True, times=2)
         if any(held["text"] == line["text"] for held in lines_of(node.fields, "held")):
-            return say(f"{me} holds back {text}", self._lacks(me, clock, line))
+            return turning(say(f"{me} holds back {text}", self._lacks(me, clock, line)), "holds back", me, major=True)
         return None
+
+    def tell_situation(self) -> str | None:
+        for me in filter(self.scene.is_up, self.nodes):
+            fields = self.scene.nodes[me].fields
+            for held in lines_of(fields, "held"):
+                holds, window = f"{me} holds back {quoted(held['text'])}", lines_of(fields)
+                author = self.scene.nodes.get(str(held.get("author")))
+                if author is None or held not in (seen := lines_of(author.fields)):
+                    return f"{holds}."
+                if lacking := [line for line in seen[:seen.index(held)] if line not in window]:
+                    return f"{holds}: it lacks {quoted(lacking[0]['text'])}, which {author.id} had seen."
+                return f"{holds}, although it has all that {author.id} had seen."
+        return self._relation
+
+    def _compare(self, line: dict[str, Any]) -> None:
+        """Compares a new line's stamp with the one before, until two are concurrent."""
+        last, self._last_written = self._last_written, line
+        if not last or self._found_concurrent:
+            return
+        rises = {new > old for old, new in zip(last["stamp"], line["stamp"]) if new != old}
+        first, second = quoted(last["text"]), quoted(line["text"])
+        self._relation, self._found_concurrent = None, len(rises) == 2
+        if self._found_concurrent:
+            self._relation = f"By their stamps, {first} and {second} are concurrent: each has a higher entry."
+        elif rises == {True}:
+            self._relation = f"By their stamps, {first} happened before {second}: no entry falls."
 
     def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str:
         for peer, counted, has in zip(self.scene.servers, line["stamp"], clock):

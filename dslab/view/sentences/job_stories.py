@@ -1,0 +1,113 @@
+"""The turning points and situations of record appends and of MapReduce jobs, whose captions are in jobs.py."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from dslab.sim import Event, MessageRecord
+from dslab.sim.wording import listed
+
+from ..words import Said, as_written, say, shorten
+from .teller import SILENT, Facts, Teller, turning
+
+GAP = "_"     # a position that a replica has missed
+
+
+class Appends(Teller):
+    """Tells where the primary puts records, and how the replicas come to differ."""
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.kind not in ("deliver", "timer"):
+            return None
+        if event.message is None:
+            return turning(said, f"append {event.detail}", major=event.detail == "wait", why=True)
+        m = self.reading.messages[event.message]
+        if m.type == "AppendReply" and not m.fields.get("ok") and event.id in self.facts.sent_in:
+            return turning(say(f"{m.target} sends the same record again", ""), "appends again")
+        return turning(said, "appends", event.id) if m.type == "Append" else SILENT
+
+    def tell_situation(self) -> str | None:
+        chunks = {node.id: node.state["chunk"] for node in self.scene.nodes.values()
+                  if isinstance(node.state.get("chunk"), list)}
+        if why := next(filter(None, map(self.scene.condition, chunks)), None):
+            return f"An append needs every replica, but {why}."
+        if not any(chunks.values()):
+            return None
+        first = next(iter(chunks))
+        sentences = [f"{me} has a gap where it missed a record." for me in chunks if GAP in chunks[me]][:1]
+        for record, count in Counter(map(as_written, chunks[first])).most_common(1):
+            if count > 1:
+                sentences.insert(0, f"{first} has the record `{shorten(record, 12)}` more than once.")
+        is_equal = all(chunk == chunks[first] for chunk in chunks.values())
+        return " ".join(sentences) or ("The replicas of the chunk are equal." if is_equal else None)
+
+
+class Tasks(Teller):
+    """Tells which tasks are handed out, and which of them again. It reads only messages and the store's files."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._workers: dict[str, str] = {}      # who got each task last
+        self._open: list[str] = []              # handed out, and not reported since
+        self._repeated: dict[str, None] = {}
+        self._early = ""
+        self._is_finished = False
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind not in ("deliver", "timer"):
+            return None
+        turn = SILENT
+        if said and event.message is not None:
+            turn = self._arrival(self.reading.messages[event.message], said)
+        for m in self.facts.sent_in.get(event.id, ()):
+            if m.type == "Run" and m.copy_of is None:
+                turn = self._hand_out(as_written(m.fields.get("task")), m.target)
+        return turn
+
+    def _arrival(self, m: MessageRecord, said: Said) -> Said:
+        if m.type in ("Done", "Missing") and m.fields.get("task") in self._open:
+            self._open.remove(m.fields["task"])
+        if m.type == "Missing":
+            return turning(said, "lacks pairs", m.fields.get("worker"), why=True)
+        if m.type == "Finished":
+            self._is_finished = True
+            return turning(said, "job finished", major=True)
+        if m.type == "Write" and m.fields.get("append"):
+            headline = f"{m.source} appends straight to the file {m.fields['file']}"
+            return turning(say(headline, said[1]), "appends to output", m.source, m.fields["file"])
+        if m.type != "Rename":
+            return SILENT
+        file = str(m.fields["to"])
+        old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
+        reason = f"{file} was there already, and {'stays the same' if old == new else 'changes'}." if old else said[1]
+        return turning(say(said[0], reason), "renames", m.source, file, major=bool(old), why=bool(old))
+
+    def _hand_out(self, task: str, worker: str) -> Said:
+        previous, self._workers[task] = self._workers.get(task), worker
+        was_open, kind = task in self._open, "map" if task.startswith("m") else "reduce"
+        if not was_open:
+            self._open.append(task)
+        if kind == "reduce" and (maps := [other for other in self._open if other.startswith("m")]):
+            self._early = self._early or f"Reduce task {task} was handed out before map task {maps[0]} was reported."
+        if previous is None:
+            is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
+            reason = "It needs the pairs that the map tasks make." if is_next_phase else ""
+            return turning(say(f"{worker} is given {kind} task {task}", reason), f"{kind} task", task,
+                           major=is_next_phase, why=is_next_phase)
+        self._repeated[task] = None
+        reason = f"No report has come from {previous}." if was_open else f"It ran on {previous} before."
+        return turning(say(f"{task} is handed out again, to {worker}", reason), "task again", task,
+                       major=True, why=was_open or kind == "map")
+
+    def tell_situation(self) -> str | None:
+        if self._early:
+            return self._early
+        if self._is_finished and self._open:
+            return f"The job counts as finished, but {self._workers[self._open[0]]} has not reported {self._open[0]}."
+        if self._is_finished:
+            repeated = listed(list(self._repeated)) if len(self._repeated) <= 4 else "several tasks"
+            return f"The job is finished, with {repeated or 'no task'} handed out again."
+        for task in self._open:
+            if why := self.scene.condition(self._workers[task]):
+                return f"{self._workers[task]} has not reported {task}, and {why}."
+        return None

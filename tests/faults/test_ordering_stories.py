@@ -1,0 +1,127 @@
+"""Stories about order, time and services end on their lesson, and the oracle tells that from a near miss."""
+
+import pytest
+
+from dslab import Lab, Node, System, at, message
+from dslab.protocols import (
+    broadcast,
+    causal_delivery,
+    chandy_lamport,
+    chat,
+    failover,
+    flooding,
+    gfs,
+    leases,
+    lost_requests,
+    mapreduce,
+    mutual_exclusion,
+    ntp,
+    rpc,
+    swim,
+    total_order,
+    vector_clocks,
+)
+from dslab.protocols.balancing import theory as queues
+from dslab.view.narrate import narrate_with_story
+
+from .situations import false_situations
+from .sweep import without_markup
+from .truth import Truth
+
+
+def lose(source, target):
+    return at(0, "drop_next", source=source, target=target)
+
+
+def ask(command, ms=1, **options):
+    return at(ms, "request", command=command, **options)
+
+
+def crash(node, ms=5):
+    return at(ms, "crash", node=node)
+
+
+# A system, a schedule, the run's length, its last situation, and a replacement that makes that false.
+STORIES = [
+    (chat.cluster(), [lose("Ada", "Cem")], 500, "Cem sees “Yes!” without its question.", ("Cem", "Ben")),
+    (causal_delivery.cluster(), [lose("Ada", "Cem")], 500,
+     "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.", ("Lunch?", "Where?")),
+    (vector_clocks.cluster(), [lose("Ben", "Cem")], 500,
+     "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher entry.", ("Yes!", "Lunch?")),
+    (total_order.cluster(), [crash("n3")], 100,
+     "“+50” waits for a timestamp from n3, but n3 is down.", ("from n3", "from n2")),
+    (mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")), [], 100,
+     "n1 and n2 wait for each other's deferred replies: a deadlock.", ("n2", "n3")),
+    (chandy_lamport.cluster(), [], 400, "The snapshot has 280, plus 20 on its way.", ("20", "30")),
+    (ntp.estimating(), [at(0, "link", source="server", target="client", latency=250)], 900,
+     "The query took 50 ms and the reply 250 ms, which makes NTP's estimate 100 ms too low.", ("low", "high")),
+    (lost_requests.cluster(), [lose("n1", "c1"), ask("add 5")], 600,
+     "Request 1 of c1 has arrived twice, and changed the counter twice.", ("twice.", "once.")),
+    (rpc.cluster(), [ask("print A"), crash("n1", 200)], 1_200,
+     "Page A is printed once, and the call has ended with DEADLINE_EXCEEDED.", ("printed once", "not printed")),
+    (broadcast.cluster(), [lose("n1", "n4")], 100,
+     "Only some have the message: a message to n4 was lost.", ("n4", "n5")),
+    (flooding.cluster({"n0": ["n1"], "n1": ["n0", "n2"], "n2": ["n1"]}), [crash("n1")], 100,
+     "No way leads from n0 to n2, which is not in the tree.", ("n2", "n0")),
+    (swim.cluster(watches={"n1": "n2"}), [at(5, "pause", node="n2")], 500,
+     "n1 wrongly suspects n2: n2 is paused.", ("wrongly", "rightly")),
+    (failover.cluster(), [ask("a", to="n1"), crash("n1", 60)], 500,
+     "n2 is the primary while n1 is down, but lacks n1's order a.", ("order a", "order b")),
+    (leases.cluster(), [ask("a"), at(900, "pause", node="c1"), ask("b", 1_000, client="c2"),
+                        at(13_000, "resume", node="c1")], 15_000,
+     "The storage accepted c1's token 33 after it had got token 34.", ("accepted", "refused")),
+    (queues._system(None), [], 400, "s3 got requests faster than it finished them: its queue reached 4.", ("s3", "s1")),
+    (gfs.one_chunk(), gfs.ONE_LOSS, 1_100, "s3 has a gap where it missed a record.", ("s3", "s2")),
+    (mapreduce.word_count(), [crash("w1", 500)], 7_000, "The job is finished, with m1 handed out again.", ("m1", "m2")),
+]
+
+
+def told(system, schedule, until):
+    """Returns a run and its situations, by event."""
+    lab = Lab(system, schedule=schedule, until=until)
+    branch = lab._tree[lab.branch]
+    run = lab._runs.of(branch)
+    description, _ = lab._runs.describe(branch, {})
+    lab.close()
+    return run, dict(description["story"]["situations"])
+
+
+@pytest.mark.parametrize(("system", "schedule", "until", "lesson", "lie"), STORIES,
+                         ids=[system.name for system, *_ in STORIES])
+def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until, lesson, lie):
+    run, situations = told(system, schedule, until)
+    truth, line = Truth(run.trace), ""
+    truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
+    for event in truth.follow():
+        line = without_markup([situations.get(event.id, line)])
+        assert not list(false_situations(truth, line))
+    assert lesson in line
+    assert list(false_situations(truth, lesson.replace(*lie))) == [f"untrue: {lesson.replace(*lie)}"]
+
+
+@message
+class Note:
+    """{source} sends a note."""
+
+
+@pytest.mark.parametrize("word", ["chat", "hold_back", "total_order", "mutex", "snapshot", "time_server", "broadcast",
+                                  "tree", "pings", "failover", "detector", "lease", "queue", "chunks", "job"])
+def test_attributes_of_odd_types_raise_nothing(word):
+    names = ("window", "held", "queue", "heard", "delivered", "state", "awaited", "deferred", "recorded", "waiting",
+             "news", "parent", "suspects", "suspect", "orders", "holder", "load", "chunk", "display")
+
+    class Odd(Node):
+        shown_as, shows = (word,), names
+
+        def on_start(self):
+            self.values = [None, 3, "n1", [[1]], {"a": []}]
+            self.on_note(self.id, Note())
+
+        def on_note(self, sender, m):
+            if self.values:
+                vars(self).update(dict.fromkeys(names, self.values.pop()))
+                self.broadcast(Note())
+
+    run, _ = told(System(Odd, 2), [], 500)
+    assert not run.stopped
+    assert narrate_with_story(run.reading)[1].error is None
