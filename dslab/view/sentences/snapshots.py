@@ -77,7 +77,7 @@ class Snapshots(Teller):
         if "channels" in changed:
             return turning(said, "records link", major=True, why=True)
         if not sent_outside and m.target in self._saved_in:
-            reason = f"It left before {m.source} recorded, but {m.target}'s record misses it."
+            reason = "It has recorded its balance already, and does not record this money."
             return turning(say(said[0], reason), "misses money", major=True, why=True)
         return None
 

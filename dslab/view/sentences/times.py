@@ -69,7 +69,8 @@ class Times(Teller):
         return turning(said, "query")
 
     def tell_situation(self) -> str | None:
-        return self._situation
+        why = self.scene.condition(self.nodes[0])
+        return f"{why}. {self._situation}" if why and self._situation else self._situation
 
     def _measure(self, event: Event, m: MessageRecord) -> None:
         """Compares the times that a query and its reply took."""
