@@ -151,6 +151,8 @@ class Orders(Teller):
         faulty = faulty_servers(self.scene)
         if 3 * sum(node.role == CHANGING for node in running) >= len(self.nodes):
             return f"{faulty}Replicas wait for a quorum to begin a new view."
+        if not faulty and (self.scene.groups or len(running) < len(self.nodes)):
+            return None     # the general line names the fault
         if self.executed:
             return f"{faulty}Correct replicas agree on what they have executed."
         return f"{faulty}No correct replica has executed a request." if faulty else None

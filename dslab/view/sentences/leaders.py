@@ -26,9 +26,11 @@ class Leaders(Teller):
     def tell_event(self, event: Event) -> None:
         if event.kind in STATUS or event.kind in WORLD:
             self.outdated, self.failed_elections = True, 0
-        elif event.node and not LEADERSHIP.isdisjoint(changed_state(event)):
-            self.outdated = True
+        elif event.patch and event.node and not LEADERSHIP.isdisjoint(changed_state(event)):
             node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+            if "votes" in old and "configuration" not in old and node.role == old.get("role") == "follower":
+                return
+            self.outdated = True
             if node.role in LEADING or old.get("role") in LEADING:
                 self.failed_elections = 0
             elif event.kind == "timer" and old.get("role") in STANDING:

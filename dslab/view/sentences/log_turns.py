@@ -27,6 +27,8 @@ class LogTurns(Teller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "timer", "restart") or event.node not in self.nodes:
             return None
+        if not event.patch and self.facts.sender(event) not in self.scene.clients:
+            return None
         node, old, changed = self.scene.nodes[event.node], self.facts.before.get(event.node, {}), changed_state(event)
         if event.kind == "restart":
             return self._restarts(event, node, old)
