@@ -7,12 +7,13 @@ from typing import Any
 
 from dslab.sim import Event
 
-from ..scene import NodeScene, Scene, changed_state
+from ..scene import STATUS, WORLD, NodeScene, Scene, changed_state
 from ..words import Said, counted, payload, say
 from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
 PAIR = ("primary", "backup", "idle")
+ARRANGING = frozenset({"chain", "view", "role", "at_work"})
 PLACES = {
     "head": "It gives updates their order and passes them on.",
     "middle": "It passes each update on to the next server.",
@@ -29,6 +30,11 @@ class Chains(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.answered: set[tuple[str, str]] = set()     # (client, number of its request)
+        self.situation: str | None = None
+
+    def tell_event(self, event: Event) -> None:
+        if event.kind in STATUS or event.kind in WORLD or ARRANGING.intersection(changed_state(event)):
+            self.situation = self._arrangement()
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
@@ -83,6 +89,10 @@ class Chains(Teller):
         return "It does not check that it is still the tail."
 
     def tell_situation(self) -> str | None:
+        return self.situation
+
+    def _arrangement(self) -> str | None:
+        """Says which roles the master has given out, and what keeps them from working."""
         servers = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
         master = next((node for node in servers if "silent" in node.fields), None)
         if master is None:

@@ -22,6 +22,9 @@ def values_at(values: dict[str, str]) -> str:
 
 def separation(scene: Scene, replicas: list[str]) -> str:
     """Says in a sentence why the first running replica cannot talk with another; nothing if it can with all."""
+    down = [name for name in replicas if scene.nodes[name].status == "crashed"]
+    if 1 < len(down) <= 3:
+        return f"{listed(down)} are down."
     first = next(filter(scene.is_up, replicas), "")
     why = next(filter(None, (scene.silence(first, other) for other in replicas)), None)
     return f"{why}." if why else ""
