@@ -1,0 +1,219 @@
+"""The story of any protocol: what it tells, what it leaves out, and what it must not give away."""
+
+import json
+import sys
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from dslab import Lab, Node, Predict, System, at, echo, message, raft
+from dslab.protocols.offers import names
+from dslab.sim.shown_as import WORDS, attributes_of
+from dslab.view.sentences.clients import Clients
+from dslab.view.sentences.teller import turning
+from dslab.view.story.edit import Reader
+from tests.faults.playground import open_run
+from tests.faults.situations import false_situations
+from tests.faults.sweep import judge, without_markup
+from tests.faults.truth import Truth
+
+
+@message
+class Token:
+    pass
+
+
+class Member(Node):
+    """A token ring that declares nothing. Its clock ticks for ever."""
+
+    def on_start(self):
+        self.visits = 0
+        self.on_tick_timeout()
+        if self.id == "n1":
+            self.send("n2", Token())
+
+    def on_tick_timeout(self):
+        self.set_timer("tick", after=100)
+
+    def on_token(self, sender, m):
+        self.visits += 1
+        self.send(f"n{int(self.id[1]) % 4 + 1}", m)
+
+
+def few_visits(world):
+    if vars(world.nodes["n2"]).get("visits", 0) > 2:
+        return "n2 has had the token three times"
+
+
+def many_visits(world):
+    return vars(world.nodes["n3"]).get("visits", 0) > 5
+
+
+def ring(member=Member, **properties):
+    return System(member, 4, latency=10, **properties)
+
+
+def story(lab):
+    return next(branch["story"] for branch in lab.branches if branch["id"] == lab.branch)
+
+
+def told(lab):
+    return [without_markup(filter(None, (turn["headline"], turn["reason"]))) for turn in story(lab)["turns"]]
+
+
+def outcome(lab):
+    assert list(judge("your_own_protocol/test", lab, lab._tree[lab.branch])) == []
+    return without_markup(story(lab)["situations"][-1][1:])
+
+
+def click(lab, ms, verb, **args):
+    lab._receive(lab, {"id": 1, "do": "act", "branch": lab.branch, "verb": verb, "args": args, "at_us": 1000 * ms}, [])
+
+
+def storm(until):
+    load = [at(ms, "request", command=f"x={ms}") for ms in range(50, until, 50)]
+    faults = [at(ms, "resume" if ms % 200 else "pause", node="n2") for ms in range(200, until, 100)]
+    return Lab(raft.cluster(3), seed=1, schedule=sorted(load + faults, key=lambda action: action["at"]), until=until)
+
+
+@pytest.mark.parametrize("words", [(), ("messages",)])
+def test_a_lost_token_is_told_although_timers_still_tick(words):
+    lab = Lab(ring(type("Member", (Member,), {"shown_as": words})), schedule=[at(95, "crash", node="n3")], until=900)
+    assert told(lab)[-2:] == ["n3 crashes", "n2's token to n3 is lost / n3 is down."]
+    assert outcome(lab) == "n3 is down. Nothing has been sent since n2's token to n3 was lost."
+
+
+@pytest.mark.parametrize(("verb", "each", "turn", "situation"), [
+    ("crash", [{"node": name} for name in ("n1", "n2", "n3")], "n1, n2 and n3 crash", "n1, n2 and n3 are down."),
+    ("cut", [{"source": "n1", "target": "n3"}, {"source": "n3", "target": "n1"}],
+     "Links between n1 and n3 are cut", "Links between n1 and n3 are cut."),
+    ("cut", [{"source": "n1", "target": "n3"}, {"source": "n2", "target": "n4"}],
+     "Two links are cut / They go from n1 to n3 and from n2 to n4.", "Two links are cut."),
+    ("link", [{"source": "n1", "target": name, "loss": 0.5} for name in ("n3", "n4")],
+     "Links from n1 to n3 and n4 lose 50%", "Links from n1 to n3 and n4 lose messages."),
+])
+@pytest.mark.parametrize("ms", [0, 5])
+def test_like_faults_of_an_instant_are_one_turn_and_set_up_is_minor(verb, each, turn, situation, ms):
+    lab = Lab(ring(), schedule=[at(ms, verb, **args) for args in each], until=6)
+    assert told(lab) == ["Four servers start", turn]
+    assert story(lab)["turns"][-1]["major"] == (ms > 0 and verb != "link")
+    assert outcome(lab) == situation
+
+
+def test_a_step_of_a_stopped_sender_says_so(monkeypatch):
+    def tell_turn(teller, event, said):
+        return turning(("n1 answers", "Untold."), "answer") if (event.kind, event.node) == ("deliver", "c1") else None
+
+    monkeypatch.setattr(Clients, "tell_turn", tell_turn)
+    lab = Lab(echo.cluster(latency=10), schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])
+    assert "n1 answers / n1 sent this before it crashed." in told(lab)
+
+
+def test_of_a_load_the_first_and_the_isolated_requests_are_told_with_their_replies():
+    times = [*range(50, 2_000, 50), 3_000]
+    lab = Lab(echo.cluster(latency=10), schedule=[at(ms, "request", command=f"m{ms}") for ms in times])
+    of_client, chosen = [text for text in told(lab) if text.startswith("c1")], [*times[:5], 3_000]
+    assert of_client[::2] == [f"c1 asks n1 to run m{ms}" for ms in chosen]
+    assert of_client[1::2] == [f"c1 gets the reply m{ms} after 20 ms" for ms in chosen]
+
+
+def test_a_storm_falls_quiet_but_the_readers_acts_are_told():
+    lab = storm(4_000)
+    assert told(lab) == told(storm(2_500))
+    click(lab, 3_010, "skew", node="n3", offset=7)
+    click(lab, 3_055, "request", command="mine=1")
+    click(lab, 3_060, "resume", node="n3")
+    for words in ("n3's clock is 7 ms ahead", "to run mine=1", "Nothing happens"):
+        assert any(words in text for text in told(lab)), words
+
+
+def test_a_longer_run_has_no_longer_story_and_costs_no_more_calls_for_an_event():
+    def measure(until):
+        short, calls = storm(until), []
+        run = short._runs._run(short._tree["A"])
+        sys.setprofile(lambda *_: calls.append(None))
+        try:
+            found = run.story(Reader())
+        finally:
+            sys.setprofile(None)
+        return len(calls) / len(run.trace), len(found["turns"])
+
+    (cost, turns), (later_cost, later_turns) = measure(3_000), measure(12_000)
+    assert later_cost < 1.2 * cost
+    assert later_turns == turns
+
+
+def test_a_situation_that_keeps_changing_is_left_empty():
+    faults = [at(ms, "resume" if ms % 2 else "pause", node="n2") for ms in range(2, 900)]
+    lab = Lab(ring(), schedule=faults, until=900)
+    assert len(story(lab)["situations"]) < 220
+    assert outcome(lab) == ""
+
+
+def test_verdicts_are_told_and_no_fault_squeezes_a_broken_property_out():
+    faults = [at(300, "skew", node=f"n{k}", offset=k) for k in range(1, 5)] + [at(300, "crash", node="n4")]
+    lab = Lab(ring(always=[few_visits], eventually=[many_visits]), schedule=faults, until=900)
+    assert "n2 receives Token from n1 / Broken: n2 has had the token three times." in told(lab)
+    assert "Goal reached: “Many visits”" in told(lab)
+    assert outcome(lab).endswith("Broken property: “Few visits”.")
+
+
+def test_hidden_properties_change_nothing_that_is_sent():
+    class Silent(Member):
+        def on_tick_timeout(self):
+            pass
+
+    for schedule in ([], [at(135, "crash", node="n3")]):
+        hidden, without = (Lab(ring(Silent, **properties), schedule=schedule, until=400, hide_properties=True)
+                           for properties in ({"always": [few_visits], "eventually": [many_visits]}, {}))
+        assert hidden.branches == without.branches
+
+
+def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
+    question = Predict("Does the token come back?", ["Yes", "No"], answer="No", reveal=400)
+    lab = Lab(ring(), schedule=[at(25, "crash", node="n2")], start=30, until=500, predict=question)
+    assert "lost" not in json.dumps(story(lab))
+    assert story(lab)["situations"] == [] == [turn for turn in story(lab)["turns"] if turn["reason"]]
+    lab.prediction = {"choice": 1, "confidence": None}
+    assert outcome(lab).startswith("n2 is down. Nothing has been sent")
+
+
+@pytest.mark.parametrize("name", names())
+def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future(name):
+    _, lab, branch = open_run(name, turn=3, seed=1)     # the smallest size, and a broken variant if there is one
+    whole, _ = lab._runs.describe(branch, {})
+    turns, situations, events = whole["story"]["turns"], whole["story"]["situations"], lab._runs.of(branch).trace.events
+    broken = {verdict["event"] for verdict in whole["verdicts"] if verdict["status"] == "violated"}
+    assert broken == {turn["event"] for turn in turns if turn["reason"].startswith("Broken: ")}
+    for turn in turns:
+        assert 0 < len(without_markup([turn["headline"]])) <= 45
+        assert len(without_markup([turn["reason"]])) <= (110 if turn["event"] in broken else 75)
+    assert all(len(without_markup([text])) <= 110 for _, text in situations)
+    for turn in Random(name).choices(turns, k=3):
+        until = events[turn["event"]].time_us // 1000 + 1
+        cut = replace(branch, until=until, actions=tuple(action for action in branch.actions if action["at"] <= until))
+        known = len(lab._runs.of(cut).trace)
+        assert lab._runs.describe(cut, {})[0]["story"] == {
+            "turns": [turn for turn in turns if turn["event"] < known],
+            "situations": [situation for situation in situations if situation[0] < known]}
+
+
+def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(monkeypatch):
+    monkeypatch.setattr(Clients, "tell_situation", lambda teller: teller.scene.nodes["n1"].state["missing"])
+    lab = Lab(echo.cluster(), schedule=[at(5, "crash", node="n1")])
+    assert story(lab)["situations"][-1][1].startswith("n1 is down.")
+    assert ("Python error", "Clients.tell_situation: KeyError('missing')") in judge("a/b", lab, lab._tree["A"])
+
+
+@pytest.mark.parametrize("sentence", [
+    "n1 is down.", "n3 is paused.", "n1 and n3 are down.", "Four servers are stopped.", "The network is split.",
+    "The link from n1 to n2 is cut.", "Links between n1 and n2 are slow.", "Several links lose messages.",
+    "n1 is faulty.", "n1's clock is wrong.", "c1 still waits for its reply.", "A property is broken.",
+    "Nothing has been sent yet.", "Nothing more is being sent.",
+    "Nothing has been sent since n2's token to n3 was lost.",
+])
+def test_the_oracle_catches_a_false_situation(sentence):
+    truth = Truth(Lab(ring(), schedule=[at(15, "crash", node="n3")], until=16).trace())
+    list(truth.follow())
+    assert list(false_situations(truth, f"n3 is down. {sentence}")) == [f"untrue: {sentence}"]
