@@ -58,7 +58,7 @@ class Narrator:
                            for server in reading.trace.servers}
 
     def tell(self) -> Iterator[tuple[int, Said]]:
-        behind = first_scene(self.reading, in_place=True)    # it gets each event once that is told
+        behind = first_scene(self.reading, in_place=True)    # it gets each change of state once that is told
         for event in self.reading.events:
             changed = self.scene.apply(event)
             if ignored(event):
@@ -74,7 +74,8 @@ class Narrator:
                 yield event.id, self.facts.note_stopped_sender(event, (said[0], said[1]))
             changes_state = bool(changed_state(event))
             self.draft.follow(event, said, changes_state)
-            behind.apply(event)
+            if changes_state or event.kind == "restart":
+                behind.apply(event)
             if changes_state and event.node is not None:
                 node = behind.nodes[event.node]
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state

@@ -69,7 +69,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
     events["s"] = sentences.appended(told.get(event.id) for event in reading.events[first:])
     records = reading.messages[first_message:]
     messages = _messages(reading, records, strings, payloads)
-    messages["g"] = strings.words(list(map(Glosses(reading).of, records))) if glossed else [-1] * len(records)
+    messages["g"] = strings.words(_glosses(reading, records, messages)) if glossed else [-1] * len(records)
     whole = {
         "first": first,
         "m0": first_message,
@@ -139,6 +139,16 @@ def _messages(
         "r": [term for _, term in shapes],
         "p": payloads.column(fields, keys),
     }
+
+
+def _glosses(reading: Reading, records: list[MessageRecord], packed: dict[str, list[Any]]) -> list[str]:
+    """The sentences of messages. Equal ones, such as heartbeats, are put into words once."""
+    glosses = Glosses(reading)
+    if "l" in packed:       # equal payloads may continue different lists
+        return list(map(glosses.of, records))
+    keys = list(zip(packed["f"], packed["o"], packed["y"], packed["p"], strict=True))
+    sentences = {key: glosses.of(record) for key, record in dict(zip(keys, records, strict=True)).items()}
+    return [sentences[key] for key in keys]
 
 
 def _without_repeats(records: list[MessageRecord]) -> tuple[list[dict[str, Any]], list[tuple[int, str, int]]]:

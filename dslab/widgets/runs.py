@@ -190,11 +190,11 @@ class Run:
         return self._dead_end(knows_goals=False)
 
     def _dead_end(self, knows_goals: bool) -> Said | None:
-        system = self._properties.system
-        if self.stopped or self.interleaving or system.by_hand:
+        system, (_, draft) = self._properties.system, self._narration
+        if self.stopped or draft is None or system.by_hand:
             return None
         unreached = knows_goals and bool(system.eventually) and any(v.status == NOT_YET for v in self.verdicts)
-        return dead_end(self.reading, unreached, sum(latency_range_us(system.disk, "disk")))
+        return dead_end(self.reading, draft.scene, unreached, sum(latency_range_us(system.disk, "disk")))
 
     def history(self, name: str) -> Chart:
         """The operations, judged by the property of this name that is about histories; each is worked out once.

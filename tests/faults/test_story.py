@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from dslab import Lab, Node, Predict, System, at, echo, message, raft
+from dslab import Lab, Node, Prediction, System, at, echo, message, raft
 from dslab.protocols.offers import names
 from dslab.sim.shown_as import WORDS, attributes_of
 from dslab.view.sentences.clients import Clients
@@ -171,11 +171,11 @@ def test_hidden_properties_change_nothing_that_is_sent():
 
 
 def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
-    question = Predict("Does the token come back?", ["Yes", "No"], answer="No", reveal=400)
+    question = Prediction("Does the token come back?", [("yes", "Yes", ""), ("no", "No", "")], right="no", reveal=400)
     lab = Lab(ring(), schedule=[at(25, "crash", node="n2")], start=30, until=500, predict=question)
     assert "lost" not in json.dumps(story(lab))
     assert story(lab)["situations"] == [] == [turn for turn in story(lab)["turns"] if turn["reason"]]
-    lab.prediction = {"choice": 1, "confidence": None}
+    lab.answer("no")
     assert outcome(lab).startswith("n2 is down. Nothing has been sent")
 
 
@@ -197,6 +197,21 @@ def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future
         assert lab._runs.describe(cut, {})[0]["story"] == {
             "turns": [turn for turn in turns if turn["event"] < known],
             "situations": [situation for situation in situations if situation[0] < known]}
+
+
+@pytest.mark.parametrize("word", sorted(set(WORDS) - {"threads", "program"}))
+def test_a_half_written_class_of_any_topic_has_a_story(word):
+    class Half(Member):
+        shown_as = (word,)
+
+        def on_token(self, sender, m):
+            super().on_token(sender, m)
+            if attributes := sorted(attributes_of((word,))):
+                setattr(self, random.choice(attributes), random.choice([None, 0, "", [], {}]))
+
+    random = Random(word)
+    lab = Lab(ring(Half), schedule=[at(95, "cut", source="n1", target="n3"), at(295, "crash", node="n3")], until=400)
+    assert any("n3" in text for text in told(lab))
 
 
 def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(monkeypatch):

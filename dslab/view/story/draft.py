@@ -19,6 +19,7 @@ class Draft:
     Attributes:
         turns: the turning points, by event.
         situations: the sentences that hold from an event on, the most important first.
+        scene: the state after the latest event.
         error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
 
@@ -26,7 +27,7 @@ class Draft:
         self.turns: dict[int, TurningPoint] = {}
         self.situations: dict[int, tuple[str, ...]] = {}
         self.error: str | None = None
-        self._facts = facts
+        self._facts, self.scene = facts, facts.scene
         self._with_turns = [teller for teller in tellers if type(teller).tell_turn is not Teller.tell_turn]
         self._with_situations = [teller for teller in tellers
                                  if type(teller).tell_situation is not Teller.tell_situation]
@@ -76,7 +77,7 @@ class Draft:
         """A topic knows which losses between its servers matter. Without one, any may, and most of all the last."""
         if self._silence:
             return lost_message(self._facts, event, major=self._silence.has_begun)
-        return lost_message(self._facts, event, major=False) if event.node in self._facts.scene.clients else None
+        return lost_message(self._facts, event, major=False) if event.node in self.scene.clients else None
 
     def _situation(self) -> str:
         for teller in self._with_situations:
