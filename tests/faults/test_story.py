@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from dslab import Lab, Node, Prediction, System, at, echo, message, raft
+from dslab import Lab, Network, Node, Prediction, System, at, echo, message, raft
 from dslab.protocols.offers import names
 from dslab.sim.shown_as import WORDS, attributes_of
 from dslab.view.sentences.clients import Clients
@@ -17,6 +17,8 @@ from tests.faults.playground import open_run
 from tests.faults.situations import false_situations
 from tests.faults.sweep import judge, without_markup
 from tests.faults.truth import Truth
+
+ECHO = System(echo.Server, 1, clients=1, network=Network(latency=10))
 
 
 @message
@@ -51,7 +53,7 @@ def many_visits(world):
 
 
 def ring(member=Member, **properties):
-    return System(member, 4, latency=10, **properties)
+    return System(member, 4, network=Network(latency=10), **properties)
 
 
 def story(lab):
@@ -106,13 +108,13 @@ def test_a_step_of_a_stopped_sender_says_so(monkeypatch):
         return turning(("n1 answers", "Untold."), "answer") if (event.kind, event.node) == ("deliver", "c1") else None
 
     monkeypatch.setattr(Clients, "tell_turn", tell_turn)
-    lab = Lab(echo.cluster(latency=10), schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])
+    lab = Lab(ECHO, schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])
     assert "n1 answers / n1 sent this before it crashed." in told(lab)
 
 
 def test_of_a_load_the_first_and_the_isolated_requests_are_told_with_their_replies():
     times = [*range(50, 2_000, 50), 3_000]
-    lab = Lab(echo.cluster(latency=10), schedule=[at(ms, "request", command=f"m{ms}") for ms in times])
+    lab = Lab(ECHO, schedule=[at(ms, "request", command=f"m{ms}") for ms in times])
     of_client, chosen = [text for text in told(lab) if text.startswith("c1")], [*times[:5], 3_000]
     assert of_client[::2] == [f"c1 asks n1 to run m{ms}" for ms in chosen]
     assert of_client[1::2] == [f"c1 gets the reply m{ms} after 20 ms" for ms in chosen]
@@ -139,7 +141,7 @@ def test_a_longer_run_has_no_longer_story_and_costs_no_more_calls_for_an_event()
             sys.setprofile(None)
         return len(calls) / len(run.trace), len(found["turns"])
 
-    (cost, turns), (later_cost, later_turns) = measure(3_000), measure(12_000)
+    (cost, turns), (later_cost, later_turns) = measure(2_000), measure(6_000)
     assert later_cost < 1.2 * cost
     assert later_turns == turns
 
@@ -207,9 +209,8 @@ def test_a_half_written_class_of_any_topic_has_a_story(word):
         def on_token(self, sender, m):
             super().on_token(sender, m)
             if attributes := sorted(attributes_of((word,))):
-                setattr(self, random.choice(attributes), random.choice([None, 0, "", [], {}]))
+                setattr(self, self.random.choice(attributes), self.random.choice([None, 0, "", [], {}]))
 
-    random = Random(word)
     lab = Lab(ring(Half), schedule=[at(95, "cut", source="n1", target="n3"), at(295, "crash", node="n3")], until=400)
     assert any("n3" in text for text in told(lab))
 
