@@ -206,6 +206,10 @@ def test_a_half_written_class_of_any_topic_has_a_story(word):
     class Half(Member):
         shown_as = (word,)
 
+        def on_start(self):
+            super().on_start()
+            self.ticket = None      # the captions of leases need it
+
         def on_token(self, sender, m):
             super().on_token(sender, m)
             if attributes := sorted(attributes_of((word,))):

@@ -12,7 +12,7 @@ from .general import FAULTS, GENERAL, STEP, is_intervention
 from .standing import LONG_WAIT_US
 
 MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7      # from where the lab opens
-MORE_IN_A_CHAPTER = 3
+MORE_REQUESTS, MORE_STEPS = 3, 5        # in each further chapter
 MOST_LATE_REPLIES = 2       # in a chapter, to requests that were not told
 
 
@@ -35,9 +35,9 @@ class Ration:
             return False
         return True
 
-    def renew(self) -> None:
+    def renew(self, more: int) -> None:
         """Allows a few more, or only one of a series that has proved long."""
-        self._left = max(self._left, 1 if self._has_refused else MORE_IN_A_CHAPTER)
+        self._left = max(self._left, 1 if self._has_refused else more)
 
 
 class Chapters:
@@ -81,8 +81,8 @@ class Chapters:
     def _begin(self, event: Event) -> None:
         self.beginnings.add(event.id)
         self._told.clear()
-        self._requests.renew()
-        self._steps.renew()
+        self._requests.renew(MORE_REQUESTS)
+        self._steps.renew(MORE_STEPS)
 
     def _is_news(self, event: Event, turn: TurningPoint) -> bool:
         if is_intervention(event):
