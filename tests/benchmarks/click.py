@@ -14,8 +14,19 @@ from statistics import median
 from turns import main, timed
 
 CLICKS = 15
-COMMANDS = {"raft": "x={}", "multi_paxos": "x={}", "pbft": "x={}", "chain": "x={}", "quorum": "x={}", "dynamo": "x={}",
-            "chord": "x={}", "paxos": "v{}", "ring": None, "swim": None, "echo": "hello {}"}
+COMMANDS = {
+    "raft": "x={}",
+    "multi_paxos": "x={}",
+    "pbft": "x={}",
+    "chain": "x={}",
+    "quorum": "x={}",
+    "dynamo": "x={}",
+    "chord": "x={}",
+    "paxos": "v{}",
+    "ring": None,
+    "swim": None,
+    "echo": "hello {}",
+}
 
 
 def clicks(protocol):
@@ -25,9 +36,16 @@ def clicks(protocol):
     requests = [at(400 * k, "request", command=command.format(k)) for k in range(1, 6) if command]
     lab, replies, seconds = Lab(system, seed=7, schedule=requests), [], []
     lab.send = replies.append
-    for k in range(CLICKS):     # each at another time, since a lab keeps its runs
-        crash = {"id": k, "do": "act", "branch": "A", "verb": "crash", "args": {"node": system.servers[-1]},
-                 "at_us": 500_000 + 1_000 * k, "seen_us": 1_000_000}
+    for k in range(CLICKS):  # each at another time, since a lab keeps its runs
+        crash = {
+            "id": k,
+            "do": "act",
+            "branch": "A",
+            "verb": "crash",
+            "args": {"node": system.servers[-1]},
+            "at_us": 500_000 + 1_000 * k,
+            "seen_us": 1_000_000,
+        }
         seconds.append(timed(partial(lab._receive, lab, crash, []))[0])
         events = len(lab.trace())
         lab._receive(lab, {"id": k, "do": "undo"}, [])

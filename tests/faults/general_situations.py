@@ -34,8 +34,11 @@ def link_does(truth, source, target, does):
     if does.endswith("cut"):
         return truth.cut(source, target)
     setting = "loss" if does.startswith("lose") else "latency" if does.endswith("slow") else "duplicate"
-    values = [link[setting] for link in truth.link_settings
-              if link["source"] in (source, "*") and link["target"] in (target, "*") and link.get(setting) is not None]
+    values = [
+        link[setting]
+        for link in truth.link_settings
+        if link["source"] in (source, "*") and link["target"] in (target, "*") and link.get(setting) is not None
+    ]
     if values and setting == "latency":
         return (min(values[-1]) if isinstance(values[-1], list) else values[-1]) >= 100
     return bool(values and values[-1])

@@ -8,15 +8,20 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 
-CLAIMS = [(re.compile(pattern), check) for file in sorted(Path(__file__).parent.glob("*_situations.py"))
-          for pattern, check in import_module(f"{__package__}.{file.stem}").CLAIMS.items()]
+CLAIMS = [
+    (re.compile(pattern), check)
+    for file in sorted(Path(__file__).parent.glob("*_situations.py"))
+    for pattern, check in import_module(f"{__package__}.{file.stem}").CLAIMS.items()
+]
 
 
 @cache
 def _checks(line):
     sentences = re.split(r"(?<=\.) (?![^“]*”)", line) if line else []
-    return [(sentence, [(check, match.groups()) for pattern, check in CLAIMS if (match := pattern.fullmatch(sentence))])
-            for sentence in sentences]
+    return [
+        (sentence, [(check, match.groups()) for pattern, check in CLAIMS if (match := pattern.fullmatch(sentence))])
+        for sentence in sentences
+    ]
 
 
 def false_situations(truth, line):

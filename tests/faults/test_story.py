@@ -86,15 +86,30 @@ def test_a_lost_token_is_told_although_timers_still_tick(words):
     assert outcome(lab) == "n3 is down. Nothing has been sent since n2's token to n3 was lost."
 
 
-@pytest.mark.parametrize(("verb", "each", "turn", "situation"), [
-    ("crash", [{"node": name} for name in ("n1", "n2", "n3")], "n1, n2 and n3 crash", "n1, n2 and n3 are down."),
-    ("cut", [{"source": "n1", "target": "n3"}, {"source": "n3", "target": "n1"}],
-     "Links between n1 and n3 are cut", "Links between n1 and n3 are cut."),
-    ("cut", [{"source": "n1", "target": "n3"}, {"source": "n2", "target": "n4"}],
-     "Two links are cut / They go from n1 to n3 and from n2 to n4.", "Two links are cut."),
-    ("link", [{"source": "n1", "target": name, "loss": 0.5} for name in ("n3", "n4")],
-     "Links from n1 to n3 and n4 lose 50%", "Links from n1 to n3 and n4 lose messages."),
-])
+@pytest.mark.parametrize(
+    ("verb", "each", "turn", "situation"),
+    [
+        ("crash", [{"node": name} for name in ("n1", "n2", "n3")], "n1, n2 and n3 crash", "n1, n2 and n3 are down."),
+        (
+            "cut",
+            [{"source": "n1", "target": "n3"}, {"source": "n3", "target": "n1"}],
+            "Links between n1 and n3 are cut",
+            "Links between n1 and n3 are cut.",
+        ),
+        (
+            "cut",
+            [{"source": "n1", "target": "n3"}, {"source": "n2", "target": "n4"}],
+            "Two links are cut / They go from n1 to n3 and from n2 to n4.",
+            "Two links are cut.",
+        ),
+        (
+            "link",
+            [{"source": "n1", "target": name, "loss": 0.5} for name in ("n3", "n4")],
+            "Links from n1 to n3 and n4 lose 50%",
+            "Links from n1 to n3 and n4 lose messages.",
+        ),
+    ],
+)
 @pytest.mark.parametrize("ms", [0, 5])
 def test_like_faults_of_an_instant_are_one_turn_and_set_up_is_minor(verb, each, turn, situation, ms):
     lab = Lab(ring(), schedule=[at(ms, verb, **args) for args in each], until=6)
@@ -167,8 +182,10 @@ def test_hidden_properties_change_nothing_that_is_sent():
             pass
 
     for schedule in ([], [at(135, "crash", node="n3")]):
-        hidden, without = (Lab(ring(Silent, **properties), schedule=schedule, until=400, hide_properties=True)
-                           for properties in ({"always": [few_visits], "eventually": [many_visits]}, {}))
+        hidden, without = (
+            Lab(ring(Silent, **properties), schedule=schedule, until=400, hide_properties=True)
+            for properties in ({"always": [few_visits], "eventually": [many_visits]}, {})
+        )
         assert hidden.branches == without.branches
 
 
@@ -183,7 +200,7 @@ def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
 
 @pytest.mark.parametrize("name", names())
 def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future(name):
-    _, lab, branch = open_run(name, turn=3, seed=1)     # the smallest size, and a broken variant if there is one
+    _, lab, branch = open_run(name, turn=3, seed=1)  # the smallest size, and a broken variant if there is one
     whole, _ = lab._runs.describe(branch, {})
     turns, situations, events = whole["story"]["turns"], whole["story"]["situations"], lab._runs.of(branch).trace.events
     broken = {verdict["event"] for verdict in whole["verdicts"] if verdict["status"] == "violated"}
@@ -198,7 +215,8 @@ def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future
         known = len(lab._runs.of(cut).trace)
         assert lab._runs.describe(cut, {})[0]["story"] == {
             "turns": [turn for turn in turns if turn["event"] < known],
-            "situations": [situation for situation in situations if situation[0] < known]}
+            "situations": [situation for situation in situations if situation[0] < known],
+        }
 
 
 @pytest.mark.parametrize("word", sorted(set(WORDS) - {"threads", "program"}))
@@ -208,7 +226,7 @@ def test_a_half_written_class_of_any_topic_has_a_story(word):
 
         def on_start(self):
             super().on_start()
-            self.ticket = None      # the captions of leases need it
+            self.ticket = None  # the captions of leases need it
 
         def on_token(self, sender, m):
             super().on_token(sender, m)
@@ -226,13 +244,26 @@ def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(mo
     assert ("Python error", "Clients.tell_situation: KeyError('missing')") in judge("a/b", lab, lab._tree["A"])
 
 
-@pytest.mark.parametrize("sentence", [
-    "n1 is down.", "n3 is paused.", "n1 and n3 are down.", "Four servers are stopped.", "The network is split.",
-    "The link from n1 to n2 is cut.", "Links between n1 and n2 are slow.", "Several links lose messages.",
-    "n1 is faulty.", "n1's clock is wrong.", "c1 still waits for its reply.", "A property is broken.",
-    "Nothing has been sent yet.", "Nothing more is being sent.",
-    "Nothing has been sent since n2's token to n3 was lost.",
-])
+@pytest.mark.parametrize(
+    "sentence",
+    [
+        "n1 is down.",
+        "n3 is paused.",
+        "n1 and n3 are down.",
+        "Four servers are stopped.",
+        "The network is split.",
+        "The link from n1 to n2 is cut.",
+        "Links between n1 and n2 are slow.",
+        "Several links lose messages.",
+        "n1 is faulty.",
+        "n1's clock is wrong.",
+        "c1 still waits for its reply.",
+        "A property is broken.",
+        "Nothing has been sent yet.",
+        "Nothing more is being sent.",
+        "Nothing has been sent since n2's token to n3 was lost.",
+    ],
+)
 def test_the_oracle_catches_a_false_situation(sentence):
     truth = Truth(Lab(ring(), schedule=[at(15, "crash", node="n3")], until=16).trace())
     list(truth.follow())

@@ -38,4 +38,4 @@ def test_the_oracle_notices_a_narrator_that_overlooks_crashes(monkeypatch):
 
     assert faults() == []
     monkeypatch.setattr(Scene, "reach", lambda scene, me: [n for n in scene.servers if not scene.is_cut(me, n)])
-    assert "can still reach a majority" in faults()[0][1]
+    assert any("can still reach a majority" in text for _, text in faults())

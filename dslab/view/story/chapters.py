@@ -11,9 +11,9 @@ from ..words import payload, say
 from .general import FAULTS, GENERAL, STEP, is_intervention
 from .standing import LONG_WAIT_US
 
-MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7      # from where the lab opens
-MORE_REQUESTS, MORE_STEPS = 3, 5        # in each further chapter
-MOST_LATE_REPLIES = 2       # in a chapter, to requests that were not told
+MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7  # from where the lab opens
+MORE_REQUESTS, MORE_STEPS = 3, 5  # in each further chapter
+MOST_LATE_REPLIES = 2  # in a chapter, to requests that were not told
 
 
 class Ration:
@@ -55,7 +55,7 @@ class Chapters:
         self.beginnings: set[int] = set()
         self._start_us, self._own, self._has_opened = start_us, own, False
         self._told: dict[str, list[str]] = {}
-        self._asked: dict[str | None, tuple[Event, bool]] = {}     # a client's open request, and whether it was told
+        self._asked: dict[str | None, tuple[Event, bool]] = {}  # a client's open request, and whether it was told
         self._forget()
 
     def choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
@@ -92,7 +92,7 @@ class Chapters:
         if turn.kind == GENERAL:
             return event.kind == "start" or self._requests.allows(event.time_us)
         if turn.kind == STEP:
-            is_routine = not turn.why and turn.news in self._known_steps     # it changes nothing
+            is_routine = not turn.why and turn.news in self._known_steps  # it changes nothing
             self._known_steps.add(turn.news)
             return not is_routine and self._is_new(STEP + turn.news, "", 1) and self._steps.allows(event.time_us)
         return self._is_new(turn.kind, turn.news, turn.times)

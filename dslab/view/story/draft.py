@@ -29,8 +29,9 @@ class Draft:
         self.error: str | None = None
         self._facts, self.scene = facts, facts.scene
         self._with_turns = [teller for teller in tellers if type(teller).tell_turn is not Teller.tell_turn]
-        self._with_situations = [teller for teller in tellers
-                                 if type(teller).tell_situation is not Teller.tell_situation]
+        self._with_situations = [
+            teller for teller in tellers if type(teller).tell_situation is not Teller.tell_situation
+        ]
         declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
         self._with_topic = declared | set(facts.scene.clients)
         self._faults, self._waits = Faults(facts), Waits()

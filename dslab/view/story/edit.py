@@ -17,7 +17,7 @@ from .chapters import Chapters
 from .draft import Draft
 from .general import FAULTS, GENERAL, together
 
-MOST_SITUATIONS = 200       # in a chapter; a line that keeps changing is left empty
+MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
 
 
 class Reader(NamedTuple):
@@ -38,8 +38,12 @@ class Reader(NamedTuple):
 
 def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader: Reader) -> dict[str, list[Any]]:
     """Returns the `turns` and `situations` that static/time/story.js reads, for a run with the captions `says`."""
-    own = {event.id: turning(says[event.id], GENERAL, why=bool(ignored(event)))
-           for time_us, verb in reader.acts for event in _events_of(events, time_us, verb) if event.id in says}
+    own = {
+        event.id: turning(says[event.id], GENERAL, why=bool(ignored(event)))
+        for time_us, verb in reader.acts
+        for event in _events_of(events, time_us, verb)
+        if event.id in says
+    }
     drafted = _with_faults_joined(own | draft.turns, events)
     chapters = Chapters(reader.start_us, own)
     turns = {number: turn for number in sorted(drafted) if (turn := chapters.choose(events[number], drafted[number]))}
@@ -54,8 +58,15 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if verdict.status == REACHED and verdict.event is not None and is_untold:
             turns[verdict.event] = _goal(verdict)
     return {
-        "turns": [{"event": number, "headline": turn[0], "reason": "" if reader.is_predicting else turn.told[1],
-                   "major": turn.major} for number, turn in sorted(turns.items())],
+        "turns": [
+            {
+                "event": number,
+                "headline": turn[0],
+                "reason": "" if reader.is_predicting else turn.told[1],
+                "major": turn.major,
+            }
+            for number, turn in sorted(turns.items())
+        ],
         "situations": [] if reader.is_predicting else list(_situations(draft, broken, chapters.beginnings)),
     }
 
@@ -68,7 +79,7 @@ def _events_of(events: Sequence[Event], time_us: int, verb: str) -> Iterator[Eve
             continue
         yield event
         if verb == "timeout":
-            yield from (later for later in events[event.id:end] if later.kind == "timer" and later.cause == event.id)
+            yield from (later for later in events[event.id : end] if later.kind == "timer" and later.cause == event.id)
         elif verb == "request" and not ignored(event):
             for later in (events[number] for number in range(event.id, len(events))):
                 is_sent = later.kind == "invoke" and later.node == event.node
@@ -102,7 +113,7 @@ def _violation(verdict: Verdict, said: Said | None) -> TurningPoint:
 
 
 def _goal(verdict: Verdict) -> TurningPoint:
-    is_numbered = verdict.title[-1:].isdigit()      # as the steps of a proof are, so the title says nothing
+    is_numbered = verdict.title[-1:].isdigit()  # as the steps of a proof are, so the title says nothing
     said = say((f"Goal reached: “{verdict.title}”", "A goal is reached"), verdict.sentence)
     return turning(said, GENERAL, why=is_numbered or verdict.title not in said[0])
 

@@ -12,14 +12,22 @@ from ..sentences.faults import TELL, link_changes
 from ..sentences.teller import Facts, TurningPoint, turning
 from ..words import HEADLINE, Said, fit, number_word, say
 
-GENERAL, STEP = "(general)", "(step)"       # kinds that `Chapters` rations by rules of its own
+GENERAL, STEP = "(general)", "(step)"  # kinds that `Chapters` rations by rules of its own
 ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
-FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}     # and their repairs
+FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}  # and their repairs
 MINOR = frozenset({"link", "load_dice"})
-SET_UP_US = 1_000       # faults until then set the stage, and play does not linger at them
-PLURALS = {"crash": "crash", "restart": "restart", "pause": "pause", "resume": "resume", "join": "start to join",
-           "leave": "leave", "lose_disk": "lose their disks", "turn_loyal": "are no longer faulty",
-           "load_dice": "get fixed random choices"}
+SET_UP_US = 1_000  # faults until then set the stage, and play does not linger at them
+PLURALS = {
+    "crash": "crash",
+    "restart": "restart",
+    "pause": "pause",
+    "resume": "resume",
+    "join": "start to join",
+    "leave": "leave",
+    "lose_disk": "lose their disks",
+    "turn_loyal": "are no longer faulty",
+    "load_dice": "get fixed random choices",
+}
 
 
 def is_intervention(event: Event) -> bool:
@@ -31,7 +39,7 @@ def general_turn(facts: Facts, event: Event, said: Said, has_topic: bool) -> Tur
     """Returns the turning point that a caption is in any protocol, or None if it is routine."""
     if event.kind in ("deliver", "timer"):
         return None if has_topic else _step(facts, event, said)
-    if event.kind == "deliver_now":     # the delivery itself comes next
+    if event.kind == "deliver_now":  # the delivery itself comes next
         return None
     if is_intervention(event):
         why = event.kind == "turn_traitor" or (event.kind == "crash" and bool(event.detail))
@@ -55,8 +63,10 @@ def lost_message(facts: Facts, event: Event, major: bool) -> TurningPoint:
     """Tells a message that has met a cut link or a stopped node, for which there is no caption."""
     record = facts.reading.messages[event.message or 0]
     why = "The link was cut" if event.detail == "cut" else facts.scene.condition(record.target)
-    said = say((f"{short_name(record)} to {record.target} is lost", f"A message to {record.target} is lost"),
-               f"{why}." if why else "")
+    said = say(
+        (f"{short_name(record)} to {record.target} is lost", f"A message to {record.target} is lost"),
+        f"{why}." if why else "",
+    )
     return turning(said, "lost at a fault", record.type, major=major, why=True, times=2)
 
 
@@ -69,8 +79,10 @@ def together(events: list[Event]) -> Said | None:
     if kind not in PLURALS or len(nodes) < 2:
         return None
     wiped = [str(event.node) for event in events if kind == "restart" and not event.detail.get("disk", True)]
-    return say((f"{listed(nodes)} {PLURALS[kind]}", f"{number_word(len(nodes)).capitalize()} nodes {PLURALS[kind]}"),
-               (f"The disk is empty at {listed(wiped)}.", "Some disks are empty.") if wiped else "")
+    return say(
+        (f"{listed(nodes)} {PLURALS[kind]}", f"{number_word(len(nodes)).capitalize()} nodes {PLURALS[kind]}"),
+        (f"The disk is empty at {listed(wiped)}.", "Some disks are empty.") if wiped else "",
+    )
 
 
 def links_named(links: list[tuple[str, str]]) -> str:
@@ -98,8 +110,11 @@ def _links(events: list[Event]) -> Said | None:
         verb, _, rest = changes[0].partition(" ")
         does = f"{verb.removesuffix('s')} {rest}"
     else:
-        each = [f"{link_words(*link).removeprefix('the link from ')} {changed[0]}"
-                for link, changed in settings.items() if changed]
+        each = [
+            f"{link_words(*link).removeprefix('the link from ')} {changed[0]}"
+            for link, changed in settings.items()
+            if changed
+        ]
         return say("Several links change", (f"Now {listed(each)}.", "") if each else "")
     headline = fit(HEADLINE, f"{links} {does}", f"Several links {does}")
     if any(end == "*" or end in headline.split() for link in settings for end in link):

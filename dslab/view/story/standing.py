@@ -12,7 +12,7 @@ from ..sentences.teller import Facts
 from .general import links_named
 
 LONG_WAIT_US = 250_000
-SLOW_MS = 100       # the least latency of a link that is called slow
+SLOW_MS = 100  # the least latency of a link that is called slow
 
 
 class Faults:
@@ -67,7 +67,7 @@ class Waits:
     """Says which clients have waited long for a reply."""
 
     def __init__(self) -> None:
-        self._overdue_at: dict[str, int] = {}       # in order of time
+        self._overdue_at: dict[str, int] = {}  # in order of time
         self._overdue: list[str] = []
         self._sentence = ""
 
@@ -99,7 +99,7 @@ class Silence:
         self._scene, self._messages = facts.scene, facts.reading.messages
         self._sent = self._ended = self._since_us = 0
         self._patience_us = LONG_WAIT_US
-        self._lost: MessageRecord | None = None     # the message that ended last, if it was lost
+        self._lost: MessageRecord | None = None  # the message that ended last, if it was lost
 
     @property
     def has_begun(self) -> bool:
