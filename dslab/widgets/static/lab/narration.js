@@ -1,6 +1,6 @@
 // What the lab says: the sentence at the cursor, the situation, a notice, and all of them again for a screen reader.
 
-import { h, markup, plainText, setAttrs } from "../shared/format.js";
+import { clockText, h, markup, plainText, setAttrs } from "../shared/format.js";
 import { runButton } from "../shared/kernel.js";
 import { createSpeaker } from "./shortcuts.js";
 import { wordsAt } from "./telling.js";
@@ -57,7 +57,8 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
   function update() {
     const before = shown;
     shown = words();
-    setAttrs(headline.el, { "data-letter": store.branch.id });
+    const time = shown.turn && `${clockText(store.trace.time(shown.turn.event))} s`;
+    setAttrs(headline.el, { "data-letter": store.branch.id, "data-time": time });
     headline.show(shown.sentence[0]);
     because.show(over || (store.asking ? "" : shown.sentence[1]));
     if (situation.show(over ? "" : shown.situation ?? "") && before) sayIfLasting();

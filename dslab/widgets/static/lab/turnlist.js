@@ -26,6 +26,7 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   let active = 0;
   let goingBack = false;
   let wasPlaying = false;
+  let hasMoved = false; // a lab opens with few words and controls, so the list waits for the first move
 
   /** @param {"pointer" | "keys"} aim */
   function release(aim) {
@@ -95,7 +96,8 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
     const movedElsewhere = !goingBack && !store.telling && (why === "seek" || why === "branch");
     if (startsPlaying || movedElsewhere) aims.clear();
     wasPlaying = Boolean(store.playing);
-    latest = turns ?? [];
+    hasMoved ||= why === "play" || why === "seek";
+    latest = hasMoved && turns ? turns : [];
     // A run that grows long is without its story for a moment, and keeps the room for it.
     if (!store.branch.pending) el.toggleAttribute("hidden", !turns || store.locked);
     draw();

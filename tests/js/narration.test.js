@@ -1,0 +1,116 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Run } from "./fixture.js";
+import { lab } from "./lab-fixture.js";
+
+/** A lab with one event every 10 ms. Every second one is a turning point. Its timers wait for `heard`. */
+function storyLab({ spec, branch } = {}) {
+  const run = new Run(3);
+  const turns = [];
+  for (let i = 0; i <= 12; i++) {
+    run.event(10_000 * i, "timer", "n1", { detail: { name: "tick" }, says: [`Event ${i}`, `Cause ${i}.`] });
+    const reason = i === 4 ? "" : `Reason ${i}.`;
+    if (i % 2 === 0) turns.push({ event: run.events.length - 1, headline: `Turn ${i}`, reason, major: true });
+  }
+  const story = { turns, situations: [[turns[1].event, "Situation <b>."]] };
+  const it = lab({ spec: { start_us: 0, speed: 0.5, ...spec }, branch: { story, ...branch } }, run, null);
+  const timers = new Map();
+  let count = 0;
+  it.window.setTimeout = (then) => timers.set(++count, then) && count;
+  it.window.clearTimeout = (id) => timers.delete(id);
+  return {
+    ...it,
+    words: () => [...it.find(".ds-say").children].map((line) => line.textContent),
+    listed: () => [...it.root.querySelectorAll(".ds-turns [role=option]")].map((row) => row.lastChild.textContent),
+    playUntil(us) {
+      if (it.root.dataset.playing === "false") it.control("play").click();
+      while (it.us() < us && it.waiting()) it.play(20);
+    },
+    heard() {
+      const texts = new Set();
+      for (const [id, then] of timers) {
+        timers.delete(id);
+        then();
+        texts.add(it.find(":scope > [role=status]").textContent);
+      }
+      return [...texts].join(" ").trim();
+    },
+  };
+}
+
+test("play and a pause tell the story, and a step tells the single event", () => {
+  const it = storyLab();
+  it.playUntil(90_000);
+  assert.deepEqual(it.words(), ["Turn 8", "Reason 8.", "Situation <b>."]);
+  assert.deepEqual(it.listed(), ["Turn 2", "Turn 4", "Turn 6"]);
+  it.control("play").click();
+  assert.deepEqual(it.words(), ["Turn 8", "Reason 8.", "Situation <b>."]);
+  it.control("step").click();
+  it.control("step").click();
+  assert.deepEqual(it.words(), ["Event 11", "Cause 11.", "Situation <b>."]);
+  assert.deepEqual(it.listed(), ["Turn 6", "Turn 8", "Turn 10"]);
+  it.stop();
+});
+
+test("the list stands still under the pointer and the focus, and goes back to a turning point with a reason", () => {
+  const it = storyLab();
+  it.playUntil(60_000);
+  const list = it.find("[role=listbox]");
+  list.dispatchEvent(new it.window.Event("pointerover"));
+  it.playUntil(100_000);
+  list.lastChild.click();
+  assert.deepEqual([it.us(), it.root.dataset.playing, ...it.words().slice(0, 2)], [40_000, "false", "Turn 4", "Cause 4."]);
+  list.dispatchEvent(new it.window.Event("pointerleave"));
+  assert.deepEqual(it.listed(), ["Turn 0", "Turn 2"]);
+  list.focus();
+  it.key(list, "ArrowUp");
+  it.key(list, "Enter");
+  assert.deepEqual([it.words(), it.listed()], [["Turn 0", "Reason 0.", ""], ["Turn 0", "Turn 2"]]);
+  assert.equal(it.heard(), "Turn 0. Reason 0.");
+  it.playUntil(80_000);
+  assert.deepEqual(it.listed(), ["Turn 2", "Turn 4", "Turn 6"]);
+  assert.ok(it.window.document.activeElement === list);
+  it.stop();
+});
+
+test("a screen reader hears each turning point and a lasting situation once, and no single event", () => {
+  const it = storyLab();
+  it.playUntil(70_000);
+  it.control("play").click();
+  assert.equal(it.heard(), "Turn 0. Reason 0; Turn 2. Reason 2; Turn 4; Turn 6. Reason 6. Situation <b>.");
+  it.stop();
+});
+
+test("a dead end is said once, with a story or without", () => {
+  for (const branch of [{}, { story: undefined }]) {
+    const it = storyLab({ branch: { ...branch, dead_end: ["Nothing more", "It is lost."] } });
+    it.control("end").click();
+    assert.equal(it.words().filter((line) => line === "Nothing more. It is lost.").length, 1);
+    assert.equal(it.find(".ds-turns").hidden, "story" in branch);
+    it.stop();
+  }
+});
+
+test("no word of the story is in the page before the outcome of a prediction", () => {
+  const predict = { question: "Who?", options: [{ id: "a", text: "n2" }], reveal_us: 100_000 };
+  const it = storyLab({ spec: { predict, start_us: 40_000 } });
+  const assertSilent = () => assert.doesNotMatch(it.heard() + it.root.outerHTML, /(Turn|Reason|Cause) \d|Situation/);
+  assertSilent();
+  it.model.set("prediction", { choice: "a", confidence: 1 });
+  it.model.set("feedback", { right: "a", replies: {} });
+  it.playUntil(90_000);
+  assertSilent();
+  assert.deepEqual(it.words(), ["Event 8", "", ""]);
+  it.playUntil(100_000);
+  assert.deepEqual(it.words(), ["Turn 10", "Reason 10.", "Situation <b>."]);
+  it.stop();
+});
+
+test("a compared lab tells the story as long as the other does", () => {
+  const it = storyLab();
+  for (const [us, telling, headline] of [[70_000, true, "Turn 6"], [71_000, false, "Event 7"]]) {
+    it.root.dispatchEvent(new it.window.CustomEvent("dslab-follow", { detail: { us, telling } }));
+    assert.equal(it.words()[0], headline);
+  }
+  it.stop();
+});
