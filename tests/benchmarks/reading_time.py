@@ -13,7 +13,7 @@ computed. Where a violation stops it, play is pressed again at once. Labs with n
   is longer. What is in sight at the end stays, and so is readable.
 - Every turn after the opening counts, shown or not. Its headline is in sight as the heading or in the list, and its
   reason only as the heading. `whole_headings` is stricter: it asks for the time of both together, as the heading.
-- A situation counts if it is shown. Those that play leaves blank are counted beside them.
+- A situation counts if it is shown, even if only at a violation's stop. Those left blank are counted beside them.
 - The median heading leaves out the first and the last of each run, which stay as long as the reader likes.
 - "Two sides" has the gestures of its steps as a schedule.
 - Each lab's first crash, cut and request are also played as if the reader had just made them. The first effect is the

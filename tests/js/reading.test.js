@@ -7,7 +7,7 @@ const FRAME_MS = 20;
 const words = (name, count) => Array(count).fill(name).join(" ");
 const neededMs = (text) => Math.max(1500, (1000 * text.trim().split(" ").length) / 3);
 const shownMs = (frames, shows) => (shows(frames.at(-1)) ? Infinity : FRAME_MS * frames.filter(shows).length);
-const turn = (name, reasonWords = 9, major = true) => ({ headline: words(name, 3), reason: words("why", reasonWords), major });
+const turn = (name, why = 9, major = true) => ({ headline: words(name, 3), reason: words("why", why), major });
 const routine = (fromMs, toMs) => Array.from({ length: (toMs - fromMs) / 10 }, (_, i) => ({ ms: fromMs + 10 * i }));
 
 /** The state of a lab with a captioned event for each moment `{ms, turn, situation}`. */
@@ -72,14 +72,16 @@ test("the picture keeps moving, and its speed changes smoothly", () => {
 });
 
 test("ten times the routine takes less than twice as long, and the way to a turn is slow", () => {
-  const [short, long] = [2000, 20_000].map((ms) => playing(stateOf([...routine(10, ms), { ms, turn: turn("a") }])).watch());
+  const states = [2000, 20_000].map((ms) => stateOf([...routine(10, ms), { ms, turn: turn("a") }]));
+  const [short, long] = states.map((state) => playing(state).watch());
   assert.ok(long.length < 2 * short.length);
   assert.ok(FRAME_MS * long.filter(({ us }) => us > 19_990_000).length >= 450);
 });
 
 test("a situation that lasts gets its time, and a brief one shows only in a pause", () => {
   const lasting = words("lasting", 9);
-  const player = playing(stateOf([{ ms: 5, situation: "brief" }, { ms: 10, situation: lasting }, ...routine(20, 60), { ms: 60, situation: "end" }]));
+  const moments = [{ ms: 5, situation: "brief" }, { ms: 10, situation: lasting }, ...routine(20, 60)];
+  const player = playing(stateOf([...moments, { ms: 60, situation: "end" }]));
   assert.equal(player.watch(400).at(-1).situation, "");
   player.playback.pause();
   assert.equal(player.shown().situation, "brief");

@@ -138,7 +138,6 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     }
     session.placeCursor({ event: next });
     if (stopOnTheWay(from)) return end();
-    if (showsStory(store)) narrate(from.event, next);
     refresh("play");
     session.lookAhead();
     return true;

@@ -5,8 +5,8 @@
 
 import { plainMsAt } from "./pace.js";
 import {
-  LISTED, SHORTEST_READING_MS, headingMs, needsHeading, readingMs, sightAt, situationIndex, situationLastsMs,
-  turnsUntil,
+  LISTED, SHORTEST_READING_MS, headingMs, isLastingSituation, needsHeading, readingMs, sightAt, situationIndex,
+  situationLastsMs, turnsUntil,
 } from "./story.js";
 /** @import { Store } from "../shared/context.js" */
 
@@ -17,7 +17,7 @@ export const CRAWL_SPEED = 1 / 1500;
 const LATEST_HEADING_US = 10_000;       // how far the picture may run ahead of a turn that waits to be shown
 const LONGEST_BACKLOG = 8;              // of more turns than this, the oldest are left unread
 const SPARE_MS = 50;                    // a sentence appears and goes only with a frame
-const LASTING_SHARE = 0.6;              // play waits for a situation that lasts this share of its reading time anyway
+const LASTING_SHARE = 0.4;              // play waits for a situation that lasts this share of its reading time anyway
 
 /**
  * Begins with what is in sight at the cursor, which counts as read. It keeps `store.sight` up to date.
@@ -29,6 +29,7 @@ export function createReading(store, readEvent = store.cursor.event) {
   const turnUs = (index) => store.trace.time(story().turns[index].event);
   const happened = () => turnsUntil(story(), store.cursor.event);
   const headlinesReadAt = new Map();
+  const situationsRead = new Set();
   let { told, heading, showsSituation } = sightAt(store);
   let situation = situationIndex(story(), store.cursor.event);
   let [now, headingReadAt, situationReadAt] = [0, 0, 0];
@@ -83,13 +84,15 @@ export function createReading(store, readEvent = store.cursor.event) {
     else if (hasRoomForMinor()) showHeading(told - 1);
   }
 
-  /** Whether the situation is worth the time that play would have to wait for it. */
-  function situationLasts(ms) {
+  /** Whether the situation is worth waiting for. One that recurs must last by itself. */
+  function situationLasts(text) {
+    const ms = readingMs(text);
     const end = story().situations[situation + 1]?.[0];
     if (end === undefined) return true;
     if (store.trace.time(end) - store.cursor.time_us < 2 * CRAWL_SPEED * ms * 1000) return false;
     const last = comingHeadings(turnsUntil(story(), end)).at(-1);
     const lingersMs = last === undefined ? 0 : headingWaitMs(last);
+    if (situationsRead.has(text)) return lingersMs >= ms || isLastingSituation(store, situation);
     return Math.max(situationLastsMs(store, situation), lingersMs) >= LASTING_SHARE * ms;
   }
 
@@ -98,7 +101,8 @@ export function createReading(store, readEvent = store.cursor.event) {
     if (index === situation) return;
     situation = index;
     const text = story().situations[index]?.[1];
-    showsSituation = Boolean(text) && situationLasts(readingMs(text));
+    showsSituation = Boolean(text) && situationLasts(text);
+    if (showsSituation) situationsRead.add(text);
     situationReadAt = showsSituation ? now + SPARE_MS + readingMs(text) : 0;
   }
 

@@ -24,8 +24,10 @@ export const showsStory = (store) => Boolean(store.branch.story) && !store.guide
 /** @param {string} text */
 export const readingMs = (text) => Math.max(SHORTEST_READING_MS, plainText(text).trim().split(/\s+/).length * WORD_MS);
 
-/** How long a turn takes to read as the heading. An open prediction hides its reason. */
-export const headingMs = ({ asking }, { headline, reason }) => readingMs(asking ? headline : `${headline} ${reason}`);
+/** How long a turn takes to read as the heading. An open prediction shows only its event's headline. */
+export function headingMs({ asking, trace }, { event, headline, reason }) {
+  return readingMs(asking ? trace.says(event)?.[0] : `${headline} ${reason}`);
+}
 
 /** Whether the list is not enough for a turn. */
 export const needsHeading = ({ major, reason }) => major || reason !== "";

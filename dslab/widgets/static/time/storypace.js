@@ -9,14 +9,13 @@ import {
 } from "./story.js";
 /** @import { Store } from "../shared/context.js" */
 
-const MAJOR_LEAD_MS = 1000;             // the way to a turn is not hurried: a message and its reply can be seen
-const MINOR_LEAD_MS = 500;
-const HURRY_DOUBLES_MS = 1000;
+const LEAD_MS = 1000;                   // the way to a turn is not hurried: a message and its reply can be seen
+const HURRY_DOUBLES_MS = 1500;
 const BLIND_DOUBLES_MS = 3000;          // slower, since a turn may come at any time
 const EASING_DOUBLES_MS = 40;           // the speed doubles or halves at most this often
 const SLICE_MS = 10;                    // a longer frame is played in slices
 const QUIET_GROWTH_US = 500_000;        // see blindSpeed
-const RUN_OUT_US = 1_000_000;           // see routineLimit
+const RUN_OUT_US = 3_000_000;           // see routineLimit
 const ROUTINE_STEP_US = 200_000;        // in reduced motion, after the story's last sentence
 
 /**
@@ -46,13 +45,16 @@ export function createStoryPace(store) {
     else begin(eventBeforeAct);
   }
 
-  /** The fastest speed for routine, so that it ends before the way to the next turn begins. */
+  /** The fastest speed for routine, from which play can still brake for the next turn and the next situation. */
   function routineLimit(us, next) {
     const { trace, branch } = store;
     firstEndUs ??= branch.until_us ?? trace.endUs;
-    // Python computes more as play nears the end. Hurrying on there would soon make the run long, and each act slow.
-    if (!next) return ROUTINE_SPEED + Math.max(0, firstEndUs - us) / RUN_OUT_US;
-    return (leadStartUs(trace.time(next.event), next.major ? MAJOR_LEAD_MS : MINOR_LEAD_MS) - us) / BRAKING_US;
+    // Python computes more as play nears the end. Hurrying beyond it would make the run long, and each act slow.
+    const limit = next
+      ? (leadStartUs(trace.time(next.event), LEAD_MS) - us) / BRAKING_US
+      : ROUTINE_SPEED + Math.max(0, firstEndUs - us) / RUN_OUT_US;
+    const coming = branch.story.situations[situationIndex(branch.story, store.cursor.event) + 1];
+    return coming?.[1] ? Math.min(limit, ROUTINE_SPEED + (trace.time(coming[0]) - us) / BRAKING_US) : limit;
   }
 
   const leadStartUs = (us, leadMs) => plainUsAt(store.trace, plainMsAt(store.trace, us) - leadMs);
@@ -65,8 +67,8 @@ export function createStoryPace(store) {
     let share = 1;
     for (const wait of waits) {
       share = Math.min(share, (plainMsAt(trace, wait.us) - plainMsAt(trace, us)) / wait.ms);
-      const spareMs = Math.max(SLICE_MS, wait.ms - MAJOR_LEAD_MS);
-      hurry = Math.min(hurry, (leadStartUs(wait.us, Math.min(wait.ms, MAJOR_LEAD_MS)) - us) / (spareMs * 1000));
+      const spareUs = 1000 * Math.max(0, wait.ms - LEAD_MS) + BRAKING_US;
+      hurry = Math.min(hurry, (leadStartUs(wait.us, Math.min(wait.ms, LEAD_MS)) - us) / spareUs);
     }
     return Math.max(brakingSpeed(trace, us, share), share < 1 ? 0 : hurry);
   }
