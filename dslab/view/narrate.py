@@ -19,7 +19,7 @@ from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
 from .sentences.faults import tell_action
 from .sentences.plain import tell_plainly
-from .sentences.teller import SILENT, Facts, is_routine
+from .sentences.teller import SILENT, Facts, is_routine, overriding
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
 from .story.draft import Draft
@@ -54,6 +54,8 @@ class Narrator:
         self.reading, self.scene = reading, self.facts.scene
         self.tellers = tellers_for(self.facts)
         self.draft = Draft(self.facts, self.tellers)
+        self._with_events = overriding(self.tellers, "tell_event")
+        self._with_lulls = overriding(self.tellers, "tell_lull")
         self.tellers_of = {server: [teller for teller in self.tellers if server in teller.nodes]
                            for server in reading.trace.servers}
 
@@ -72,7 +74,7 @@ class Narrator:
                 said = None
             if said is not None:
                 yield event.id, self.facts.note_stopped_sender(event, (said[0], said[1]))
-            changes_state = bool(changed_state(event))
+            changes_state = bool(changed or (event.patch and changed_state(event)))
             self.draft.follow(event, said, changes_state)
             if changes_state or event.kind == "restart":
                 behind.apply(event)
@@ -82,7 +84,7 @@ class Narrator:
 
     def _event(self, event: Event, changed: list[str]) -> Said | None:
         kind = event.kind
-        for teller in self.tellers:
+        for teller in self._with_events:
             if told := teller.tell_event(event):
                 return told
         if kind in ("deliver", "timer"):
@@ -113,7 +115,7 @@ class Narrator:
         return tell_plainly(self.facts, event, node)
 
     def _lull(self) -> Said | None:
-        for teller in self.tellers:
+        for teller in self._with_lulls:
             if told := teller.tell_lull():
                 return told
         return None

@@ -38,7 +38,9 @@ class Table:
         return positions
 
     def words(self, words: list[Any]) -> list[int]:
-        return self.column(words, words)
+        distinct = list(dict.fromkeys(words))
+        positions = dict(zip(distinct, self.column(distinct, distinct), strict=True))
+        return [positions[word] for word in words]
 
     def appended(self, values: Iterable[Any]) -> list[int]:
         """Positions of values that are hardly ever equal, so that looking for them would not pay."""

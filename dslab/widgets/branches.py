@@ -6,8 +6,10 @@ anything, a deleted branch included.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
+from functools import cached_property
 from itertools import count
 from typing import Any
 
@@ -42,6 +44,11 @@ class Branch:
     cause: Action | None = None
     bookmarks: tuple[tuple[int, str], ...] = ()
     pinned: bool = False
+
+    @cached_property
+    def run_key(self) -> str:
+        """Equal for branches that have the same run."""
+        return json.dumps([self.until, self.actions])
 
 
 Tree = dict[str, Branch]

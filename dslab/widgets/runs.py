@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence
@@ -304,7 +303,7 @@ class Runs:
         Raises:
             DslabError: it failed before anything could be recorded.
         """
-        key = json.dumps([branch.until, branch.actions])
+        key = branch.run_key
         run = self._kept.pop(key, None) or self._run(branch)
         self._kept[key] = run  # now the newest
         while len(self._kept) > KEPT_RUNS:

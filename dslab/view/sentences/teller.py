@@ -203,6 +203,11 @@ class Teller:
         return None
 
 
+def overriding(tellers: list[Teller], method: str) -> list[Teller]:
+    """The tellers that have their own version of a method. To ask the others at each event would only cost time."""
+    return [teller for teller in tellers if getattr(type(teller), method) is not getattr(Teller, method)]
+
+
 class SoleTeller(Teller):
     """Tells all messages and timers of its servers, so that no other topic is asked about them.
 

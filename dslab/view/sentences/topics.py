@@ -94,10 +94,11 @@ OF_ANY_PROTOCOL = (Clients, Graphs, Programs)       # they know nothing of what 
 def tellers_for(facts: Facts) -> list[Teller]:
     """Makes a teller for each topic that a node declares, and a last one for the faults of a topology."""
     trace = facts.reading.trace
+    all_declared = {word for declared in trace.shown_as.values() for word in declared}
     tellers = []
     for topic, words in TOPICS.items():
-        nodes = [node for node, declared in trace.shown_as.items() if not words.isdisjoint(declared)]
-        if nodes:
+        if not words.isdisjoint(all_declared):
+            nodes = [node for node, declared in trace.shown_as.items() if not words.isdisjoint(declared)]
             tellers.append(topic(facts, nodes))
     if trace.topology:
         tellers.append(Graphs(facts, trace.servers))

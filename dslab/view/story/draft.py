@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dslab.sim import Event
 
-from ..sentences.teller import SILENT, Facts, Teller, TurningPoint
+from ..sentences.teller import SILENT, Facts, Teller, TurningPoint, overriding
 from ..sentences.topics import OF_ANY_PROTOCOL
 from ..words import Said
 from .general import FAULTS, general_turn, lost_message
@@ -28,10 +28,8 @@ class Draft:
         self.situations: dict[int, tuple[str, ...]] = {}
         self.error: str | None = None
         self._facts, self.scene = facts, facts.scene
-        self._with_turns = [teller for teller in tellers if type(teller).tell_turn is not Teller.tell_turn]
-        self._with_situations = [
-            teller for teller in tellers if type(teller).tell_situation is not Teller.tell_situation
-        ]
+        self._with_turns = overriding(tellers, "tell_turn")
+        self._with_situations = overriding(tellers, "tell_situation")
         declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
         self._with_topic = declared | set(facts.scene.clients)
         self._faults, self._waits = Faults(facts), Waits()
@@ -44,8 +42,9 @@ class Draft:
         silent = self._silence.follow(event) if self._silence else ""
         waiting, declared = self._waits.follow(event), self._declared
         if turn := self._turn(event, said):
-            noted = self._facts.note_stopped_sender(event, turn.told)
-            self.turns[event.id] = turn if noted == turn.told else turn.retold(noted)
+            if event.kind == "deliver" and (noted := self._facts.note_stopped_sender(event, turn.told)) != turn.told:
+                turn = turn.retold(noted)
+            self.turns[event.id] = turn
         if begins_chapter := event.kind in FAULTS or event.id == self._facts.first_start:
             self._unrepaired = self._faults.follow(event)
         if event.id < self._facts.first_start:

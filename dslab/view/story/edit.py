@@ -54,8 +54,9 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
                 turns[verdict.event] = _violation(verdict, drafted.get(verdict.event) or says.get(verdict.event))
             broken.setdefault(verdict.event, []).append(verdict.title)
     for verdict in reader.verdicts:
-        is_untold = all(events[number].time_us != verdict.time_us for number in turns)
-        if verdict.status == REACHED and verdict.event is not None and is_untold:
+        if verdict.status != REACHED or verdict.event is None:
+            continue
+        if all(events[number].time_us != verdict.time_us for number in turns):
             turns[verdict.event] = _goal(verdict)
     return {
         "turns": [
@@ -135,6 +136,8 @@ def _situations(draft: Draft, broken: Mapping[int, list[str]], beginnings: Colle
 
 def _line(sentences: list[str], titles: list[str]) -> str:
     """Joins the sentences that fit. Broken properties always stay, in fewer words if the first sentence needs that."""
+    if not titles and _fits(sentences):
+        return " ".join(sentences)
     ending = ""
     if titles:
         endings = broken_words(titles), f"Broken: “{titles[-1]}”.", "A property is broken."
