@@ -70,12 +70,41 @@ def upside_down(t, peer):
     return [(above, below) for above, below in combinations(lines(t, peer), 2) if above["answers"] == below["text"]]
 
 
-def windows_are(t, how):
-    peers = [name for name in t.servers if t.get(name, "window") is not None]
-    orders = {tuple(texts(t, peer)) for peer in peers}
-    if "stamps" in how and any(a["stamp"] > b["stamp"] for a, b in combinations(lines(t, peers[0]), 2)):
+def sees_answer(t, peer, text, where, question, why):
+    window = lines(t, peer)
+    answer = next((line for line in window if reads(text, line["text"]) and reads(question, line["answers"])), None)
+    if answer is None:
         return False
-    return (len(orders) > 1) == ("differ" in how) and not any(upside_down(t, peer) for peer in peers)
+    below = next((asked for above, asked in upside_down(t, peer) if above == answer), None)
+    if (where == "above" and below is None) or (where == "without" and answer["answers"] in texts(t, peer)):
+        return False
+    if why and why.endswith("stamp"):
+        return answer["stamp"] < below["stamp"] if "later" in why else answer["stamp"] == below["stamp"]
+    copies = [m for m in sent(t, "Line") if (m.target, m.fields["text"]) == (peer, answer["answers"])]
+    arrived, lost = ([m for m in ended(t, "Line", fate) if m in copies] for fate in ("delivered", "dropped"))
+    return {None: True, "was lost on its way": lost, "is still on its way": len(copies) > len(arrived + lost)}[why]
+
+
+def orders_differ(t, peer, other, first, second):
+    return any(reads(first, a["text"]) and reads(second, b["text"]) and (b, a) in combinations(lines(t, other), 2)
+               and a["answers"] != b["text"] and b["answers"] != a["text"] for a, b in combinations(lines(t, peer), 2))
+
+
+def windows_agree(t, key):
+    peers = [name for name in t.servers if t.get(name, "window") is not None]
+    if key and any(a["stamp"] > b["stamp"] for a, b in combinations(lines(t, peers[0]), 2)):
+        return False
+    return len({tuple(texts(t, peer)) for peer in peers}) == 1 and not any(upside_down(t, peer) for peer in peers)
+
+
+def showed_early(t, peer, text):
+    for m in ended(t, "Line"):
+        if m.target == peer and reads(text, m.fields["text"]):
+            window = state_at(t, m.end_event)[peer]["window"]
+            counts = [sum(line["author"] == name for line in window) for name in t.servers]
+            if any(reads(text, line["text"]) for line in window) and any(map(int.__gt__, m.fields["stamp"], counts)):
+                return True
+    return False
 
 
 def holds_back(t, peer, text, lacks, *authors):
@@ -95,13 +124,13 @@ def higher_entries(t, first, second):
 
 
 def waiting_updates(t):
-    return [(name, text, peer) for name in t.running() for stamp, _, text in t.get(name, "queue") or ()
+    return [(name, text, stamp, peer) for name in t.running() for stamp, _, text in t.get(name, "queue") or ()
             for peer, heard in t.get(name, "heard").items() if heard < stamp]
 
 
-def update_waits(t, where, text, peer, fault):
-    return is_so(t, fault) and any(where in (None, name) and reads(text, update) and peer == other
-                                   for name, update, other in waiting_updates(t))
+def update_waits(t, where, text, stamp, peer, fault):
+    return is_so(t, fault) and any(where in (None, name) and reads(text, update) and (int(stamp), peer) == (own, other)
+                                   for name, update, own, other in waiting_updates(t))
 
 
 def holders(state):
@@ -143,6 +172,13 @@ def sample_took(t, there, back, error, way):
     claimed = float(error or 0) * (-1 if way == "low" else 1)
     pairs = (int(there), t2 - t1), (int(back), t4 - t3), (claimed, (t2 - t1 + t3 - t4) / 2)
     return all(abs(rounded - exact) <= 0.5 for rounded, exact in pairs)
+
+
+def estimates_as_ntp(t):
+    """Whether the latest estimate takes half the round trip for the query's delay. Both values are rounded."""
+    reply = ended(t, "Reply")[-1]
+    client = state_at(t, reply.end_event)[reply.target]
+    return abs(reply.fields["t2"] - reply.fields["t1"] - client["round_trip"] / 2 - client["estimate"]) <= 0.75
 
 
 def last_timer(t, attribute, timer=None):
@@ -188,25 +224,24 @@ def no_way(t, root, few):
 
 
 CLAIMS = {
-    rf"(\w+) sees {TEXT} without its question\.": lambda t, peer, text: any(
-        reads(text, line["text"]) and line["answers"] not in (None, *texts(t, peer)) for line in lines(t, peer)),
-    rf"(\w+) sees {TEXT} above its question(, which has a later stamp)?\.": lambda t, peer, text, later: any(
-        reads(text, a["text"]) and (not later or a["stamp"] < b["stamp"]) for a, b in upside_down(t, peer)),
+    rf"(\w+) sees {TEXT} (without|above) its question {TEXT}(?:, which (.*))?\.": sees_answer,
     rf"(\w+) does not see {TEXT}, which was lost on its way\.": lambda t, peer, text: any(
         m.target == peer and reads(text, m.fields["text"]) and m.fields["text"] not in texts(t, peer)
         for m in ended(t, "Line", "dropped")),
-    r"(The windows differ in order, but|All windows show the (?:same order|order of the stamps), and) "
-    r"no answer is above its question\.": windows_are,
+    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but neither answers the other\.": orders_differ,
+    r"All windows show the (?:same order|order of the (stamps|positions)), and no answer is above its question\.":
+        windows_agree,
+    rf"(\w+) did not hold back {TEXT}, whose stamp counts a message that \1 lacked\.": showed_early,
     rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although it has all that (\w+) had seen)?\.":
         holds_back,
-    rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher entry\.":
+    rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher count\.":
         lambda t, a, b: (True, True) in higher_entries(t, a, b),
-    rf"By their stamps, {TEXT} happened before {TEXT}: no entry falls\.":
+    rf"By their stamps, {TEXT} happened before {TEXT}: only the second has higher counts\.":
         lambda t, a, b: (False, True) in higher_entries(t, a, b),
 
     r"(\w+) and (\w+) have delivered different sequences of updates\.":
         lambda t, a, b: any(x != y for x, y in zip(t.get(a, "delivered"), t.get(b, "delivered"))),
-    rf"(?:At (\w+), )?{TEXT} waits for a timestamp from (\w+)(?:, but {FAULT})?\.": update_waits,
+    rf"(?:At (\w+), )?{TEXT} waits for a timestamp of at least (\d+) from (\w+)(?:, but {FAULT})?\.": update_waits,
     r"Updates wait in the queues for timestamps from other servers\.": waiting_updates,
     r"All running servers have delivered the same updates in the same order\.":
         lambda t: len({repr(t.get(name, "delivered")) for name in t.running()}) == 1,
@@ -216,6 +251,8 @@ CLAIMS = {
     rf"(\w+) lacks the permission of (\w+), and {FAULT}\.":
         lambda t, name, other, fault: other in t.get(name, "awaited") and is_so(t, fault),
     r"Only (\w+) holds lock (\w+)\.": lambda t, name, lock: holders(state_at(t, t.event.id)) == [(lock, name)],
+    r"Requests for a lock wait for replies from other servers\.": lambda t: any(
+        t.get(name, "awaited") and "wanted" in t.get(name, "state").values() for name in t.servers),
     r"All locks are free, and none has had two holders at once\.":
         lambda t: not holders(state_at(t, t.event.id)) and not overlaps(t),
 
@@ -223,13 +260,18 @@ CLAIMS = {
     r"No snapshot is recorded\.": lambda t: set(records(t)) == {None},
     r"Only some banks have recorded their balances\.": lambda t: set(records(t)) > {None},
     r"The recorded balances add up to (\d+)\.": lambda t, total: sum(records(t)) == int(total),
-    r"The snapshot has (\d+), plus (\d+) on its way\.": snapshot_has,
+    r"The snapshot has (\d+) in balances and (\d+) on its way\.": snapshot_has,
     rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.":
         lambda t, name, other, fault: other in t.get(name, "waiting") and is_so(t, fault),
     r"(\w+)'s checkpoint has an orphan message: (\w+) has saved nothing since it paid\.": has_orphan,
 
     r"The query took (\d+) ms and the reply (\d+) ms, which "
     r"(?:adds no error|makes NTP's estimate ([\d.]+) ms too (low|high))\.": sample_took,
+    r"Unequal delays of a query and its reply shift an estimate by half their difference\.": estimates_as_ntp,
+    r"The client has paired a reply with a query that it does not answer\.": lambda t: any(
+        state_at(t, m.end_event)[m.target]["sample"][0] in {q.fields["t1"] for q in sent(t, "Query")} - {m.fields["t1"]}
+        for m in ended(t, "Reply")),
+    r"The (server is \w+)\.": is_so,
     r"The client's last interval (contained|missed) the true time\.": interval_did,
     r"At the last check, the wall clock had counted (.*) the monotonic clock\.": wall_counted,
 

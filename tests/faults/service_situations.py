@@ -44,8 +44,8 @@ def serves_alone(t, name, fault, other, order):
 
 
 def late_write(t, did, writer, token, higher):
-    write = ended(t, "Write")[-1]
-    outcome = next(m for m in sent(t, "Outcome") if m.sent_event == write.end_event)
+    outcome = [m for m in sent(t, "Outcome") if m.copy_of is None][-1]
+    write = next(m for m in ended(t, "Write") if m.end_event == outcome.sent_event)
     got = [m.fields["ticket"] for m in ended(t) if m.target == write.target and m.end_event <= write.end_event]
     is_late = higher or state_at(t, write.end_event)["lock"]["holder"] != writer
     facts = write.source, write.fields["ticket"], outcome.fields["accepted"], max(got)
@@ -85,8 +85,6 @@ CLAIMS = {
     rf"(\w+) (rightly|wrongly) suspects (\w+): {FAULT}\.": suspects,
     rf"Nobody is suspected(?:, although {FAULT})?\.":
         lambda t, fault: is_so(t, fault) and not any(suspects_of(t, name) for name in t.running()),
-    r"An ack that was missing has come through a helper\.": lambda t: any(
-        m.source != m.fields["server"] == state_at(t, m.end_event - 1)[m.target]["waits_for"] for m in ended(t, "Ack")),
 
     rf"(\w+) is still the backup, and {FAULT}\.":
         lambda t, name, fault: t.get(name, "role") == "backup" and is_so(t, fault),
@@ -97,7 +95,7 @@ CLAIMS = {
         serves(t, a) and serves(t, b) and bool(differ) == (t.get(a, "orders") != t.get(b, "orders"))),
 
     r"The storage (accepted|refused) (\w+)'s token (\d+) after "
-    r"(?:it had got token (\d+)|its lease, having got none higher)\.": late_write,
+    r"(?:it had got token (\d+)|the lease, but before any higher token)\.": late_write,
     r"(\w+) still believes that it has the lock, but its lease has ended\.":
         lambda t, name: t.get(name, "ticket") and t.get("lock", "holder") != name,
     rf"The lock is lent to (\w+)(?:, but {FAULT})?\.":
@@ -116,13 +114,14 @@ CLAIMS = {
     r"(\w+) has a gap where it missed a record\.": lambda t, name: "_" in chunks(t)[name],
     r"(\w+) has the record (.*) more than once\.":
         lambda t, name, record: sum(reads(record, item) for item in chunks(t)[name]) > 1,
-    r"The replicas of the chunk are equal\.": lambda t: len(set(map(repr, chunks(t).values()))) == 1,
+    r"The replicas of the chunk (are equal|differ)\.":
+        lambda t, how: (len(set(map(repr, chunks(t).values()))) > 1) == (how == "differ"),
 
     r"Reduce task (\w+) was handed out before map task (\w+) was reported\.": lambda t, early, task: any(
         m.fields["task"] == early and unreported(t, None, task, m.sent_event) for m in sent(t, "Run")),
     r"The job counts as finished, but (\w+) has not reported (\w+)\.":
         lambda t, worker, task: ended(t, "Finished") and unreported(t, worker, task),
     r"The job is finished, with (.*) handed out again\.": is_finished,
-    rf"(\w+) has not reported (\w+), and {FAULT}\.":
-        lambda t, worker, task, fault: unreported(t, worker, task) and is_so(t, fault),
+    rf"No report of (\w+) has come from (\w+), and {FAULT}\.":
+        lambda t, task, worker, fault: unreported(t, worker, task) and is_so(t, fault),
 }

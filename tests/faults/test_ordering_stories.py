@@ -22,6 +22,8 @@ from dslab.protocols import (
     vector_clocks,
 )
 from dslab.protocols.balancing import theory as queues
+from dslab.protocols.broadcast.variants import Waiting
+from dslab.protocols.lost_requests.theory import Deduplicating
 from dslab.view.narrate import narrate_with_story
 
 from .situations import false_situations
@@ -43,16 +45,19 @@ def crash(node, ms=5):
 
 # A system, a schedule, the run's length, its last situation, and a replacement that makes that false.
 STORIES = [
-    (chat.cluster(), [lose("Ada", "Cem")], 500, "Cem sees “Yes!” without its question.", ("Cem", "Ben")),
+    (chat.cluster(), [lose("Ada", "Cem")], 500,
+     "Cem sees “Yes!” without its question “Lunch?”, which was lost on its way.", ("was lost", "is still")),
+    (chat.cluster(), [], 500,
+     "Ada and Cem see “Lunch?” and “Hello” in different orders, but neither answers the other.", ("Cem", "Ben")),
     (causal_delivery.cluster(), [lose("Ada", "Cem")], 500,
      "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.", ("Lunch?", "Where?")),
     (vector_clocks.cluster(), [lose("Ben", "Cem")], 500,
-     "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher entry.", ("Yes!", "Lunch?")),
+     "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher count.", ("Yes!", "Lunch?")),
     (total_order.cluster(), [crash("n3")], 100,
-     "“+50” waits for a timestamp from n3, but n3 is down.", ("from n3", "from n2")),
+     "“+50” waits for a timestamp of at least 1 from n3, but n3 is down.", ("from n3", "from n2")),
     (mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")), [], 100,
      "n1 and n2 wait for each other's deferred replies: a deadlock.", ("n2", "n3")),
-    (chandy_lamport.cluster(), [], 400, "The snapshot has 280, plus 20 on its way.", ("20", "30")),
+    (chandy_lamport.cluster(), [], 400, "The snapshot has 280 in balances and 20 on its way.", ("20", "30")),
     (ntp.estimating(), [at(0, "link", source="server", target="client", latency=250)], 900,
      "The query took 50 ms and the reply 250 ms, which makes NTP's estimate 100 ms too low.", ("low", "high")),
     (lost_requests.cluster(), [lose("n1", "c1"), ask("add 5")], 600,
@@ -97,6 +102,17 @@ def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until
         assert not list(false_situations(truth, line))
     assert lesson in line
     assert list(false_situations(truth, lesson.replace(*lie))) == [f"untrue: {lesson.replace(*lie)}"]
+
+
+@pytest.mark.parametrize(("system", "schedule", "cause"), [
+    (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
+    (total_order.cluster(), [lose("n1", "n2")], "n2 delivers “×2” after n1's ack"),
+    (lost_requests.cluster(server=Deduplicating), [lose("n1", "c1"), ask("add 5")], "replies without running `add 5`"),
+    (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure that all have it"),
+])
+def test_turning_point_names_the_deciding_cause(system, schedule, cause):
+    run, _ = told(system, schedule, 500)
+    assert any(cause in " ".join(turn.told) for turn in narrate_with_story(run.reading)[1].turns.values())
 
 
 @message

@@ -4,6 +4,7 @@ from dslab.sim import Event
 
 from ..scene import NodeScene, changed_state
 from ..words import Said, as_written, say, shorten
+from .chats import quoted
 from .plain import tell_plainly
 from .teller import Facts, SoleTeller, turning
 from .waits import few
@@ -32,17 +33,22 @@ class Broadcasts(SoleTeller):
         self._addressed.update(m.target for m in sent)
         if event.kind == "drop" and event.message is not None:
             self._lost_to.add(self.reading.messages[event.message].target)
-        if said is None or event.kind not in ("deliver", "timer") or me not in self.nodes:
+        if event.kind not in ("deliver", "timer") or me not in self.nodes:
             return None
         if "sure" in changed and self.scene.nodes[me].state["sure"]:
-            cause = "Its timer has run out." if event.kind == "timer" else f"{self.facts.sender(event)} has answered."
-            return turning(say(f"{me} is sure that all have the message", cause), "sure", major=True, why=True)
-        if "news" in changed:
-            news = self.scene.nodes[me].state["news"]
-            return turning(said, "delivers", event.kind, bool(sent), news, major=True, why=True)
-        if "deliveries" in changed:
+            cause = "a timeout" if event.kind == "timer" else f"{self.facts.sender(event)}'s ack"
+            return turning(say(f"After {cause}, {me} is sure that all have it", ""), "sure", major=True)
+        if said and "news" in changed:
+            news, sender = quoted(self.scene.nodes[me].state["news"]), self.facts.sender(event)
+            targets = list(dict.fromkeys(m.target for m in sent if "text" in m.fields))
+            reason = "It does not relay the message." if not sent else said[1]
+            if targets:
+                reason = f"It {'relays' if sender else 'sends'} the message to {few(targets)}."
+            headline = f"{me} delivers {news} from {sender}" if sender else f"{me} delivers and broadcasts {news}"
+            return turning(say(headline, reason), "delivers", me, news, major=bool(targets), why=True, times=5)
+        if said and "deliveries" in changed:
             return turning(say(f"{said[0]} again", said[1]), "delivers again", major=True, why=True)
-        return turning(said, "sends again") if event.kind == "timer" and sent else None
+        return turning(said, "sends again") if said and event.kind == "timer" and sent else None
 
     def tell_situation(self) -> str | None:
         news = {me: self.scene.nodes[me].state.get("news") for me in self.nodes if self.scene.is_up(me)}

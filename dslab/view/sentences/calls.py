@@ -68,16 +68,20 @@ class Calls(Teller):
         if event.kind == "link" and not event.time_us:
             return SILENT     # it only says which nodes share a computer
         if event.kind == "start" and event.node in self.nodes and not event.time_us:
+            servers = [name for name in self.scene.servers if "table" in self.scene.nodes[name].state]
             return say(f"{event.node} and its stub share a computer",
-                       f"The network lies between the stub and {self._server_name()}.")
+                       f"The network lies between the stub and {servers[-1] if servers else 'the server'}.")
         if event.kind == "invoke":
             self.open_call = OpenCall("".join(str(event.detail["command"]).split()[1:2]))
+            self._page, self._status = self.open_call.page, ""
             why = self.scene.obstacle(event.node or "", self.stub_of.get(event.node or "", ""))
             return say(f"{event.node} calls {_code(event.detail['command'])}",
                        f"But {why}." if why else "Its stub will talk to the server.")
         if event.kind == "complete":
             status, call, self.open_call = event.detail["result"], self.open_call, None
-            return say(f"The call ends with {_code(status)}", call.explain(str(status)) if call else "")
+            self._status = _code(status)
+            said = say(f"The call ends with {self._status}", call.explain(str(status)) if call else "")
+            return turning(said, "call ends", event.id, major=True, why=status != "OK")
         if event.kind not in ("deliver", "timer") or event.node in self.nodes:
             return None
         heard = None if event.message is None else self.reading.messages[event.message]
@@ -90,11 +94,6 @@ class Calls(Teller):
         return tell(event, heard, sent[0] if sent else None)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if event.kind == "invoke" and self.open_call:
-            self._page, self._status = self.open_call.page, ""
-        if said and event.kind == "complete":
-            self._status = _code(event.detail["result"])
-            return turning(said, "call ends", event.id, major=True, why=event.detail["result"] != "OK")
         if said is None or event.kind not in ("deliver", "timer"):
             return None
         heard = None if event.message is None else self.reading.messages[event.message]
@@ -103,9 +102,12 @@ class Calls(Teller):
             self._prints[str(heard.fields["text"])] += 1
             return turning(said, "prints", event.id, major=True)
         if heard and heard.type == "Request":
-            return turning(said, "gets request", _number(heard), sent and sent.fields.get("status"), why=True)
+            status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
+            if status and isinstance(table, dict) and (saved := table.get(_number(heard))):
+                said = say(said[0], f"Its disk has this id as {saved}. It replies {_code(status)} without printing.")
+            return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
-            return turning(said, f"sends {sent.type}", _number(sent))
+            return turning(said, f"sends {sent.type}", _number(sent), why=True)
         if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
             return turning(said, "old reply", major=True, why=True)
         return SILENT
@@ -117,11 +119,6 @@ class Calls(Teller):
         printed = f"printed {how_often(prints)}" if prints else "not printed"
         call = f", and the call has ended with {self._status}" if self._status else ""
         return f"Page {_code(self._page)} is {printed}{call}."
-
-    def _server_name(self) -> str:
-        """Names the server that keeps the `table` of requests."""
-        servers = [name for name in self.scene.servers if "table" in self.scene.nodes[name].state]
-        return servers[-1] if servers else "the server"
 
     def _call_stub(self, event: Event, heard: MessageRecord | None, sent: MessageRecord | None) -> Said | None:
         if sent and sent.type == "Request":

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import cached_property
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
@@ -10,7 +9,9 @@ from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, as_written, say, shorten
-from .teller import Facts, Teller, turning
+from .teller import Facts, Teller, TurningPoint, turning
+
+LOST = "was lost on its way"
 
 
 class Chats(Teller):
@@ -18,17 +19,12 @@ class Chats(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self._flaws: dict[str, str | None] = {}     # what is wrong with each window
-        self._lost: dict[str, Any] = {}             # the last text that did not reach each peer
+        self._flaws: dict[str, str] = {}                # what is wrong with each window, the oldest first
+        self._fates: dict[tuple[str, str], str] = {}    # by receiver and text, of the lines that are missing
         self._written: set[str] = set()
 
-    @cached_property
-    def _lines_sent(self) -> dict[int | None, list[MessageRecord]]:
-        sent: dict[int | None, list[MessageRecord]] = {}
-        for record in self.reading.messages:
-            if "text" in record.fields and record.copy_of is None:
-                sent.setdefault(record.sent_event, []).append(record)
-        return sent
+    def _lines_sent(self, event: Event) -> list[MessageRecord]:
+        return [m for m in self.facts.sent_in.get(event.id, ()) if "text" in m.fields and m.copy_of is None]
 
     def tell_event(self, event: Event) -> Said | None:
         if event.id != self.facts.first_start:
@@ -39,7 +35,7 @@ class Chats(Teller):
         return say((f"{listed(users)} open the chat", "The chat opens"), "Nobody has written anything yet.")
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        window, sent = lines_of(node.fields), self._lines_sent.get(event.id)
+        window, sent = lines_of(node.fields), self._lines_sent(event)
         if event.message is None:
             if not sent:
                 return None
@@ -68,47 +64,98 @@ class Chats(Teller):
         place = _upside_down(node.id, text, window) or _place(text, texts)
         clock = node.fields.get("clock")
         ticked = f" {node.id}'s clock is now {clock}." if "clock" in changed and isinstance(clock, int) else ""
-        said = say(headline, (place + ticked, place))
-        if any(other.get("answers") == text for other in window):
-            return turning(said, "late question", major=True, why=True)
-        return said
+        return say(headline, (place + ticked, place))
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         me, got = str(event.node), None if event.message is None else self.reading.messages[event.message]
-        if event.kind == "drop" and got and "text" in got.fields:
-            self._lost[got.target] = got.fields["text"]
+        line, sent = got.fields if got and "text" in got.fields else {}, self._lines_sent(event)
+        self._fates.update({(m.target, str(m.fields["text"])): "is still on its way" for m in sent})
         if me not in self.nodes:
             return None
-        self._flaws[me] = _flaw(me, lines_of(self.scene.nodes[me].fields))
-        if not said or event.kind not in ("deliver", "timer") or event.id not in self._lines_sent:
+        window, turn = lines_of(self.scene.nodes[me].fields), None
+        if line and event.kind == "drop":
+            self._fates[me, str(line["text"])] = LOST
+        elif line and event.kind == "deliver":
+            self._fates.pop((me, str(line["text"])), None)
+            turn = self._arrival(me, line, said) if said else None
+        if flaw := self._flaw(me, window):
+            self._flaws[me] = flaw
+        else:
+            self._flaws.pop(me, None)
+        return self._sending(sent, line, said) if said and sent and event.kind in ("deliver", "timer") else turn
+
+    def _arrival(self, me: str, line: dict[str, Any], said: Said) -> Said | None:
+        old, clock, stamp = self.facts.before.get(me, {}), self.scene.nodes[me].fields.get("clock"), line.get("stamp")
+        had = lines_of(old)
+        if isinstance(said, TurningPoint) or line in had:
             return None
-        line = self._lines_sent[event.id][0].fields
-        text, stamp = quoted(line["text"]), line.get("stamp")
+        if any(other.get("answers") == line["text"] for other in had):
+            return turning(said, "late question", major=True, why=True)
+        if isinstance(clock, int) and isinstance(stamp, int):
+            past = "past" if clock > stamp else "not past"
+            reason = f"{me}'s clock goes from {old.get('clock')} to {clock}, {past} the message's stamp {stamp}."
+            return turning(say(said[0], reason), "moves clock", past, why=True)
+        if stamp is None and had and had[-1].get("author") == me and not line.get("answers"):
+            return turning(said, "follows own line", me, why=True, times=2)
+        return None
+
+    def _sending(self, sent: list[MessageRecord], received: dict[str, Any], said: Said) -> Said:
+        me, line, is_first = sent[0].source, sent[0].fields, not self._written
+        text, stamp, question = quoted(line["text"]), line.get("stamp"), line.get("answers")
         self._written.add(str(line["text"]))
-        if got is None or "text" not in got.fields:
-            headline = said[0] if stamp is None else (f"{said[0]}, stamped {as_written(stamp)}", said[0])
-            return turning(say(headline, said[1]), "writes", text, major=bool(line.get("answers")), times=4)
-        if stamp != got.fields.get("stamp"):
-            return turning(say(f"{me} gives {text} position {as_written(stamp)}", said[1]), "orders", text)
-        return turning(say(f"{me} relays {text}", said[1]), "relays")
+        if received and stamp == received.get("stamp"):
+            return turning(say(f"{me} relays {text}", said[1]), "relays", why=True)
+        if received:
+            reason = f"It numbers what arrives, and sends it on to {listed([m.target for m in sent])}."
+            return turning(say(f"{me} gives {text} position {as_written(stamp)}", reason), "orders", text,
+                           why=stamp == 1)
+        reason = f"{me} has read {quoted(question)}." if question else ""
+        if why := self.facts.unreached(me, [m.target for m in sent]):
+            reason = f"The message is sent, but {why}."
+        elif is_first and isinstance(stamp, list):
+            reason = f"A stamp has one count each for {listed(self.scene.servers)}."
+        headline = said[0] if stamp is None else (f"{said[0]}, stamped {as_written(stamp)}", said[0])
+        return turning(say(headline, reason), "writes", text, major=bool(question), why=True, times=4)
+
+    def _flaw(self, reader: str, window: list[dict[str, Any]]) -> str | None:
+        """Tells of the first answer in a window that does not have its question above it."""
+        places = {str(line["text"]): place for place, line in enumerate(window)}
+        for place, line in enumerate(window):
+            question = line.get("answers")
+            asked, why = places.get(str(question)), None
+            if question is None or (asked is not None and asked <= place):
+                continue
+            if asked is None:
+                why = self._fates.get((reader, str(question)))
+            else:
+                own, other = line.get("stamp", []), window[asked].get("stamp", [])
+                if {type(own), type(other)} in ({int}, {str}) and own <= other:
+                    why = "has a later stamp" if own < other else "has the same stamp"
+            where, clause = "without" if asked is None else "above", f", which {why}" if why else ""
+            return f"{reader} sees {quoted(line['text'])} {where} its question {quoted(question)}{clause}."
+        return None
 
     def tell_situation(self) -> str | None:
-        if flaw := next((flaw for peer, flaw in self._flaws.items() if flaw and self.scene.is_up(peer)), None):
+        if flaw := next((flaw for peer, flaw in self._flaws.items() if self.scene.is_up(peer)), None):
             return flaw
         peers = [node for node in self.scene.nodes.values() if "window" in node.fields]
-        for peer in peers:
-            if peer.id in self._lost and all(line["text"] != self._lost[peer.id] for line in lines_of(peer.fields)):
-                return f"{peer.id} does not see {quoted(self._lost[peer.id])}, which was lost on its way."
+        windows = {peer.id: [str(line["text"]) for line in lines_of(peer.fields)] for peer in peers}
+        for (me, text), fate in self._fates.items():
+            if fate == LOST and me in windows and text not in windows[me]:
+                return f"{me} does not see {quoted(text)}, which {LOST}."
         if not peers or any(peer.timers or peer.status != "up" for peer in peers):
             return None
-        first, *others = ([str(line["text"]) for line in lines_of(peer.fields)] for peer in peers)
-        if not first or any(set(texts) != self._written for texts in (first, *others)):
+        if not self._written or any(set(texts) != self._written for texts in windows.values()):
             return None
-        if any(other != first for other in others):
-            return "The windows differ in order, but no answer is above its question."
+        for me, texts in windows.items():
+            for first, second in zip(windows[peers[0].id], texts):
+                if first != second:
+                    return (f"{peers[0].id} and {me} see {quoted(first)} and {quoted(second)} in different orders, "
+                            "but neither answers the other.")
         stamps = [line.get("stamp", "") for line in lines_of(peers[0].fields)]
         is_sorted = set(map(type, stamps)) in ({int}, {str}) and all(stamps) and stamps == sorted(stamps)
-        order = "the order of the stamps" if is_sorted else "the same order"
+        key = "positions" if len(peers) < len(self.nodes) else "stamps"
+        order = f"the order of the {key}" if is_sorted else "the same order"
         return f"All windows show {order}, and no answer is above its question."
 
 
@@ -151,20 +198,3 @@ def _place(text: Any, texts: list[Any]) -> str:
     if place + 1 < len(texts):
         return f"The window puts it above {quoted(texts[place + 1])}."
     return f"The window puts it below {quoted(texts[place - 1])}." if place else "It is the first in the window."
-
-
-def _flaw(reader: str, window: list[dict[str, Any]]) -> str | None:
-    """Tells of the first answer in a window that does not have its question above it."""
-    places = {str(line["text"]): place for place, line in enumerate(window)}
-    for place, line in enumerate(window):
-        if line.get("answers") is None:
-            continue
-        asked = places.get(str(line["answers"]))
-        if asked is None:
-            return f"{reader} sees {quoted(line['text'])} without its question."
-        if asked > place:
-            own, other = line.get("stamp", ""), window[asked].get("stamp", "")
-            is_later = {type(own), type(other)} in ({int}, {str}) and own < other
-            why = ", which has a later stamp" if is_later else ""
-            return f"{reader} sees {quoted(line['text'])} above its question{why}."
-    return None

@@ -38,25 +38,33 @@ class Counters(Teller):
         if me not in self.nodes:
             return None
         if event.kind == "invoke":
-            return say(f"{me} sends {_code(event.detail['command'])} to {event.detail['to']}",
+            return say(f"{me} sends {as_code(event.detail['command'])} to {event.detail['to']}",
                        f"This is its request {event.detail['number']}. Now it waits for the reply.")
         if event.kind == "timer" and event.detail == "retry":
             state = self.scene.nodes[me].state
-            return say(f"{me} sends {_code(state.get('command'))} again",
+            return say(f"{me} sends {as_code(state.get('command'))} again",
                        f"No reply came in time. The retry is still request {state.get('number')}.")
         if event.kind == "complete":
-            return say(f"{me} has its reply: {_code(event.detail['result'])}",
+            return say(f"{me} has its reply: {as_code(event.detail['result'])}",
                        f"It no longer waits for request {event.detail['number']}.")
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if event.node in self.nodes and event.kind in ("invoke", "timer"):
-            for m in self.facts.sent_in.get(event.id, ()):
-                self._latest = m.source, m.target, as_written(m.fields.get("number"))
-                if said and event.kind == "timer":
-                    headline = f"{said[0]}, as request {self._latest[2]}"
-                    return turning(say((headline, said[0]), "No reply came in time."), "retries", self._latest)
-        return None
+        sent = self.facts.sent_in.get(event.id, [])
+        if event.node in self.nodes and event.kind in ("invoke", "timer") and sent:
+            self._latest = sent[0].source, sent[0].target, as_written(sent[0].fields.get("number"))
+            if said and event.kind == "timer":
+                headline = f"{said[0]}, as request {self._latest[2]}"
+                return turning(say((headline, said[0]), "No reply came in time."), "retries", self._latest, why=True)
+        if not said or not self._latest or event.kind != "deliver" or self.facts.sender(event) not in self.nodes:
+            return None
+        command = as_code(self.reading.messages[event.message or 0].fields.get("command"))
+        is_known, reason = self._arrivals[self._latest] > 1, said[1]
+        if "counter" in changed_state(event):
+            reason = f"It runs {command}{' like a new request' if is_known else ''}. {reason}"
+        elif is_known and sent:
+            reason = f"It has had this id before, and replies without running {command}."
+        return turning(say(said[0], reason), "counts", self._latest, is_known, major=True, why=True, times=4)
 
     def tell_situation(self) -> str | None:
         if self._latest is None:
@@ -75,13 +83,12 @@ class Counters(Teller):
         again = " again" if self._arrivals[request] else ""
         self._arrivals[request] += 1
         self._effects[request] += "counter" in changed_state(event)
-        value = _code(self.scene.nodes[m.target].state.get("counter"))
-        said = say(f"{m.target} receives request {number} of {m.source}{again}",
+        value = as_code(self.scene.nodes[m.target].state.get("counter"))
+        return say(f"{m.target} receives request {number} of {m.source}{again}",
                    f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}.")
-        return turning(said, "counts", request, again, major=True, why=True, times=4)
 
     def _counter_reply(self, m: MessageRecord) -> Said:
-        number, result = shorten(as_written(m.fields.get("number")), 16), _code(m.fields.get("result"))
+        number, result = shorten(as_written(m.fields.get("number")), 16), as_code(m.fields.get("result"))
         waited = self.facts.before.get(m.target, {})
         if waited.get("command") is not None and waited.get("number") == m.fields.get("number"):
             return say(f"{m.target} receives the reply {result}", f"It belongs to request {number}.")
@@ -93,5 +100,6 @@ def how_often(count: int) -> str:
     return {1: "once", 2: "twice"}.get(count, "several times")
 
 
-def _code(value: object) -> str:
+def as_code(value: object) -> str:
+    """A short value in the markup of code."""
     return f"`{shorten(as_written(value), 16)}`"

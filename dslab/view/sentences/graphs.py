@@ -72,6 +72,7 @@ class Trees(Teller):
         super().__init__(facts, nodes)
         self._sent = self._ended = 0
         self._repeats = False
+        self._heard: dict[str, set[str]] = {}       # from whom each server has had a message
         self._reached: dict[str, set[str]] = {}     # by each root, until the next fault
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -100,10 +101,17 @@ class Trees(Teller):
         self._ended += event.kind in ("deliver", "drop")
         if event.kind not in ("deliver", "timer", "drop"):
             self._reached.clear()
-        if event.kind != "deliver" or not {"parent", "done"}.isdisjoint(changed_state(event)):
+        if event.kind != "deliver" or "done" in changed_state(event):
             return None
+        sender, heard = str(self.facts.sender(event)), self._heard.setdefault(me, set())
+        heard.add(sender)
+        if "parent" in changed_state(event):
+            reason = f"The first wave that reached it came from {sender}."
+            return turning(say(said[0], reason), "parent", sender, why=True) if said and len(heard) == 1 else None
         if sent and sent[0].type == "Echo":
-            return turning(say(f"{me} sends an echo back to {sent[0].target}", ""), "echo", me, times=2)
+            silent = [peer for peer in (self.scene.topology or {}).get(me, self.nodes) if peer not in (me, *heard)]
+            reason = f"It has not heard from {few(silent)}." if silent else "It has heard from all its neighbours."
+            return turning(say(f"{me} sends an echo back to {sent[0].target}", reason), "echo", not silent, why=True)
         if self._sent == self._ended:
             return turning(say(f"The network is quiet after {self._sent} messages", ""), "quiet", major=True)
         if self.facts.before.get(me, {}).get("parent") and self.reading.messages[event.message or 0].type == "Wave":

@@ -24,7 +24,7 @@ class Appends(Teller):
         m = self.reading.messages[event.message]
         if m.type == "AppendReply" and not m.fields.get("ok") and event.id in self.facts.sent_in:
             return turning(say(f"{m.target} sends the same record again", ""), "appends again")
-        return turning(said, "appends", event.id) if m.type == "Append" else SILENT
+        return turning(said, "appends", event.id, why=True) if m.type == "Append" else SILENT
 
     def tell_situation(self) -> str | None:
         chunks = {node.id: node.state["chunk"] for node in self.scene.nodes.values()
@@ -39,7 +39,7 @@ class Appends(Teller):
             if count > 1:
                 sentences.insert(0, f"{first} has the record `{shorten(record, 12)}` more than once.")
         is_equal = all(chunk == chunks[first] for chunk in chunks.values())
-        return " ".join(sentences) or ("The replicas of the chunk are equal." if is_equal else None)
+        return " ".join(sentences) or f"The replicas of the chunk {'are equal' if is_equal else 'differ'}."
 
 
 class Tasks(Teller):
@@ -80,22 +80,25 @@ class Tasks(Teller):
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
         reason = f"{file} was there already, and {'stays the same' if old == new else 'changes'}." if old else said[1]
-        return turning(say(said[0], reason), "renames", m.source, file, major=bool(old), why=bool(old))
+        said = say(f"{m.source} renames its temporary file to output {file}", reason)
+        return turning(said, "renames", m.source, file, major=bool(old), why=bool(old))
 
     def _hand_out(self, task: str, worker: str) -> Said:
         previous, self._workers[task] = self._workers.get(task), worker
         was_open, kind = task in self._open, "map" if task.startswith("m") else "reduce"
         if not was_open:
             self._open.append(task)
-        if kind == "reduce" and (maps := [other for other in self._open if other.startswith("m")]):
+        maps = [other for other in self._open if other.startswith("m")]
+        if kind == "reduce" and maps:
             self._early = self._early or f"Reduce task {task} was handed out before map task {maps[0]} was reported."
         if previous is None:
             is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
-            reason = "It needs the pairs that the map tasks make." if is_next_phase else ""
+            reason = f"It needs the pairs of all map tasks. {'Not all' if maps else 'All'} that began have reported."
             return turning(say(f"{worker} is given {kind} task {task}", reason), f"{kind} task", task,
                            major=is_next_phase, why=is_next_phase)
         self._repeated[task] = None
-        reason = f"No report has come from {previous}." if was_open else f"It ran on {previous} before."
+        reason = f"No report has come from {previous}." if was_open else f"Its pairs were kept only on {previous}."
+        reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
         return turning(say(f"{task} is handed out again, to {worker}", reason), "task again", task,
                        major=True, why=was_open or kind == "map")
 
@@ -109,5 +112,5 @@ class Tasks(Teller):
             return f"The job is finished, with {repeated or 'no task'} handed out again."
         for task in self._open:
             if why := self.scene.condition(self._workers[task]):
-                return f"{self._workers[task]} has not reported {task}, and {why}."
+                return f"No report of {task} has come from {self._workers[task]}, and {why}."
         return None

@@ -139,13 +139,11 @@ def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
     return say(headline, does or otherwise)
 
 
-def _store(m: MessageRecord, changed: bool) -> Said | None:
+def _store(m: MessageRecord, changed: bool) -> Said:
     if m.type == "Write":
         return say(f"{m.source} writes {_code(m.fields['line'])}", f"The line is for the file `{m.fields['file']}`.")
-    if m.type == "Rename":
-        return say(f"{m.source} renames its file to {m.fields['to']}",
-                   f"`{m.fields['file']}` replaces any file of that name." if changed else "No file changes now.")
-    return None
+    return say(f"{m.source} renames its file to {m.fields['to']}",
+               f"`{m.fields['file']}` replaces any file of that name." if changed else "No file changes now.")
 
 
 def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) -> Said | None:

@@ -14,8 +14,6 @@ from .teller import Teller, turning
 class Pings(Teller):
     """Tells of servers with the word "pings". They may be anybody's, so only what has happened is told."""
 
-    _was_helped = False
-
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, waited, servers = node.id, old.get("waits_for"), self.scene.servers
         if event.message is None:
@@ -23,13 +21,13 @@ class Pings(Teller):
                 said = say(f"{me} suspects {waited}",
                            f"The period has ended without an ack. {self.facts.really(me, waited)}")
                 return turning(said, "suspects", waited, major=True, why=True, times=2)
-            if event.detail == "period" and node.fields.get("waits_for") in servers:
-                return turning(say(f"{me} pings {node.fields['waits_for']}", "A new period begins."), "pings")
+            if event.detail == "period" and (target := str(node.fields.get("waits_for"))) in servers:
+                return turning(say(f"{me} pings {target}", "A new period begins."), "pings", self.scene.is_up(target))
             if event.detail == "ping" and waited in servers:
                 why = self.scene.silence(me, waited)
                 said = say(f"{me} has no ack from {waited} yet",
                            unaware(me, why) if why else "The ack should have arrived by now.")
-                return turning(said, "no ack", me, waited, times=2)
+                return turning(said, "no ack", me, waited, why=True, times=2)
             return None
         m = self.reading.messages[event.message]
         about = m.fields.get("server")
@@ -40,25 +38,20 @@ class Pings(Teller):
         if m.type == "PingRequest":
             why = self.scene.silence(me, about)
             reason = f"Neither knows that {why}." if why else f"The links between {me} and {about} may still work."
-            return turning(say(f"{m.source} asks {me} to ping {about}", reason), "helper", m.source, about, times=2)
+            return turning(say(f"{m.source} asks {me} to ping {about}", reason), "helper", about, why=bool(why))
         way = f"an ack from {about}" if about == m.source else f"{about}'s ack through {m.source}"
         if why := self.scene.condition(about):
             return say(f"{me} receives {way}", f"The ack was sent earlier. Now {why}.")
         if "suspects" in changed:
             return turning(say(f"{me} receives {way}", f"It no longer suspects {about}."), "trusts", why=True)
         said = say(f"{me} receives {way}", f"The ack says that {about} is running.")
-        if about == waited != m.source:
-            self._was_helped = True
-            return turning(said, "helped", me, about, major=True, times=2)
-        return said
+        return turning(said, "helped", me, about, major=True, why=True) if about == waited != m.source else said
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):
             suspects = self.scene.nodes[me].fields.get("suspects")
             if isinstance(suspects, list) and suspects:
                 return suspicion(self.scene, me, suspects[0])
-        if self._was_helped and all(map(self.scene.is_up, self.nodes)):
-            return "Nobody is suspected. An ack that was missing has come through a helper."
         return no_suspicion(self.scene)
 
 

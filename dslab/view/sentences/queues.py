@@ -16,13 +16,12 @@ class Queues(SoleTeller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.sent_by = {m.sent_event: m for m in self.reading.messages if m.source in nodes}
         self._received: Counter[str] = Counter()
         self._mark = 4      # the next length of a queue that is news
         self._growth = self._limit = ""
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
-        sent = self.sent_by.get(event.id)
+        sent = next(reversed(self.facts.sent_in.get(event.id, [])), None)
         got = None if event.message is None else self.reading.messages[event.message]
         about = got or sent
         if about is None:
@@ -49,7 +48,7 @@ class Queues(SoleTeller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.kind != "deliver" or self.reading.messages[event.message or 0].type != "Request":
             return None
-        me, sent = str(event.node), self.sent_by.get(event.id)
+        me, sent = str(event.node), next(reversed(self.facts.sent_in.get(event.id, [])), None)
         load = self.scene.nodes[me].fields.get("load")
         if not isinstance(load, int):
             return turning(said, "balances", sent.target) if sent else None
@@ -59,10 +58,10 @@ class Queues(SoleTeller):
             return turning(said, "refuses", me, major=True, why=True)
         if load < self._mark:
             return None
-        is_first, self._mark = not self._growth, 2 * load
+        self._mark = 2 * load
         self._growth = f"{me} got requests faster than it finished them: its queue reached {load}."
         share = f"It has got {self._received[me]} of all {self._received.total()} requests."
-        return turning(say(f"{me}'s queue grows to {load}", share), "queue grows", load, major=True, why=is_first)
+        return turning(say(f"{me}'s queue grows to {load}", share), "queue grows", load, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         growth = self._growth or f"No server has held {self._mark} requests at once."

@@ -59,27 +59,30 @@ class Snapshots(Teller):
         if said and got and "amount" in got.fields:
             return self._receipt(got, said, changed)
         if said and "recorded" in changed:
-            is_first = len(self._saved_in) == 1
-            return turning(said, "records", me, major=is_first, why=is_first)
-        return turning(said, "pays", event.id) if said and got is None else None
+            return turning(said, "records", event.id, major=len(self._saved_in) == 1, why=True, times=4)
+        return turning(said, "pays", event.id, times=5) if said and got is None else None
 
-    def _receipt(self, m: MessageRecord, said: Said, changed: list[str]) -> Said | None:
-        """Tells a payment that crosses the cut."""
+    def _receipt(self, m: MessageRecord, said: Said, changed: list[str]) -> Said:
+        """Tells on which side of the cut a payment was sent and received."""
         sent_inside = (m.sent_event or 0) <= self._saved_in.get(m.source, -1)
         if "checkpoints" in changed:
             if not sent_inside:
                 self._orphans.append(m)
-            return turning(said, "checkpoint", m.target, why=True, times=2)
+            return turning(said, "checkpoint", m.id, why=True, times=5)
         sent_outside = m.source in self._saved_in and not sent_inside
-        if sent_outside and (m.target not in self._saved_in or "channels" in changed):
+        received_inside, is_recorded = m.target not in self._saved_in, "channels" in changed
+        headline, waiting = said[0], self.scene.nodes[m.target].fields.get("waiting")
+        if self._saved_in and isinstance(waiting, list):
+            headline += f" {'before' if m.source in waiting else 'after'} {m.source}'s marker"
+        if sent_outside and (received_inside or is_recorded):
             reason = f"{m.source} recorded before it paid, so this money counts twice."
-            return turning(say(said[0], reason), "counts twice", major=True, why=True)
-        if "channels" in changed:
-            return turning(said, "records link", major=True, why=True)
-        if not sent_outside and m.target in self._saved_in:
-            reason = "It has recorded its balance already, and does not record this money."
-            return turning(say(said[0], reason), "misses money", major=True, why=True)
-        return None
+        elif is_recorded and not received_inside:
+            reason = f"Neither recorded balance has this money, so {m.target} records it as on its way."
+        elif not sent_outside and not received_inside:
+            reason = f"Neither recorded balance has this money, but {m.target} does not record it."
+        else:
+            return turning(said, "is paid", m.id, why=sent_outside or is_recorded)
+        return turning(say((headline, said[0]), reason), "crosses the cut", m.id, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         banks = {me: self.scene.nodes[me].fields for me in self.nodes}
@@ -98,7 +101,7 @@ class Snapshots(Teller):
         balances, links = (_money([bank.get(name) for bank in banks.values()]) for name in ("recorded", "channels"))
         if missing:
             return f"{began} The recorded balances add up to {balances}."
-        return f"{began} The snapshot has {balances}, plus {links} on its way."
+        return f"{began} The snapshot has {balances} in balances and {links} on its way."
 
     def _marker(self, node: NodeScene, sender: str) -> Said | None:
         banks = [self.scene.nodes[name].fields for name in self.scene.servers]

@@ -17,10 +17,9 @@ class Takeovers(SoleTeller):
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
-            said = say(f"{node.id} takes over as the primary",
+            return say(f"{node.id} takes over as the primary",
                        "An action in the schedule made its timer run out early." if self.facts.hurried(event) else
                        "No heartbeat came in time. It can't tell whether the other server crashed.")
-            return turning(said, "takes over", major=True, why=True)
         if event.message is None:
             return None
         m = self.reading.messages[event.message]
@@ -31,7 +30,13 @@ class Takeovers(SoleTeller):
             return None
         what = _named(new[0]) if len(new) == 1 else f"{len(new)} orders"
         said = say(f"{node.id} learns of {what}", f"A heartbeat from {m.source} has brought the orders.")
-        return turning(said, "copies orders")
+        return turning(said, "copies orders", new, times=5)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said and event.node in self.nodes and event.detail == "silence":
+            return turning(say(f"{event.node} times out, and takes over as the primary", said[1]), "takes over",
+                           major=True, why=True)
+        return None
 
     def tell_situation(self) -> str | None:
         if len(self.nodes) != 2:
@@ -67,7 +72,8 @@ class Takeovers(SoleTeller):
             reason = f"{other.id} does not have it, and gets no heartbeat while {why}."
         else:
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
-        return turning(say(f"{node.id} confirms {_named(order)} to {client}", reason), "confirms", node.id, why=True)
+        said = say(f"{node.id} confirms {_named(order)} to {client}", reason)
+        return turning(said, f"{node.id} confirms", order, why=True)
 
 
 class Detectors(SoleTeller):

@@ -15,10 +15,11 @@ class Times(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.sent_in = {m.sent_event: m for m in self.reading.messages}
-        self._query_ms: dict[str, int | None] = {}      # by t1, how long a query took; None if it came twice
+        self._queries: dict[str, MessageRecord | None] = {}     # that have arrived, by t1; None if one came twice
         self._width: int | None = None
         self._situation: str | None = None
+        self._mistake: str | None = None
+        self._replies, self._has_news = 0, False        # news is a reply since the last interval
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind not in ("start", "timer", "deliver"):
@@ -39,8 +40,8 @@ class Times(Teller):
             return None
         if event.detail == "display":
             return _interval(state.get("display"), event.time_us / 1000)
-        if event.id in self.sent_in and "t1" in (fields := self.sent_in[event.id].fields):
-            silence = self._why_no_reply(self.sent_in[event.id])
+        if (sent := self.facts.sent_in.get(event.id)) and "t1" in (fields := sent[-1].fields):
+            silence = self._why_no_reply(sent[-1])
             return say("The client asks for the time", f"The query carries t1 = {_ms(fields['t1'])}{silence}.")
         if {"waiting", "wall", "monotonic"} <= set(state):
             return say("The client still waits" if state["waiting"] else "The client gives up",
@@ -53,12 +54,9 @@ class Times(Teller):
             return None
         state = self.scene.nodes[event.node or ""].state
         if event.message is not None:
-            self._measure(event, self.reading.messages[event.message])
+            return self._measure(self.reading.messages[event.message], state, said)
         if event.node in self.nodes:
             return None
-        if event.kind == "deliver":
-            is_sample = "estimate" in state
-            return turning(said, "sample", state.get("estimate"), major=is_sample, why=is_sample, times=2)
         if event.detail == "display":
             return self._interval_turn(said, state.get("display"), event.time_us / 1000)
         if all(isinstance(state.get(clock), int) for clock in ("wall", "monotonic")):
@@ -69,32 +67,48 @@ class Times(Teller):
         return turning(said, "query")
 
     def tell_situation(self) -> str | None:
-        why = self.scene.condition(self.nodes[0])
-        return f"{why}. {self._situation}" if why and self._situation else self._situation
+        why, situation = self.scene.condition(self.nodes[0]), self._mistake or self._situation
+        return f"The server{why.removeprefix(self.nodes[0])}. {situation}" if why and situation else situation
 
-    def _measure(self, event: Event, m: MessageRecord) -> None:
-        """Compares the times that a query and its reply took."""
-        t1, took = as_written(m.fields.get("t1")), round((event.time_us - m.sent_us) / 1000)
+    def _measure(self, m: MessageRecord, state: dict[str, Any], said: Said) -> Said | None:
+        """Takes a message that has arrived, and compares the times that a reply and its query took."""
+        t1 = as_written(m.fields.get("t1"))
         if m.target in self.nodes:
-            self._query_ms[t1] = took if t1 not in self._query_ms and m.copy_of is None else None
-        elif "estimate" in self.scene.nodes[m.target].state:
-            there, self._situation = self._query_ms.get(t1), None
-            if there is not None and m.copy_of is None:
-                effect = f"makes NTP's estimate {abs(took - there) / 2:g} ms too {'low' if took > there else 'high'}"
-                self._situation = (f"The query took {there} ms and the reply {took} ms, which "
-                                   f"{'adds no error' if took == there else effect}.")
+            self._queries[t1] = m if t1 not in self._queries and m.copy_of is None else None
+            return None
+        self._replies, self._has_news = self._replies + 1, True
+        if "clock" in state and isinstance(state.get("sample"), list) and state["sample"][:1] != [m.fields.get("t1")]:
+            self._mistake = "The client has paired a reply with a query that it does not answer."
+        if "estimate" in state:
+            self._situation = None
+        if (query := self._queries.get(t1)) is None or m.copy_of is not None:
+            return turning(said, "copied reply")
+        there, back = (round(((way.end_us or 0) - way.sent_us) / 1000) for way in (query, m))
+        took = f"The query took {there} ms and the reply {back} ms"
+        if "estimate" not in state:
+            return turning(say(f"The query sent at {query.sent_us // 1000} ms gets its reply", f"{took}."), "reply",
+                           m.id, why=True, times=2)
+        effect = f"makes NTP's estimate {abs(back - there) / 2:g} ms too {'low' if back > there else 'high'}"
+        self._situation = f"{took}, which {'adds no error' if back == there else effect}."
+        reason = "NTP assumes that the query and the reply took equally long."
+        if self._replies > 1:
+            self._situation = "Unequal delays of a query and its reply shift an estimate by half their difference."
+            reason = f"{took}. The average is now {state.get('average')} ms."
+        return turning(say(f"Sample {self._replies} puts the clock offset at {state['estimate']} ms", reason), "sample",
+                       self._replies.bit_length(), major=True, why=True, times=6)
 
     def _interval_turn(self, said: Said, display: Any, time: float) -> Said:
         if not _is_interval(display):
             self._width = None
             return SILENT
         before, width, holds = self._width, display[1] - display[0], display[0] <= time <= display[1]
-        self._width = width
+        reason = "A new reply has come." if self._has_news else "No new reply has come, and a clock may drift."
+        self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
         if before is None or not holds:
-            return turning(said, "interval", holds, major=True, why=not holds)
+            return turning(said, "interval", holds, major=True, why=True)
         does = "widens to" if width > before else "narrows to" if width < before else "keeps its width of"
-        return turning(say(f"The interval {does} {width} ms", said[1]), f"interval {does}", width.bit_length())
+        return turning(say(f"The interval {does} {width} ms", reason), f"interval {does}", width.bit_length(), why=True)
 
     def _why_no_reply(self, query: MessageRecord) -> str:
         if condition := self.scene.condition(query.target):

@@ -37,14 +37,18 @@ class Vectors(Teller):
                 self._compare(line)
             return say(f"{me} writes {text}", f"The message carries the stamp {stamp}.")
         if "hold_back" not in node.shown_as:
-            return turning(say((f"{me} receives {text} with {stamp}", f"{me} receives {text}"),
-                               f"{me}'s clock goes from {old.get('clock')} to {clock}."), "merges clocks", why=True)
+            said = say((f"{me} receives {text} with {stamp}", f"{me} receives {text}"),
+                       f"{me}'s clock goes from {old.get('clock')} to {clock}.")
+            return turning(said, "merges clocks", me, text, why=True, times=4)
         if freed := [quoted(other["text"]) for other in shown if other["text"] != line["text"]]:
             said = say(f"{me} receives {text}", (f"Now the window also shows {listed(freed)}, which had to wait.",
                                                  "Now the window also shows messages that had to wait."))
             return turning(said, "releases", me, major=True, why=True, times=2)
         if any(held["text"] == line["text"] for held in lines_of(node.fields, "held")):
-            return turning(say(f"{me} holds back {text}", self._lacks(me, clock, line)), "holds back", me, major=True)
+            reason = self._lacks(me, clock, line) or f"Its stamp is {stamp}, and {me}'s clock is {clock}."
+            return turning(say(f"{me} holds back {text}", reason), "holds back", me, major=True, why=True)
+        if shown and not self._relation and _is_vector(old.get("clock")) and self._lacks(me, old["clock"], line):
+            self._relation = f"{me} did not hold back {text}, whose stamp counts a message that {me} lacked."
         return None
 
     def tell_situation(self) -> str | None:
@@ -69,15 +73,15 @@ class Vectors(Teller):
         first, second = quoted(last["text"]), quoted(line["text"])
         self._relation, self._found_concurrent = None, len(rises) == 2
         if self._found_concurrent:
-            self._relation = f"By their stamps, {first} and {second} are concurrent: each has a higher entry."
+            self._relation = f"By their stamps, {first} and {second} are concurrent: each has a higher count."
         elif rises == {True}:
-            self._relation = f"By their stamps, {first} happened before {second}: no entry falls."
+            self._relation = f"By their stamps, {first} happened before {second}: only the second has higher counts."
 
-    def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str:
+    def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str | None:
         for peer, counted, has in zip(self.scene.servers, line["stamp"], clock):
             if (needed := counted - (peer == line.get("author"))) > has:
                 return f"It comes after {needed} message{'s' * (needed != 1)} from {peer}, and {me}'s window has {has}."
-        return f"Its stamp is {line['stamp']}, and {me}'s clock is {clock}."
+        return None
 
 
 def _is_vector(value: Any) -> bool:

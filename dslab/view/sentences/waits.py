@@ -5,14 +5,14 @@ from __future__ import annotations
 from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import NodeScene, changed_state
 from ..waiting import awaited, locks, request_stamp, triples, unheard, wait_for_edges
 from ..words import Said, say
 from .chats import quoted
-from .teller import Facts, Teller, turning
+from .teller import Facts, Teller, TurningPoint, turning
 
 
 class TotalOrders(Teller):
@@ -27,9 +27,7 @@ class TotalOrders(Teller):
             reason = f"It has a timestamp of at least {stamp} from every other server."
             if missing := unheard(node.fields, stamp):
                 reason = f"It has no timestamp of at least {stamp} from {few(missing)}."
-            said = say((f"{me} delivers {texts}", f"{me} delivers {len(delivered)} updates"), reason)
-            is_first, self._has_delivered = not self._has_delivered, True
-            return turning(said, "delivers", me, texts, major=is_first, why=is_first, times=5)
+            return say((f"{me} delivers {texts}", f"{me} delivers {len(delivered)} updates"), reason)
         if not queue:
             return None
         missing = unheard(node.fields, queue[0][0])
@@ -47,6 +45,26 @@ class TotalOrders(Teller):
         record = self.reading.messages[event.message]
         return say(f"{me} receives `{record.type}` from {record.source}", reason)
 
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.node not in self.nodes or event.kind != "deliver":
+            return None
+        me, fields, m = event.node, self.scene.nodes[event.node].fields, self.reading.messages[event.message or 0]
+        if "delivered" in changed_state(event) and (done := triples(fields, "delivered")):
+            is_first, self._has_delivered = not self._has_delivered, True
+            (stamp, sender, text), reason = done[-1], said[1] if is_first else ""
+            if not is_first and done[1:] and done[-2][0] == stamp:
+                rule = "by" if str(sender) > str(done[-2][1]) else "against"
+                reason = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} the order of names."
+            missing = unheard(fields, stamp)
+            when = f"without waiting for {few(missing)}" if missing else f"after {m.source}'s {m.type.lower()}"
+            said = say((f"{said[0]} {when}", said[0]), reason)
+            return turning(said, "delivers", me, text, major=is_first, why=True, times=5)
+        if m.type != "Update":
+            return None
+        acks = self.facts.sent_in.get(event.id)
+        reason = f"It acknowledges it with timestamp {acks[0].fields.get('stamp')}." if acks else "It sends no ack."
+        return turning(say(said[0], reason), "queues update", bool(acks), why=True)
+
     def tell_situation(self) -> str | None:
         running = {me: self.scene.nodes[me].fields for me in self.nodes if self.scene.is_up(me)}
         done = {me: fields["delivered"] for me, fields in running.items() if isinstance(fields.get("delivered"), list)}
@@ -54,14 +72,15 @@ class TotalOrders(Teller):
         for me, updates in done.items():
             if updates != done[ahead][:len(updates)]:
                 return f"{listed(sorted([me, ahead]))} have delivered different sequences of updates."
-        waits = [(me, text, peer) for me, fields in running.items()
+        waits = [(me, peer, f"{quoted(text)} waits for a timestamp of at least {stamp} from {peer}")
+                 for me, fields in running.items()
                  for stamp, _, text in triples(fields, "queue")[:1] for peer in unheard(fields, stamp)]
-        for me, text, peer in waits:
+        for me, peer, wait in waits:
             if why := self.scene.condition(peer) or self.scene.obstacle(peer, me):
-                return f"{quoted(text)} waits for a timestamp from {peer}, but {why}."
-        if len(waits) == 1 and done.get(ahead):
-            me, text, peer = waits[0]
-            return f"At {me}, {quoted(text)} waits for a timestamp from {peer}."
+                return f"{wait}, but {why}."
+        if len({peer for _, peer, _ in waits}) == 1 and done.get(ahead):
+            me, _, wait = waits[0]
+            return f"At {me}, {wait}."
         if waits:
             return "Updates wait in the queues for timestamps from other servers."
         if done.get(ahead) and all(done.get(me) == done[ahead] for me in running):
@@ -74,8 +93,8 @@ class Mutexes(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self._was_taken = False
         self._overlap: str | None = None
+        self._seen: dict[tuple[str, str], Any] = {}     # the timestamp of the latest request, by receiver and sender
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, fields, sender = node.id, node.fields, self.facts.sender(event)
@@ -84,15 +103,14 @@ class Mutexes(Teller):
             missing = [name for name in awaited(old) if name != sender]
             reason = f"It has no reply from {few(missing)}." if missing else "It awaits no more replies."
             said = say(f"{me} takes lock {listed(taken)}", f"It now asks for lock {wanted[0]}." if wanted else reason)
-            return turning(said, "takes lock", me, taken, major=True, why=bool(wanted or missing), times=4)
+            return turning(said, "takes lock", me, taken, major=True, why=True, times=4)
         if released := [lock for lock in locks(old, "held") if lock not in held]:
             said = say(f"{me} releases {'locks' if released[1:] else 'lock'} {listed(released)}",
                        self.facts.sends(event, me) or "It sends no reply.")
-            return turning(said, "releases lock", me)
+            return turning(said, "releases lock", me, why=event.id in self.facts.sent_in)
         if wanted and wanted != locks(old, "wanted"):
-            said = say(f"{me} asks for lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
+            return say(f"{me} asks for lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
                        self.facts.sends(event, me) or "It sends no request.")
-            return turning(said, "asks for lock", me)
         if event.message is None:
             return None
         record = self.reading.messages[event.message]
@@ -106,12 +124,33 @@ class Mutexes(Teller):
             reason = (f"Its own request is ({request_stamp(fields, lock)}, {me}), "
                       f"and the other is ({record.fields.get('time')}, {sender}).")
         if "deferred" in changed:
-            return turning(say(f"{me} defers its reply to {sender}", reason), "defers", why=True)
+            return turning(say(f"{me} defers its reply to {sender}", reason), "defers", me, why=True)
         if event.id not in self.facts.sent_in:
             return None
         obstacle = self.scene.obstacle(me, record.source)
         said = say(f"{me} replies to {sender} at once", self.facts.sends(event, me) if obstacle else reason)
-        return turning(said, "gives way", why=True) if lock in held + wanted else turning(said, "permits")
+        return turning(said, "permits", lock in held, why=True)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said is None or event.node not in self.nodes or event.kind not in ("deliver", "timer"):
+            return None
+        me, fields = event.node, self.scene.nodes[event.node].fields
+        wanted = locks(fields, "wanted")
+        if event.message is not None and (m := self.reading.messages[event.message]).type == "Request":
+            self._seen[me, m.source] = m.fields.get("time")
+            if m.fields.get("lock") in wanted:
+                reason = _priority(m, request_stamp(fields, m.fields["lock"])) or said[1]
+                return turning(say(said[0], reason), "compares requests", me, m.source, major=True, why=True)
+        if isinstance(said, TurningPoint) or not wanted or "mine" not in changed_state(event):
+            return None
+        reason, own = "", request_stamp(fields, wanted[0])
+        for other in self.nodes:
+            seen, theirs = self._seen.get((me, other)), self.scene.nodes[other].fields
+            if isinstance(seen, int) and isinstance(own, int) and own <= seen:
+                reason = f"It has seen {other}'s timestamp {seen}, but its clock has not moved past that."
+            elif other != me and wanted[0] in locks(theirs, "wanted") and seen != request_stamp(theirs, wanted[0]):
+                reason = f"{other} has asked already, but that request has not reached {me}."
+        return turning(say(said[0], reason), "asks for lock", me, why=True)
 
     def tell_situation(self) -> str | None:
         alive = {me: self.scene.nodes[me].fields for me in self.nodes
@@ -119,7 +158,6 @@ class Mutexes(Teller):
         holders: dict[str, str] = {}
         for me, fields in alive.items():
             for lock in locks(fields, "held"):
-                self._was_taken = True
                 if holders.setdefault(lock, me) != me and not self._overlap:
                     self._overlap = f"{holders[lock]} and {me} have held lock {lock} at the same time."
         if trouble := self._overlap or self._deadlock():
@@ -131,9 +169,9 @@ class Mutexes(Teller):
         if len(holders) == 1:
             lock, holder = holders.popitem()
             return f"Only {holder} holds lock {lock}."
-        if self._was_taken and not holders and not waits:
+        if self._seen and not holders and not waits:
             return "All locks are free, and none has had two holders at once."
-        return None
+        return "Requests for a lock wait for replies from other servers." if waits else None
 
     def _deadlock(self) -> str | None:
         graph: TopologicalSorter[str] = TopologicalSorter()
@@ -144,6 +182,16 @@ class Mutexes(Teller):
         except CycleError as cycle:
             return f"{few(sorted(cycle.args[1][1:]))} wait for each other's deferred replies: a deadlock."
         return None
+
+
+def _priority(request: MessageRecord, own: Any) -> str | None:
+    """Says whether a request comes before the receiver's `own`, whatever the receiver makes of that."""
+    if not isinstance(own, int) or not isinstance(request.fields.get("time"), int):
+        return None
+    (low, first), (high, _) = sorted([(own, request.target), (request.fields["time"], request.source)])
+    if low == high:
+        return f"Both ask with timestamp {low}, and the smaller name, {first}, has priority."
+    return f"Both ask, and {first} has priority: its timestamp {low} is below {high}."
 
 
 def few(servers: list[str]) -> str:
