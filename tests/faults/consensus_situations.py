@@ -82,6 +82,11 @@ def has_majority(t, name):
     return all(len(set(group) & set(t.reach(name))) > len(group) / 2 for group in groups if group)
 
 
+def lacks_old_majority(t, name):
+    answers = [member in t.reach(name) for member in t.get(name, "configuration").outgoing]
+    return leads(t, name) and bool(answers) and answers.count(True) <= answers.count(False)
+
+
 def nobody_leads(t):
     return not any(leads(t, name) for name in t.servers)
 
@@ -155,7 +160,8 @@ CLAIMS = {
         lambda t: nobody_leads(t) and past(t).timeouts > 1,
     r"(\w+) and (\w+) both believe that they lead\.": lambda t, a, b: leads(t, a) and leads(t, b),
     r"(\w+) and (\w+) both lead, and count majorities of different members\.":
-        lambda t, a, b: leads(t, a) and leads(t, b) and members(t, a) != members(t, b),
+        lambda t, a, b: leads(t, a) and leads(t, b) and members(t, a) != members(t, b) and has_majority(t, a),
+    r"(\w+)'s change of members has no majority of the old members\.": lacks_old_majority,
     r"(\w+) believes that it still leads(?:, but (has no majority|is paused))?\.": is_replaced,
     rf"{OBSTACLE}, so no message gets round the ring\.":
         lambda t, why: obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers),
@@ -197,14 +203,14 @@ CLAIMS = {
         and all(t.get(n, "decision") for n in t.servers),
 
     r"(.*) ha(?:s|ve) not applied the latest command\.":
-        lambda t, who: named(t, who) == behind(t) or who == f"{len(behind(t))} replicas",
-    r"All replicas have applied the same number of commands\.": lambda t: not behind(t),
-    r"The leader (\w+) serves (.*)\.": lambda t, name, shards: leads(t, name) and t.get(name, "serves") == shards,
+        lambda t, who: set(named(t, who)) <= set(behind(t)) if named(t, who) else int(who.split()[0]) <= len(behind(t)),
+    r"(\w+)'s group serves (.*)\.":
+        lambda t, name, shards: leads(t, name) and set(t.get(name, "serves").split()) == set(shards.split(" and ")),
     r"(\w+) has committed, but (\w+) has aborted\.":
         lambda t, a, b: (t.get(a, "state"), t.get(b, "state")) == ("committed", "aborted"),
     r"All participants have (committed|aborted)\.":
         lambda t, state: {t.get(name, "state") for name in participants(t)} == {state},
-    rf"{NAMES} voted yes, but no decision can be sent while {OBSTACLE}\.": lambda t, names, why:
+    rf"{NAMES} voted yes and must wait for the decision, but {OBSTACLE}\.": lambda t, names, why:
         {t.get(name, "state") for name in named(t, names)} == {"prepared"} and obstacle(t, why)
         and named(t, why)[0] not in participants(t),
     r"Those that voted yes are in doubt until they learn the decision\.":

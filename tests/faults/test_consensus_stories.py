@@ -22,12 +22,21 @@ RUNS = {
         raft.cluster(5), [at(400, "crash", node=name) for name in ("n2", "n3", "n4")], 500,
         ["3 of 5 are down, so n1 has no majority."],
         ["4 of 5 are down, so n1 has no majority.", "3 of 5 are down, but n1 leads with a majority."]),
+    "stuck change": (
+        raft.membership.cluster(5), raft.membership_cases.TWO_MAJORITIES.schedule, 300,
+        ["n3 begins a joint change", "n3's change of members has no majority of the old members."],
+        ["n1's change of members has no majority of the old members.",
+         "n3 and n1 both lead, and count majorities of different members."]),
+    "recognised retry": (
+        raft.snapshots.cluster(3, clients=4), raft.snapshots_cases.ASKED_TWICE.schedule, 500,
+        ["It loads its snapshot", "n2 recognises c1's retry"], []),
+    "late accept": (paxos.cases.stage(), paxos.cases.LATE_ACCEPT.schedule, 300, ["a2 turns down p1's v"], []),
     "broken ring": (
         ring.cluster(4), [at(1, "crash", node="n3")], 200, ["n3 is down, so no message gets round the ring."],
         ["n2 is down, so no message gets round the ring."]),
     "two bullies": (
         bully.cluster(3, starters=("n1", "n3")), [at(0, "partition", groups=[["n3"]])], 500,
-        ["No server with a higher number has answered", "n2 and n3 both believe that they lead."],
+        ["no higher server answers in time", "n2 and n3 both believe that they lead."],
         ["n3 leads, and all running servers know it."]),
     "duel": (
         paxos.cases.stage(), paxos.cases.duel(4).schedule, 100, ["p1 and p2 keep outbidding each other"],
@@ -40,7 +49,7 @@ RUNS = {
         generals.cluster(3), generals.cases.THREE_LIEUTENANT.schedule, 100, ["n3 should have sent attack"],
         ["All correct servers that run have decided attack."]),
     "blocked transfer": (
-        transfer.bank(), [at(35, "crash", node="n1")], 200, ["no decision can be sent while n1 is down"],
+        transfer.bank(), [at(35, "crash", node="n1")], 200, ["wait for the decision, but n1 is down"],
         ["All participants have aborted.", "n2 has committed, but n3 has aborted."]),
     "silent database": (
         two_phase_commit.cluster(), [at(0, "cut", source="rm1", target="tm")], 2_000,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import cached_property
 from typing import Any
 
@@ -10,9 +11,10 @@ from dslab.sim import Event
 from ..scene import LEADING, NodeScene, Scene, changed_state
 from ..words import Said, number_word, say
 from .leaders import out_of_reach
-from .teller import Facts, Teller, turning
+from .teller import Facts, Teller, TurningPoint, turning
 
 CHANGING = "changing view"
+REQUEST_ID = re.compile(r"(?<=`)\w+\.\d+ ")     # the client and number with which a digest begins
 STATES = ("empty", "pre-prepared", "prepared", "committed", "executed")
 
 
@@ -36,7 +38,7 @@ class ViewChanges(Teller):
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
                 said = say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
-                return turning(said, "begins view", view, major=True)
+                return turning(said, "begins view", view, major=True, why=True)
             sender = self.facts.sender(event)
             return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
         return None
@@ -65,6 +67,12 @@ class Agreement(Teller):
             return self._advances(node, number, slot)
         return self._hears(event, node, number, slot, was)
 
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if not isinstance(said, TurningPoint) or event.node not in self.nodes:
+            return None
+        headline, reason = (REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in said.told)
+        return said.retold((headline, reason))
+
     def _advances(self, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
         same = {phase: sum(said == digest for said in slot[phase].values()) for phase in ("prepares", "commits")}
@@ -81,13 +89,13 @@ class Agreement(Teller):
                 f"{me} is prepared for number {number}",
                 f"It counts {_of(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
             )
-            return turning(said, "prepared")
+            return turning(said, "prepared", number, digest, why=True, times=2)
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {why}."
         if node.role in LEADING:
             headline = (f"{me} gives number {number} to `{digest}`", f"{me} gives out number {number}")
             said = say(headline, in_vain or "It tells the others, who then tell one another what they heard.")
-            return turning(said, "gives number", node.term)
+            return turning(said, "gives number", node.term, why=True)
         headline = (f"{me} accepts `{digest}` as number {number}", f"{me} accepts number {number}")
         return say(headline, in_vain or "It tells the others, so that all see whether they heard the same.")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, STATUS, WORLD, NodeScene, changed_state
@@ -32,17 +32,17 @@ class Ballots(Teller):
         if "accepts" in changed and isinstance(fields["accepts"], list) and fields["accepts"]:
             return self._accepted(event, node)
         if "accepted_ballot" in changed:
-            value = _short(fields.get("accepted_value"))
+            value = brief(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
             headline = (f"{accepts} under {named(ballot)}", accepts)
             if _below(ballot, old.get("promised")):
-                said = say(headline, f"It does so although it has promised {named(old['promised'])}.")
-                return turning(said, "breaks promise", major=True, why=True)
-            return turning(say(headline, "It remembers no promise for a higher ballot."), "accepts", value)
+                return say(headline, f"It does so although it has promised {named(old['promised'])}.")
+            said = say(headline, "It remembers no promise for a higher ballot.")
+            return turning(said, "accepts", value, why=True)
         if "promised" in changed:
             return self._promises(event, node)
         if "chosen" in changed and fields["chosen"] is not None:
-            return say(f"{node.id} hears that `{_short(fields['chosen'])}` is chosen", FINAL)
+            return say(f"{node.id} hears that `{brief(fields['chosen'])}` is chosen", FINAL)
         sender = self.facts.sender(event)
         if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and sender:
             return say(f"{node.id} promises {named(fields['ballot'])}", "It must now refuse all lower ballots.")
@@ -65,12 +65,12 @@ class Ballots(Teller):
         if slot["chosen"]:
             if node.role in LEADING:
                 said = say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
-                return turning(said, "slot chosen", number, times=2)
+                return turning(said, "slot chosen", number, why=True)
             return say(f"{node.id} hears that slot {number} is `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
             said = say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
-            return turning(said, "proposes slot", number, times=2)
+            return turning(said, "proposes slot", number)
         return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -78,27 +78,26 @@ class Ballots(Teller):
         under = named(fields.get("ballot"))
         if phase == "prepare":
             wish = fields.get("wish")
-            wants = f" Its own value is `{_short(wish)}`." if wish is not None else ""
+            wants = f" Its own value is `{brief(wish)}`." if wish is not None else ""
             if old.get("phase") in ("prepare", "accept"):
                 acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
                 why = self.facts.unreached(me, acceptors)
                 said = say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
                            "Its timer ran out before its last ballot had succeeded.")
-                return turning(said, "tries again", me, times=2)
+                return turning(said, "tries again", me, why=True, times=2)
             said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
-            return turning(said, "starts ballot", me)
+            return turning(said, "starts ballot", me, why=True)
         if phase == "accept":
             value = fields.get("value")
             if value == fields.get("wish"):
                 reason = "It has counted enough promises, and this is its own value."
             else:
-                reason = f"An acceptor reported `{_short(value)}`, so it may be chosen already."
-            return say((f"{me} proposes `{_short(value)}` under {under}", f"{me} proposes `{_short(value)}`"), reason)
+                reason = f"An acceptor reported `{brief(value)}`, so it may be chosen already."
+            return say((f"{me} proposes `{brief(value)}` under {under}", f"{me} proposes `{brief(value)}`"), reason)
         if phase == "chosen":
-            chosen = _short(fields.get("chosen"))
+            chosen = brief(fields.get("chosen"))
             if event.message is not None and self.reading.messages[event.message].type == "Accepted":
-                said = say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
-                return turning(said, "chosen", me, major=True)
+                return say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
             return say(f"{me} hears that `{chosen}` is chosen", FINAL)
         return None
 
@@ -107,7 +106,7 @@ class Ballots(Teller):
         record = self.reading.messages[event.message].fields if event.message is not None else {}
         reported = record.get("accepted_value")
         reason = (
-            f"{sender} reports that it has accepted `{_short(reported)}` under {named(record['accepted_ballot'])}."
+            f"{sender} reports that it has accepted `{brief(reported)}` under {named(record['accepted_ballot'])}."
             if record.get("accepted_ballot") is not None
             else f"{sender} reports no accepted value."
         )
@@ -121,14 +120,14 @@ class Ballots(Teller):
     def _accepted(self, event: Event, node: NodeScene) -> Said:
         have = len(node.fields["accepts"])
         return say(
-            f"{node.id} hears that {self.facts.sender(event)} accepted `{_short(node.fields.get('value'))}`",
+            f"{node.id} hears that {self.facts.sender(event)} accepted `{brief(node.fields.get('value'))}`",
             f"So far, it knows of {counted(have, 'acceptor')} for {named(node.fields.get('ballot'))}.",
         )
 
     def _promises(self, event: Event, node: NodeScene) -> Said:
         fields = node.fields
         if fields.get("accepted_ballot") is not None:
-            value = _short(fields["accepted_value"])
+            value = brief(fields["accepted_value"])
             reason = f"It reports `{value}`, which it accepted under {named(fields['accepted_ballot'])}."
         else:
             reason = "It must now refuse all lower ballots. It has no accepted value to report."
@@ -141,11 +140,10 @@ class Ballots(Teller):
         ballot = record.fields.get("ballot")
         if record.type not in ("Prepare", "Accept") or not _below(ballot, node.fields["promised"]):
             return None
-        said = say(
+        return say(
             f"{node.id} {'refuses' if event.id in self.facts.sent_in else 'does not answer'} {named(ballot)}",
             f"It has promised {named(node.fields['promised'])}, which is higher.",
         )
-        return turning(said, "refuses ballot", record.source, major=True, why=True, times=2)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.node not in self.nodes:
@@ -156,38 +154,53 @@ class Ballots(Teller):
                     if node.fields.get(name) != old.get(name)]
             reason = f"It has forgotten {listed(lost)}." if lost else f"It remembers {named(old['promised'])}."
             return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
-        if event.kind not in ("deliver", "timer"):
+        if event.kind != "deliver":
             return None
-        if node.fields.get("phase") == "accept" != old.get("phase"):
-            said = say(said[0], self._why_this_value(event, node, old))
-            return turning(said, "proposes", node.id, node.fields.get("value"), major=True, why=True)
-        slots = node.fields.get("slots")
-        if node.role in LEADING and old.get("role") not in LEADING and isinstance(slots, dict):
-            again = [f"`{payload(slot.get('value'))}` for slot {number}" for number, slot in slots.items()
-                     if isinstance(slot, dict) and slot.get("ballot") == node.fields.get("ballot")]
-            said = say(said[0], (f"It proposes {listed(again)}.", "It proposes values for the open slots."))
-            return turning(said, "wins", node.id, node.era, major=True, why=bool(again))
-        return None
+        me, fields, got = node.id, node.fields, self.reading.messages[event.message or 0]
+        if fields.get("phase") == "accept" != old.get("phase"):
+            said = _why_this_value(node, old.get("promises"), got, said[0])
+            return turning(said, "proposes", me, fields.get("value"), major=True, why=True)
+        if fields.get("phase") == "chosen" != old.get("phase") and got.type == "Accepted":
+            acceptors = listed(sorted({*old.get("accepts", ()), got.source}))
+            said = say(said[0], f"It was accepted by {acceptors}, which {me} counts as a quorum.")
+            return turning(said, "chosen", me, major=True, why=True)
+        if got.type in ("Prepare", "Accept") and _below(got.fields.get("ballot"), old.get("promised")):
+            what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
+            accepts = "accepted_ballot" in changed_state(event) or "promised" in changed_state(event)
+            does = f"takes {what} against its promise" if accepts else f"turns down {what}"
+            said = say(f"{me} {does}", f"It promised {named(old['promised'])}, above {named(got.fields['ballot'])}.")
+            return turning(said, "too late", does, major=True, why=True)
+        return _open_slots(node, said[0]) if node.role in LEADING and old.get("role") not in LEADING else None
 
-    def _why_this_value(self, event: Event, node: NodeScene, old: dict[str, Any]) -> str:
-        """Compares a proposal with what the promises have reported."""
-        if event.message is None or not isinstance(old.get("promises"), dict):
-            return ""
-        last = self.reading.messages[event.message].fields
-        promises = [*old["promises"].values(), [last.get("accepted_ballot"), last.get("accepted_value")]]
-        if not all(isinstance(promise, list) and len(promise) == 2 for promise in promises):
-            return ""
-        highest = reported = None
-        for ballot, value in promises:
-            if ballot is not None and (highest is None or _below(highest, ballot)):
-                highest, reported = ballot, value
-        if highest is None:
-            return f"It has {counted(len(promises), 'promise')}, and none reports a value."
-        if reported != node.fields.get("value"):
-            return f"It ignores `{_short(reported)}`, which was reported with the highest ballot."
-        wish = node.fields.get("wish")
-        wanted = "" if wish in (None, reported) else f"It wanted `{_short(wish)}`, but "
-        return f"{wanted}`{_short(reported)}` was reported with the highest ballot."
+
+def _open_slots(leader: NodeScene, headline: str) -> Said | None:
+    """Tells what a new leader proposes for the slots that earlier leaders have begun."""
+    again = {number: payload(slot["value"]) for number, slot in leader.fields.get("slots", {}).items()
+             if slot["ballot"] == leader.fields.get("ballot")}
+    kept = [f"`{value}`" for value in again.values() if value != "no-op"]
+    gaps = [str(number) for number, value in again.items() if value == "no-op"]
+    fills = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " in the same slot"
+    said = say(headline, (f"It proposes the reported {listed(kept)}{fills}.", "It proposes what was reported."))
+    return turning(said, "wins", leader.id, leader.era, major=True, why=True) if kept else None
+
+
+def _why_this_value(proposer: NodeScene, earlier: Any, last: MessageRecord, headline: str) -> Said:
+    """Compares a proposal with what the `earlier` promises and the `last` one have reported."""
+    if not isinstance(earlier, dict) or not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
+        return headline, ""
+    promises = earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
+    reports = {name: promise for name, promise in promises.items() if promise[0] is not None}
+    if not reports:
+        return say(headline, f"It has the promise of {listed(sorted(promises))}, and no value was reported.")
+    witness = max(reports, key=lambda name: reports[name][0])
+    highest, value, wish = reports[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
+    values = [reported for _, reported in reports.values()]
+    commonest, rule = max(values, key=values.count), f"{witness} reported `{brief(highest)}` with the highest ballot."
+    if value != highest:
+        headline = f"{proposer.id} proposes `{brief(value)}`, and ignores `{brief(highest)}`"
+    if values.count(commonest) > values.count(highest):
+        return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
+    return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
 
 
 class Choices(Teller):
@@ -227,7 +240,7 @@ class Choices(Teller):
         if fields.get("phase") == "prepare" and node.id not in self.proposers:
             is_news = True
             self.proposers.append(node.id)
-        if event.kind == "deliver" and not changed and isinstance(promised := fields.get("promised"), list):
+        if event.kind == "deliver" and not is_news and isinstance(promised := fields.get("promised"), list):
             got = self.reading.messages[event.message or 0]
             if got.type in ("Prepare", "Accept") and _below(got.fields.get("ballot"), promised):
                 rivals = got.source, str(promised[-1])
@@ -238,14 +251,14 @@ class Choices(Teller):
 
     def _outcome(self) -> str | None:
         if len(self.chosen) > 1:
-            return f"One majority has accepted `{_short(self.chosen[0])}`, and another `{_short(self.chosen[1])}`."
+            return f"One majority has accepted `{brief(self.chosen[0])}`, and another `{brief(self.chosen[1])}`."
         learned = {name: self.scene.nodes[name].fields.get("chosen") for name in self.nodes}
         for name, value in learned.items():
             if value is not None and value not in self.chosen and self._acceptors():
-                return f"{name} takes `{_short(value)}` as chosen, without a majority in any ballot."
+                return f"{name} takes `{brief(value)}` as chosen, without a majority in any ballot."
         if self.chosen and self.chosen[0] in learned.values():
-            return f"Only `{_short(self.chosen[0])}` is chosen: a majority has accepted it."
-        return f"A majority has accepted `{_short(self.chosen[0])}`." if self.chosen else None
+            return f"Only `{brief(self.chosen[0])}` is chosen: a majority has accepted it."
+        return f"A majority has accepted `{brief(self.chosen[0])}`." if self.chosen else None
 
     def _hindrance(self) -> str | None:
         scene, acceptors = self.scene, self._acceptors()
@@ -266,7 +279,7 @@ def named(ballot: Any) -> str:
         return f"ballot {{term:{ballot[0]}}}.{ballot[1]}"
     if isinstance(ballot, int) and not isinstance(ballot, bool):
         return f"ballot {{term:{ballot}}}"
-    return f"ballot `{_short(ballot)}`"
+    return f"ballot `{brief(ballot)}`"
 
 
 def _below(ballot: Any, promised: Any) -> bool:
@@ -276,5 +289,6 @@ def _below(ballot: Any, promised: Any) -> bool:
         return False
 
 
-def _short(value: Any) -> str:
+def brief(value: Any) -> str:
+    """A proposed value in a few characters."""
     return shorten(in_words(without_none(value)), 14)

@@ -30,13 +30,15 @@ class Elections(Teller):
         if now in LEADING and was not in LEADING:
             return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True)
         if now in ASKING and was not in ASKING:
-            return turning(self._asks(node), "asks first", why=True)
+            said = say(f"{node.id} asks who would vote for it in term {{term:{node.term + 1}}}",
+                       "It raises its term only if a majority would vote for it.")
+            return turning(said, "asks first", why=True)
         if now in STANDING and (was not in STANDING or term_grew):
             said = self._stands(event, node, old)
-            if was in STANDING and not self.facts.hurried(event):
+            timed_out = event.kind == "timer" and not self.facts.hurried(event)
+            if was in STANDING and timed_out:
                 return turning(said, "stands again", why=True)
-            misses_leader = bool(old.get("leader")) and event.kind == "timer" and not self.facts.hurried(event)
-            return turning(said, "stands", why=misses_leader)
+            return turning(said, "stands", node.term and said[0], why=timed_out or bool(self.scene.leaders()))
         if was in LEADING and now not in LEADING and not term_grew:
             return turning(say(f"{node.id} steps down", self._why_down(event, node)), "steps down", node.id, why=True)
         if was in LEADING and now not in LEADING:
@@ -62,7 +64,7 @@ class Elections(Teller):
         said = say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
                    f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest is {term_words(store)}.")
         stale = term_of(write.fields) < store.term
-        return turning(said, "stale write" if stale else "write", said, major=stale, why=stale, times=2)
+        return turning(said, "stale write" if stale else "write", said, major=stale, why=True, times=2)
 
     def _why_down(self, event: Event, node: NodeScene) -> str:
         if node.id not in self.scene.voters:
@@ -97,11 +99,9 @@ class Elections(Teller):
                 f"{node.id} leads{period(node)}" if period(node) else f"{node.id} becomes {node.role}",
                 self._who_hears(node.id),
             )
+        wins = f"{node.id} wins term {{term:{term}}}"
         return say(
-            (
-                f"{node.id} wins term {{term:{term}}} with {votes} of {servers} votes",
-                f"{node.id} wins term {{term:{term}}}",
-            ),
+            (f"{wins} with {votes} of {servers} votes", wins),
             f"Any two majorities share a server, so nobody else can win term {{term:{term}}}."
             if 2 * votes > servers
             else "That is not a majority, so another server could win this term too.",
@@ -126,17 +126,8 @@ class Elections(Teller):
                 return say(f"{me} tries again{within}", (f"It {_reaches(scene, me)}, so it cannot get a majority.",
                                                          "It cannot reach a majority."))
             return say(f"{me} tries again{within}", "Its timer ran out before it had won its last election.")
-        rival = next(
-            (
-                n
-                for n in scene.servers
-                if n != me
-                and scene.nodes[n].role in STANDING
-                and scene.nodes[n].term == term
-                and scene.is_up(n)
-            ),
-            None,
-        )
+        others = [scene.nodes[name] for name in scene.servers if name != me]
+        rival = next((n.id for n in others if n.role in STANDING and n.term == term and n.status == "up"), None)
         if rival and "votes" in node.fields:
             if hopeless := [name for name in (me, rival) if not scene.reaches_majority(name)]:
                 who = "neither can" if hopeless[1:] else f"{hopeless[0]} cannot"
@@ -149,8 +140,7 @@ class Elections(Teller):
         leader = old.get("leader") or next((n.id for n in scene.leaders() if n.id != me), None)
         if leader == me or leader not in scene.nodes:
             leader = next((n.id for n in scene.leaders()), None)
-        earlier = any(scene.nodes[n].role in STANDING or 0 < term <= scene.nodes[n].term
-                      for n in scene.servers if n != me)
+        earlier = any(other.role in STANDING or 0 < term <= other.term for other in others)
         first = "" if earlier else " first"
         if leader is None:
             return say(headline, f"Nobody leads, and {me}'s timer ran out{first}.")
@@ -166,53 +156,30 @@ class Elections(Teller):
 
     def _gives_up(self, event: Event, node: Any, term_grew: bool) -> Said:
         if term_grew:
-            return say(
-                (f"{node.id} gives up: {term_words(node)} is newer",),
-                self._newer_term(event, node),
-            )
+            return say(f"{node.id} gives up: {term_words(node)} is newer", self._newer_term(event, node))
+        gives_up = f"{node.id} gives up its election"
         leader = node.fields.get("leader") or self.facts.sender(event)
         if leader in self.scene.nodes and not self.scene.nodes[leader].leads:
             why = self.scene.condition(leader) or (
                 f"{leader} is still a candidate" if self.scene.nodes[leader].role in STANDING else "that is not so")
             believes = node.fields.get("leader") == leader
-            return say(f"{node.id} gives up its election", f"It believes that {leader} leads, but {why}." if believes
+            return say(gives_up, f"It believes that {leader} leads, but {why}." if believes
                        else f"It does so after a message from {leader}.")
         if not node.term or leader is None:
             sender = self.facts.sender(event)
             told = f"It learns this from {sender}." if sender else "Its timer ran out."
-            return say(f"{node.id} gives up: {leader} leads" if leader else f"{node.id} gives up its election", told)
-        return say(
-            (
-                f"{node.id} gives up: {leader} leads{period(node) if 'term' in node.fields else ''}",
-                f"{node.id} gives up its election",
-            ),
-            f"{node.id} has learned that {leader} has won the election.",
-        )
-
-    def _asks(self, node: Any) -> Said:
-        """A server finds out whether it could win before it stands."""
-        return say(
-            f"{node.id} asks who would vote for it in term {{term:{node.term + 1}}}",
-            "It raises its term only if a majority would vote for it.",
-        )
+            return say(f"{node.id} gives up: {leader} leads" if leader else gives_up, told)
+        headline = f"{node.id} gives up: {leader} leads{period(node) if 'term' in node.fields else ''}"
+        return say((headline, gives_up), f"{node.id} has learned that {leader} has won the election.")
 
     def _vote_arrives(self, event: Event, node: Any, old: dict[str, Any]) -> Said:
         have, total = granted(node.fields["votes"]), len(self.scene.voters_of(node.id))
         voter = self.facts.sender(event)
         if have <= granted(old.get("votes")) and voter:
-            said = say(
-                (
-                    f"{voter} refuses {node.id} its vote in {term_words(node)}",
-                    f"{voter} refuses {node.id} its vote",
-                ),
-                self._why_refused(voter, node, node.term, self._answered(event)),
-            )
-            return turning(said, "refuses vote", why=True)
+            reason = self._why_refused(voter, node, node.term, self._answered(event))
+            return turning(say(_with_term(f"{voter} refuses {node.id} its vote", node), reason), "no vote", why=True)
         return say(
-            (
-                f"{node.id} has {have} of {total} votes for {term_words(node)}",
-                f"{node.id} has {have} of {total} votes",
-            ),
+            _with_term(f"{node.id} has {have} of {total} votes", node, "for"),
             "It waits for more votes." if self.scene.reaches_majority(node.id) else
             "It waits for more votes, but it cannot reach a majority.",
         )
@@ -236,20 +203,16 @@ class Elections(Teller):
             if other.term == term and other.role in STANDING and other.status == "up":
                 return f"{voter} is a candidate too, and has voted for itself."
             return f"{voter} had voted for itself in term {{term:{term}}}."
-        if _last(other) > _last(candidate):
+        if recency(other) > recency(candidate):
             return f"{voter}'s log is newer than {candidate.id}'s, so {candidate.id} must not lead."
         return f"{candidate.id} needs the votes of other servers."
 
     def _votes(self, event: Event, node: Any) -> Said:
         choice = node.fields["voted_for"]
-        headline = (
-            f"{node.id} votes for {choice} in {term_words(node)}",
-            f"{node.id} votes for {choice}",
-        )
+        headline = _with_term(f"{node.id} votes for {choice}", node)
         if "log" in node.fields and choice in self.scene.nodes:
-            if _last(node) > _last(self.scene.nodes[choice]):
-                said = say(headline, f"It gives its vote although its own log is newer than {choice}'s.")
-                return turning(said, "votes for older log", major=True, why=True)
+            if recency(node) > recency(self.scene.nodes[choice]):
+                return say(headline, f"It gives its vote although its own log is newer than {choice}'s.")
             return say(headline, f"{choice}'s log is at least as new as its own.")
         return say(headline, "A server may vote for only one candidate in each term.")
 
@@ -259,30 +222,25 @@ class Elections(Teller):
         sender = self.facts.sender(event)
         leader = node.fields.get("leader")
         if leader and leader == sender:
-            return say(
-                (f"{node.id} follows {leader} in {term_words(node)}",),
-                self._newer_term(event, node),
-            )
+            return say(f"{node.id} follows {leader} in {term_words(node)}", self._newer_term(event, node))
+        moves = f"{node.id} moves to {term_words(node)}"
         candidate = self.scene.nodes.get(sender or "")
         request = self.reading.messages[event.message or 0] if candidate else None
         asks = request is not None and request.fields.keys().isdisjoint(("granted", "success"))
         if asks and candidate is not None and candidate.role in STANDING and "voted_for" in node.fields:
-            return say(
-                (
-                    f"{node.id} moves to {term_words(node)} without a vote",
-                    f"{node.id} moves to {term_words(node)}",
-                ),
-                self._why_refused(node.id, candidate, node.term, request),
-            )
-        return say(f"{node.id} moves to {term_words(node)}", self._newer_term(event, node))
+            return say((f"{moves} without a vote", moves), self._why_refused(node.id, candidate, node.term, request))
+        return say(moves, self._newer_term(event, node))
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
         if said and node.role in LEADING and old.get("role") not in LEADING:
-            why = self._why_it_wins(event, node)
-            return turning(say(said[0], why), "wins", node.id, node.era, major=True, why=True) if why else None
+            told = self._why_it_wins(event, node, said[0])
+            return turning(told, "wins", node.id, node.era, major=True, why=True) if told else None
+        if old.get("role") in ASKING and node.term == term_of(old) and (leader := node.fields.get("leader")):
+            said = say(f"{node.id} follows {leader} again", "It only asked and kept its term, so it disturbs nobody.")
+            return turning(said, "returns", node.id, major=True, why=True)
         if said and (vote := node.fields.get("voted_for")) and vote != old.get("voted_for"):
             _, first = self.votes_given.get((node.id, node.term), (0, vote))
             if first != vote:
@@ -290,23 +248,25 @@ class Elections(Teller):
                 return turning(said, "votes twice", major=True, why=True)
         return self._passes_on(event, node) if "successor" in node.fields else None
 
-    def _why_it_wins(self, event: Event, node: NodeScene) -> str | None:
+    def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:
         """Explains a victory that needs no votes: by the highest number heard, by Bully, or round a ring."""
+        me = node.id
         if isinstance(heard := node.fields.get("heard"), dict):
             if silent := [name for name in self.nodes if name not in heard]:
-                return f"It has not heard from {listed(silent)} in time."
+                return say((f"{me} leads without hearing {listed(silent)} in time", headline),
+                           "It compares only the numbers that came before its timeout.")
             numbers = [number for number in heard.values() if isinstance(number, int)]
-            is_highest = heard[node.id] == max(numbers, default=None)
-            return "It has heard from all, and its own number is the highest." if is_highest else None
+            is_highest = heard[me] == max(numbers, default=None)
+            return say(headline, "It has heard from all, and its own number is the highest.") if is_highest else None
         if event.kind == "timer" and event.detail == "answer":
-            return "No server with a higher number has answered it in time."
+            return say(f"{me} leads: no higher server answers in time", "")
         number = self._ring_number(event)
         if number is None or number != node.state.get("number"):
             return None
         for name in self.nodes:
-            if name != node.id and self.scene.nodes[name].state.get("number") == number:
-                return f"It receives its own number {number}, but {name} has the same number."
-        return f"Its own number {number} has come all the way round the ring."
+            if name != me and self.scene.nodes[name].state.get("number") == number:
+                return say(f"{me} leads, but {name} has the same number", f"It takes any {number} for its own.")
+        return say(headline, f"Its own number {number} has come all the way round the ring.")
 
     def _ring_number(self, event: Event) -> int | None:
         got = None if event.message is None else self.reading.messages[event.message]
@@ -343,18 +303,18 @@ class Elections(Teller):
                 return say(f"{leader.id} and {rival.id} both lead", f"{rival.id} has not stepped down.")
             stale = min(rival, leader, key=lambda node: node.era)
             return say(f"{leader.id} and {rival.id} both believe that they lead", stale_leader(self.scene, stale))
+        leads = f"{leader.id} leads{period(leader)}"
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
-            return say(f"{leader.id} leads{period(leader)}", "But it cannot reach a majority.")
+            return say(leads, "But it cannot reach a majority.")
         beats = [timer for name, timer in leader.timers.items() if timer[2] == timer[3]]
-        if beats and not self.facts.unreached(leader.id, filter(self.scene.is_up, self.scene.servers)):
-            every = f"{beats[0][2] / 1000:g} ms"
-            reason: tuple[str, ...] = (
-                f"A heartbeat every {every} restarts each follower's election timer.",
-                f"It sends a heartbeat every {every}.",
-            )
-        else:
-            reason = ("Every server that it reaches follows it.",)
-        return say(f"{leader.id} leads{period(leader)}", reason)
+        if not beats or self.facts.unreached(leader.id, filter(self.scene.is_up, self.scene.servers)):
+            return say(leads, "Every server that it reaches follows it.")
+        heartbeat = f"heartbeat every {beats[0][2] / 1000:g} ms"
+        return say(leads, (f"A {heartbeat} restarts each follower's election timer.", f"It sends a {heartbeat}."))
+
+
+def _with_term(headline: str, node: NodeScene, preposition: str = "in") -> tuple[str, str]:
+    return f"{headline} {preposition} {term_words(node)}", headline
 
 
 def period(node: NodeScene) -> str:
@@ -381,6 +341,6 @@ def _reaches(scene: Scene, server: str) -> str:
     return f"reaches only {listed(others)}" if others else "reaches no other server"
 
 
-def _last(node: Any) -> tuple[int, int]:
+def recency(node: NodeScene) -> tuple[int, int]:
     """What makes a log newer: the term of its last entry, then its length."""
     return (term_of(node.log[-1]) if node.log else 0, node.last_index)

@@ -52,13 +52,13 @@ class Groups(SoleTeller):
         if "store" in changed and isinstance(state["store"], dict) and isinstance(old.get("store"), dict):
             for key, value in state["store"].items():
                 if str(key)[:1] not in now and value != old["store"].get(key):
-                    said = say(f"{me} writes `{key}`", "Its group does not serve that shard now.")
+                    said = say(f"{me} writes `{key}` outside its shards", "Its group does not serve that key now.")
                     return turning(said, "writes elsewhere", major=True, why=True)
         return None
 
     def tell_situation(self) -> str | None:
         states = {name: self.scene.nodes[name].state for name in filter(self.scene.is_up, self.nodes)}
-        return " ".join(f"The leader {name} serves `{' '.join(sorted(_shards(state)))}`."
+        return " ".join(f"{name}'s group serves `{'` and `'.join(sorted(_shards(state)))}`."
                         for name, state in states.items() if state.get("role") == "leader" and _shards(state))
 
 

@@ -39,23 +39,26 @@ class Leaders(Teller):
     def tell_situation(self) -> str | None:
         if self.outdated:
             self.outdated, self.working = False, None
-            self.situation = self._with_majorities() if uses_majorities(self.scene) else self._without_majorities()
+            self.situation = self._leadership()
         if self.working and (backlog := _backlog(self.scene, self.working)):
             return backlog
         return self.situation
 
-    def _with_majorities(self) -> str:
+    def _leadership(self) -> str | None:
         scene, leaders = self.scene, self.scene.leaders()
-        if not leaders:
-            return self._leaderless()
         if len(leaders) > 1:
             return self._rivals(leaders[0], leaders[1])
-        leader = leaders[0].id
-        if not scene.is_up(leader):
+        leader = leaders[0].id if leaders else None
+        if leader and not scene.is_up(leader):
             return f"The leader {leader} is paused."
+        if not uses_majorities(scene):
+            return self._without_majorities(leader)
+        if leader is None:
+            return self._leaderless()
         why = out_of_reach(scene, scene.voters_of(leader), leader)
         if not scene.reaches_majority(leader):
-            return f"{why}, so {leader} has no majority." if why else f"{leader} leads."
+            stuck = _stuck_change(scene, leaders[0])
+            return stuck or (f"{why}, so {leader} has no majority." if why else f"{leader} leads.")
         self.working = leaders[0]
         return f"{why}, but {leader} leads with a majority." if why else f"{leader} leads, and reaches all the others."
 
@@ -71,27 +74,24 @@ class Leaders(Teller):
         return f"{why}, and nobody leads." if why else "Nobody leads."
 
     def _rivals(self, new: NodeScene, old: NodeScene) -> str:
-        if self.scene.voters_of(new.id) != self.scene.voters_of(old.id):
+        if stuck := _stuck_change(self.scene, old):
+            return f"{new.id} leads. {stuck}"
+        if self.scene.voters_of(new.id) != self.scene.voters_of(old.id) and self.scene.reaches_majority(old.id):
             return f"{old.id} and {new.id} both lead, and count majorities of different members."
-        if new.era == old.era:
+        if new.era == old.era or not uses_majorities(self.scene):
             return f"{new.id} and {old.id} both believe that they lead."
         if self.scene.reaches_majority(old.id):
             return f"{new.id} leads. {old.id} believes that it still leads."
         why = "has no majority" if old.status == "up" else "is paused"
         return f"{new.id} leads. {old.id} believes that it still leads, but {why}."
 
-    def _without_majorities(self) -> str | None:
-        scene, leaders = self.scene, self.scene.leaders()
+    def _without_majorities(self, leader: str | None) -> str | None:
+        scene = self.scene
         members = [name for name in self.nodes if scene.nodes[name].role is not None]
         if not members:
             return None
-        if len(leaders) > 1:
-            return f"{leaders[0].id} and {leaders[1].id} both believe that they lead."
         running = [scene.nodes[name] for name in members if scene.is_up(name)]
-        if leaders:
-            leader = leaders[0].id
-            if not scene.is_up(leader):
-                return f"The leader {leader} is paused."
+        if leader:
             if all(node.fields.get("leader") == leader for node in running):
                 return f"{leader} leads, and all running servers know it."
             why = out_of_reach(scene, members, leader)
@@ -114,6 +114,14 @@ def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> st
     how = conditions.pop() if len(conditions) == 1 else "unreachable"
     who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)}"
     return f"{who} {'are' if names[1:] else 'is'} {how}"
+
+
+def _stuck_change(scene: Scene, leader: NodeScene) -> str | None:
+    members = leader.fields.get("configuration")
+    old = members.get("outgoing") if isinstance(members, dict) else None
+    if old and 2 * len({*old} & {*scene.reach(leader.id)}) <= len(old):
+        return f"{leader.id}'s change of members has no majority of the old members."
+    return None
 
 
 def _backlog(scene: Scene, leader: NodeScene) -> str | None:

@@ -1,18 +1,26 @@
 """The words for replicas that apply a log and answer reads by themselves."""
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state, index_of
-from ..words import Said, replica_holds, say
+from ..words import Said, in_words, payload, replica_holds, say
 from .plain import tell_plainly
-from .teller import SoleTeller, turning
+from .teller import Facts, SoleTeller, turning
+
+LAG_US = 30_000     # a replica that is behind for less time is routine
 
 
 class LocalReads(SoleTeller):
     """Tells changes of `applied`, and log entries that have to wait."""
 
     needs = ("applied",)
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.first_applied_us: dict[int, int] = {}     # by place in the order
+        self.ordered: set[tuple[str, int]] = set()     # the requests, by client and number
+        self.lagging: list[str] = []
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if "applied" not in changed_state(event):
@@ -26,23 +34,45 @@ class LocalReads(SoleTeller):
         )
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if event.kind != "deliver" or event.node not in self.nodes or changed_state(event):
+        if event.kind != "deliver" or event.node not in self.nodes:
             return None
-        sent = self.facts.sent_in.get(event.id, [])
-        if self.facts.sender(event) not in self.scene.clients or len(sent) != 1 or not sent[0].fields.get("ok"):
+        me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
+        self.first_applied_us.setdefault(self._applied(me), event.time_us)
+        was_lagging = me in self.lagging
+        self.lagging = [name for name in self.nodes
+                        if self.first_applied_us.get(self._applied(name) + 1, event.time_us) < event.time_us - LAG_US]
+        if said and was_lagging and me not in self.lagging:
+            return turning(say(f"{me} catches up", said[1]), "catches up", me, why=True)
+        if got.type == "Order" or (got.source in self.scene.clients and "applied" in changed):
+            return self._orders(me, got, "applied" in changed)
+        if got.source in self.scene.clients and "readers" in changed:
+            said = say(f"{me} lets the read wait", f"{got.source} has already seen more than {me} has applied.")
+            return turning(said, "read waits", me, major=True, why=True)
+        is_answered = any(reply.target == got.source for reply in self.facts.sent_in.get(event.id, []))
+        if got.source not in self.scene.clients or not is_answered or _request(got) in self.ordered:
             return None
-        applied = self._applied()
-        have, most = applied[event.node], max(applied.values())
-        said = say(f"{event.node} answers from its own replica", f"It has applied only {have} of {most} commands.")
-        return turning(said, "answers alone", have < most, major=have < most, why=have < most)
+        newest = max(self.nodes, key=self._applied)
+        own, fresh = (in_words(self.scene.nodes[name].state.get("values") or {}) for name in (me, newest))
+        said = say(f"{me} answers from its own replica",
+                   (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."))
+        return turning(said, "answers alone", me, own != fresh, major=own != fresh, why=own != fresh)
+
+    def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:
+        command = payload(got.fields)
+        if _request(got) in self.ordered:
+            does = "also runs" if is_applied else "ignores"
+            said = say(f"{me} {does} {got.source}'s late copy of `{command}`", "It has run this request before.")
+            return turning(said, "late copy", command, major=True, why=True)
+        self.ordered.add(_request(got))
+        return turning(say(f"{me} puts `{command}` next in the common order", ""), "orders", command)
 
     def tell_situation(self) -> str | None:
-        applied = self._applied()
-        most = max(applied.values())
-        if behind := [name for name in applied if applied[name] < most]:
-            who = listed(behind) if len(behind) <= 3 else f"{len(behind)} replicas"
-            return f"{who} {'have' if behind[1:] else 'has'} not applied the latest command."
-        return "All replicas have applied the same number of commands." if most else None
+        who = listed(self.lagging) if len(self.lagging) <= 3 else f"{len(self.lagging)} replicas"
+        return f"{who} {'have' if self.lagging[1:] else 'has'} not applied the latest command." if who else None
 
-    def _applied(self) -> dict[str, int]:
-        return {name: index_of(self.scene.nodes[name].state.get("applied")) for name in self.nodes}
+    def _applied(self, name: str) -> int:
+        return index_of(self.scene.nodes[name].state.get("applied"))
+
+
+def _request(got: MessageRecord) -> tuple[str, int]:
+    return str(got.fields.get("client", got.source)), index_of(got.fields.get("number"))

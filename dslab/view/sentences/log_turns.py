@@ -1,13 +1,18 @@
-"""The turning points of replicated logs. They name commands, since a story's reader may not see the indexes."""
+"""The turning points of replicated logs. They name commands, since a story's reader may not see the indexes.
+
+The headline of a mistake names its cause, because a broken property takes the place of the reason.
+"""
 
 from __future__ import annotations
 
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
+from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, changed_state, index_of, term_of
 from ..words import Said, payload, replica_holds, say
+from .elections import recency
 from .replication import common_prefix, held_by
 from .teller import Facts, Teller, is_majority, turning
 
@@ -22,7 +27,8 @@ class LogTurns(Teller):
         self.committed: dict[int, Any] = {}               # by index, the entry that was committed first
         self.stores: dict[int, tuple[str, Any]] = {}      # by index, the first server to apply it, and its store
         self.mismatched: set[str] = set()                 # who has refused entries since its log last changed
-        self.requests: set[tuple[str, int]] = set()       # those that a server has appended, by client and number
+        self.requests: dict[tuple[str, int], int] = {}    # by client and number, the index at which it was appended
+        self.has_leases = False                           # leaders ask for confirmation while no read waits
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "timer", "restart") or event.node not in self.nodes:
@@ -30,129 +36,214 @@ class LogTurns(Teller):
         if not event.patch and self.facts.sender(event) not in self.scene.clients:
             return None
         node, old, changed = self.scene.nodes[event.node], self.facts.before.get(event.node, {}), changed_state(event)
+        sent = self.facts.sent_in.get(event.id, [])
         if event.kind == "restart":
-            return self._restarts(event, node, old)
+            return self._restarts(node, old)
+        if event.kind == "timer" and sent and sent[-1].type == "Confirm" and node.state.get("reads") == {}:
+            self.has_leases = True
+        if said and "snapshot_index" in changed and (sender := self.facts.sender(event)):
+            return _major(said[0], f"It lacked entries that are no longer in {sender}'s log.", "installs", node.id)
         if "snapshot_index" in changed or "shop" in node.shown_as:
             return None
         commits = self._commits(node, old) if "commit_index" in changed else None
         differs = self._differs(node) if "store" in changed and "last_applied" in changed else None
         if node.role in LEADING and old.get("role") not in LEADING:
             return self._wins(node, said) if said else None
+        if node.role in LEADING and "configuration" in changed:
+            return _reconfigures(node.id, old["configuration"], node.fields["configuration"])
         if "log" in changed:
-            appends = self._appends(event, node)
+            appends = self._appends(event, node, old)
             return self._loses(event, node, old) or commits or differs or appends
         if commits or differs or event.message is None or "role" in changed:
             return commits or differs
-        return self._leaves_log(event, node, self.reading.messages[event.message])
-
-    def _restarts(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        if node.term < term_of(old):
-            reason = f"It has forgotten its term{' and its log' if old.get('log') and not node.log else ''}."
-        elif old.get("voted_for") and not node.fields.get("voted_for"):
-            reason = f"It has forgotten its vote for {old['voted_for']}."
-        elif old.get("log") and not node.last_index:
-            reason = "It has forgotten its log."
-        elif node.base and node.log and node.log[0] == self.committed.get(1):
-            reason = "Its log still has the entries that are in its snapshot too."
-        else:
+        got = self.reading.messages[event.message]
+        if got.source in self.scene.clients:
+            return self._serves(node, got, sent)
+        if term_of(got.fields) != node.term:
             return None
-        return turning(say(f"{node.id} restarts", reason), "fault", event.id, major=True, why=True)
+        if node.role in LEADING:
+            return self._hears_follower(node, got, sent)
+        if got.type == "RequestVote" and "last_term" in got.fields:
+            return _compares_logs(node, got)
+        return self._replies(event, node, got, sent[0]) if sent else None
+
+    def _restarts(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
+        me, vote = node.id, old.get("voted_for")
+        parts = {"term": "term", "voted_for": "vote" if vote == me else f"vote for {vote}", "log": "log"}
+        had = [name for name in parts if old.get(name)]
+        if lost := [parts[name] for name in had if not node.fields.get(name)]:
+            return _major((f"{me} restarts without its {listed(lost)}", f"{me} restarts without its {lost[-1]}"),
+                          f"Its disk did not keep its {listed(lost)}.", "fault")
+        if node.base and node.log and node.log[0] == self.committed.get(1):
+            return _major(f"{me} restarts with a snapshot and its uncut log",
+                          f"It takes entry 1 for entry {node.base + 1}.", "fault")
+        if node.base:
+            return _major(f"{me} restarts", f"It loads its snapshot of entries 1 to {node.base}.", "fault")
+        store = ", but not its store" if old.get("store") and not node.fields.get("store") else ""
+        kept = listed([parts[name] for name in had])
+        return _major(f"{me} restarts", f"Its disk has kept its {kept}{store}.", "fault") if kept else None
 
     def _wins(self, node: NodeScene, said: Said) -> Said | None:
-        index = len(self.committed)
-        if index <= node.base or index not in self.committed or node.entry_at(index) == self.committed[index]:
-            return None
-        said = say(said[0], f"But it lacks `{_command(self.committed[index])}`, which was committed at index {index}.")
-        return turning(said, "wins", node.id, node.era, major=True, why=True)
+        me, index = node.id, len(self.committed)
+        if index > node.base and index in self.committed and node.entry_at(index) != self.committed[index]:
+            what = _command(self.committed[index])
+            return _major((f"{me} wins term {{term:{node.term}}} without {what}", said[0]),
+                          f"It lacks {what}, which was committed at index {index}.", "wins", me, node.era)
+        for voter in self.scene.nodes.values():
+            has_voted = voter.term == node.term and voter.fields.get("voted_for") == me
+            is_older = 0 < recency(voter)[0] < recency(node)[0] < node.term and voter.last_index > node.base
+            if has_voted and is_older and voter.log[-1] != node.entry_at(voter.last_index):
+                reason = f"It lacks {voter.id}'s {_command(voter.log[-1])}, but its last entry has a newer term."
+                return _major(said[0], reason, "wins", me, node.era)
+        return None
 
     def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        is_first, entries = not self.committed, []
-        for index in range(max(index_of(old.get("commit_index")), node.base) + 1, node.last_index + 1):
-            if index > node.committed:
-                break
+        me, is_first, entries = node.id, not self.committed, []
+        last = min(node.committed, node.last_index)
+        for index in range(max(index_of(old.get("commit_index")), node.base) + 1, last + 1):
             entries.append(node.entry_at(index))
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
-                said = say(f"{node.id} commits `{_command(entries[-1])}` at index {index}",
-                           f"But another entry, `{_command(self.committed[index])}`, was committed there before.")
-                return turning(said, "commits another", major=True, why=True)
+                does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
+                return _major((f"{does} in place of {other}", does),
+                              f"Another entry was committed at index {index} before.", "commits another")
         if node.role not in LEADING or not entries:
             return None
-        held = len(self.scene.holders(min(node.committed, node.last_index), entries[-1]))
-        headline = (f"{node.id} commits {_commands(entries)}", f"{node.id} commits {len(entries)} entries")
+        held = len(self.scene.holders(last, entries[-1]))
+        headline = (f"{me} commits {_commands(entries)}", f"{me} commits up to entry {last}")
         copies = held_by(held, len(self.scene.voters))
         if not is_majority(held, self.scene) and not self.scene.configuration:
-            return turning(say(headline, f"{copies}, which is not a majority."), "commits early", major=True, why=True)
+            return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
-            said = say(headline, f"{copies}, but it is from an older term.")
-            return turning(said, "commits early", major=True, why=True)
-        return turning(say(headline, f"{copies}."), "commits", entries[-1], why=is_first and not entries[1:], times=2)
+            return _major((f"{headline[0]} of an older term", *headline), f"{copies}.", "commits early")
+        if 0 < term_of(entries[0]) < node.term:
+            return _minor(headline, "The last is of its own term, and commits the older ones with it.", "commits old")
+        return turning(say(headline, f"{copies}."), "commits", entries[-1], why=is_first and not entries[1:])
 
     def _differs(self, node: NodeScene) -> Said | None:
         index, store = index_of(node.fields["last_applied"]), node.fields["store"]
         first, expected = self.stores.setdefault(index, (node.id, store))
         if store == expected or first == node.id:
             return None
-        said = say(f"{node.id}'s store differs from {first}'s at entry {index}", replica_holds(store))
-        return turning(said, "stores differ", major=True, why=True)
+        return _major(f"{node.id}'s store differs from {first}'s at entry {index}", replica_holds(store), "differs")
 
     def _loses(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before = old["log"] if isinstance(old.get("log"), list) else []
         same = common_prefix(event, before, node.log)
         if not (lost := before[same:]):
             return None
-        what, was = _commands(lost), "were" if lost[1:] else "was"
-        headline = (f"{node.id} throws away {what}", f"{node.id} throws away {len(lost)} entries")
-        sender = self.facts.sender(event)
+        what, was, sender = _commands(lost), "were" if lost[1:] else "was", self.facts.sender(event)
+        headline: tuple[str, ...] = (f"{node.id} throws away {what}", f"{node.id} throws away the end of its log")
+        if sender and not node.log[same:]:
+            headline = (f"A shorter message makes {node.id} delete {what}", *headline)
         if lost[0] == self.committed.get(node.base + same + 1):
-            said = say(headline, f"`{_command(lost[0])}` had been committed, so this must never happen.")
+            said = say(headline, f"But {_command(lost[0])} had been committed, so this must never happen.")
         elif old.get("role") in LEADING and node.role not in LEADING:
             said = say(f"{node.id} steps down", f"It throws away {what}, which {was} never committed.")
         else:
-            instead = f", and {sender} has `{_command(node.log[same])}` there" if sender and node.log[same:] else ""
+            instead = f", and {sender} has {_command(node.log[same])} there" if sender and node.log[same:] else ""
             said = say(headline, f"{'They' if lost[1:] else 'It'} {was} never committed{instead}.")
         return turning(said, "loses entries", what, major=True, why=True, times=2)
 
-    def _appends(self, event: Event, node: NodeScene) -> Said | None:
+    def _appends(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         if not node.log or event.message is None:
             return None
-        got, headline = self.reading.messages[event.message], f"{node.id} appends `{_command(node.log[-1])}`"
-        if _does_not_match(node, got):
-            said = say(headline, f"It does so although its log before that differs from {got.source}'s.")
-            return turning(said, "appends unchecked", major=True, why=True)
+        me, got = node.id, self.reading.messages[event.message]
+        headline = f"{me} appends {_command(node.log[-1])}"
+        if mismatch := _mismatch(node, got):
+            return _major((f"{headline} despite a mismatch", headline), mismatch, "ignores mismatch")
         if got.source not in self.scene.clients:
-            if node.id not in self.mismatched:
+            if me not in self.mismatched:
                 return None
-            self.mismatched.remove(node.id)
-            return turning(say(f"{node.id} gets missing entries from {got.source}", ""), "catches up")
+            self.mismatched.remove(me)
+            new = node.log[common_prefix(event, old["log"], node.log):]
+            return _minor((f"{me} catches up with {_commands(new)}", f"{me} catches up"),
+                          f"This message from {got.source} begins where their logs agree.", "catches up")
         request = got.source, index_of(got.fields.get("number"))
-        is_retry = request in self.requests
-        self.requests.add(request)
-        if not self.scene.reaches_majority(node.id):
-            return turning(say((f"{headline}, but has no majority", headline), ""), "stranded entry", node.id)
-        return turning(say(f"{got.source} retries, and {headline}", ""), "appends retry") if is_retry else None
+        earlier = self.requests.get(request, 0)
+        self.requests[request] = node.last_index
+        if not self.scene.reaches_majority(me):
+            return turning(say((f"{headline}, but has no majority", headline), ""), "stranded entry", request)
+        done = self.committed.get(earlier)
+        if isinstance(done, dict) and (done.get("client"), done.get("number")) == request:
+            return _major(f"{headline} a second time",
+                          f"It does not recognise {got.source}'s retry of committed entry {earlier}.", "appends twice")
+        return _minor((f"{got.source} retries, and {headline}", headline), "", "retry", request) if earlier else None
 
-    def _leaves_log(self, event: Event, node: NodeScene, got: MessageRecord) -> Said | None:
-        """Tells a message that matters although the log stays as it is."""
-        me, sent = node.id, self.facts.sent_in.get(event.id, [])
-        if got.source in self.scene.clients:
-            if any(reply.target == got.source and reply.fields.get("ok") is True for reply in sent):
-                missed = self.committed.get(len(self.committed)) if node.committed < len(self.committed) else None
-                stale = f", and has not applied `{_command(missed)}`" if missed else ""
-                said = say(f"{me} answers {got.source} from its own state", f"It waits for no other server{stale}.")
-                return turning(said, "answers alone", me, major=True, why=True)
-            if sent and sent[0].type == "Confirm":
-                return turning(say(f"{me} first asks whether it still leads", ""), "confirms", me)
-        elif term_of(got.fields) != node.term:
-            return None
-        elif sent and sent[0].fields.get("success") is False and _does_not_match(node, got):
-            self.mismatched.add(me)
-            said = say(f"{me}'s log does not match {got.source}'s", f"So {me} refuses the message.")
-            return turning(said, "refuses entries")
-        elif event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
-            said = say(f"{me} gets an old message from {got.source}",
-                       f"It keeps `{_command(node.log[-1])}`, although the message ends before that entry.")
-            return turning(said, "late entries", why=True)
+    def _serves(self, node: NodeScene, got: MessageRecord, sent: list[MessageRecord]) -> Said | None:
+        """Tells a client's request that does not go into the log."""
+        me, client = node.id, got.source
+        if not any(reply.target == client and reply.fields.get("ok") is True for reply in sent):
+            has_expired = self.has_leases and term_of(node.entry_at(node.committed)) == node.term
+            reason = f"{'It has no valid lease, so the' if has_expired else 'The'} read waits for a majority's answers."
+            asks = bool(sent) and sent[0].type == "Confirm"
+            return _minor(f"{me} first asks whether it still leads", reason, "confirms", me) if asks else None
+        if (client, index_of(got.fields.get("number"))) in self.requests:
+            reason = f"It has run {_command(got.fields)} already, so it only repeats the saved result."
+            return _major(f"{me} recognises {client}'s retry", reason, "recognises retry", client)
+        how = "under its lease" if self.has_leases else "from its own store"
+        headline: tuple[str, ...] = (f"{me} answers {client} {how}",)
+        if any(leader.term > node.term for leader in self.scene.leaders()):
+            headline = (f"{me} is replaced but answers {how}", *headline)
+        elif node.committed < len(self.committed) and (missed := self.committed.get(len(self.committed))):
+            headline = (f"{me} answers before it has applied {_command(missed)}", *headline)
+        return _major(headline, "It does not wait for a majority to confirm that it leads.", "answers alone", headline)
+
+    def _hears_follower(self, node: NodeScene, got: MessageRecord, sent: list[MessageRecord]) -> Said | None:
+        if got.type == "Confirmed" and sent:
+            return _minor(f"{node.id} answers the read", "A majority has confirmed that it still leads.", "confirmed")
+        is_old = "commit_index" in node.fields and node.committed < node.last_index and 0 < recency(node)[0] < node.term
+        if is_old and is_majority(len(self.scene.holders(node.last_index, node.log[-1])), self.scene):
+            return _minor(f"{node.id} does not commit {_command(node.log[-1])} yet",
+                          "A majority holds it, but a leader counts copies only for its own term.", "old term")
         return None
+
+    def _replies(self, event: Event, node: NodeScene, got: MessageRecord, reply: MessageRecord) -> Said | None:
+        """Tells a follower's answer that leaves its log as it is."""
+        me, sender, what = node.id, got.source, "entries" if got.fields.get("entries") else "heartbeat"
+        if mismatch := _mismatch(node, got):
+            if reply.fields.get("success"):
+                return _major(f"{me} accepts {sender}'s {what} despite a mismatch", mismatch, "ignores mismatch")
+            self.mismatched.add(me)
+            return _minor(f"{me} refuses {sender}'s {what}", mismatch, "refuses entries")
+        if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
+            what = "snapshot" if got.type == "InstallSnapshot" else "message"
+            return _minor(f"{me} gets a late {what} from {sender}",
+                          f"{me} keeps the later {_command(node.log[-1])}, since no entry conflicts.", "late")
+        if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
+            return _minor(f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
+                          f"{sender}'s commit index is higher, but their logs may differ there.", "holds back")
+        return None
+
+
+def _major(headline: str | tuple[str, ...], reason: str, kind: str, *news: object) -> Said:
+    return turning(say(headline, reason), kind, *news, major=True, why=True)
+
+
+def _minor(headline: str | tuple[str, ...], reason: str, kind: str, *news: object) -> Said:
+    return turning(say(headline, reason), kind, *news, why=True)
+
+
+def _reconfigures(leader: str, old: dict[str, Any], new: dict[str, Any]) -> Said:
+    voters = " ".join(new["voters"])
+    if new["outgoing"]:
+        return _major(f"{leader} begins a joint change of members",
+                      f"It needs majorities of both `{' '.join(new['outgoing'])}` and `{voters}`.", "joint", voters)
+    does = "commits the joint configuration" if old["outgoing"] else "changes members without a joint step"
+    return _major(f"{leader} {does}", f"Now it needs only a majority of `{voters}`.", "new members", voters)
+
+
+def _compares_logs(voter: NodeScene, request: MessageRecord) -> Said | None:
+    """Tells the answer to a candidate whose log is older than the voter's."""
+    me, candidate, vote = voter.id, request.source, voter.fields.get("voted_for")
+    own, term = recency(voter), index_of(request.fields["last_term"])
+    if own <= (term, index_of(request.fields.get("last_index"))) or vote not in (None, candidate) or not voter.log:
+        return None
+    reason = f"{candidate}'s log is shorter, and lacks {_command(voter.log[-1])}."
+    if 0 < term < own[0]:
+        reason = f"{me}'s log ends with a newer term, which counts more than length."
+    if vote:
+        return _major(f"{me} votes for {candidate}, whose log is older", reason, "votes for older log")
+    return _minor(f"{me} will not vote for {candidate}'s older log", reason, "no vote")
 
 
 def _last_index(got: MessageRecord) -> int:
@@ -163,21 +254,22 @@ def _last_index(got: MessageRecord) -> int:
     return index_of(got.fields.get("last_index")) if got.type == "InstallSnapshot" else 0
 
 
-def _does_not_match(node: NodeScene, got: MessageRecord) -> bool:
-    """Whether a server lacks the entry that precedes those of a leader's message."""
+def _mismatch(node: NodeScene, got: MessageRecord) -> str | None:
+    """Says how a server's log differs at the entry that precedes those of a leader's message; None if it matches."""
     index = index_of(got.fields.get("prev_index"))
-    return index > node.base and "prev_term" in got.fields and term_of(node.entry_at(index)) != got.fields["prev_term"]
+    entry = node.entry_at(index)
+    if index <= node.base or "prev_term" not in got.fields or term_of(entry) == got.fields["prev_term"]:
+        return None
+    differs = f"which {node.id} lacks" if entry is None else f"where {node.id}'s log has another term"
+    return f"The message builds on entry {index}, {differs}."
 
 
 def _command(entry: Any) -> str:
-    """Writes an entry's command, or the members of its configuration."""
+    """Names an entry by its command."""
     command = entry.get("command") if isinstance(entry, dict) else None
-    if isinstance(command, dict) and isinstance(command.get("voters"), list):
-        return "old and new members" if command.get("outgoing") else f"{len(command['voters'])} members"
-    return payload(entry)
+    return "the new members" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
 
 
 def _commands(entries: list[Any]) -> str:
-    if len(entries) > 2:
-        return f"`{_command(entries[0])}` and {len(entries) - 1} more"
-    return " and ".join(f"`{_command(entry)}`" for entry in entries)
+    names = [_command(entry) for entry in entries[:4]]
+    return listed(names) if len(entries) == len(set(names)) <= 3 else f"{len(entries)} entries"

@@ -51,10 +51,10 @@ class Replication(Teller):
         self.committed += [None] * (node.base - len(self.committed))
         sender = self.facts.sender(event)
         if sender:
-            said = say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
-            return turning(said, "installs snapshot", node.id, major=True)
+            return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
         headline = (f"{node.id} puts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
-        return turning(say(headline, f"They are committed and applied. The log keeps {left}."), "takes snapshot")
+        said = say(headline, f"They are committed and applied. The log keeps {left}.")
+        return turning(said, "takes snapshot", why=True)
 
     def _needs(self, leader: str) -> str:
         total = len(self.scene.voters_of(leader))

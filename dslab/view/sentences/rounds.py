@@ -9,8 +9,9 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, in_words, say, shorten, without_none
+from ..words import Said, counted, say
 from .agreement import faulty_servers
+from .ballots import brief
 from .leaders import out_of_reach
 from .teller import Teller, turning
 
@@ -22,9 +23,9 @@ class Rounds(Teller):
         fields, me = node.fields, node.id
         for name in ("decided", "decision"):
             if name in changed and fields[name] is not None:
-                return self._decides(event, node, _short(fields[name]))
+                return self._decides(event, node, brief(fields[name]))
         if "round" in changed and "step" in fields:
-            value = _short(fields.get("value"))
+            value = brief(fields.get("value"))
             if not old.get("round"):
                 said = say(f"{me} starts: it prefers `{value}`", "It tells the others and waits for their values.")
                 return turning(said, "prefers", value)
@@ -40,16 +41,15 @@ class Rounds(Teller):
             if mine is None:
                 said = say(f"{me} proposes nothing in round {fields.get('round')}", "It saw no majority for a value.")
                 return turning(said, "proposes nothing", why=True)
-            return say(
-                f"{me} proposes `{_short(mine)}` in round {fields.get('round')}", "Most servers prefer this value."
-            )
+            headline = f"{me} proposes `{brief(mine)}` in round {fields.get('round')}"
+            return turning(say(headline, "Most servers prefer this value."), "proposes", mine, why=True)
         if ("reports" in changed or "proposals" in changed) and event.message is not None:
             record = self.reading.messages[event.message]
             sent = record.fields.get("value")
             if "proposals" in changed and "proposals" in fields:
-                what = "proposes nothing" if sent is None else f"proposes `{_short(sent)}`"
+                what = "proposes nothing" if sent is None else f"proposes `{brief(sent)}`"
             else:
-                what = f"prefers `{_short(sent)}`"
+                what = f"prefers `{brief(sent)}`"
             return say(f"{me} hears that {record.source} {what}", f"This is for round {record.fields.get('round')}.")
         if "heard" in changed and isinstance(fields.get("heard"), dict):
             return self._hears_of(event, node, old)
@@ -67,16 +67,20 @@ class Rounds(Teller):
         decision, heard = _decision(node.fields), node.fields.get("heard")
         if decision is not None and decision != _decision(old):
             if node.role == "commander":
-                return turning(say(f"The commander {node.id} orders `{_short(decision)}`", ""), "orders")
+                return turning(say(f"The commander {node.id} orders `{brief(decision)}`", ""), "orders")
             if isinstance(heard, dict):
-                counts = Counter(map(_short, heard.values()))
+                counts = Counter(map(brief, heard.values()))
                 values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
-                said = say(said[0], f"It has heard {listed(values) or 'nothing'}.")
+                is_tie = len(heard) == len(self.nodes) - 1 and 2 * max(counts.values(), default=0) <= len(heard)
+                headline = f"{node.id} falls back on `{brief(decision)}` in a tie" if is_tie else said[0]
+                said = say(headline, f"It has heard {listed(values) or 'nothing'}.")
             return None if node.traitor else turning(said, "decides", decision, major=True, why=True)
         got = None if event.message is None else self.reading.messages[event.message]
         if got and got.forged and "value" in got.forged and got.forged["value"] != got.fields.get("value"):
-            lie = say(said[0], f"That is a lie: {got.source} should have sent `{_short(got.forged['value'])}`.")
+            lie = say(said[0], f"That is a lie: {got.source} should have sent `{brief(got.forged['value'])}`.")
             return turning(lie, "lie", got.source, major=True, why=True)
+        if got and "path" in got.fields and heard != old.get("heard"):
+            return turning(said, "hears order", len(got.fields["path"]), got.fields.get("value"), times=4)
         return None
 
     def tell_situation(self) -> str | None:
@@ -87,9 +91,9 @@ class Rounds(Teller):
         for name, value in decided:
             first, expected = decided[0]
             if value != expected:
-                return f"{faulty}{first} has decided `{_short(expected)}`, but {name} `{_short(value)}`."
+                return f"{faulty}{first} has decided `{brief(expected)}`, but {name} `{brief(value)}`."
         if decided and len(decided) == len(correct):
-            return f"{faulty}All correct servers that run have decided `{_short(decided[0][1])}`."
+            return f"{faulty}All correct servers that run have decided `{brief(decided[0][1])}`."
         if "step" in nodes[0].fields and 2 * len(self.scene.running()) <= len(nodes):
             return f"{out_of_reach(self.scene, self.nodes)}, so no server has a majority."
         return faulty.strip()
@@ -107,7 +111,7 @@ class Rounds(Teller):
         if event.message is None or not new:
             return None
         path = new[0].split(" ")
-        sender, said = self.facts.sender(event), _short(node.fields["heard"][new[0]])
+        sender, said = self.facts.sender(event), brief(node.fields["heard"][new[0]])
         if len(path) == 1:
             others = [key for key in node.fields["heard"] if key != node.id]
             return say(f"{node.id} hears from {sender}: `{said}`", f"It has heard from {listed(others)} so far.")
@@ -125,7 +129,3 @@ def _latest(table: dict[str, Any]) -> dict[str, Any]:
     """The newest of {round: {node: value}}, or the table itself if it has no rounds."""
     inner = list(table.values())
     return inner[-1] if inner and isinstance(inner[-1], dict) else table
-
-
-def _short(value: Any) -> str:
-    return shorten(in_words(without_none(value)), 14)

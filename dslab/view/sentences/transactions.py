@@ -43,5 +43,5 @@ def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | 
     for name in waiting:
         if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):
             blocked = [name] if scene.is_up(coordinator) else waiting[:3]
-            return f"{listed(blocked)} voted yes, but no decision can be sent while {why}."
+            return f"{listed(blocked)} voted yes and must wait for the decision, but {why}."
     return "Those that voted yes are in doubt until they learn the decision." if waiting else None

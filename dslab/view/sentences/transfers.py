@@ -52,16 +52,24 @@ class Transfers(SoleTeller):
         return tell_plainly(self.facts, event, node, values=False)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if said is None or event.node not in self.nodes or "state" not in changed_state(event):
+        if said is None or event.node not in self.nodes:
             return None
-        state, was = self.scene.nodes[event.node].state["state"], self.facts.state_before.get(event.node, {})
+        me, sender = event.node, self.facts.sender(event)
+        state, was = self.scene.nodes[me].state.get("state"), self.facts.state_before.get(me, {}).get("state")
         if event.kind == "restart":
-            reason = f"Its state was `{was.get('state')}` before the crash, and is now `{state}`."
-            return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
-        if event.kind == "timer" and event.detail == "votes":
+            headline = f"{me} restarts, and has lost its decision" if state != was and str(was) in DECIDES else said[0]
+            said = say(headline, f"It is still `{was}`." if state == was else f"It was `{was}`, and is now `{state}`.")
+        elif state == was or str(state) not in DECIDES:
+            return None
+        elif event.kind == "timer" and event.detail == "votes":
             said = say(said[0], "Not all votes have arrived in time.")
-            return turning(said, "decides", event.node, state, major=True, why=True)
-        return None
+        elif event.kind == "timer" and was == "prepared":
+            said = say(f"{me} stops waiting, and {DECIDES[str(state)]} alone", "It voted yes, and knows no decision.")
+        elif sender and (vote := self.reading.messages[event.message or 0].fields.get("yes")) is not None:
+            said = say(said[0], "All votes that it waited for are in." if vote else f"The no of {sender} is enough.")
+        else:
+            return None
+        return turning(said, "decides", me, state, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         coordinators = [name for name in self.nodes if "balance" not in self.scene.nodes[name].state]
