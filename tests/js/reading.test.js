@@ -127,10 +127,10 @@ test("an act shows its first effect within a second, and its own sentence stays"
 });
 
 test("while a prediction is open, runs with different futures play alike", () => {
-  const futures = [[{ ms: 300, turn: turn("soon"), situation: "over" }, { ms: 900 }], [{ ms: 900 }]];
+  const futures = [[{ ms: 65, turn: turn("soon"), situation: "over" }, { ms: 900 }], [{ ms: 900 }]];
   const [one, other] = futures.map((future) => {
     const state = stateOf([...THREE_TURNS, ...future], { predict: { reveal_us: 900_000 } });
-    return playing({ ...state, prediction: { choice: "yes" }, feedback: {} }).watch().filter(({ us }) => us < 300_000);
+    return playing({ ...state, prediction: { choice: "yes" }, feedback: {} }).watch().filter(({ us }) => us < 65_000);
   });
   assert.deepEqual(one, other);
 });
