@@ -181,7 +181,7 @@ def _restart(node: str, ms: int) -> list[dict[str, Any]]:
 
 
 def _without(schedule: list[dict[str, Any]], **change: Any) -> Without:
-    return Without(Case("add", "", schedule, 1_200, 1), change, lab={"speed": 0.1})
+    return Without(Case("add", "", schedule, 1_200, 1), change)
 
 
 PROOF = Proof(

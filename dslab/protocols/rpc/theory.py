@@ -128,7 +128,7 @@ def _system(case: Case, **change: Any) -> System:
 
 
 def _without(schedule: Schedule, **change: Any) -> Without:
-    return Without(Case("print", "", schedule, 1_300), change, lab={"speed": 0.1})
+    return Without(Case("print", "", schedule, 1_300), change)
 
 
 PROOF = Proof(

@@ -25,7 +25,7 @@ from dslab.protocols.lost_requests import Reply
 # Answer the question in the lab as if you were the client. Then press play to see what happened, before you read on.
 
 # %% name="lost-predict" tags=["predict"]
-Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_requests.cases.NO_REPLY, speed=0.1,
+Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_requests.cases.NO_REPLY,
     predict=Prediction(**lost_requests.questions.NO_REPLY), title="No reply for a second")
 
 # %% [markdown] name="lost-retry" tags=["explain"]
@@ -44,7 +44,7 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # 4. Click the server again and choose *Resume*. What is the counter now?
 
 # %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"]
-Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, speed=0.1, title="A client that retries")
+Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
@@ -216,7 +216,7 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 # 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
 
 # %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"]
-Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75, speed=0.1,
+Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75,
     title="Your server")
 
 # %% [markdown] name="lost-own-answer" tags=["play"]

@@ -83,7 +83,7 @@ run_grpc(INTERFACE, Shop, order_twice)
 # %% name="rpc-predict" tags=["predict"]
 faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
 
-Lab(rpc.cluster(), schedule=faults, until=1_000, speed=0.1, hide_properties=True,
+Lab(rpc.cluster(), schedule=faults, until=1_000, hide_properties=True,
     predict=Prediction(**rpc.questions.LATE_COPY), request="print B", title="A slow request and a crash")
 
 # %% [markdown] name="rpc-deadline-task" tags=["predict"]
@@ -134,7 +134,7 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 server = rpc.PrintsFirst
 start = 140  # ms
 
-Lab(rpc.cluster(server=server), schedule=rpc.cases.PRINT, start=start, until=1_200, speed=0.1, request="print B",
+Lab(rpc.cluster(server=server), schedule=rpc.cases.PRINT, start=start, until=1_200, request="print B",
     title="A server with a printer")
 
 # %% [markdown] name="rpc-break-answer" tags=["play"]
@@ -455,7 +455,7 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
 # %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"]
-Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, speed=0.1, request="print B",
+Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, request="print B",
     title="Your stub")
 
 # %% [markdown] name="rpc-summary" tags=["reflect"]

@@ -37,7 +37,7 @@ from dslab.protocols.ntp import Query
 # ![](sample.svg)
 
 # %% name="time-predict" tags=["predict"]
-Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, until=2_400, speed=0.2,
+Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, until=2_400,
     predict=Prediction(**ntp.questions.SURE_LIMIT), title="Twelve samples")
 
 # %% [markdown] name="time-play-task" tags=["play"]
@@ -55,7 +55,7 @@ Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, unti
 # 2. Press *Start over*, and try other delays. How does the error change?
 
 # %% name="time-play" tags=["play"] done=["did('delay' where type == 'Reply' and by == 200) then end", ""]
-Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, speed=0.1, title="One sample")
+Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="One sample")
 
 # %% [markdown] name="time-wall-task" tags=["play"]
 # <details><summary>Answer</summary>
@@ -380,7 +380,7 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 # 3. Watch the band. Does your interval still contain the true time?
 
 # %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"]
-Lab(ntp.bounding(BoundedClock), until=5_000, speed=0.25, title="Your client",
+Lab(ntp.bounding(BoundedClock), until=5_000, title="Your client",
     verbs=["crash", "restart", "skew", "drop", "delay", "duplicate"])
 
 # %% [markdown] name="time-own-answer" tags=["play"]

@@ -59,7 +59,7 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 #    answers each client?
 
 # %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
-Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has", speed=0.2,
+Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has",
     title="A backup that decides alone")
 
 # %% [markdown] name="dead-play-answer" tags=["play"]
@@ -164,7 +164,7 @@ show_detector(failover.steps.primaries(), choose_timeout)
 
 # %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
 Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
-    beside="has", speed=0.2, title="Your backup")
+    beside="has", title="Your backup")
 
 # %% [markdown] name="dead-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
