@@ -6,13 +6,18 @@ from itertools import combinations, pairwise
 from .network_claims import NUMBERS, STATUS
 
 WHY = r"(\w+ is (?:down|paused|absent)|\w+ cannot reach \w+)"
-VALUES = r"(.* at (?:all running replicas|n\d+(?:, n\d+)*))"
+SERVERS = r"n\d+(?:(?:, | and )n\d+)*"
+VALUES = rf"(.* at (?:all running replicas|{SERVERS}))"
 CHAIN = r"The chain is (\w+(?: → \w+)*)"
 PAIR = r"The primary is (\w+), with (?:backup (\w+)|no backup)"
 
 
 def number(word):
     return 0 if word == "none" else int(word) if word.isdigit() else NUMBERS.index(word)
+
+
+def named(text):
+    return set(re.split(", | and ", text))
 
 
 def is_so(truth, why):
@@ -48,12 +53,12 @@ def spells(text, value):
 
 
 def are_held(text, values):
-    """Checks "5 at n1 and 3 at n2, n3" against the value of each replica."""
+    """Checks "5 at n1, but 3 at n2 and n3" against the value of each replica."""
     if text == "not the same at all running replicas":
         return len({str(value) for value in values.values()}) > 1
     text = text.replace("all running replicas", ", ".join(values))
-    groups = re.findall(r"(.*?) at (n\d+(?:, n\d+)*)(?:, | and |$)", text)
-    told = {name: value for value, names in groups for name in names.split(", ")}
+    groups = re.findall(rf"(.*?) at ({SERVERS})(?:, but |; |$)", text)
+    told = {name: value for value, names in groups for name in named(names)}
     return told.keys() == values.keys() and all(spells(told[name], values[name]) for name in told)
 
 
@@ -75,6 +80,11 @@ def lacks_quorum(truth, name, need, key, reached):
         and number(reached) == len({*call["asked"]} & {*truth.reach(name)}) for call in calls)
 
 
+def writes_back(truth, name, value):
+    reads = [call for call in going(truth, "reads", [name]) if spells(value, call["value"])]
+    return truth.up(name) and any(call["repairs"] for call in reads)
+
+
 def key_is(truth, text, values):
     write = next(call for call in calls_so_far(truth, "writes") if spells(text, call["key"]))
     held = {}
@@ -85,7 +95,7 @@ def key_is(truth, text, values):
     return are_held(values, held)
 
 
-def quorums_overlap(truth, r, w, need_not):
+def quorums_overlap(truth, r, need_not, w):
     read, write = calls_so_far(truth, "reads")[-1], calls_so_far(truth, "writes")[-1]
     meet = all({*readers} & {*writers} for readers in combinations(write["asked"], int(r))
                for writers in combinations(write["asked"], int(w)))
@@ -109,9 +119,9 @@ def misled(truth):
     return [name for name, at in shown(truth, "position").items() if successor(truth, name) != nearest(truth, at + 1)]
 
 
-def successors_are_right(truth, but_fingers):
+def fingers_are_wrong(truth):
     fingers = (finger for table in shown(truth, "fingers").values() for finger in table)
-    return not misled(truth) and (not but_fingers or any(name and name != nearest(truth, at) for at, name in fingers))
+    return any(name and name != nearest(truth, at) for at, name in fingers)
 
 
 def form_rings(truth, count, whole):
@@ -138,10 +148,17 @@ def lost(truth):
     return ever_placed(truth).difference(*available(truth).values())
 
 
-def were_on_hosts(truth, count):
-    [key] = lost(truth) or ever_placed(truth)
-    hosts = {event.node: host for event, host in past(truth, "host")}
-    return number(count) == len({hosts[event.node] for event, keys in past(truth, "keys") if key in keys})
+def are_lost(truth, key, count, holders):
+    keys = lost(truth)
+    last = {event.node: {*held} for event, held in past(truth, "keys")}
+    last |= {event.node: {item[0] for item in stored.values()} for event, stored in past(truth, "stored")}
+    are_all = not holders or named(holders) == {name for name in last if last[name] & keys}
+    return are_all and (keys == {int(key)} if key else len(keys) == int(count))
+
+
+def are_on_hosts(truth, names, share):
+    hosts = {host for event, host in past(truth, "host") if event.node in named(names)}
+    return len(hosts) == (1 if share else len(named(names)))
 
 
 def have_moved(truth, newcomer, count, total, only):
@@ -174,6 +191,22 @@ def table_is(truth, count, some):
 
 def alike(values):
     return all(a == b for a, b in pairwise(values.values()))
+
+
+def are_missing(truth, text):
+    """Whether each command has made an update at its replica that a running replica lacks."""
+    missing = [(event.node, truth.trace.messages[event.message].fields["command"])
+               for event, issued in past(truth, "issued") if event.kind == "deliver"
+               and any(seen.get(event.node, 0) < len(issued) for seen in shown(truth, "seen").values())]
+    return all(any(name == origin and spells(told, command) for origin, command in missing)
+               for name, told in re.findall(r"(n\d+)'s (.*?)(?:, | and |$)", text))
+
+
+def tells_rumour(truth, name):
+    if not truth.get(name, "knows"):
+        return bool(truth.get(name, "hot"))
+    rounds = [e.id for e in truth.trace.events[: truth.event.id + 1] if (e.kind, e.node) == ("timer", name)]
+    return not rounds or any(message.sent_event == rounds[-1] for message in truth.trace.messages)
 
 
 def entries(truth, key):
@@ -247,13 +280,15 @@ CLAIMS = {
         lambda t, text: any(spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())),
     rf"(\S+) is {VALUES}\.": key_is,
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
-    r"Quorums of R=(\d+) and W=(\d+) (need not )?overlap\.": quorums_overlap,
+    r"A read quorum of (\d+) (?:(can miss a)|meets every) write quorum of (\d+)\.": quorums_overlap,
+    r"(\w+) is writing (.*) back before it answers a read\.": writes_back,
 
-    r"By XOR distance, (\w+) is the nearest running server to key (\d+)\.":
-        lambda t, name, key: t.get(name, "metric") == "xor" and nearest(t, int(key)) == name,
-    r"On the ring, (\w+) is the first running server at or after key (\d+)\.":
-        lambda t, name, key: t.get(name, "metric") != "xor" and nearest(t, int(key)) == name,
-    r"Each running server has the right successor(, but some fingers are wrong)?\.": successors_are_right,
+    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server (?:to|at or after) key (\d+)\.":
+        lambda t, xor, name, at, key: (t.get(name, "metric") == "xor") == bool(xor) and nearest(t, int(key)) == name
+        and t.get(name, "position") == int(at),
+    r"(?:Each running server has the right successor|All successors are right)\.": lambda t: not misled(t),
+    r"Some fingers are wrong, which can cost hops\.": fingers_are_wrong,
+    r"No ring is used\.": lambda t: not any(shown(t, "tokens").values()),
     rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.":
         lambda t, name, after, why: t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why),
     rf"(\w+) still has (\w+) as its predecessor, but {WHY}\.":
@@ -265,19 +300,19 @@ CLAIMS = {
     r"(\w+)'s successor is (\w+), so the ring skips (\w+)\.":
         lambda t, name, after, skipped: successor(t, name) == after and t.up(skipped)
         and all(successor(t, other) != skipped for other in t.running()),
-    r"No running server has key (\d+) any more\.": lambda t, key: int(key) in lost(t),
-    r"(\d+) keys are on no running server any more\.": lambda t, count: int(count) == len(lost(t)),
+    r"No running server has (?:key (\d+)|(\d+) keys)(?:, which only (.*) held| any more)\.": are_lost,
     r"Key (\d+) is available on (.*)\.":
-        lambda t, key, who: {*re.split(", | and ", who)} == {n for n, has in available(t).items() if int(key) in has},
-    r"Its replicas were put on (\w+) hosts?\.": were_on_hosts,
+        lambda t, key, who: named(who) == {n for n, has in available(t).items() if int(key) in has},
+    rf"({SERVERS}) (?:(share) a host|are on different hosts)\.": are_on_hosts,
     r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, (?:(all) to \1|also to other servers)\.": have_moved,
     r"The running servers hold between (\d+) and (\d+) keys\.": loads_are,
     r"Each has (\w+) points? on the ring\.": lambda t, n: {*map(len, shown(t, "tokens").values())} == {number(n)},
     r"The table has (\w+) buckets?, and (some|no) keys share one\.": table_is,
 
-    r"Some updates have not reached every replica\.": lambda t: not alike(shown(t, "seen")),
-    rf"The replicated (\S+) is {VALUES}\.":
-        lambda t, kind, text: {*shown(t, "crdt").values()} == {kind} and are_held(text, shown(t, "value")),
+    r"Not every replica has all updates\.": lambda t: not alike(shown(t, "seen")),
+    r"Not every replica has (n\d+'s .*)\.": are_missing,
+    r"All running replicas have the same updates, and show (.*)\.":
+        lambda t, text: alike(shown(t, "seen")) and all(spells(text, value) for value in shown(t, "value").values()),
     rf"Despite the same updates, the value is {VALUES}\.":
         lambda t, text: alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value")),
     rf"The entry (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
@@ -287,7 +322,7 @@ CLAIMS = {
     r"The rumour has reached most running peers, but not all\.": lambda t: 0 < unaware(t) < len(t.running()) / 2,
     r"The rumour has reached at most half of the running peers\.": lambda t: unaware(t) >= len(t.running()) / 2,
     r"No running peer tells the rumour any more, and it has missed (\w+) peers?\.":
-        lambda t, count: not any(shown(t, "hot").values()) and unaware(t) == number(count),
+        lambda t, count: not any(tells_rumour(t, name) for name in t.running()) and unaware(t) == number(count),
 
     rf"{CHAIN}\.": chain_is,
     rf"{CHAIN}, but {WHY}, so new updates get stuck\.": chain_is_stuck,

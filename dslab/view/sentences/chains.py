@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import STATUS, WORLD, NodeScene, Scene, changed_state
-from ..words import Said, counted, payload, say
+from ..words import Said, payload, say
 from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
@@ -43,6 +43,9 @@ class Chains(Teller):
         if said and event.kind == "timer" and "silent" in node.fields:
             return self._verdict(node, said)
         for record in self.facts.sent_in.get(event.id, ()):
+            if record.type == "Forward" and self.scene.nodes[record.target].role == "primary":
+                said = say(f"{node.id} forwards a request to {record.target}", "But that is no longer its backup.")
+                return turning(said, "forwards in vain", major=True, why=True)
             if record.type == "ClientReply" and record.fields.get("ok"):
                 return self._reply(event, node, record.target, str(record.fields.get("number")))
         return None
@@ -61,32 +64,40 @@ class Chains(Teller):
         elif old.get("at_work") != number:
             reason = f"But {primary} has not confirmed that {successor} has its data."
         else:
-            reason = said[1]
+            reason = f"{primary} is silent, and {successor} was its backup. {self.facts.really(node.id, primary)}"
         return turning(say(said[0], reason), "fails over", gone, successor, major=True, why=True)
 
     def _reply(self, event: Event, node: NodeScene, client: str, number: str) -> Said | None:
-        """Tells a reply that a server gives on its own, or for a write that it has run before."""
+        """Explains a reply to a retry, to a read in a chain, or one that a server gives on its own."""
         me, chain, is_repeated = node.id, _members(node.fields.get("chain")), (client, number) in self.answered
         self.answered.add((client, number))
         is_direct, changed = self.facts.sender(event) == client, changed_state(event)
         if is_repeated and node.role == "primary" and "store" in changed:
             said = say(f"{me} runs {client}'s request a second time", "The retry changes the store again.")
-        elif "hist" in changed and chain and chain[-1] != me:
+        elif is_repeated and node.role == "primary" and "run" in changed:
+            said = say(f"{me} answers {client}'s retry", "The request has run before, and the store stays as it is.")
+        elif not is_repeated and chain and chain[-1] != me:
             said = say(f"{me} replies to {client} as {node.role}", f"It does not wait for the tail {chain[-1]}.")
         elif is_direct and node.role == "primary" and (backup := _view(node.fields)[2]):
             said = say(f"{me} replies to {client} on its own", f"It does not wait for {backup}.")
         elif is_direct and node.role == "tail" and not is_repeated and "hist" not in changed:
-            said = say(f"{me} replies to {client} without asking the master", self._lag(node))
+            said = say(f"{me} replies to {client} without asking the master",
+                       self._lag(node) or "It does not check that it is still the tail.")
+        elif node.role == "tail" and "silent" in self.scene.nodes[self.facts.sender(event) or me].fields:
+            said = say(f"{me} answers {client}'s read as tail",
+                       self._lag(node) or "The master has confirmed that it is still the tail.")
         else:
             return None
         return turning(said, "replies", is_repeated, major=True, why=True)
 
     def _lag(self, tail: NodeScene) -> str:
-        """Says what a tail lacks that another tail has."""
-        for other in self.scene.nodes.values():
-            if other.role == "tail" and (lag := len(_updates(other.fields)) - len(_updates(tail.fields))) > 0:
-                return f"It lacks {counted(lag, 'update')} that {other.id} has taken as tail."
-        return "It does not check that it is still the tail."
+        """Says which update a tail lacks, and whether another tail has confirmed it."""
+        has = len(_updates(tail.fields))
+        ahead = [node for node in self.scene.nodes.values() if len(_updates(node.fields)) > has]
+        if node := max(ahead, key=lambda node: node.role == "tail", default=None):
+            why = f"{node.id} has taken as tail" if node.role == "tail" else "is not committed before the tail has it"
+            return f"It lacks `{_command(_updates(node.fields)[has])}`, which {why}."
+        return ""
 
     def tell_situation(self) -> str | None:
         return self.situation
@@ -113,7 +124,8 @@ class Chains(Teller):
                 return f"{text}, but {node.id} still believes that it is the primary."
         if why := self.scene.condition(str(primary)):
             unconfirmed = "" if master.fields.get("at_work") == number else " This view is not confirmed."
-            return f"{text}, but {why}.{unconfirmed}"
+            stopped = self.scene.condition(str(backup))
+            return f"{text}, but {why}.{f' {stopped}.' if stopped else unconfirmed}"
         why = self.scene.silence(str(primary), str(backup)) if backup else None
         return f"{text}, but {why}." if why else f"{text}."
 
@@ -121,9 +133,9 @@ class Chains(Teller):
         view = node.fields.get("view")
         if isinstance(view, list) and len(view) == 3 and isinstance(view[0], int):
             if "silent" in node.fields:
-                return self._service(event, node, old, changed, view)
+                return self._service(event, node, old, changed)
             if node.role in PAIR:
-                return self._pair(event, node, old, changed, view)
+                return self._pair(event, node, old, changed)
         if "silent" in node.fields and "chain" in node.fields:
             return self._master(event, node, changed)
         if node.role in CHAIN:
@@ -136,14 +148,11 @@ class Chains(Teller):
                        "It has no place in this chain.")
         return None
 
-    def _service(
-        self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str], view: list[Any]
-    ) -> Said | None:
-        number, primary, backup = view
-        before = old.get("view")
+    def _service(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        (number, primary, backup), before = _view(node.fields), _view(old)
         if "view" in changed and number:
             pair = f"View {number} has primary {primary} and {f'backup {backup}' if backup else 'no backup'}."
-            if not isinstance(before, list) or len(before) != 3 or before[1] is None:
+            if before[1] is None:
                 return turning(say(f"{node.id} makes {primary} the primary", pair), "first primary")
             if before[1] != primary:
                 return say(f"{node.id} makes {primary} the primary",
@@ -155,15 +164,13 @@ class Chains(Teller):
                        "Only now may its backup take its place." if backup else "This view has no backup.")
         return self._silence(event, node, changed)
 
-    def _pair(
-        self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str], view: list[Any]
-    ) -> Said | None:
-        me, fields, number = node.id, node.fields, view[0]
+    def _pair(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
+        me, fields, view = node.id, node.fields, _view(node.fields)
+        number = view[0]
+        as_primary = f"Its backup is {view[2]}, which still needs its data." if view[2] else "It has no backup."
         if "role" in changed and old.get("role") in PAIR and node.role != old["role"]:
             reason = {
-                "primary": f"Its backup is {view[2]}, which still needs its data."
-                if view[2]
-                else "It has no backup.",
+                "primary": as_primary,
                 "backup": f"{view[1]} sends it all the data, and then every operation.",
             }.get(str(node.role), f"{view[1]} is the primary, and {me} is not its backup.")
             if node.role == "backup" and (why := self.scene.silence(me, str(view[1]))):
@@ -171,10 +178,8 @@ class Chains(Teller):
             role = f"the {node.role}" if node.role != "idle" else "idle"
             return say(f"{me} is {role} in view {number}", reason)
         if "view" in changed and number:
-            reason = f"Its backup is {view[2]}, which still needs its data." if view[2] else "It has no backup."
-            return say(
-                f"{me} hears of view {number}", reason if node.role == "primary" else f"The primary is {view[1]}."
-            )
+            reason = as_primary if node.role == "primary" else f"The primary is {view[1]}."
+            return say(f"{me} hears of view {number}", reason)
         if "ready" in changed and fields["ready"] is True:
             return say(
                 f"{view[2] or 'The backup'} now has {me}'s data",
@@ -188,13 +193,13 @@ class Chains(Teller):
                 backup = f"{view[2]} has run it, too." if confirmed else f"It does not wait for {view[2]}."
                 said = say(f"{me} runs operation {run} and answers",
                            backup if view[2] else "It has no backup to wait for.")
-                return turning(said, "runs as primary")
+                return turning(said, "runs as primary", why=True)
             if "tag" not in changed:
                 said = say(f"{me} runs operation {run} as backup", "Only after that may the primary answer.")
                 return turning(said, "runs as backup")
         if "tag" in changed and node.role == "backup":
             said = say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
-            return turning(said, "copies data", me)
+            return turning(said, "copies data", me, why=True)
         if event.message is not None and self.reading.messages[event.message].type == "Transfer":
             return say(f"{me} receives {self.facts.sender(event)}'s data",
                        "A primary sends all its data to a new backup.")
@@ -203,9 +208,7 @@ class Chains(Teller):
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         chain = _members(node.fields.get("chain"))
         if "chain" in changed and chain:
-            first = (
-                f"{chain[0]} is its head, {chain[-1]} its tail." if len(chain) > 1 else f"{chain[0]} is alone in it."
-            )
+            first = f"{chain[0]} is its head, {chain[-1]} its tail." if chain[1:] else f"{chain[0]} is alone in it."
             said = say((f"{node.id} makes the chain {' → '.join(chain)}", f"{node.id} makes a new chain"), first)
             return turning(said, "makes chain", chain)
         return self._silence(event, node, changed)
@@ -236,9 +239,7 @@ class Chains(Teller):
             return say(f"{me} is now the {role} of the chain", PLACES[role])
         after = dict(pairwise(chain)).get(me)
         if "chain" in changed and chain:
-            reason = (
-                f"It sends {after} all updates that the tail has not acknowledged yet." if after else PLACES[role]
-            )
+            reason = f"It sends {after} all updates that the tail has not acknowledged yet." if after else PLACES[role]
             if after and (why := self.scene.obstacle(me, after)):
                 reason = f"It has to pass updates on to {after}, but {why}."
             said = say(f"{me} stays {role} of a new chain", reason)
@@ -251,9 +252,9 @@ class Chains(Teller):
                 f"{me} takes over {len(updates)} updates as {role}",
                 "It has to catch up with the servers before it in the chain.",
             )
-            return turning(said, "catches up", me)
+            return turning(said, "catches up", me, why=True)
         if len(updates) > len(had):
-            what = payload(updates[-1][2] if isinstance(updates[-1], list) and len(updates[-1]) == 3 else updates[-1])
+            what = _command(updates[-1])
             reason = {
                 "head": "It passes the update down the chain. The tail will reply.",
                 "tail": "The update has now passed the whole chain, so the tail replies.",
@@ -265,7 +266,8 @@ class Chains(Teller):
             elif role == "head" and (why := self._broken_link(chain)):
                 reason = f"It passes the update down the chain, but {why}."
             said = say((f"{me} takes `{what}` as {role}", f"{me} takes an update as {role}"), reason)
-            return turning(said, f"takes as {role}", what, major=role == "tail", times=2 if role == "tail" else 1)
+            return turning(said, f"takes as {role}", what, major=role == "tail", why=role == "tail",
+                           times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
             return say(f"{me} hears that update {known} is at the tail", "It never has to send this update again.")
@@ -291,6 +293,10 @@ def _view(fields: dict[str, Any]) -> list[Any]:
     """Returns [number, primary, backup]."""
     view = fields.get("view")
     return view if isinstance(view, list) and len(view) == 3 else [0, None, None]
+
+
+def _command(update: Any) -> str:
+    return payload(update[2] if isinstance(update, list) and len(update) == 3 else update)
 
 
 def _updates(fields: dict[str, Any]) -> list[Any]:

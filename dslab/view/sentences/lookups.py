@@ -109,7 +109,7 @@ class Lookups(Rings):
             if not asked:
                 return None
             said = say(f"{me} tries {asked[0]} for a replica of key {key}", why or "It has found no value so far.")
-            return turning(said, "tries replica", asked, times=2)
+            return turning(said, "tries replica", asked, why=True, times=2)
         ends = node.fields.get("metric") == "xor" and lookup.get("state") == "found" != was.get("state")
         has_value = event.message is not None and "value" in self.reading.messages[event.message].fields
         if ends and search.reads and not has_value and owner not in self._holders(lookup["key"]):
@@ -140,7 +140,7 @@ class Lookups(Rings):
                 return said
             if why or not was:
                 return turning(said, "detour" if why else "first hop", silent, major=True, why=True, times=2)
-            return turning(said, "hop", key, asked, times=4)
+            return turning(said, "hop", key, asked, why=True, times=4)
         if teller and node.fields.get("metric") == "xor" and lookup.get("state") != "found":
             return say(f"{teller} answers {me} about key {key}", f"{me} asks no further server for now.")
         if not silent:
@@ -151,10 +151,10 @@ class Lookups(Rings):
     def _ownership(self, node: NodeScene, key: int) -> str | None:
         if len(self._members()) < sum(map(self.scene.is_up, self.on_ring)) or not (owner := self._true_owner(key)):
             return None
-        text = key_text(key, node.fields)
+        text, at = (key_text(place, node.fields) for place in (key, positions_of(self.scene.nodes[owner].fields)[0]))
         if node.fields.get("metric") == "xor":
-            return f"By XOR distance, {owner} is the nearest running server to key {text}."
-        return f"On the ring, {owner} is the first running server at or after key {text}."
+            return f"By XOR distance, {owner} at {at} is the nearest running server to key {text}."
+        return f"On the ring, {owner} at {at} is the first running server at or after key {text}."
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
         silence, fact = self.facts.unanswered(me, names), f"No answer came from {listed(names)}"

@@ -5,11 +5,17 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
+from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, plain_value, say, shorten
-from .replicas import separation, values_at
+from ..words import Said, counted, fit, plain_value, say, shorten
+from .replicas import ROOM, separation, table_in, values_at
 from .teller import SILENT, Facts, Teller, turning
+
+MOST_FOLLOWED = 40      # updates; after more, single ones are no longer named
+DOES = {"inc": "adds {all}", "dec": "subtracts {all}", "add": "adds `{all}`", "remove": "removes `{all}`",
+        "write": "writes `{all}`", "give": "gives {rest} the right to subtract {first}",
+        "insert": "inserts `{rest}` at position {first}", "delete": "deletes position {first}"}
 
 
 class Merges(Teller):
@@ -18,7 +24,7 @@ class Merges(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.values: dict[int | None, str] = {}         # by event: the value of the replica after it
-        self.commands: dict[int | None, str] = {}       # by event: the update that a client has asked for
+        self.commands: dict[tuple[str, int], str] = {}  # by replica and number of its update
         self.delivered: set[tuple[int | None, str, str]] = set()
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -34,100 +40,153 @@ class Merges(Teller):
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
-                return say(
-                    (f"{me} is updated: `{value}`", f"{me} is updated"),
-                    f"{sender} gets its reply at once, although {why}." if why else
-                    f"{sender} gets its reply at once. The other replicas hear of the update later.",
-                )
+                others = f", although {why}." if why else ". The other replicas hear of the update later."
+                return say((f"{me} is updated: `{value}`", f"{me} is updated"),
+                           f"{sender} gets its reply at once{others}")
             return None
-        record = self.reading.messages[event.message] if event.message is not None else None
-        sent = record.fields.get("seen") if record is not None else None
-        seen, had, theirs = (_counts(item) for item in (fields.get("seen"), old.get("seen"), sent))
-        if "state" not in changed and "value" not in changed and "seen" not in changed:
-            return say(
-                f"{me} learns nothing new from {sender}",
-                "Its state is the same as before this message.",
-            )
-        if record is not None and "effect" in record.fields:
+        sent = self.reading.messages[event.message or 0].fields
+        seen, had, theirs = (_counts(shown.get("seen")) for shown in (fields, old, sent))
+        if {"state", "value", "seen"}.isdisjoint(changed):
+            return say(f"{me} learns nothing new from {sender}", "Its state is the same as before this message.")
+        if "effect" in sent:
             return say(f"{me} applies an update from {sender}", f"Its value is now `{value}`.")
         new = sum(seen.values()) - sum(had.values())
-        alone = [name for name, count in had.items() if count > theirs.get(name, 0)]
-        if new <= 0:
-            return say(
-                (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state"),
-                "The message has no new update, but the merge changes its state.",
-            )
+        merges = (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state")
         updates = counted(new, "update")
-        if alone:
-            return say(
-                (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state"),
-                f"Each had updates that the other lacked. {me} learns of {updates}.",
-            )
-        return say(
-            (f"{me} catches up with {sender}: `{value}`", f"{me} catches up with {sender}"),
-            f"{sender} had seen {updates} that {me} did not know about.",
-        )
+        if new <= 0:
+            return say(merges, "The message has no new update, but the merge changes its state.")
+        if any(count > theirs.get(name, 0) for name, count in had.items()):
+            return say(merges, f"Each had updates that the other lacked. {me} learns of {updates}.")
+        catches_up = f"{me} catches up with {sender}"
+        return say((f"{catches_up}: `{value}`", catches_up),
+                   f"{sender} had seen {updates} that {me} did not know about.")
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind == "complete" and event.detail["result"] == "ok":
             return SILENT       # the update itself has been told
-        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+        if event.kind == "complete" and event.detail["result"] == "refused":
+            has_rights = any("rights" in table_in(self.scene.nodes[name].fields.get("state")) for name in self.nodes)
+            said = say(f"{event.node}'s update is refused", "A replica may spend only the rights that it holds itself.")
+            return turning(said, "refuses", major=True, why=has_rights)
+        if event.node not in self.nodes:
             return None
-        me, fields, old = event.node, self.scene.nodes[event.node].fields, self.facts.before.get(event.node, {})
-        value = self.values[event.id] = _short(fields.get("value"))
-        if event.message is None or said is None:
+        fields, old = self.scene.nodes[event.node].fields, self.facts.before.get(event.node, {})
+        self.values[event.id] = _short(fields.get("value"))
+        if event.kind != "deliver" or event.message is None:
             return None
         record = self.reading.messages[event.message]
-        if record.source in self.nodes:
-            return self._arrival(record, said, fields, old)
-        if fields.get("seen") == old.get("seen"):
-            return None
-        command = self.commands[event.id] = _short(record.fields.get("command"))
-        if fields.get("state") == old.get("state"):
-            said = say(f"`{command}` has no effect at {me}",
-                       f"Its state is `{shorten(plain_value(old.get('state')), 58)}`.")
-            return turning(said, "no effect", command, major=True, why=True, times=1)
-        said = say((f"After `{command}`, {me} holds `{value}`", said[0]), said[1])
-        return turning(said, "update", event.id, times=4)
-
-    def _arrival(self, record: MessageRecord, said: Said, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
-        """Tells what another replica's state or update has done to the value."""
-        me, sender, was, now = record.target, record.source, _short(old.get("value")), _short(fields.get("value"))
-        stays = old.get("value") == fields.get("value")
-        effect = f"Its value stays `{now}`." if stays else f"Its value goes from `{was}` to `{now}`."
-        message = record.sent_event, me, repr(record.fields.get("effect"))
-        if message in self.delivered:
-            return turning(say(f"{me} gets {sender}'s message twice", effect), "duplicate", stays, major=True, why=True)
+        if record.source not in self.nodes:
+            return self._update(event, record, fields, old)
+        message = record.sent_event, event.node, repr(record.fields.get("effect"))
+        if message in self.delivered and record.type != "Have":
+            stays = old.get("value") == fields.get("value")
+            said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
+                       f"It has handled this message before. {_effect(fields, old)}")
+            return turning(said, "duplicate", stays, major=True, why=True)
         self.delivered.add(message)
-        if command := self.commands.get(record.sent_event):
-            said = say(f"{me} gets `{command}` from {sender}", effect)
-            return turning(said, "applies", command, was, why=True, times=4)
-        had, theirs = _counts(old.get("seen")), _counts(record.fields.get("seen"))
-        if fields.get("seen") == old.get("seen"):
-            return None if stays else turning(said, "merges again", major=True, why=True)
-        sent = self.values.get(record.sent_event)
-        if theirs and sent and any(count > theirs.get(name, 0) for name, count in had.items()):
-            said = say(said[0], (f"It had `{was}` and {sender} had `{sent}`, after concurrent updates.", said[1]))
-            return turning(said, "merges", now, major=True, why=True, times=2)
-        return turning(said, "catches up", now, times=2)
+        return self._operation(record, fields, old) if "effect" in record.fields else self._merge(record, fields, old)
+
+    def _update(self, event: Event, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
+        """Tells what a replica makes of a client's command."""
+        me, command, state = record.target, str(record.fields.get("command")), table_in(fields.get("state"))
+        verb, _, argument = command.partition(" ")
+        had, has = (_counts(shown.get("seen")).get(me, 0) for shown in (old, fields))
+        if had == has:
+            return None
+        self.commands.update({(me, number + 1): command for number in range(had, has)})
+        if fields.get("state") == old.get("state"):
+            said = say(f"`{_short(command)}` has no effect at {me}", f"Its state still lists `{argument}` as removed.")
+            return turning(said, "no effect", command, major=True, why=argument in state.get("removed", ()), times=1)
+        first, _, rest = argument.partition(" ")
+        does = DOES.get(verb, "runs `{command}`").format(all=argument, first=first, rest=rest, command=command)
+        said = say(f"{me} {does}", f"It asks no other replica, and now shows `{self.values[event.id]}`.")
+        return turning(said, "update", event.id, why=True, times=4)
+
+    def _operation(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
+        """Tells an update that comes as an operation. An insert comes letter by letter, and is told at its ends."""
+        me, origin, number, effect = record.target, *(record.fields[name] for name in ("replica", "number", "effect"))
+        command, had = self.commands.get((origin, number)), _counts(old.get("seen"))
+        what, is_applied = f"{origin}'s `{_short(command)}`", fields.get("seen") != old.get("seen")
+        if lacks := [(name, n) for name, n in _counts(record.fields.get("after")).items() if n > had.get(name, 0)]:
+            said = say(f"{me} runs {what} too early" if is_applied else f"{me} holds back {what}",
+                       f"It depends on {lacks[0][0]}'s `{_short(self.commands.get(lacks[0]))}`, which {me} lacks.")
+            return turning(said, "early", command, major=True, why=True, times=2)
+        if not is_applied and fields.get("value") == old.get("value"):
+            return None
+        headline, rule, state = f"{me} applies {what}", _effect(fields, old), fields.get("state")
+        if isinstance(state, str):
+            headline = f"{me} applies {origin}'s position {effect[0]} to `{_short(old.get('value'))}`"
+        elif isinstance(state, dict) and len(effect) == 4:      # a tag, the tag before it, a letter, is it deleted
+            unseen = fields["issued"][record.fields["after"].get(me, 0):]
+            rivals = (state.get(f"{tag[0]}.{me}") for _, _, tag, _ in unseen)
+            if not effect[3] and any(rival and rival[0] == effect[1] for rival in rivals):
+                rule = "Two inserts follow the same letter, so the higher tag comes first."
+            elif self.commands.get((origin, number + 1)) == command and not effect[3]:
+                return None
+            else:
+                rule = f"An edit names a letter by tag, not by position: `{_short(fields.get('value'))}`."
+        elif sum(_counts(fields.get("seen")).values()) > sum(had.values()) + 1:
+            rule = f"Then it runs what it has held back. {rule}"
+        return turning(say(headline, rule), "applies", command, rule, why=True, times=4)
+
+    def _merge(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
+        """Tells what another replica's state has done to the value, and by which rule."""
+        me, sender, was, now = record.target, record.source, _short(old.get("value")), _short(fields.get("value"))
+        if fields.get("seen") == old.get("seen") and fields.get("value") == old.get("value"):
+            return None
+        theirs, sent = _counts(record.fields.get("seen")), self.values.get(record.sent_event)
+        if now == sent and fields.get("seen") == theirs != old.get("seen"):
+            said = say(f"{sender} sends its state, and {me} merges it", _effect(fields, old))
+            return turning(said, "catches up", sum(theirs.values()), why=True)
+        headlines = f"{me} merges `{was}` and {sender}'s `{sent}` into `{now}`", f"{me}'s merge gives `{now}`"
+        state = f"Its merged state is `{plain_value(fields.get('state'))}`."
+        if fields.get("crdt") == "lww-register" and fields["state"] == max(old["state"], record.fields["state"]):
+            state = f"The write with the higher tag wins: `{plain_value(fields['state'][0])}`."
+        said = say(headlines, self._removal(fields) or (state, f"It had `{was}`, and {sender} had `{sent}`."))
+        return turning(said, "merges", was, now, major=True, why=True, times=2)
+
+    def _removal(self, fields: dict[str, Any]) -> str:
+        """Explains the fate of an element that one of the updates in a set has removed."""
+        if len(self.commands) > MOST_FOLLOWED:
+            return ""
+        updates = [(name, number, *update) for name, count in _counts(fields.get("seen")).items()
+                   for number, update in enumerate(self.scene.nodes[name].fields.get("issued", [])[:count], 1)]
+        for remover, _, verb, element, _, seen in updates:
+            if verb == "remove":
+                adders = [name for name, n, *did, _, _ in updates if did == ["add", element] and n > seen.get(name, 0)]
+                if adders:
+                    winner = "so the add wins" if element in fields["value"] else "but it is gone"
+                    return f"{remover}'s removal had not seen {adders[0]}'s new `add {element}`, {winner}."
+                if element in fields["value"]:
+                    return f"{remover} has removed `{element}`, but the merge takes it from the older state."
+        return ""
 
     def tell_situation(self) -> str | None:
         replicas = {name: self.scene.nodes[name].fields for name in self.nodes if self.scene.is_up(name)}
-        if len(replicas) < 2 or not any(fields.get("seen") for fields in replicas.values()):
+        seen = [_counts(fields.get("seen")) for fields in replicas.values()]
+        if len(seen) < 2 or not any(seen):
             return None
-        first, *others = replicas.values()
-        if any(fields.get("seen") != first.get("seen") for fields in others):
-            return f"Some updates have not reached every replica. {separation(self.scene, self.nodes)}".strip()
+        if any(counts != seen[0] for counts in seen):
+            followed = self.commands.items() if len(self.commands) <= MOST_FOLLOWED else ()
+            missing = dict.fromkeys(f"{name}'s `{_short(command)}`" for (name, number), command in followed
+                                    if any(counts.get(name, 0) < number for counts in seen))
+            why = separation(self.scene, self.nodes)
+            choices = (listed([*missing]) if 0 < len(missing) <= 3 else "all updates", "all updates")
+            return fit(ROOM, *(f"Not every replica has {updates}. {why}".strip() for updates in choices))
+        first, *others = (fields.get("value") for fields in replicas.values())
+        if all(value == first for value in others):
+            return f"All running replicas have the same updates, and show `{_short(first)}`."
         values = {name: f"`{_short(fields.get('value'))}`" for name, fields in replicas.items()}
-        if all(fields.get("value") == first.get("value") for fields in others):
-            return f"The replicated `{_short(first.get('crdt'))}` is {values_at(values)}."
         return f"Despite the same updates, the value is {values_at(values)}." if len({*values.values()}) > 1 else None
 
 
+def _effect(fields: dict[str, Any], old: dict[str, Any]) -> str:
+    was, now = old.get("value"), fields.get("value")
+    return f"Its value stays `{_short(now)}`." if was == now else f"It goes from `{_short(was)}` to `{_short(now)}`."
+
+
 def _counts(value: Any) -> dict[str, int]:
-    if not isinstance(value, dict):
-        return {}
-    return {str(name): count for name, count in value.items() if isinstance(count, int)}
+    return {str(name): count for name, count in table_in(value).items() if isinstance(count, int)}
 
 
 def _short(value: Any) -> str:

@@ -5,15 +5,16 @@ from __future__ import annotations
 from itertools import permutations
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, number_word, plain_value, say, shorten, without_none
-from .replicas import separation, values_at
+from ..words import Said, counted, fit, number_word, plain_value, say, shorten, without_none
+from .replicas import ROOM, is_higher, separation, table_in, values_at
 from .teller import Facts, Teller, turning
 
 MOST_FOLLOWED = 6       # writes; after more, the situation no longer follows single values
+LATE_US = 100_000       # a write that has travelled so long is late
 
 
 class Quorums(Teller):
@@ -28,6 +29,8 @@ class Quorums(Teller):
         self.writes_begun = 0
         self.has_failed = False
         self.versions: dict[str, Any] = {}              # the first version of each write, by its name
+        self.returned: dict[str, dict[str, Any]] = {}   # by key: the finished operation with the highest version
+        self.sent: dict[tuple[str, str], MessageRecord] = {}    # the last write to a replica, by replica and version
         self.retold: dict[int, Said] = {}               # turning points in other words than their captions
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -40,6 +43,13 @@ class Quorums(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        for record in self.facts.sent_in.get(event.id, ()):
+            if record.type == "Write":
+                self.sent[record.target, repr(record.fields.get("version"))] = record
+        if event.kind == "restart" and event.node in self.nodes:
+            had, has = self.facts.before.get(event.node, {}), self.scene.nodes[event.node].fields
+            if any(had.get(name) and not has.get(name) for name in ("versions", "siblings")):
+                return turning(say(f"{event.node} restarts, and has lost its values", ""), "forgets", major=True)
         return self.retold.pop(event.id, None)
 
     # ---- how things stand
@@ -53,8 +63,12 @@ class Quorums(Teller):
                 if isinstance(need, int) and reached < need:
                     return (f"{me} needs {counted(need, 'replica')} of `{_short(call.get('key'))}` for a quorum, "
                             f"but reaches {f'only {number_word(reached)}' if reached else 'none'}.")
+        why = separation(self.scene, self.nodes)
         if self.writes_begun > MOST_FOLLOWED or "writes" not in self.latest:
-            return None if separation(self.scene, self.nodes) else self._sizes()
+            return None if why else self._sizes()
+        for me, call in self._going(running, "reads"):
+            if call.get("repairs") and call.get("value"):
+                return f"{me} is writing {_held(call['value'])} back before it answers a read. {why}".strip()
         if writes := [call for _, call in self._going(running, "writes")]:
             if writes[1:]:
                 return "Several writes are under way at the same time."
@@ -64,12 +78,12 @@ class Quorums(Teller):
                   for name in running if name in replicas}
         if not values:
             return None
-        why = separation(self.scene, self.nodes)
         if self.has_failed:
             why = "A write was reported as failed."
         elif not why and len({*values.values()}) > 1:
             why = self._sizes()
-        return f"`{_short(key)}` is {values_at(values)}. {why}".strip()
+        text = f"`{_short(key)}` is {values_at(values)}."
+        return fit(ROOM, f"{text} {why}".strip(), text)
 
     def _going(self, servers: list[str], field: str) -> list[tuple[str, dict[str, Any]]]:
         return [(name, call) for name in servers for call in _records(self.scene.nodes[name].fields.get(field)).values()
@@ -80,33 +94,32 @@ class Quorums(Teller):
         r, w = (self.latest.get(name, {}).get("need") for name in ("reads", "writes"))
         if not isinstance(r, int) or not isinstance(w, int):
             return ""
-        n = len(_names(self.latest["writes"].get("asked")))
-        if r + w <= n:
-            return f"Quorums of R={r} and W={w} need not overlap."
-        return "" if "hints" in self.scene.nodes[self.nodes[0]].fields else f"Quorums of R={r} and W={w} overlap."
+        if r + w <= len(_names(self.latest["writes"].get("asked"))):
+            return f"A read quorum of {r} can miss a write quorum of {w}."
+        has_stand_ins = "hints" in self.scene.nodes[self.nodes[0]].fields
+        return "" if has_stand_ins else f"A read quorum of {r} meets every write quorum of {w}."
 
     def _copies(self, replica: str, key: str) -> list[tuple[Any, Any]]:
         """Returns each (version, value) that a replica has of a key."""
         fields = self.scene.nodes[replica].fields
-        if isinstance(siblings := _table(fields.get("siblings")).get(key), list):
+        if isinstance(siblings := table_in(fields.get("siblings")).get(key), list):
             return [_pair(item) for item in siblings]
-        version, value = _pair(_table(fields.get("versions")).get(key))
+        version, value = _pair(table_in(fields.get("versions")).get(key))
         return [] if value is None else [(version, value)]
 
-    def _newer_copy(self, call: dict[str, Any], replicas: list[str]) -> tuple[str, str] | None:
-        """Finds a running replica with a version that an operation's own does not cover, and its value."""
+    def _newer_copy(self, call: dict[str, Any], replicas: list[str]) -> tuple[str, Any, str] | None:
+        """Finds a running replica with a version that an operation's own does not cover: (name, version, value)."""
         for name in filter(self.scene.is_up, replicas):
             for version, value in self._copies(name, str(call.get("key"))):
                 if _is_newer(version, call.get("version")):
-                    return name, f"`{_short(value)}`"
+                    return name, version, f"`{_short(value)}`"
         return None
 
     # ---- reads and writes, at whoever asks for a client
 
     def _request(self, event: Event, node: NodeScene, old: dict[str, Any], name: str) -> Said | None:
         now, before = _records(node.fields.get(name)), _records(old.get(name))
-        new = [which for which in now if now[which] != before.get(which)]
-        if not new:
+        if not (new := _changed(now, before)):
             return None
         call, was = now[new[-1]], before.get(new[-1], {})
         if not was:
@@ -116,8 +129,11 @@ class Quorums(Teller):
         tell = self._read if name == "reads" else self._write
         if told := tell(event, node.id, call, was):
             if call.get("state") == "done" != was.get("state"):
-                self.retold[event.id] = (self._read_turn(told, call, was) if name == "reads"
+                self.retold[event.id] = (self._read_turn(event, told, call, was) if name == "reads"
                                          else self._write_turn(told, call))
+                key = str(call.get("key"))
+                if key not in self.returned or _is_newer(call.get("version"), self.returned[key].get("version")):
+                    self.returned[key] = call
             return told
         added = [other for other in _names(call.get("asked")) if other not in _names(was.get("asked"))]
         if was and added:
@@ -125,52 +141,84 @@ class Quorums(Teller):
             return turning(said, "asks others", why=True, times=1)
         if event.kind == "timer":
             why = self.facts.unanswered(node.id, _names(call.get("asked")))
-            answers = [_held(_pair(item)[1]) for item in _table(call.get("answers")).values()]
-            if name == "reads" and call.get("version") is None and call.get("need") in range(1, len(answers) + 1):
-                waits = say(f"{node.id} holds back its reply",
-                            f"A quorum has answered, but it does not settle for {listed(sorted({*answers}))}.")
-                self.retold[event.id] = turning(waits, "holds back", major=True, why=True)
+            self._note_session(event, call)
             return say(f"{node.id} asks again for {_short(call.get('key'))}",
                        f"Some replicas have not answered yet{f', and {why}' if why else ''}.")
         return None
+
+    def _note_session(self, event: Event, call: dict[str, Any]) -> None:
+        """Explains a read that waits because its client has `seen` more than any answer has."""
+        client, answers = self.scene.nodes.get(str(call.get("client"))), _answers(call).values()
+        seen = table_in(client.state.get("seen")).get(str(call.get("key"))) if client else None
+        if answers and call.get("version") is None and all(_is_newer(seen, version) for version, _ in answers):
+            said = say(f"{event.node} holds back its reply",
+                       f"{call['client']}'s request says that it has seen a newer version than {event.node} finds.")
+            self.retold[event.id] = turning(said, "holds back", major=True, why=True)
 
     def _note_write(self, event: Event, name: str, call: dict[str, Any], was: dict[str, Any]) -> None:
         if not was:
             self.writes_begun += 1
         self.has_failed = call.get("state") == "failed"
-        version = call.get("version")
-        if version and not was.get("version") and (first := self.versions.setdefault(name, version)) != version:
-            said = say(f"{event.node} writes `{_short(call.get('value'))}` a second time",
-                       f"The same request had version {version_words(first)}, and now gets {version_words(version)}.")
+        if not (version := call.get("version")) or was.get("version"):
+            return
+        if first := self.versions.get(name):
+            now = "keeps it" if first == version else f"now gets {version_words(version)}"
+            said = say(f"{event.node} writes `{_short(call.get('value'))}` again for a retry",
+                       f"The same request had version {version_words(first)}, and {now}.")
             self.retold[event.id] = turning(said, "writes twice", major=True, why=True)
+        self.versions[name] = version
 
-    def _read_turn(self, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
-        """Explains a read that has missed a value, or had a choice."""
-        answers = {name: _held(_pair(item)[1]) for name, item in _table(call.get("answers")).items()}
+    def _read_turn(self, event: Event, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
+        """Explains whose answers a read has used, what it has missed, and how it has chosen."""
+        answers, version, value = _answers(call), call.get("version"), _held(call.get("value"))
+        sources = listed([*answers]) + ("" if len(answers) > 1 else " alone")
+        headlines = (f"{event.node} reads {value} from {sources}", said[0])
+        older = [name for name in answers if _is_newer(version, answers[name][0])]
         if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
-            reason = f"It has not waited for {newer[0]}, which holds {newer[1]}."
+            reason = self._why_missed(event, call, *newer)
         elif was.get("repairs"):
-            return said
-        elif len({*answers.values()}) > 1:
-            reason = f"The answers differ: {listed([f'{value} from {name}' for name, value in answers.items()])}."
-        elif isinstance(value := call.get("value"), list) and len(value) != 1:      # no sibling, or several
-            return turning(said, "reads siblings", len(value), why=bool(value), times=2)
+            said = say(said[0], f"After the write-back, {listed(_names(call.get('acks')))} have confirmed the value.")
+            return turning(said, "has written back", why=len(_names(call.get("acks"))) > 1)
+        elif value.endswith("siblings"):
+            return turning(said, "reads siblings", value, why=True, times=2)
+        elif older:
+            headlines = (f"{event.node} hears from {sources}, and takes {value}", said[0])
+            reason = f"{older[0]} has answered with {_held(answers[older[0]][1])}, but the newer version wins."
         else:
-            return said
-        return turning(say(said[0], (reason, said[1])), "chooses", call.get("value"), major=True, why=True, times=2)
+            return turning(say(headlines, ""), "reads", event.node, value, times=2)
+        return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
+
+    def _why_missed(self, event: Event, call: dict[str, Any], holder: str, version: Any, value: str) -> str:
+        returned, misses = self.returned.get(str(call.get("key")), {}), f"It misses {value} at {holder}"
+        if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
+            return f"{misses}. It may: no operation has returned {value} yet."
+        if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
+            return f"{misses}, which an earlier read has returned."
+        for replica in _answers(call):
+            if record := self.sent.get((replica, repr(version))):
+                if record.end_event is None or record.end_event > event.id:
+                    return f"{misses}. That write is still on its way to {replica}."
+                if record.fate == "dropped":
+                    return f"{misses}. That write was lost on its way to {replica}."
+        return f"{misses}, because it does not wait for that answer."
 
     def _write_turn(self, said: Said, call: dict[str, Any]) -> Said:
-        """Explains a write that is lost at once, or that rests on stand-ins or on a single replica."""
-        acks, asked = _names(call.get("acks")), _names(call.get("asked"))
-        newer = None if isinstance(call.get("version"), dict) else self._newer_copy(call, acks)
-        if newer:
-            said = say(said[0], f"But {newer[0]} keeps {newer[1]}, whose version is higher.")
-        if newer or len(acks) == 1 or not {*acks} <= {*asked}:
-            return turning(said, "weak write", bool(newer), major=True, why=True)
-        return turning(say((f"{listed(acks)} acknowledge the write", said[0]), ""), "completes") if acks else said
+        """Explains on whom a write rests, and why it is lost at once."""
+        acks, asked, own = _names(call.get("acks")), _names(call.get("asked")), call.get("version")
+        if isinstance(own, list) and (newer := self._newer_copy(call, acks)):
+            holder, version, value = newer
+            why = "has the same counter and a higher name" if _pair(version)[0] == _pair(own)[0] else "is higher"
+            said = say(said[0], f"But {holder} keeps {value}, whose version {why}.")
+            return turning(said, "lost write", major=True, why=True)
+        if stand_ins := [name for name in acks if name not in asked]:
+            said = say(f"The write counts the stand-in {listed(stand_ins)}",
+                       f"It is complete, though the key's replicas are {listed(asked)}.")
+        elif acks:
+            said = say(said[0], f"Of {counted(len(asked), 'replica')}, it has waited for {listed(acks)}.")
+        return turning(said, "completes", call.get("value"), major=bool(stand_ins) or len(acks) == 1, why=True, times=2)
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
-        key, answers = _short(call.get("key")), _table(call.get("answers"))
+        key, answers = _short(call.get("key")), table_in(call.get("answers"))
         need, value = call.get("need"), _held(call.get("value"))
         repairs = [name for name in _names(call.get("repairs")) if name not in _names(was.get("repairs"))]
         if call.get("state") != was.get("state") and call.get("state") == "done":
@@ -180,9 +228,7 @@ class Quorums(Teller):
             others = [name for name in repairs if name != me]
             reason = (f"{takes} and sends it to {listed(others)}.", f"{takes}.") if others else f"{takes}."
             if call.get("value") in (None, []):
-                return say(
-                    f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}."
-                )
+                return say(f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}.")
             if value.endswith("siblings"):
                 reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
@@ -190,7 +236,8 @@ class Quorums(Teller):
             said = say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
             return turning(said, "gives up", key, major=True, why=True, times=2)
         if repairs and call.get("state") == "going":
-            said = say(f"{me} writes {value} back", "Before it replies, it waits for replicas to confirm this value.")
+            said = say(f"{me} finds {value} for {call.get('client')}, and writes it back",
+                       "It holds back its reply until enough replicas have confirmed this value.")
             self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
             return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
@@ -199,18 +246,14 @@ class Quorums(Teller):
                        f"It sends {value} where that version may be missing.")
         if not was:
             return say(f"{me} asks {counted(len(_names(call.get('asked'))), 'replica')} for {key}", _waits(need))
-        heard = [name for name in answers if name not in _table(was.get("answers"))]
+        heard = [name for name in answers if name not in table_in(was.get("answers"))]
         if heard:
             version, held = _pair(answers[heard[-1]])
-            return say(
-                (f"{heard[-1]} answers {me}: {_held(held)}", f"{heard[-1]} answers {me}"),
-                (f"{_its(version)} {_have(answers, call, 'answered')}", _have(answers, call, "answered")),
-            )
+            headline, have = f"{heard[-1]} answers {me}", _have(answers, call, "answered")
+            return say((f"{headline}: {_held(held)}", headline), (f"{_its(version)} {have}", have))
         if call.get("acks") != was.get("acks"):
-            return say(
-                f"{self.facts.sender(event) or 'A replica'} has stored what {me} sent it",
-                f"It confirms {value} for {key}."
-            )
+            replica = self.facts.sender(event) or "A replica"
+            return say(f"{replica} has stored what {me} sent it", f"It confirms {value} for {key}.")
         return None
 
     def _write(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
@@ -226,13 +269,13 @@ class Quorums(Teller):
             return say(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
-            return turning(said, "gives up", what, major=True, why=True, times=2)
+            reason = said[1] if call.get("version") else _have(_answers(call), call, "answered")
+            self.retold[event.id] = turning(say(said[0], reason), "gives up", what, major=True, why=True, times=2)
+            return said
         if call.get("version") is not None and was.get("version") is None:
             waits = f" and waits for {number_word(need)}" if isinstance(need, int) else ""
-            said = say(
-                (f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"),
-                f"It sends the write to {counted(len(asked), 'replica')}{waits}.",
-            )
+            headlines = f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"
+            said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
             return turning(said, "gives version", what, call["version"], times=2)
         if not was:
             return say(
@@ -241,27 +284,18 @@ class Quorums(Teller):
         stored = [name for name in acks if name not in _names(was.get("acks"))]
         if stored:
             return say(f"{stored[-1]} acknowledges {what} to {me}", _have(acks, call, "acknowledged it"))
-        answers = _table(call.get("answers"))
-        heard = [name for name in answers if name not in _table(was.get("answers"))]
-        if heard and was.get("version") is None:
-            version, _ = _pair(answers[heard[-1]])
-            return say(
-                f"{heard[-1]} tells {me} its version of {key}",
-                f"{_its(version)} The write needs a newer one.",
-            )
-        if heard:
-            return say(
-                f"{heard[-1]} tells {me} its version late",
-                "The write already has its version, so this answer changes nothing.",
-            )
-        return None
+        if not (heard := [name for name in _answers(call) if name not in _answers(was)]):
+            return None
+        tells, (version, _) = f"{heard[-1]} tells {me} its version", _answers(call)[heard[-1]]
+        if was.get("version") is None:
+            return say(f"{tells} of {key}", f"{_its(version)} The write needs a newer one.")
+        return say(f"{tells} late", "The write already has its version, so this answer changes nothing.")
 
     # ---- what replicas hold
 
     def _stores(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        now, before = _table(node.fields.get("versions")), _table(old.get("versions"))
-        new = [key for key in now if now[key] != before.get(key)]
-        if not new:
+        now, before = table_in(node.fields.get("versions")), table_in(old.get("versions"))
+        if not (new := _changed(now, before)):
             return None
         key = new[-1]
         version, value = _pair(now[key])
@@ -269,66 +303,56 @@ class Quorums(Teller):
         held = f" The old value was `{_short(_pair(before[key])[1])}`." if key in before else ""
         reason = (_its(version) + held, _its(version))
         sender = self.facts.sender(event)
-        if sender and self._repairs(sender, node.id, str(key), version):
+        reads = _records(self.scene.nodes[sender].fields.get("reads")).values() if sender else ()
+        if any(str(call.get("key")) == str(key) and call.get("version") == version
+               and node.id in _names(call.get("repairs")) for call in reads):
             return turning(say(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
+        travelled_us = 0 if event.message is None else event.time_us - self.reading.messages[event.message].sent_us
+        if _is_newer(_pair(before.get(key))[0], version):
+            said = say(f"{node.id} stores {what} over a newer version", held.strip())
+            self.retold[event.id] = turning(said, "goes back", what, major=True, why=True)
+        elif travelled_us >= LATE_US:
+            said = say(f"{what} reaches {node.id} after {travelled_us // 1000} ms", "")
+            self.retold[event.id] = turning(said, "arrives late", what, times=2)
         return say(f"{node.id} stores {what}", reason)
 
-    def _repairs(self, reader: str, replica: str, key: str, version: Any) -> bool:
-        """Whether a read at one node is repairing a replica."""
-        calls = _records(self.scene.nodes[reader].fields.get("reads")).values()
-        return any(str(call.get("key")) == key and call.get("version") == version
-                   and replica in _names(call.get("repairs")) for call in calls)
-
     def _siblings(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        now, before = _table(node.fields.get("siblings")), _table(old.get("siblings"))
-        new = [key for key in now if now[key] != before.get(key) and isinstance(now[key], list) and now[key]]
+        now, before = table_in(node.fields.get("siblings")), table_in(old.get("siblings"))
+        new = [key for key in _changed(now, before) if isinstance(now[key], list) and now[key]]
         if not new:
             return None
         key, held = new[-1], now[new[-1]]
-        had = before.get(key) if isinstance(before.get(key), list) else []
+        had = before[key] if isinstance(before.get(key), list) else []
         values = [f"`{_short(_pair(item)[1])}`" for item in held]
-        if len(held) > 1 and len(held) > len(had or []):
+        if len(held) > 1 and len(held) > len(had):
             keeps = f"{node.id} keeps {number_word(len(held))} siblings of {_short(key)}"
             if any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(held, 2)):
                 said = say(keeps, "The vector of one covers that of another.")
-                return turning(said, "siblings", len(held), major=True, why=True, times=2)
-            said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
+            else:
+                said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
             return turning(said, "siblings", len(held), major=True, why=True, times=2)
-        if len(held) == 1 and len(had or []) > 1:
-            said = say(
-                (f"{node.id}'s siblings of {_short(key)} become {values[0]}", f"{node.id}'s siblings become one"),
-                "The new version replaces all of them.",
-            )
-            return turning(said, "resolves siblings", values, major=True)
+        if len(held) == 1 and len(had) > 1:
+            headlines = f"{node.id}'s siblings of {_short(key)} become {values[0]}", f"{node.id}'s siblings become one"
+            said = say(headlines, "The new version replaces all of them.")
+            return turning(said, "resolves siblings", values, major=True, why=True)
         if had and len(held) == 1 and _loses(had[0], held[0]):
-            drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}`",
-                        f"It keeps only {values[0]}, and no sibling.")
+            rule = "the later clock time wins" if "time" in table_in(_pair(held[0])[0]) else "it keeps no sibling"
+            drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
+                        f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
-        return say(
-            (f"{node.id} stores {values[-1]} for {_short(key)}", f"{node.id} stores {_short(key)}"),
-            _its(_pair(held[-1])[0]),
-        )
+        stores = f"{node.id} stores"
+        return say((f"{stores} {values[-1]} for {_short(key)}", f"{stores} {_short(key)}"), _its(_pair(held[-1])[0]))
 
     def _hints(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        now, before = _table(node.fields.get("hints")), _table(old.get("hints"))
-        kept = [home for home in now if now[home] and now[home] != before.get(home)]
-        if kept:
-            keys = [
-                key
-                for key in _table(now[kept[-1]])
-                if _table(now[kept[-1]])[key] != _table(before.get(kept[-1])).get(key)
-            ]
-            if keys:
-                said = say(
-                    f"{node.id} keeps {_short(keys[-1])} for {kept[-1]}",
-                    f"{kept[-1]} has not answered. It will get this hint when it can be reached.",
-                )
-                return turning(said, "keeps hint", major=True, why=True)
+        now, before = table_in(node.fields.get("hints")), table_in(old.get("hints"))
+        home = next((home for home in reversed(_changed(now, before)) if now[home]), "")
+        if keys := _changed(table_in(now.get(home)), table_in(before.get(home))):
+            said = say(f"{node.id} keeps {_short(keys[-1])} for {home}",
+                       f"{home} has not answered. It will get this hint when it can be reached.")
+            return turning(said, "keeps hint", major=True, why=True)
         gone = [home for home in before if before[home] and not now.get(home)]
         if gone:
-            said = say(
-                f"{node.id} deletes its hint for {gone[-1]}", f"{gone[-1]} has now stored the value itself."
-            )
+            said = say(f"{node.id} deletes its hint for {gone[-1]}", f"{gone[-1]} has now stored the value itself.")
             return turning(said, "hands hint over", major=True, why=True)
         return None
 
@@ -341,7 +365,7 @@ def version_words(version: Any) -> str:
 
 
 def _covers(one: Any, other: Any) -> bool:
-    counts = [(_table(one).get(name, 0), count) for name, count in _table(other).items() if name != "@"]
+    counts = [(table_in(one).get(name, 0), count) for name, count in table_in(other).items() if name != "@"]
     return bool(counts) and all(isinstance(a, int) and isinstance(b, int) and a >= b for a, b in counts)
 
 
@@ -354,12 +378,7 @@ def _loses(old: Any, new: Any) -> bool:
 
 def _is_newer(version: Any, other: Any) -> bool:
     """Whether a version is higher than another, or a vector has a write that the other lacks."""
-    if isinstance(version, dict):
-        return not _covers(other, version)
-    try:
-        return bool(version > other)
-    except TypeError:
-        return False
+    return not _covers(other, version) if table_in(version) else is_higher(version, other)
 
 
 def _its(version: Any) -> str:
@@ -369,11 +388,15 @@ def _its(version: Any) -> str:
 
 
 def _records(value: Any) -> dict[str, dict[str, Any]]:
-    return {name: call for name, call in _table(value).items() if isinstance(call, dict)}
+    return {name: call for name, call in table_in(value).items() if isinstance(call, dict)}
 
 
-def _table(value: Any) -> dict[str, Any]:
-    return value if isinstance(value, dict) else {}
+def _changed(now: dict[str, Any], before: dict[str, Any]) -> list[str]:
+    return [key for key in now if now[key] != before.get(key)]
+
+
+def _answers(call: dict[str, Any]) -> dict[str, tuple[Any, Any]]:
+    return {name: _pair(item) for name, item in table_in(call.get("answers")).items()}
 
 
 def _names(value: Any) -> list[str]:
@@ -396,27 +419,18 @@ def _have(items: Any, call: dict[str, Any], done: str) -> str:
 def _waits(need: Any) -> str:
     if not isinstance(need, int):
         return "The newest of their answers counts."
-    return (
-        "The first answer counts."
-        if need == 1
-        else f"It waits for {number_word(need)} answers and takes the newest."
-    )
+    if need == 1:
+        return "The first answer counts."
+    return f"It waits for {number_word(need)} answers and takes the newest."
 
 
 def _held(value: Any) -> str:
     """A value, or how many siblings there are."""
-    siblings = isinstance(value, list) and all(
-        isinstance(i, list) and len(i) == 2 and isinstance(i[0], dict) for i in value
-    )
-    if not siblings:
+    if not isinstance(value, list) or not all(isinstance(_pair(item)[0], dict) for item in value):
         return "nothing" if value is None else f"`{_short(value)}`"
-    return (
-        f"`{_short(value[0][1])}`"
-        if len(value) == 1
-        else f"{number_word(len(value))} siblings"
-        if value
-        else "nothing"
-    )
+    if len(value) == 1:
+        return f"`{_short(value[0][1])}`"
+    return f"{number_word(len(value))} siblings" if value else "nothing"
 
 
 def _short(value: Any) -> str:

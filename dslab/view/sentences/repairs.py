@@ -9,7 +9,7 @@ from dslab.sim.wording import listed
 
 from ..scene import STATUS, WORLD, NodeScene, changed_state
 from ..words import Said, as_written, counted, say, shorten, unaware
-from .replicas import MOST_SURVEYED, separation, values_at
+from .replicas import MOST_SURVEYED, is_higher, separation, values_at
 from .teller import SILENT, Facts, SoleTeller, turning
 
 
@@ -22,6 +22,7 @@ class Repairs(SoleTeller):
         super().__init__(facts, nodes)
         self.erased: set[tuple[str, str]] = set()       # (site, entry) that it has had, and has no more
         self.disputed: str | None = None                # the key in which alone the sites have last differed
+        self.quiet: set[str] = set()                    # peers that knew the rumour, and let their last round pass
         self.situation: str | None = None
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
@@ -69,10 +70,14 @@ class Repairs(SoleTeller):
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         me, state, old = event.node, self.scene.nodes[event.node].state, self.facts.state_before.get(event.node, {})
+        if event.kind == "timer" and state.get("knows") and (said is None) != (me in self.quiet):
+            self.quiet ^= {me}
+            self.situation = None
+            if said is None and isinstance(useless := state.get("useless"), int):
+                said = say(f"{me} no longer tells the rumour",
+                           f"It has counted {counted(useless, 'call')} to peers that knew it already.")
+                return turning(said, "loses interest", major=True, why=useless > 0)
         if said is None:
-            if state.get("knows") and isinstance(useless := state.get("useless"), int) and useless > 0:
-                said = say(f"{me} no longer tells the rumour", f"It has counted {counted(useless, 'useless call')}.")
-                return turning(said, "loses interest", major=True, why=True)
             return None
         if "hot" in changed and not state["hot"]:
             return turning(said, "loses interest", major=True, why=True)
@@ -82,30 +87,37 @@ class Repairs(SoleTeller):
             return self._store_turn(event, me, said, change)
         hashes = None if event.message is None else self.reading.messages[event.message].fields.get("hashes")
         if isinstance(hashes, dict) and hashes:
-            depth = len(str(next(iter(hashes))))
-            descends = event.id in self.facts.sent_in
-            if descends or depth == 0:
-                return turning(said, "descends" if descends else "equal roots", depth, why=depth == 0, times=4)
+            answer = next((m.fields for m in self.facts.sent_in.get(event.id, ())), {})
+            if followed := {str(child)[:-1] for child in answer.get("nodes", ())} or answer.get("leaves"):
+                does = "looks deeper into" if "nodes" in answer else "sends the entries of"
+                said = say(said[0], f"It compares with its own, and {does} {counted(len(followed), 'range')} of keys.")
+                return turning(said, "descends", len(str(next(iter(hashes)))), why=True, times=5)
+            return turning(said, "equal roots", why=True) if "" in hashes else None
         return None
 
     def _store_turn(self, event: Event, me: str, said: Said, change: tuple[str, ...]) -> Said:
-        before, now = ({_entry(key, entry) for key, entry in state["store"].items() if _core(entry)[1] is not None}
-                       for state in (self.facts.state_before[me], self.scene.nodes[me].state))
+        old, store = self.facts.state_before[me]["store"], self.scene.nodes[me].state["store"]
+        before, now = ({_entry(key, entry) for key, entry in entries.items() if _core(entry)[1] is not None}
+                       for entries in (old, store))
         self.erased.update((me, entry) for entry in before - now)
         sender = self.facts.sender(event)
         if sender not in self.nodes:
             headlines = tuple(me + text.removeprefix("It").removesuffix(".") for text in change)
-            return turning(say(headlines, ""), "changes" if sender else "tidies", change, major=not sender)
+            said = say(headlines, "Its store now has no record that the key was deleted.")
+            return turning(said, "changes" if sender else "tidies", change, major=not sender, why=len(store) < len(old))
         if back := sorted(entry for entry in now - before if (me, entry) in self.erased):
-            said = say(f"{back[0]} comes back to {me}", f"{me} had removed it, but {sender} still had it.")
+            said = say(f"{me} copies {back[0]} back from {sender}", f"{me} had removed it, but {sender} still had it.")
             return turning(said, "comes back", back, major=True, why=True)
+        replaced = [key for key in store if key in old and _core(old[key]) != _core(store[key])]
+        if replaced and all(is_higher(_core(store[key])[0], _core(old[key])[0]) for key in replaced):
+            said = say(said[0], (f"{said[1]} The newer version wins.", said[1]))
         return turning(said, "repairs", change, major=True, why=True, times=2)
 
     def tell_situation(self) -> str | None:
         if self.situation is None and len(self.nodes) <= MOST_SURVEYED:
             states = {name: self.scene.nodes[name].state for name in self.nodes if self.scene.is_up(name)}
             gossips = any("hot" in state or "knows" in state for state in states.values())
-            self.situation = _spread(states) if gossips else self._differences(states)
+            self.situation = _spread(states, self.quiet) if gossips else self._differences(states)
         return self.situation
 
     def _differences(self, states: dict[str, dict[str, Any]]) -> str:
@@ -126,7 +138,7 @@ class Repairs(SoleTeller):
         return f"{text} {separation(self.scene, self.nodes)}".strip()
 
 
-def _spread(states: dict[str, dict[str, Any]]) -> str:
+def _spread(states: dict[str, dict[str, Any]], quiet: set[str]) -> str:
     """Says how far a single rumour has come among the running peers."""
     news = {name: state.get("knows", state.get("store")) for name, state in states.items()}
     known = [item for item in news.values() if item]
@@ -135,7 +147,7 @@ def _spread(states: dict[str, dict[str, Any]]) -> str:
     missed = [name for name in news if not news[name]]
     if not missed:
         return "The rumour has reached every running peer."
-    if all(state.get("hot") == {} for state in states.values()):
+    if all(states[name].get("hot") == {} or name in quiet for name in news if news[name]):
         return f"No running peer tells the rumour any more, and it has missed {counted(len(missed), 'peer')}."
     share = "most running peers, but not all" if len(known) > len(missed) else "at most half of the running peers"
     return f"The rumour has reached {share}."

@@ -2,22 +2,39 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from dslab.sim.wording import listed
 
 from ..scene import Scene
 
 MOST_SURVEYED = 64      # servers; the state of a larger system is not told
+ROOM = 88               # characters of a situation beside which a broken property still fits
 
 
 def values_at(values: dict[str, str]) -> str:
-    """Turns {running replica: its value in words} into "`5` at n1 and `3` at n2, n3"."""
+    """Turns {running replica: its value in words} into "`5` at n1, but `3` at n2 and n3"."""
     holders: dict[str, list[str]] = {}
     for replica, value in values.items():
         holders.setdefault(value, []).append(replica)
     if len(holders) == 1:
         return f"{next(iter(holders))} at all running replicas"
-    text = listed([f"{value} at {', '.join(replicas)}" for value, replicas in holders.items()])
+    separator = ", but " if len(holders) == 2 else "; "
+    text = separator.join(f"{value} at {listed(replicas)}" for value, replicas in holders.items())
     return text if len(text) <= 60 else "not the same at all running replicas"
+
+
+def table_in(value: Any) -> dict[str, Any]:
+    """A dictionary as it is; an empty one for anything else."""
+    return value if isinstance(value, dict) else {}
+
+
+def is_higher(version: Any, other: Any) -> bool:
+    """Compares two versions, which in a student's class may have no order."""
+    try:
+        return bool(version > other)
+    except TypeError:
+        return False
 
 
 def separation(scene: Scene, replicas: list[str]) -> str:

@@ -62,10 +62,11 @@ class Placements(Teller):
 
     def _survey(self, with_counts: bool) -> str | None:
         fields = self.scene.nodes[self.nodes[0]].fields
-        if len(self.lost) > 1:
-            return f"{len(self.lost)} keys are on no running server any more."
         if self.lost:
-            return f"No running server has key {key_text(min(self.lost), fields)} any more.{self._hosts(self.lost)}"
+            keys = f"{len(self.lost)} keys" if len(self.lost) > 1 else f"key {key_text(min(self.lost), fields)}"
+            holders = [name for name in self.keys if self.keys[name] & self.lost]
+            only = f", which only {listed(holders)} held" if 0 < len(holders) <= 3 else " any more"
+            return f"No running server has {keys}{only}.{self._hosts(holders)}"
         if not self.known or "lookups" in fields:
             return None
         running = [name for name in self.keys if self.scene.is_up(name)]
@@ -74,25 +75,26 @@ class Placements(Teller):
             if not holders or (len(running) == len(self.keys) and not with_counts):
                 return None
             key = key_text(min(self.known), fields)
-            return f"Key {key} is available on {listed(holders)}.{self._hosts(self.known)}"
+            return f"Key {key} is available on {listed(holders)}.{self._hosts([n for n in self.keys if self.keys[n]])}"
+        points = {len(numbers_in(self.scene.nodes[name].fields.get("tokens"))) for name in running}
+        each = f" Each has {counted(min(points), 'point')} on the ring." if len(points) == 1 and min(points) else ""
         if self.moved:
             count = f"{len(self.moved)} of {len(self.before_join)} " if with_counts else ""
             where = f"all to {self.newcomer}" if self.receivers == {self.newcomer} else "also to other servers"
-            return f"Since {self.newcomer} joined, {count}keys have moved, {where}."
+            ringless = " No ring is used." if points == {0} else ""
+            return f"Since {self.newcomer} joined, {count}keys have moved, {where}.{ringless}"
         if not with_counts:
             return None
         loads = [len(self.keys[name]) for name in running]
-        points = {len(numbers_in(self.scene.nodes[name].fields.get("tokens"))) for name in running}
-        each = f" Each has {counted(min(points), 'point')} on the ring." if len(points) == 1 and min(points) else ""
         return f"The running servers hold between {min(loads)} and {max(loads)} keys.{each}"
 
-    def _hosts(self, keys: set[int]) -> str:
-        """Says over how many hosts the replicas of a single key are spread, where servers share hosts."""
+    def _hosts(self, replicas: list[str]) -> str:
+        """Says whether replicas can fail together, where servers share hosts."""
         hosts = {name: str(self.scene.nodes[name].fields.get("host", name)) for name in self.keys}
-        used = [hosts[name] for name in hosts if keys <= self.keys[name]]
-        if len(used) < 2 or len({*hosts.values()}) == len(hosts):
+        if len(replicas) < 2 or len({*hosts.values()}) == len(hosts):
             return ""
-        return f" Its replicas were put on {counted(len({*used}), 'host')}."
+        shared = max(([name for name in replicas if hosts[name] == hosts[one]] for one in replicas), key=len)
+        return f" {listed(shared)} share a host." if shared[1:] else f" {listed(replicas)} are on different hosts."
 
 
 class Successors(Teller):
@@ -124,7 +126,7 @@ class Successors(Teller):
         if self.flaw or len(self.ring) < 2:
             return self.flaw
         if any(self.wrong_fingers.values()):
-            return "Each running server has the right successor, but some fingers are wrong."
+            return "All successors are right. Some fingers are wrong, which can cost hops."
         return "Each running server has the right successor." if self.had_flaw else None
 
     def _has_wrong_finger(self, name: str) -> bool:

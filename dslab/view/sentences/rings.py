@@ -8,7 +8,7 @@ from dslab.sim import Event
 
 from ..scene import NodeScene
 from ..words import Said, counted, say, shorten, with_pronoun
-from .replicas import MOST_SURVEYED
+from .replicas import MOST_SURVEYED, table_in
 from .teller import SILENT, Facts, Teller, is_routine, turning
 
 WHOLE = "The ring is whole again"
@@ -166,7 +166,7 @@ class Rings(Teller):
                        f"It had `{shorten(str(was[name][2]), 16)}`, and now has `{shorten(str(now[name][2]), 16)}`.")
             return turning(said, "replaces value", name, major=True, why=True, times=1)
         said = say(f"{what} moves from {sender} to {me}" if own else f"{me} gets a replica of {what}", where)
-        return turning(said, "hands over", bool(own), name, major=bool(own), times=2)
+        return turning(said, "hands over", bool(own), name, major=bool(own), why=True, times=2)
 
     def _stuck_replica(self, event: Event) -> str | None:
         for record in self.facts.sent_in.get(event.id, ()):
@@ -213,7 +213,7 @@ class Rings(Teller):
         shape = self._ring_shape()
         if not now:
             said = say(f"{me} knows no successor any more", f"{shape or 'It acts as a ring of its own'}.")
-            return turning(said, "loses successors", me, major=True)
+            return turning(said, "loses successors", me, major=True, why=True)
         silence = self.scene.silence(me, now[0])
         if not was:
             returns = old.get("predecessor") or any(name for _, name in pairs_in(old.get("fingers")))
@@ -231,7 +231,7 @@ class Rings(Teller):
         if silence:
             outcome = f" {me} does not know yet that {with_pronoun(me, silence)}."
         said = say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
-        return turning(said, "changes successor", me, now[0], major=True, why=bool(silence or shape), times=4)
+        return turning(said, "changes successor", me, now[0], major=True, why=True, times=4)
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
         here = positions_of(node.fields)
@@ -256,7 +256,7 @@ class Rings(Teller):
             why = self.scene.silence(node.id, was) or f"It has had no answer from {was}"
             outlook = shape or f"{node.id} waits for a new one"
             said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
-            return turning(said, "drops predecessor", times=1)
+            return turning(said, "drops predecessor", why=True, times=1)
         return None
 
     def _fingers(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -282,7 +282,7 @@ class Rings(Teller):
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
         said = say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
                    (f"{why} {shape}.", why) if shape and shape != WHOLE else why)
-        return turning(said, "changes finger", times=1)
+        return turning(said, "changes finger", why=why != right, times=1)
 
     def _buckets(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = _buckets_of(old), _buckets_of(node.fields)
@@ -295,7 +295,7 @@ class Rings(Teller):
             gone = [n for n in was.get(shared, []) if n not in names]
             if gone:
                 said = say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")
-                return turning(said, "drops contact", gone[0], times=2)
+                return turning(said, "drops contact", gone[0], why=True, times=2)
         return None
 
 
@@ -330,16 +330,13 @@ def distance_text(value: int) -> str:
 
 def lookups_of(fields: dict[str, Any]) -> dict[str, dict[str, Any]]:
     """The lookups that a node shows; those of another shape are left out."""
-    shown = fields.get("lookups")
-    found = shown.items() if isinstance(shown, dict) else ()
+    found = table_in(fields.get("lookups")).items()
     return {str(n): item for n, item in found if isinstance(item, dict) and numbers_in([item.get("key")])}
 
 
 def stored_of(fields: dict[str, Any]) -> dict[str, list[Any]]:
     """The values that a node shows, {name: [position, version, value]}; those of another shape are left out."""
-    shown = fields.get("stored")
-    found = shown.items() if isinstance(shown, dict) else ()
-    return {str(name): item for name, item in found
+    return {str(name): item for name, item in table_in(fields.get("stored")).items()
             if isinstance(item, list) and len(item) == 3 and numbers_in(item[:1])}
 
 
@@ -360,5 +357,4 @@ def pairs_in(value: Any) -> list[list[Any]]:
 
 
 def _buckets_of(fields: dict[str, Any]) -> dict[str, list[str]]:
-    shown = fields.get("buckets")
-    return {str(n): names_in(names) for n, names in shown.items()} if isinstance(shown, dict) else {}
+    return {str(n): names_in(names) for n, names in table_in(fields.get("buckets")).items()}

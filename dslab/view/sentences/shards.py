@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 
 from ..scene import STATUS, WORLD, changed_state
 from ..words import Said, in_words, say, shorten
-from .teller import SILENT, Facts, Teller, turning
+from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
 PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": "the decision",
             "applied": "to apply the writes", "read": "a read's timestamp"}
@@ -27,6 +27,7 @@ class Shards(Teller):
         super().__init__(facts, nodes)
         self.prepared: dict[str, Any] = {}      # timestamps by transaction
         self.decided: dict[str, Any] = {}
+        self.writes: dict[str, dict[str, Any]] = {}
         self.waiting: dict[str, str] = {}       # transaction -> the leader that is in its commit wait
         self.clocks: dict[str | None, str] = {}
         self.stopped: list[str] = []
@@ -37,10 +38,10 @@ class Shards(Teller):
             self.stopped = self._stopped_groups()
         if event.kind == "skew" and said:
             self.clocks[event.node] = f"{said[0]}."
-        if said is None or event.kind not in ("deliver", "timer") or "ledger" not in changed_state(event):
-            return None
-        node = self.scene.nodes[event.node or ""]
-        if node.role != "leader":
+        if isinstance(said, TurningPoint):
+            return said.retold(say(said[0], self._reasons(event, said))) if said.kind in ("sees", "ends wait") else None
+        node = self.scene.nodes.get(event.node or "")
+        if said is None or node is None or node.role != "leader" or "ledger" not in changed_state(event):
             return None
         for name, entry in node.fields.get("ledger", {}).items():
             if entry["step"] == "prepared" and name not in self.prepared:
@@ -48,11 +49,24 @@ class Shards(Teller):
                 return turning(said, "prepares", name, why=True, times=2)
             if entry["step"] == "decided" and name not in self.decided:
                 self._note_decision(name, entry["timestamp"])
-                self.waiting[name] = node.id
+                self.waiting[name], self.writes[name] = node.id, entry["writes"]
                 hurries = "There is no commit wait." if name in node.state.get("waited", ()) else ""
-                reason = f"{self.clocks.get(node.id, '')} {hurries}".strip()
-                return turning(say(said[0], reason), "decides", name, major=True, why=bool(reason))
+                said = say((f"{node.id} gives {_code(entry['writes'])} timestamp {entry['timestamp']}", said[0]),
+                           f"{self.clocks.get(node.id, 'Its group has logged this decision.')} {hurries}".strip())
+                return turning(said, "decides", name, major=True, why=True)
         return None
+
+    def _reasons(self, event: Event, said: TurningPoint) -> tuple[str, ...]:
+        """Compares a read's timestamp with those of writes, or the true time with the one that was waited for."""
+        if said.kind == "sees":
+            at, keys = event.detail["result"]["timestamp"], event.detail["result"]["read"]
+            reasons = [f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
+                       for name, timestamp in self.decided.items() if timestamp > at and {*keys} & {*self.writes[name]}]
+        else:
+            now, waited = event.time_us / 1000, self.scene.nodes[event.node or ""].state["waited"]
+            reasons = [f"The true time is {now:.0f}, so timestamp {at} is {'past' if at < now else 'still ahead'}."
+                       for name, at in reversed(self.decided.items()) if name in waited]
+        return *reasons, said[1]
 
     def _note_decision(self, name: str, timestamp: float) -> None:
         if self.decided:
@@ -119,7 +133,7 @@ class Shards(Teller):
         if event.kind != "crash" or event.node not in self.scene.servers:
             return None
         group = _group_of(event.node or "")
-        if any(_group_of(server) == group and not self._group_shortfall(server) for server in self.scene.running()):
+        if group not in self._stopped_groups():
             return None
         return say(f"{event.node} crashes", f"Group {group} has no working majority, so writes to its keys must wait.")
 
@@ -162,7 +176,7 @@ class Shards(Teller):
         if "role" in changed and role == "leader":
             said = say(f"{me} leads its group",
                        self._group_shortfall(me) or "It goes on from what the group's log holds.")
-            return turning(said, "leads", me)
+            return turning(said, "leads", me, why=bool(self.scene.nodes[me].fields["ledger"]))
         if "role" in changed and role == "candidate":
             return say(f"{me} wants to lead its group",
                        self._group_shortfall(me) or "It needs promises from a majority of the group.")

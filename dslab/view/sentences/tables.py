@@ -31,7 +31,7 @@ class Tables(Teller):
                 return turning(said, "deletes", key)
             if after[key] != before.get(key):
                 said = say(f"{node.id} puts `{shorten(f'{key}={value}', 16)}` into bucket {bucket}", size)
-                return turning(said, "puts", key, value)
+                return turning(said, "puts", key, value, times=5)
         return None
 
     def tell_situation(self) -> str | None:
