@@ -22,7 +22,7 @@ from .sentences.plain import tell_plainly
 from .sentences.teller import SILENT, Facts, is_routine, overriding
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
-from .story.draft import Draft
+from .story.draft import ODD_STATE, Draft
 from .words import Said, in_words, number_word, say
 
 
@@ -69,7 +69,11 @@ class Narrator:
                 continue
             if event.kind == "invoke":
                 self.facts.invoked[event.node, event.detail["number"]] = event.time_us
-            said = self._event(event, changed)
+            try:
+                said = self._event(event, changed)
+            except ODD_STATE as error:
+                self.draft.error = f"The caption of event {event.id}: {error!r}"
+                said = self._without_topics(event)
             if said is SILENT:
                 said = None
             if said is not None:
@@ -83,19 +87,23 @@ class Narrator:
                 self.facts.before[node.id], self.facts.state_before[node.id] = node.fields, node.state
 
     def _event(self, event: Event, changed: list[str]) -> Said | None:
-        kind = event.kind
         for teller in self._with_events:
             if told := teller.tell_event(event):
                 return told
-        if kind in ("deliver", "timer"):
+        if event.kind in ("deliver", "timer"):
             node = self.scene.nodes[event.node or ""]
             if node.id in self.scene.clients:
                 return tell_plainly(self.facts, event, node)
             told = self._server(event, node, changed)
             return self._lull() if told is None or told is SILENT else told
-        if kind == "start":
+        return self._without_topics(event)
+
+    def _without_topics(self, event: Event) -> Said | None:
+        if event.kind in ("deliver", "timer"):
+            return tell_plainly(self.facts, event, self.scene.nodes[event.node or ""])
+        if event.kind == "start":
             return self._start() if event.id == self.facts.first_start else None
-        if kind == "complete":
+        if event.kind == "complete":
             return self._complete(event)
         return tell_action(event, self.scene, self.reading)
 

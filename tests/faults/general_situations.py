@@ -30,6 +30,10 @@ def are_broken(truth, titles):
     return all(verdict.status == "violated" and verdict.event <= truth.event.id for verdict in verdicts)
 
 
+def count_broken(truth):
+    return sum(are_broken(truth, f"“{title}”") for title in truth.verdicts)
+
+
 def link_does(truth, source, target, does):
     if does.endswith("cut"):
         return truth.cut(source, target)
@@ -89,6 +93,8 @@ CLAIMS = {
     r"(\w+) still waits for its reply\.": lambda t, client: client in t.waiting,
     rf"{NAMES} still wait for replies\.": lambda t, names: set(re.split(", | and ", names)) <= t.waiting,
     r"Many clients still wait for replies\.": lambda t: len(t.waiting) > 3,
-    r"Broken(?: property| properties)?: (“.*”)\.": are_broken,
-    r"A property is broken\.": lambda t: any(are_broken(t, f"“{title}”") for title in t.verdicts),
+    r"Broken(?: property| properties)?: (“.*”)(?: of the proof)?\.": are_broken,
+    r"Broken: (“.*”)(?: of the proof)? and more\.": lambda t, title: are_broken(t, title) and count_broken(t) > 1,
+    r"Several properties are broken\.": lambda t: count_broken(t) > 1,
+    r"A property is broken\.": lambda t: count_broken(t) > 0,
 }

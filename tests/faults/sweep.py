@@ -120,9 +120,8 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
     truth = Truth(run.trace)
     situations, situation = dict(description["story"]["situations"]), ""
     turns = {turn["event"]: (turn["headline"], turn["reason"]) for turn in description["story"]["turns"]}
-    for verdict in description["verdicts"]:
-        if verdict["status"] == "violated":     # its reason is in the property's own words
-            turns[verdict["event"]] = turns[verdict["event"]][0], ""
+    for number, (headline, reason) in turns.items():     # the rest is in a property's own words
+        turns[number] = headline, re.split("Broken: |Goal reached: ", reason)[0].strip()
     truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
     for event in truth.follow():
         situation = situations.get(event.id, situation)

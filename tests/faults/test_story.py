@@ -15,6 +15,7 @@ from dslab.view.sentences.teller import turning
 from dslab.view.story.edit import Reader
 from tests.faults.playground import open_run
 from tests.faults.situations import false_situations
+from tests.faults.stories import story_lines
 from tests.faults.sweep import judge, without_markup
 from tests.faults.truth import Truth
 
@@ -131,8 +132,48 @@ def test_of_a_load_the_first_and_the_isolated_requests_are_told_with_their_repli
     times = [*range(50, 2_000, 50), 3_000]
     lab = Lab(ECHO, schedule=[at(ms, "request", command=f"m{ms}") for ms in times])
     of_client, chosen = [text for text in told(lab) if text.startswith("c1")], [*times[:5], 3_000]
-    assert of_client[::2] == [f"c1 asks n1 to run m{ms}" for ms in chosen]
+    assert of_client[::2] == [f"c1 sends n1 the request m{ms}" for ms in chosen]
     assert of_client[1::2] == [f"c1 gets the reply m{ms} after 20 ms" for ms in chosen]
+
+
+@pytest.mark.parametrize(("command", "words"), [("x", "to read x"), ("x=a rather long value", "x=a rather long value")])
+def test_a_request_and_its_retry_are_told_whole(command, words):
+    schedule = [at(5, "crash", node="n1"), at(10, "request", command=command, to="n1")]
+    request, retry, *_ = (text for text in told(Lab(raft.cluster(3), schedule=schedule, until=400)) if "c1" in text)
+    assert request.endswith(words)
+    assert retry == f"c1 asks n2 instead / Its request {words} got no result, and n1 is down."
+
+
+@pytest.mark.parametrize("latency", [10, 80])
+def test_an_overtaken_message_is_told(latency):
+    class Sender(Member):
+        def on_tick_timeout(self):
+            self.set_timer("again", after=25)
+
+        def on_again_timeout(self):
+            self.send("n3", Token())
+
+    links = [at(ms, "link", source="n2", target="n3", latency=takes) for ms, takes in ((5, latency), (15, 10))]
+    lab = Lab(ring(Sender), schedule=links, until=100)
+    assert any("n2's later Token has overtaken it." in text for text in told(lab)) == (latency == 80)
+
+
+def test_a_lab_that_opens_late_shows_an_open_request_and_a_slow_link():
+    schedule = [at(1, "timeout", node="n1"), at(90, "link", source="c2", target="n1", latency=900)]
+    schedule += [at(100, "request", client="c2", command="y=1", to="n1")]
+    schedule += [at(ms, "request", client="c1", command=f"x={ms}", to="n1") for ms in (110, 180)]
+    lab = Lab(raft.cluster(3, clients=2), seed=1, schedule=schedule, start=300, until=300)
+    *earlier, situation = story_lines(lab, lab._tree["A"])
+    assert len(earlier) == 4
+    assert earlier[0].endswith("(before the opening) c2 asks n1 to run y=1")
+    assert situation.endswith("The link from c2 to n1 is slow.")
+
+
+def test_a_caption_that_raises_is_told_plainly_and_the_sweep_reports_it(monkeypatch):
+    monkeypatch.setattr(Clients, "tell_event", lambda teller, event: {}["missing"])
+    lab = Lab(ECHO, schedule=[at(10, "request", command="a")])
+    assert told(lab)[-1] == "c1 gets the reply a after 20 ms"
+    assert "KeyError('missing')" in dict(judge("a/b", lab, lab._tree["A"]))["Python error"]
 
 
 def test_a_storm_falls_quiet_but_the_readers_acts_are_told():
@@ -171,8 +212,8 @@ def test_a_situation_that_keeps_changing_is_left_empty():
 def test_verdicts_are_told_and_no_fault_squeezes_a_broken_property_out():
     faults = [at(300, "skew", node=f"n{k}", offset=k) for k in range(1, 5)] + [at(300, "crash", node="n4")]
     lab = Lab(ring(always=[few_visits], eventually=[many_visits]), schedule=faults, until=900)
-    assert "n2 receives Token from n1 / Broken: n2 has had the token three times." in told(lab)
-    assert "Goal reached: “Many visits”" in told(lab)
+    assert "n2 receives Token from n1 / Now visits is 3. Broken: n2 has had the token three times." in told(lab)
+    assert "n3 receives Token from n2 / Goal reached: “Many visits”." in told(lab)
     assert outcome(lab).endswith("Broken property: “Few visits”.")
 
 
@@ -204,10 +245,12 @@ def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future
     whole, _ = lab._runs.describe(branch, {})
     turns, situations, events = whole["story"]["turns"], whole["story"]["situations"], lab._runs.of(branch).trace.events
     broken = {verdict["event"] for verdict in whole["verdicts"] if verdict["status"] == "violated"}
-    assert broken == {turn["event"] for turn in turns if turn["reason"].startswith("Broken: ")}
+    assert broken == {turn["event"] for turn in turns if "Broken: " in turn["reason"]}
     for turn in turns:
         assert 0 < len(without_markup([turn["headline"]])) <= 45
-        assert len(without_markup([turn["reason"]])) <= (110 if turn["event"] in broken else 75)
+        assert len(without_markup([turn["reason"]])) <= (200 if turn["event"] in broken else 75)
+        beside = [text for event, text in situations if event <= turn["event"]][-1:]
+        assert len(without_markup([turn["reason"]]) + without_markup(beside)) <= 220
     assert all(len(without_markup([text])) <= 110 for _, text in situations)
     for turn in Random(name).choices(turns, k=3):
         until = events[turn["event"]].time_us // 1000 + 1
@@ -224,14 +267,10 @@ def test_a_half_written_class_of_any_topic_has_a_story(word):
     class Half(Member):
         shown_as = (word,)
 
-        def on_start(self):
-            super().on_start()
-            self.ticket = None  # the captions of leases need it
-
         def on_token(self, sender, m):
             super().on_token(sender, m)
             if attributes := sorted(attributes_of((word,))):
-                setattr(self, self.random.choice(attributes), self.random.choice([None, 0, "", [], {}]))
+                setattr(self, self.random.choice(attributes), self.random.choice([None, 0, "", [], {}, ["n1"]]))
 
     lab = Lab(ring(Half), schedule=[at(95, "cut", source="n1", target="n3"), at(295, "crash", node="n3")], until=400)
     assert any("n3" in text for text in told(lab))
@@ -259,6 +298,7 @@ def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(mo
         "n1's clock is wrong.",
         "c1 still waits for its reply.",
         "A property is broken.",
+        "Several properties are broken.",
         "Nothing has been sent yet.",
         "Nothing more is being sent.",
         "Nothing has been sent since n2's token to n3 was lost.",

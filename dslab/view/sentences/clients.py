@@ -7,6 +7,8 @@ from ..words import Said, say, with_pronoun
 from .plain import tell_plainly
 from .teller import SILENT, Teller, turning
 
+RETRY = "client tries again"
+
 
 class Clients(Teller):
     """Tells the replies and timers of clients with the word "client"."""
@@ -15,7 +17,7 @@ class Clients(Teller):
         if event.kind in ("deliver", "timer") and event.node in self.nodes and event.node in self.scene.clients:
             said = self._client(event)
             if said and event.kind == "timer" and event.detail == "retry":
-                return turning(said, "client tries again", times=1)
+                return turning(said, RETRY, event.node, times=2)
             return said or SILENT
         return None
 

@@ -12,7 +12,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import short_name
 from ..scene import LEADING, STANDING, NodeScene, Reading, Scene, ignored
-from ..words import Said, counted, in_words, number_word, payload, say, shorten
+from ..words import HEADLINE, Said, counted, fit, in_words, number_word, payload, say, shorten
 from .chains import CHAIN, is_unchained
 from .teller import is_majority, term_words
 
@@ -348,11 +348,15 @@ def _request(event: Event, scene: Scene, reading: Reading) -> Said | None:
     )
 
 
-def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
+def request_headline(event: Event) -> str:
+    """The headline of a request for which no topic has words."""
     command, to = payload(event.detail["command"]), event.detail["to"]
-    headline = (f"{event.node} asks {to} to run `{command}`", f"{event.node} sends {to} a request")
-    if command.endswith("?"):
-        headline = (f"{event.node} asks {to}: `{command}`", headline[1])
+    asks = f"asks {to}:" if command.endswith("?") else f"asks {to} to run"
+    return fit(HEADLINE, f"{event.node} {asks} `{command}`", f"{event.node} sends {to} a request")
+
+
+def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
+    headline, to = request_headline(event), event.detail["to"]
     server = scene.nodes.get(to)
     if server is not None and server.status == "paused":
         return say(headline, f"{to} is paused, so it cannot handle the request until it resumes.")

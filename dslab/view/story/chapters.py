@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Collection
 
 from dslab.sim import Event
 
-from ..sentences.teller import TurningPoint
-from ..words import payload, say
+from ..sentences.faults import request_headline
+from ..sentences.teller import Facts, TurningPoint
+from ..words import say
 from .general import FAULTS, GENERAL, STEP, is_intervention
+from .requests import recall_request, tell_request
 from .standing import LONG_WAIT_US
 
 MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7  # from where the lab opens
 MORE_REQUESTS, MORE_STEPS = 3, 5  # in each further chapter
 MOST_LATE_REPLIES = 2  # in a chapter, to requests that were not told
+IN_SIGHT = 4  # turning points: the heading and the list, as in static/time/story.js
 
 
 class Ration:
@@ -51,17 +55,32 @@ class Chapters:
         beginnings: the first event of each chapter.
     """
 
-    def __init__(self, start_us: int, own: Collection[int]) -> None:
+    def __init__(self, facts: Facts, start_us: int, own: Collection[int]) -> None:
         self.beginnings: set[int] = set()
         self._start_us, self._own, self._has_opened = start_us, own, False
+        self._facts = facts
+        self._in_sight: deque[int] = deque(maxlen=IN_SIGHT)
+        self._latest: TurningPoint | None = None
         self._told: dict[str, list[str]] = {}
         self._asked: dict[str | None, tuple[Event, bool]] = {}  # a client's open request, and whether it was told
         self._forget()
 
     def choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         """Takes the next turning point of the draft. Returns it as it is told, or None."""
+        chosen = self._choose(event, turn)
+        if chosen is None or (chosen == self._latest and chosen.kind != GENERAL and event.id not in self._own):
+            return None
+        if event.kind == "invoke" and chosen[0] == request_headline(event) and not chosen.why:
+            chosen = chosen.retold(tell_request(self._facts, event))
+        self._latest = chosen
+        self._in_sight.append(event.id)
+        return chosen
+
+    def _choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         if not self._has_opened and event.time_us >= self._start_us:
             self._has_opened = True
+            self._latest = None
+            self._in_sight.clear()
             self._forget()
             self._begin(event)
         if event.kind == "complete" and event.node in self._asked:
@@ -90,7 +109,8 @@ class Chapters:
                 return self._links.allows(event.time_us)
             return (self._faults if event.kind in FAULTS else self._on_messages).allows(event.time_us)
         if turn.kind == GENERAL:
-            return event.kind == "start" or self._requests.allows(event.time_us)
+            is_recent = 0 < self._start_us - event.time_us < LONG_WAIT_US  # the lab opens on what it has done
+            return event.kind == "start" or is_recent or self._requests.allows(event.time_us)
         if turn.kind == STEP:
             is_routine = not turn.why and turn.news in self._known_steps  # it changes nothing
             self._known_steps.add(turn.news)
@@ -105,14 +125,14 @@ class Chapters:
         return True
 
     def _reply(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
-        """A reply is told if its request was, or if it is late. It names a request that the reader has not seen."""
+        """A reply is told if its request was, or if it is late. It names a request that is out of sight."""
         request, was_told = self._asked.pop(event.node)
         if turn.kind != GENERAL:
             return turn if self._is_news(event, turn) or was_told else None
-        if not request.time_us < self._start_us <= event.time_us:
-            if was_told:
-                return turn
+        if request.id in self._in_sight:
+            return turn
+        if not was_told and not request.time_us < self._start_us <= event.time_us:
             is_late = event.time_us - request.time_us >= LONG_WAIT_US
             if not is_late or not self._is_new("late reply", str(event.node), MOST_LATE_REPLIES):
                 return None
-        return turn.retold(say(turn[0], f"Its request was `{payload(request.detail['command'])}`."))
+        return turn.retold(say(turn[0], recall_request(self._facts, request)))

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
+from ..sentences.clients import RETRY
 from ..sentences.teller import SILENT, Facts, Teller, TurningPoint, overriding
 from ..sentences.topics import OF_ANY_PROTOCOL
 from ..words import Said
-from .general import FAULTS, general_turn, lost_message
+from .general import FAULTS, STEP, general_turn, lost_message, overtaken
+from .requests import tell_retry
 from .standing import Faults, Silence, Waits
 
 ODD_STATE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
@@ -19,6 +21,7 @@ class Draft:
     Attributes:
         turns: the turning points, by event.
         situations: the sentences that hold from an event on, the most important first.
+        link_faults: the sentences about faulty links that hold from an event on.
         scene: the state after the latest event.
         error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
@@ -26,14 +29,16 @@ class Draft:
     def __init__(self, facts: Facts, tellers: list[Teller]) -> None:
         self.turns: dict[int, TurningPoint] = {}
         self.situations: dict[int, tuple[str, ...]] = {}
+        self.link_faults: dict[int, list[str]] = {}
         self.error: str | None = None
-        self._facts, self.scene = facts, facts.scene
+        self.facts, self.scene = facts, facts.scene
         self._with_turns = overriding(tellers, "tell_turn")
         self._with_situations = overriding(tellers, "tell_situation")
         declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
         self._with_topic = declared | set(facts.scene.clients)
         self._faults, self._waits = Faults(facts), Waits()
         self._silence = None if declared else Silence(facts)
+        self._newest: dict[tuple[str, str], MessageRecord] = {}  # that a link has delivered
         self._unrepaired: tuple[str, ...] = ()
         self._declared = self._waiting = self._silent = ""
 
@@ -42,12 +47,13 @@ class Draft:
         silent = self._silence.follow(event) if self._silence else ""
         waiting, declared = self._waits.follow(event), self._declared
         if turn := self._turn(event, said):
-            if event.kind == "deliver" and (noted := self._facts.note_stopped_sender(event, turn.told)) != turn.told:
+            if event.kind == "deliver" and (noted := self.facts.note_stopped_sender(event, turn.told)) != turn.told:
                 turn = turn.retold(noted)
             self.turns[event.id] = turn
-        if begins_chapter := event.kind in FAULTS or event.id == self._facts.first_start:
+        if begins_chapter := event.kind in FAULTS or event.id == self.facts.first_start:
             self._unrepaired = self._faults.follow(event)
-        if event.id < self._facts.first_start:
+            self.link_faults[event.id] = self._faults.on_links
+        if event.id < self.facts.first_start:
             return
         if said or turn or changes_state or begins_chapter:
             declared = self._situation()
@@ -70,14 +76,25 @@ class Draft:
         if said is None:
             return self._loss(event) if event.kind == "drop" else None
         if isinstance(said, TurningPoint):
-            return said
-        return general_turn(self._facts, event, said, event.node in self._with_topic)
+            return said.retold(tell_retry(self.facts, str(event.node), said)) if said.kind == RETRY else said
+        turn = general_turn(self.facts, event, said, event.node in self._with_topic)
+        if turn and turn.kind == STEP and event.message is not None:
+            return self._arrival(turn, self.facts.reading.messages[event.message])
+        return turn
+
+    def _arrival(self, step: TurningPoint, record: MessageRecord) -> TurningPoint:
+        if record.copy_of is None:
+            newest = self._newest.get((record.source, record.target), record)
+            if newest.id > record.id:
+                return overtaken(step, record, newest)
+            self._newest[record.source, record.target] = record
+        return step
 
     def _loss(self, event: Event) -> TurningPoint | None:
         """A topic knows which losses between its servers matter. Without one, any may, and most of all the last."""
         if self._silence:
-            return lost_message(self._facts, event, major=self._silence.has_begun)
-        return lost_message(self._facts, event, major=False) if event.node in self.scene.clients else None
+            return lost_message(self.facts, event, major=self._silence.has_begun)
+        return lost_message(self.facts, event, major=False) if event.node in self.scene.clients else None
 
     def _situation(self) -> str:
         for teller in self._with_situations:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise
 from typing import Any, NamedTuple
@@ -12,12 +12,14 @@ from dslab.sim import Event
 
 from ..scene import ignored
 from ..sentences.teller import TurningPoint, turning
-from ..words import SITUATION, Said, broken_words, fit, plain_text, say
-from .chapters import Chapters
+from ..words import SITUATION, Said, fit, plain_text
+from .chapters import IN_SIGHT, Chapters
 from .draft import Draft
-from .general import FAULTS, GENERAL, together
+from .general import FAULTS, GENERAL, bare_headline, is_intervention, together
+from .verdicts import broken_endings, tell_goal, tell_violation
 
 MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
+MOST_THINNED = 6  # turns just before a lab opens
 
 
 class Reader(NamedTuple):
@@ -45,19 +47,31 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if event.id in says
     }
     drafted = _with_faults_joined(own | draft.turns, events)
-    chapters = Chapters(reader.start_us, own)
+    chapters = Chapters(draft.facts, reader.start_us, own)
     turns = {number: turn for number in sorted(drafted) if (turn := chapters.choose(events[number], drafted[number]))}
+    opening = bisect_right(events, reader.start_us, key=lambda event: event.time_us) - 1 if reader.start_us else -1
+    for number in _in_the_way(turns, events, opening):
+        if number not in own:
+            del turns[number]
+
+    def cause(number: int) -> Said:
+        turn = turns.get(number) or drafted.get(number)
+        if turn and turn.kind == GENERAL:
+            return turn.told
+        return turn or says.get(number) or (bare_headline(draft.facts, events[number]), "")
+
     broken: dict[int, list[str]] = {}
     for verdict in reader.verdicts:
         if verdict.status == VIOLATED and verdict.event is not None:
             if verdict.event not in broken:
-                turns[verdict.event] = _violation(verdict, drafted.get(verdict.event) or says.get(verdict.event))
+                turns[verdict.event] = tell_violation(verdict, cause(verdict.event))
             broken.setdefault(verdict.event, []).append(verdict.title)
     for verdict in reader.verdicts:
         if verdict.status != REACHED or verdict.event is None:
             continue
         if all(events[number].time_us != verdict.time_us for number in turns):
-            turns[verdict.event] = _goal(verdict)
+            turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
+    situations = _situations(draft, broken, chapters.beginnings, _unseen_faults(draft, opening), turns)
     return {
         "turns": [
             {
@@ -68,7 +82,7 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
             }
             for number, turn in sorted(turns.items())
         ],
-        "situations": [] if reader.is_predicting else list(_situations(draft, broken, chapters.beginnings)),
+        "situations": [] if reader.is_predicting else list(situations),
     }
 
 
@@ -106,29 +120,53 @@ def _with_faults_joined(turns: dict[int, TurningPoint], events: Sequence[Event])
     return joined
 
 
-def _violation(verdict: Verdict, said: Said | None) -> TurningPoint:
-    """Its reason may be as long as a situation, because a property's own words often come to the point last."""
-    found = " ".join(str(verdict.violation.text if verdict.violation else verdict.title).split()).removesuffix(".")
-    headline = said[0] if said else "A property breaks"
-    return turning((headline, fit(SITUATION, f"Broken: {found}.")), GENERAL, major=True, why=True)
+def _in_the_way(turns: Mapping[int, TurningPoint], events: Sequence[Event], opening: int) -> list[int]:
+    """The routine turns that would push a lost or late message, or an open request, out of the opening's sight."""
+    earlier = [events[number] for number in turns if number <= opening][-IN_SIGHT - MOST_THINNED :]
+    latest = {event.node: event.id for event in earlier if event.kind in ("invoke", "complete")}
+
+    def matters(event: Event) -> bool:
+        is_open = event.kind == "invoke" and latest[event.node] == event.id
+        return is_open or event.kind == "drop" or is_intervention(event)
+
+    for place, event in enumerate(earlier[:-IN_SIGHT]):
+        if not matters(event) or event.kind in FAULTS:  # the situation tells of those that last
+            continue
+        routine = [later for later in earlier[place:-1] if not matters(later) and not turns[later.id].major]
+        routine.sort(key=lambda later: (later.kind != "complete", bool(turns[later.id].told[1])))
+        if len(routine) >= (excess := len(earlier) - place - IN_SIGHT):
+            return [later.id for later in routine[:excess]]
+    return []
 
 
-def _goal(verdict: Verdict) -> TurningPoint:
-    is_numbered = verdict.title[-1:].isdigit()  # as the steps of a proof are, so the title says nothing
-    said = say((f"Goal reached: “{verdict.title}”", "A goal is reached"), verdict.sentence)
-    return turning(said, GENERAL, why=is_numbered or verdict.title not in said[0])
+def _unseen_faults(draft: Draft, opening: int) -> dict[int, list[str]]:
+    """The sentences about faulty links, by event, from the opening until all links work again."""
+    unseen: dict[int, list[str]] = {opening: []}
+    for event, sentences in draft.link_faults.items():
+        if event > opening and not next(reversed(unseen.values())):
+            break
+        unseen[max(event, opening)] = sentences
+    return unseen
 
 
-def _situations(draft: Draft, broken: Mapping[int, list[str]], beginnings: Collection[int]) -> Iterator[list[Any]]:
+def _situations(draft: Draft, broken: Mapping[int, list[str]], beginnings: Collection[int],
+                unseen: Mapping[int, list[str]], turns: Mapping[int, TurningPoint]) -> Iterator[list[Any]]:
+    """Yields each change of the line. For the one event of a violation, it leaves room for a long reason."""
     sentences: tuple[str, ...] = ()
     titles: list[str] = []
+    links: list[str] = []
     shown, changes = "", 0
-    for event in sorted({*draft.situations, *broken, *beginnings}):
-        sentences = draft.situations.get(event, sentences)
+    after_broken = [event + 1 for event in broken if event + 1 < len(draft.facts.reading.events)]
+    for event in sorted({*draft.situations, *broken, *after_broken, *beginnings, *unseen}):
+        sentences, links = draft.situations.get(event, sentences), unseen.get(event, links)
         titles += broken.get(event, [])
         if event in beginnings:
             changes = 0
-        line = _line([sentence for sentence in sentences if sentence and changes < MOST_SITUATIONS], titles)
+        told = list(filter(None, dict.fromkeys([*sentences, *links]))) if changes < MOST_SITUATIONS else []
+        line = _line(told, titles)
+        if event in broken:
+            room = 2 * SITUATION - len(plain_text(turns[event][1]))
+            line = fit(room, line, *told[:1], _line([], titles), "")
         if line != shown:
             shown, changes = line, changes + 1
             yield [event, line]
@@ -140,7 +178,7 @@ def _line(sentences: list[str], titles: list[str]) -> str:
         return " ".join(sentences)
     ending = ""
     if titles:
-        endings = broken_words(titles), f"Broken: “{titles[-1]}”.", "A property is broken."
+        endings = broken_endings(titles)
         ending = next((words for words in endings if _fits([*sentences[:1], words])), fit(SITUATION, *endings))
     kept: list[str] = []
     for sentence in sentences:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import link_words
 from dslab.sim.wording import listed
 
@@ -57,6 +57,24 @@ def _step(facts: Facts, event: Event, said: Said) -> TurningPoint | None:
     if not changed and (record.source == event.node or record.source in facts.scene.clients):
         return None
     return turning(said, STEP, record.type, changed, why=bool(changed))
+
+
+def overtaken(step: TurningPoint, record: MessageRecord, by: MessageRecord) -> TurningPoint:
+    """Tells the step of a message that arrives after a later one on its link."""
+    cause = f"{by.source}'s later `{by.type}` has overtaken it."
+    said = say(step[0], (f"{cause} {step.told[1]}".rstrip(), cause))
+    return turning(said, "overtaken", record.type, by.type, why=True, times=2)
+
+
+def bare_headline(facts: Facts, event: Event) -> str:
+    """Tells an event that has no caption."""
+    if event.kind == "timer":
+        return fit(HEADLINE, f"{event.node}'s {event.detail} timer runs out", f"{event.node}'s timer runs out")
+    if event.kind == "drop":
+        return lost_message(facts, event, major=False)[0]
+    if event.kind == "deliver":
+        return fit(HEADLINE, f"{event.node} hears from {facts.sender(event)}")
+    return fit(HEADLINE, f"{event.node} takes a step") if event.node else "Time passes"
 
 
 def lost_message(facts: Facts, event: Event, major: bool) -> TurningPoint:

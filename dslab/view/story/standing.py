@@ -16,11 +16,12 @@ SLOW_MS = 100  # the least latency of a link that is called slow
 
 
 class Faults:
-    """Says which faults are not repaired yet."""
+    """Says which faults are not repaired yet. `on_links` has those of its latest sentences that are about links."""
 
     def __init__(self, facts: Facts) -> None:
         self._scene = facts.scene
         self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set(), "latency": set()}
+        self.on_links: list[str] = []
         self._skewed: dict[str, bool] = {}
 
     def follow(self, event: Event) -> tuple[str, ...]:
@@ -37,6 +38,7 @@ class Faults:
             sentences.append("The network is split.")
         if traitors := [node.id for node in scene.nodes.values() if node.traitor]:
             sentences.append(f"{listed(traitors)} {'are' if traitors[1:] else 'is'} faulty.")
+        self.on_links = []
         for links, one, several in (
             (sorted(scene.cuts), "is cut", "are cut"),
             (sorted(self._links["loss"]), "loses messages", "lose messages"),
@@ -44,11 +46,11 @@ class Faults:
             (sorted(self._links["latency"]), "is slow", "are slow"),
         ):
             if len(links) == 1:
-                sentences.append(f"The link from {links[0][0]} to {links[0][1]} {one}.")
+                self.on_links.append(f"The link from {links[0][0]} to {links[0][1]} {one}.")
             elif links:
-                sentences.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
-        sentences += [f"{node}'s clock is wrong." for node, is_wrong in self._skewed.items() if is_wrong]
-        return tuple(sentences)
+                self.on_links.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
+        clocks = [f"{node}'s clock is wrong." for node, is_wrong in self._skewed.items() if is_wrong]
+        return *sentences, *self.on_links, *clocks
 
     def _set_links(self, event: Event) -> None:
         ends = event.detail["source"], event.detail["target"]
