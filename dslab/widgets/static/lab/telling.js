@@ -37,7 +37,8 @@ export function wordsAt(store, spec) {
   const limit = limitSentence(store, spec);
   const saidAt = store.trace.saidAt(store.cursor.event);
   const deadEnd = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.dead_end;
-  if (!story) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
+  const needsOneSentence = !story || (deadEnd && store.guided);
+  if (needsOneSentence) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
 
   const passed = story.heading ? [...story.list, story.heading] : story.list;
   const turns = store.asking ? bareTurns(store, passed) : passed;
