@@ -39,6 +39,7 @@ class Draft:
         self._faults, self._waits = Faults(facts), Waits()
         self._silence = None if declared else Silence(facts)
         self._newest: dict[tuple[str, str], MessageRecord] = {}  # that a link has delivered
+        self._retries: dict[tuple[Said, str], TurningPoint] = {}  # by caption and command
         self._unrepaired: tuple[str, ...] = ()
         self._declared = self._waiting = self._silent = ""
 
@@ -76,11 +77,18 @@ class Draft:
         if said is None:
             return self._loss(event) if event.kind == "drop" else None
         if isinstance(said, TurningPoint):
-            return said.retold(tell_retry(self.facts, str(event.node), said)) if said.kind == RETRY else said
+            return self._retry(str(event.node), said) if said.kind == RETRY else said
         turn = general_turn(self.facts, event, said, event.node in self._with_topic)
         if turn and turn.kind == STEP and event.message is not None:
             return self._arrival(turn, self.facts.reading.messages[event.message])
         return turn
+
+    def _retry(self, client: str, said: TurningPoint) -> TurningPoint:
+        """A client may try for ever, so equal tries are put into words once."""
+        key = said, repr(self.facts.before.get(client, {}).get("command"))
+        if key not in self._retries:
+            self._retries[key] = said.retold(tell_retry(self.facts, client, said))
+        return self._retries[key]
 
     def _arrival(self, step: TurningPoint, record: MessageRecord) -> TurningPoint:
         if record.copy_of is None:
