@@ -8,13 +8,14 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import NodeScene
+from ..scene import NodeScene, changed_state
 from ..words import Said, counted, fit, number_word, plain_value, say, shorten, without_none
 from .replicas import ROOM, is_higher, separation, table_in, values_at
 from .teller import Facts, Teller, turning
 
 MOST_FOLLOWED = 6       # writes; after more, the situation no longer follows single values
 LATE_US = 100_000       # a write that has travelled so long is late
+TALLIES = frozenset({"answers", "acks", "version"})     # of an operation; the situation does not depend on them
 
 
 class Quorums(Teller):
@@ -32,6 +33,9 @@ class Quorums(Teller):
         self.returned: dict[str, dict[str, Any]] = {}   # by key: the finished operation with the highest version
         self.sent: dict[tuple[str, str], MessageRecord] = {}    # the last write to a replica, by replica and version
         self.retold: dict[int, Said] = {}               # turning points in other words than their captions
+        self.situation: str | None = None
+        self.is_outdated = True                         # the situation, which takes long to work out
+        self.last_tally = -1                            # the last event that only counted an answer to an operation
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for name in ("reads", "writes"):
@@ -43,6 +47,10 @@ class Quorums(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind in ("deliver", "timer"):
+            self.is_outdated |= event.node in self.nodes and event.id != self.last_tally and bool(changed_state(event))
+        elif event.kind not in ("drop", "request", "invoke", "complete"):
+            self.is_outdated = True
         for record in self.facts.sent_in.get(event.id, ()):
             if record.type == "Write":
                 self.sent[record.target, repr(record.fields.get("version"))] = record
@@ -55,6 +63,11 @@ class Quorums(Teller):
     # ---- how things stand
 
     def tell_situation(self) -> str | None:
+        if self.is_outdated:
+            self.situation, self.is_outdated = self._situation(), False
+        return self.situation
+
+    def _situation(self) -> str | None:
         running = [name for name in self.nodes if self.scene.is_up(name)]
         if len(running) < len(self.nodes) or self.scene.groups or self.scene.cuts:
             for me, call in self._going(running, "writes") + self._going(running, "reads"):
@@ -124,6 +137,8 @@ class Quorums(Teller):
         call, was = now[new[-1]], before.get(new[-1], {})
         if not was:
             self.latest[name] = call
+        elif len(new) == 1 and changed_state(event) == [name] and TALLIES.issuperset(_changed(call, was)):
+            self.last_tally = event.id
         if name == "writes":
             self._note_write(event, new[-1], call, was)
         tell = self._read if name == "reads" else self._write
@@ -158,7 +173,8 @@ class Quorums(Teller):
     def _note_write(self, event: Event, name: str, call: dict[str, Any], was: dict[str, Any]) -> None:
         if not was:
             self.writes_begun += 1
-        self.has_failed = call.get("state") == "failed"
+        if call.get("state") != was.get("state"):
+            self.has_failed = call.get("state") == "failed"
         if not (version := call.get("version")) or was.get("version"):
             return
         if first := self.versions.get(name):
