@@ -239,6 +239,16 @@ def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
     assert outcome(lab).startswith("n2 is down. Nothing has been sent")
 
 
+def test_an_open_prediction_gets_no_headline_that_names_a_cause():
+    question = Prediction("Is it committed?", [("yes", "Yes", ""), ("no", "No", "")], right="no", reveal=600)
+    schedule = [*(at(400, "crash", node=node) for node in ("n3", "n4", "n5")),
+                at(410, "request", command="x=1", to="n1")]
+    lab = Lab(raft.cluster(5), seed=7, schedule=schedule, start=450, until=600, predict=question)
+    assert "n1 appends" in json.dumps(story(lab)) and "majority" not in json.dumps(story(lab))
+    lab.answer("no")
+    assert any("majority" in turn["headline"] for turn in story(lab)["turns"])
+
+
 @pytest.mark.parametrize("name", names())
 def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future(name):
     _, lab, branch = open_run(name, turn=3, seed=1)  # the smallest size, and a broken variant if there is one
@@ -296,7 +306,7 @@ def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(mo
         "Several links lose messages.",
         "n1 is faulty.",
         "n1's clock is wrong.",
-        "c1 still waits for its reply.",
+        "c1 still waits for its result.",
         "A property is broken.",
         "Several properties are broken.",
         "Nothing has been sent yet.",

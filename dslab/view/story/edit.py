@@ -53,6 +53,8 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
     for number in _in_the_way(turns, events, opening):
         if number not in own:
             del turns[number]
+    if reader.is_predicting:
+        return {"turns": _for_the_browser(_without_hints(turns, says)), "situations": []}
 
     def cause(number: int) -> Said:
         turn = turns.get(number) or drafted.get(number)
@@ -72,18 +74,18 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if all(events[number].time_us != verdict.time_us for number in turns):
             turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
     situations = _situations(draft, broken, chapters.beginnings, _unseen_faults(draft, opening), turns)
-    return {
-        "turns": [
-            {
-                "event": number,
-                "headline": turn[0],
-                "reason": "" if reader.is_predicting else turn.told[1],
-                "major": turn.major,
-            }
-            for number, turn in sorted(turns.items())
-        ],
-        "situations": [] if reader.is_predicting else list(situations),
-    }
+    return {"turns": _for_the_browser(turns), "situations": list(situations)}
+
+
+def _for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
+    return [{"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
+            for number, turn in sorted(turns.items())]
+
+
+def _without_hints(turns: Mapping[int, TurningPoint], says: Mapping[int, Said]) -> dict[int, TurningPoint]:
+    """A topic's own headline may name a cause, which answers a prediction. That of a caption never does."""
+    return {number: turn.retold((turn[0] if turn.kind == GENERAL else says[number][0], ""))
+            for number, turn in turns.items() if number in says}
 
 
 def _events_of(events: Sequence[Event], time_us: int, verb: str) -> Iterator[Event]:

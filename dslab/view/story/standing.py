@@ -89,9 +89,9 @@ class Waits:
     def _tell(self, clients: list[str]) -> None:
         self._overdue = clients
         if len(clients) < 2:
-            self._sentence = f"{clients[0]} still waits for its reply." if clients else ""
+            self._sentence = f"{clients[0]} still waits for its result." if clients else ""
         else:
-            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still wait for replies."
+            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still wait for results."
 
 
 class Silence:
