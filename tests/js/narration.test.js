@@ -59,7 +59,8 @@ test("the list stands still under the pointer and the focus, and goes back to a 
   list.dispatchEvent(new it.window.Event("pointerover"));
   it.playUntil(100_000);
   list.lastChild.click();
-  assert.deepEqual([it.us(), it.root.dataset.playing, ...it.words().slice(0, 2)], [40_000, "false", "Turn 4", "Cause 4."]);
+  assert.deepEqual([it.us(), it.root.dataset.playing], [40_000, "false"]);
+  assert.deepEqual(it.words().slice(0, 2), ["Turn 4", "Cause 4."]);
   list.dispatchEvent(new it.window.Event("pointerleave"));
   assert.deepEqual(it.listed(), ["Turn 0", "Turn 2"]);
   list.focus();
