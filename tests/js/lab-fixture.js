@@ -4,11 +4,16 @@ import { FakeModel, electionRun, modelState } from "./fixture.js";
 
 /** A lab in a page of its own, with frames cranked by hand; `send` null is a page without a kernel. */
 export function lab(extra = {}, run = electionRun(), send = undefined) {
-  const dom = new JSDOM("<!doctype html><html lang=en><title>t</title><body><main id=m></main></body></html>", { pretendToBeVisual: true, runScripts: "outside-only" });
+  const dom = new JSDOM("<!doctype html><html lang=en><title>t</title><body><main id=m></main></body></html>", {
+    pretendToBeVisual: true,
+    runScripts: "outside-only",
+  });
   const { window } = dom;
   let frames = [];
   window.requestAnimationFrame = (f) => frames.push(f);
-  window.cancelAnimationFrame = () => { frames = []; };
+  window.cancelAnimationFrame = () => {
+    frames = [];
+  };
   const model = new FakeModel(modelState(run, extra));
   if (send === null) model.send = null;
   const el = window.document.getElementById("m");
@@ -16,7 +21,11 @@ export function lab(extra = {}, run = electionRun(), send = undefined) {
   const root = el.querySelector(".dslab-lab");
   let now = 1000;
   return {
-    window, model, stop, root, run,
+    window,
+    model,
+    stop,
+    root,
+    run,
     find: (selector) => root.querySelector(selector),
     /** A control of the row or of a panel, or else an item of the Menu. */
     control(name) {

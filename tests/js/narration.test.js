@@ -66,7 +66,13 @@ test("the list stands still under the pointer and the focus, and goes back to a 
   list.focus();
   it.key(list, "ArrowUp");
   it.key(list, "Enter");
-  assert.deepEqual([it.words(), it.listed()], [["Turn 0", "Reason 0.", ""], ["Turn 0", "Turn 2"]]);
+  assert.deepEqual(
+    [it.words(), it.listed()],
+    [
+      ["Turn 0", "Reason 0.", ""],
+      ["Turn 0", "Turn 2"],
+    ],
+  );
   assert.equal(it.heard(), "Turn 0. Reason 0.");
   it.playUntil(80_000);
   assert.deepEqual(it.listed(), ["Turn 2", "Turn 4", "Turn 6"]);
@@ -109,7 +115,10 @@ test("no word of the story is in the page before the outcome of a prediction", (
 
 test("a compared lab tells the story as long as the other does", () => {
   const it = storyLab();
-  for (const [us, telling, headline] of [[70_000, true, "Turn 6"], [71_000, false, "Event 7"]]) {
+  for (const [us, telling, headline] of [
+    [70_000, true, "Turn 6"],
+    [71_000, false, "Event 7"],
+  ]) {
     it.root.dispatchEvent(new it.window.CustomEvent("dslab-follow", { detail: { us, telling } }));
     assert.equal(it.words()[0], headline);
   }

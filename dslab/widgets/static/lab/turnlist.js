@@ -14,8 +14,10 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   const id = uid("turn");
   const list = h(doc, "div", {
     onkeydown: onKey,
-    onpointerover: () => aims.add("pointer"), onpointerleave: () => release("pointer"),
-    onfocus: () => aims.has("pointer") || aims.add("keys"), onblur: () => release("keys"),
+    onpointerover: () => aims.add("pointer"),
+    onpointerleave: () => release("pointer"),
+    onfocus: () => aims.has("pointer") || aims.add("keys"),
+    onblur: () => release("keys"),
   });
   const el = h(doc, "div", { class: "ds-turns", hidden: true }, list);
   const aims = new Set();
@@ -83,7 +85,11 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
     shown = latest;
     list.replaceChildren(...shown.map(turnRow));
     const any = shown.length > 0;
-    setAttrs(list, { role: any && "listbox", "aria-label": any && "Go back to a turning point", tabindex: any ? 0 : -1 });
+    setAttrs(list, {
+      role: any && "listbox",
+      "aria-label": any && "Go back to a turning point",
+      tabindex: any ? 0 : -1,
+    });
     activate(shown.length - 1);
   }
 
