@@ -241,7 +241,8 @@ def _mutable_parts(value: Any, seen: set[int]) -> list[Any]:
             continue
         if kind is partial:                                           # a function, but its arguments may be shared
             value = (value.func, *value.args, *value.keywords.values())
-        elif not (isinstance(value, (tuple, frozenset)) or is_record(kind) and value.__dataclass_params__.frozen):
+        elif kind in (list, dict) or not (
+                isinstance(value, (tuple, frozenset)) or is_record(kind) and value.__dataclass_params__.frozen):
             if id(value) in seen:
                 continue
             seen.add(id(value))
@@ -249,9 +250,10 @@ def _mutable_parts(value: Any, seen: set[int]) -> list[Any]:
         held: Any = value.values() if isinstance(value, dict) else value if kind is list else parts(value)
         if held is None and hasattr(value, "__dict__"):
             held = [one for one in vars(value).values() if not isinstance(one, Node)]     # a helper may know its node
-        if held and not all(_cannot_change(one) and not getattr(one, "_changeable", False)
-                            for one in set(map(type, held))):                             # a long log has one type
-            stack.extend(reversed(list(held)))
+        for one in set(map(type, held or ())) - IMMUTABLE_AS_IS:                          # a long log has one type
+            if not _cannot_change(one) or getattr(one, "_changeable", False):
+                stack += reversed([item for item in held if type(item) not in IMMUTABLE_AS_IS])
+                break
     return found
 
 

@@ -306,16 +306,22 @@ def plain(value: Any) -> Any:
     if kind in IMMUTABLE_AS_IS:
         return value
     if kind is list or kind is FrozenList:
-        return [item if item.__class__ in IMMUTABLE_AS_IS else plain(item) for item in value]
+        items = []      # most are short, and in Python 3.11 a comprehension costs a call
+        for item in value:
+            items.append(item if type(item) in IMMUTABLE_AS_IS else plain(item))
+        return items
+    if isinstance(value, dict):
+        table = {}
+        for key, item in value.items():
+            name = key if type(key) is str else _key(key)
+            table[name] = item if type(item) in IMMUTABLE_AS_IS else plain(item)
+        return table
     if kind is float:
         return value if math.isfinite(value) else repr(value)
     if isinstance(value, Message):
         return {"@": kind.__name__, **plain_fields(value)}
     if isinstance(value, (list, tuple, deque)) and not isinstance(value, Enum):
         return [plain(item) for item in value]
-    if isinstance(value, dict):
-        return {key if key.__class__ is str else _key(key): item if item.__class__ in IMMUTABLE_AS_IS else plain(item)
-                for key, item in value.items()}
     if isinstance(value, (set, frozenset)):
         return sorted((plain(item) for item in value), key=lambda item: (str(type(item)), repr(item)))
     if isinstance(value, Enum):

@@ -97,6 +97,7 @@ def attributes_of(words: tuple[str, ...]) -> frozenset[str]:
     return frozenset(name for word in words for name in WORDS[word].attributes.split())
 
 
+@cache
 def drawing_words(words: tuple[str, ...]) -> tuple[str, ...]:
     """Returns the words that change how a node and its messages are drawn."""
     return tuple(word for word in words if WORDS[word].attributes)

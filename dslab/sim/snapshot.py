@@ -22,7 +22,7 @@ def keep(value: Any, previous: Any = None) -> Any:
         HelperError: it holds something that is no value.
     """
     kind = value.__class__
-    if kind in ATOMS or isinstance(value, Sealed) and not value._changeable:
+    if kind in ATOMS:
         return value
     if kind is list:
         if previous.__class__ is list and previous:
@@ -32,9 +32,11 @@ def keep(value: Any, previous: Any = None) -> Any:
                     return previous + [keep(item) for item in value[size:]]
             elif previous[:len(value)] == value:
                 return previous[:len(value)]
-        return [item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for item in value]
+        return [item if type(item) in IMMUTABLE_AS_IS else keep(item) for item in value]
     if kind is dict:
-        return {key: item if item.__class__ in IMMUTABLE_AS_IS else keep(item) for key, item in value.items()}
+        return {key: item if type(item) in IMMUTABLE_AS_IS else keep(item) for key, item in value.items()}
+    if isinstance(value, Sealed) and not value._changeable:
+        return value
     if kind is tuple and ATOMS.issuperset(map(type, value)):
         return value
     return copy_of(value)

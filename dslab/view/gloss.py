@@ -178,5 +178,9 @@ _known_word = lru_cache(1024, typed=True)(_new_word)
 
 def short_name(record: MessageRecord) -> str:
     """ "n2's vote", "n1's `RequestVote`": a message in a few words."""
-    plain = len(WORD.split(record.type)) == 1 and not NO_NOUN.fullmatch(record.type)
-    return f"{record.source}'s " + (record.type.lower() if plain else f"`{record.type}`")
+    return f"{record.source}'s {_noun(record.type)}"
+
+
+@lru_cache(256)
+def _noun(kind: str) -> str:
+    return f"`{kind}`" if WORD.search(kind) or NO_NOUN.fullmatch(kind) else kind.lower()

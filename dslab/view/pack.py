@@ -68,7 +68,7 @@ def pack(reading: Reading, says: dict[int, Said] | None = None, first: int = 0, 
     strings, payloads, sentences = Table(), Table(), Table()
     told = says or {}
     events = _events(reading.events[first:], strings, payloads)
-    events["s"] = sentences.appended(told.get(event.id) for event in reading.events[first:])
+    events["s"] = sentences.appended(map(told.get, range(first, len(reading.events))))
     records = reading.messages[first_message:]
     messages = _messages(reading, records, strings, payloads)
     messages["g"] = strings.words(_glosses(reading, records, messages)) if glossed else [-1] * len(records)

@@ -171,9 +171,9 @@ class Scene:
 
     def apply(self, event: Event) -> list[str]:
         """Brings the scene up to date and returns the names of the `fields` that changed."""
-        kind, detail = event.kind, event.detail
+        kind = event.kind
         if kind in WORLD and not ignored(event):
-            WORLD[kind](self, detail)
+            WORLD[kind](self, event.detail)
         if event.node is None:
             return []
         node = self.nodes[event.node]
@@ -248,9 +248,8 @@ class Scene:
 
     def condition(self, node: str) -> str | None:
         """Says why a node does not run, as in "n3 is down"; None if it runs, or if there is no such node."""
-        if node not in self.nodes or self.is_up(node):
+        if node not in self.nodes or (status := self.nodes[node].status) == "up":
             return None
-        status = self.nodes[node].status
         return f"{node} is {'down' if status == 'crashed' else status}"
 
     def obstacle(self, source: str, target: str) -> str | None:
@@ -261,6 +260,8 @@ class Scene:
 
     def silence(self, asker: str, asked: str) -> str | None:
         """Says why a question that is sent now would get no answer; None if both ways are free."""
+        if not self.cuts and not self.groups:
+            return self.condition(asked) or self.condition(asker)
         return self.obstacle(asker, asked) or self.obstacle(asked, asker)
 
     def reaches_majority(self, node: str) -> bool:
@@ -321,7 +322,11 @@ def scene_at(reading: Reading, event: int) -> Scene:
 
 def changed_state(event: Event) -> list[str]:
     """The names of all attributes that an event changed, declared or not."""
-    return [change[0] for change in event.patch if change[0][0] != "@"]
+    names = []
+    for change in event.patch:
+        if change[0][0] != "@":
+            names.append(change[0])
+    return names
 
 
 def ignored(event: Event) -> str | None:
@@ -352,10 +357,10 @@ STATUS = {"start": "up", "restart": "up", "crash": "crashed", "pause": "paused",
 
 def term_of(fields: Any) -> int:
     """The term (view, epoch) among a node's or message's fields, 0 if there is none."""
-    for name in ("term", "view", "epoch"):
-        value = fields.get(name) if isinstance(fields, dict) else None
-        if isinstance(value, int) and not isinstance(value, bool):
-            return value
+    if isinstance(fields, dict):
+        for name in ("term", "view", "epoch"):
+            if name in fields and isinstance(value := fields[name], int) and not isinstance(value, bool):
+                return value
     return 0
 
 

@@ -8,13 +8,14 @@ from dslab.sim import Event
 from dslab.sim.schedule import to_us
 from dslab.sim.topology import covers
 
-from .scene import Reading, Scene, ignored, scenes
+from .scene import Reading, Scene, first_scene, ignored
 
 LIES = {"silent": "silent", "equivocate": "equivocates", "corrupt": "lies", "delay": "delays"}
 PLAIN_LIES = {**LIES, "silent": "omits messages", "equivocate": "lies to some"}     # where a class declares no protocol
 DECIDED = ("chosen", "decided", "decision")   # fields that are None until a value is decided
 DONE = ("committed", "executed")              # states of a slot
 SURVEYED = frozenset({"role", "ballot", "commit_index", "slots", "lookups", *DECIDED})  # all whose change matters here
+ROUTINE = frozenset({"request", "deliver", "timer", "write"})
 MOMENTS = ("join", "leave", "lose_disk", "skew", "timeout", "load_dice", "hold", "delay", "duplicate", "deliver_now",
            "delay_next")
 
@@ -35,8 +36,12 @@ def survey(reading: Reading) -> dict[str, Any]:
     interesting: list[int] = []
     faults = Faults(reading.trace.schedule)
     highest, elected = 0, 0
-    for event, scene, changed in scenes(reading, in_place=True):
-        if event.kind in ("deliver", "timer", "write") and SURVEYED.isdisjoint(changed):
+    scene = first_scene(reading, in_place=True)
+    needs_state = any(node.declared & SURVEYED for node in scene.nodes.values())
+    for event in reading.events:
+        is_routine = event.kind in ROUTINE or (event.kind == "drop" and event.detail != "action")
+        changed = scene.apply(event) if needs_state or not is_routine else []
+        if is_routine and SURVEYED.isdisjoint(changed):
             continue
         fault = faults.note(event, scene)
         if "role" in changed or "ballot" in changed or (event.kind in ("crash", "restart") and fault):
@@ -55,8 +60,7 @@ def survey(reading: Reading) -> dict[str, Any]:
             highest = scene.nodes[event.node or ""].committed
             commits.append({"us": event.time_us, "event": event.id, "index": highest})
             interesting.append(event.id)
-        new = [what for what in _decided(scene, event, changed) if what not in decided]
-        if new:
+        if changed and (new := [what for what in _decided(scene, event, changed) if what not in decided]):
             decided.update(dict.fromkeys(new))
             decisions.append({"us": event.time_us, "event": event.id, "node": event.node})
             interesting.append(event.id)
@@ -74,7 +78,7 @@ def survey(reading: Reading) -> dict[str, Any]:
 
 def _decided(scene: Scene, event: Event, changed: list[str]) -> list[str]:
     """What an event's node holds for decided, by the fields that it changed: values, and slots of a log."""
-    fields = scene.nodes[event.node or ""].fields if changed else {}
+    fields = scene.nodes[event.node or ""].fields
     found = [repr(fields[name]) for name in changed if name in DECIDED and fields[name] is not None]
     if "slots" in changed and isinstance(fields["slots"], dict):
         slots = {str(slot): held for slot, held in fields["slots"].items() if isinstance(held, dict)}

@@ -39,6 +39,8 @@ def fit(most: int, *choices: str) -> str:
 
 def say(headline: Any, reason: Any) -> Said:
     """A headline and a reason; either may be a tuple of choices, best first."""
+    if isinstance(headline, str) and isinstance(reason, str) and len(headline) <= HEADLINE and len(reason) <= REASON:
+        return headline, reason
     headlines = headline if isinstance(headline, tuple) else (headline,)
     reasons = reason if isinstance(reason, tuple) else (reason,)
     return fit(HEADLINE, *headlines), fit(REASON, *reasons)

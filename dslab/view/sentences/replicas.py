@@ -43,5 +43,7 @@ def separation(scene: Scene, replicas: list[str]) -> str:
     if 1 < len(down) <= 3:
         return f"{listed(down)} are down."
     first = next(filter(scene.is_up, replicas), "")
-    why = next(filter(None, (scene.silence(first, other) for other in replicas)), None)
-    return f"{why}." if why else ""
+    for other in replicas:
+        if why := scene.silence(first, other):
+            return f"{why}."
+    return ""

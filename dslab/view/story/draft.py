@@ -40,6 +40,7 @@ class Draft:
         self._silence = None if declared else Silence(facts)
         self._newest: dict[tuple[str, str], MessageRecord] = {}  # that a link has delivered
         self._retries: dict[tuple[Said, str], TurningPoint] = {}  # by caption and command
+        self._losses: dict[tuple[object, ...], TurningPoint] = {}  # by all that their words depend on
         self._unrepaired: tuple[str, ...] = ()
         self._declared = self._waiting = self._silent = ""
 
@@ -56,7 +57,7 @@ class Draft:
             self.link_faults[event.id] = self._faults.on_links
         if event.id < self.facts.first_start:
             return
-        if said or turn or changes_state or begins_chapter:
+        if self._with_situations and (said or turn or changes_state or begins_chapter):
             declared = self._situation()
         if begins_chapter or declared != self._declared or waiting != self._waiting or silent != self._silent:
             self._declared, self._waiting, self._silent = declared, waiting, silent
@@ -100,9 +101,14 @@ class Draft:
 
     def _loss(self, event: Event) -> TurningPoint | None:
         """A topic knows which losses between its servers matter. Without one, any may, and most of all the last."""
-        if self._silence:
-            return lost_message(self.facts, event, major=self._silence.has_begun)
-        return lost_message(self.facts, event, major=False) if event.node in self.scene.clients else None
+        if not self._silence and event.node not in self.scene.clients:
+            return None
+        record = self.facts.reading.messages[event.message or 0]
+        major = self._silence is not None and self._silence.has_begun
+        key = record.source, record.target, record.type, event.detail, self.scene.condition(record.target), major
+        if key not in self._losses:
+            self._losses[key] = lost_message(self.facts, event, major)
+        return self._losses[key]
 
     def _situation(self) -> str:
         for teller in self._with_situations:
