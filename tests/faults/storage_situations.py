@@ -85,6 +85,15 @@ def writes_back(truth, name, value):
     return truth.up(name) and any(call["repairs"] for call in reads)
 
 
+def has_write_alone(truth, text, holder):
+    def has(name, call):
+        siblings = (truth.get(name, "siblings") or {}).get(call["key"], [])
+        return [call["version"], call["value"]] in [*siblings, (truth.get(name, "versions") or {}).get(call["key"])]
+
+    return any(spells(text, [call["key"], call["value"]]) and [n for n in truth.servers if has(n, call)] == [holder]
+               for call in going(truth, "writes", truth.running()))
+
+
 def key_is(truth, text, values):
     write = next(call for call in calls_so_far(truth, "writes") if spells(text, call["key"]))
     held = {}
@@ -278,6 +287,7 @@ CLAIMS = {
     r"Several writes are under way at the same time\.": lambda t: len(going(t, "writes", t.running())) > 1,
     r"The write of (.*) is not complete\.":
         lambda t, text: any(spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())),
+    r"The write of (.*) is not complete: only (\w+) has it\.": has_write_alone,
     rf"(\S+) is {VALUES}\.": key_is,
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
     r"A read quorum of (\d+) (?:(can miss a)|meets every) write quorum of (\d+)\.": quorums_overlap,
@@ -291,7 +301,10 @@ CLAIMS = {
     r"No ring is used\.": lambda t: not any(shown(t, "tokens").values()),
     rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.":
         lambda t, name, after, why: t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why),
-    rf"(\w+) still has (\w+) as its predecessor, but {WHY}\.":
+    rf"(\w+) knows no successor, and still has (\w+) as its predecessor, but {WHY}\.":
+        lambda t, name, before, why: successor(t, name) == name and shown(t, "predecessor").get(name) == before
+        and is_so(t, why),
+    rf"The ring is not mended: (\w+) still has (\w+) as its predecessor, but {WHY}\.":
         lambda t, name, before, why: shown(t, "predecessor").get(name) == before and is_so(t, why),
     r"(\w+) knows no successor, so it is in no ring with the others\.":
         lambda t, name: name in misled(t) and successor(t, name) == name,
@@ -315,7 +328,7 @@ CLAIMS = {
         lambda t, text: alike(shown(t, "seen")) and all(spells(text, value) for value in shown(t, "value").values()),
     rf"Despite the same updates, the value is {VALUES}\.":
         lambda t, text: alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value")),
-    rf"The entry (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
+    rf"The value of (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
     r"The running replicas differ in several keys\.": lambda t: len(disputed(t)) > 1,
     r"The running replicas agree on every key\.": lambda t: not disputed(t),
     r"The rumour has reached every running peer\.": lambda t: not unaware(t),
@@ -336,6 +349,7 @@ CLAIMS = {
 
     r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
     r"(\w+) is in the commit wait for timestamp (\S+), and keeps its locks\.": is_in_commit_wait,
+    r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),
     r"The timestamps of the last two commits (do not )?rise: (\S+), then (\S+)\.": commits_rise,
     r"The commit timestamp (\S+) is below the prepare timestamp (\S+)\.": commits_too_low,
 }

@@ -51,12 +51,14 @@ class Chains(Teller):
         return None
 
     def _verdict(self, node: NodeScene, said: Said) -> Said | None:
-        """Explains a chain that has lost a server, and a new primary that may lack data."""
+        """Explains a chain or a pair that has lost a server, and a new primary that may lack data."""
         old = self.facts.before.get(node.id, {})
         gone = [name for name in _members(old.get("chain")) if name not in _members(node.fields.get("chain"))]
         (number, primary, backup), (_, successor, _) = _view(old), _view(node.fields)
         if gone:
             reason = f"It believes that {gone[0]} has failed. {self.facts.really(node.id, gone[0])}"
+        elif backup and successor == primary and backup != _view(node.fields)[2]:
+            reason = f"It has given up on the backup {backup}. {self.facts.really(node.id, backup)}"
         elif primary is None or successor in (None, primary):
             return None
         elif successor != backup:

@@ -10,8 +10,8 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, NodeScene
-from ..words import Said, say, shorten, unaware
-from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, positions_of, stored_of
+from ..words import Said, counted, say, shorten, unaware
+from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, turning
 
 
@@ -119,7 +119,10 @@ class Lookups(Rings):
             said = self._owner_named(node, search, lookup["key"], owner)
             if search.command:
                 self.ownership = self._ownership(node, lookup["key"])
+                self.reasons[event.id] = self._why_found(event, node, search, lookup, silent)
                 return turning(said, "finds owner", key, owner, major=True, why=True, times=2)
+            if search.joins and node.fields.get("successors") == [owner]:
+                self.reasons[event.id] = f"It enters the ring at once, with only {owner} in its successor list."
             return turning(said, "finds successor", times=1) if search.joins else said
         path = names_in(was.get("path"))
         asked = asked or [name for name in names_in(lookup.get("path"))[1:] if name not in [*path, *waited]]
@@ -138,6 +141,8 @@ class Lookups(Rings):
             said = say(f"{me} asks {others} for key {key}", why or (f"{source} {left}".strip(), source))
             if not search.command:
                 return said
+            if not was and search.command.startswith("#") and self._is_best_finger(node, asked[0], lookup["key"]):
+                self.reasons[event.id] = f"It takes its best shortcut. {left}"
             if why or not was:
                 return turning(said, "detour" if why else "first hop", silent, major=True, why=True, times=2)
             return turning(said, "hop", key, asked, why=True, times=4)
@@ -147,6 +152,29 @@ class Lookups(Rings):
             return None
         said = say(f"{me} stops waiting for {listed(silent)}", why)
         return turning(said, "detour", silent, major=True, why=True, times=2) if search.command else said
+
+    def _is_best_finger(self, node: NodeScene, asked: str, key: int) -> bool:
+        known = names_in(node.fields.get("successors")) + [name for _, name in pairs_in(node.fields.get("fingers"))]
+        distances = [far for name in names_in(known) if (far := self._far(name, key))]
+        return bool(distances) and min(distances) == self._far(asked, key)
+
+    def _why_found(self, event: Event, node: NodeScene, search: Search, lookup: dict[str, Any],
+                   silent: list[str]) -> str:
+        """Says by which rule a lookup has ended; nothing if its caption says more."""
+        key, owner, last = lookup["key"], lookup["owner"], self.facts.sender(event)
+        is_right = not self._doubt(node.id, owner, key)
+        if node.fields.get("metric") == "xor":
+            if silent:
+                return f"It stops waiting for {listed(silent)}, and {owner} is the nearest that has answered."
+            if is_right and not search.reads:
+                return "The nearest servers that it has heard of have all answered."
+        elif last in search.hops and names_in(self.scene.nodes[str(last)].fields.get("successors"))[:1] == [owner]:
+            if is_right:
+                hops = counted(len(search.hops), "hop")
+                return f"It lies between {last} and its successor {owner}. The lookup took {hops}."
+            if (true_owner := self._true_owner(key)) not in (None, owner):
+                return f"{last} still has {owner} as its successor, but the key belongs to {true_owner}."
+        return ""
 
     def _ownership(self, node: NodeScene, key: int) -> str | None:
         if len(self._members()) < sum(map(self.scene.is_up, self.on_ring)) or not (owner := self._true_owner(key)):

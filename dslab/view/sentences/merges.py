@@ -80,8 +80,9 @@ class Merges(Teller):
         message = record.sent_event, event.node, repr(record.fields.get("effect"))
         if message in self.delivered and record.type != "Have":
             stays = old.get("value") == fields.get("value")
+            rule = "Its state already includes it." if stays else "It does not recognise the copy."
             said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
-                       f"It has handled this message before. {_effect(fields, old)}")
+                       f"{rule} {_effect(fields, old)}")
             return turning(said, "duplicate", stays, major=True, why=True)
         self.delivered.add(message)
         return self._operation(record, fields, old) if "effect" in record.fields else self._merge(record, fields, old)
@@ -116,6 +117,8 @@ class Merges(Teller):
         headline, rule, state = f"{me} applies {what}", _effect(fields, old), fields.get("state")
         if isinstance(state, str):
             headline = f"{me} applies {origin}'s position {effect[0]} to `{_short(old.get('value'))}`"
+            if had.get(me, 0) > record.fields["after"].get(me, 0):
+                rule = f"{origin} chose it without seeing {me}'s edit. The result is `{_short(fields.get('value'))}`."
         elif isinstance(state, dict) and len(effect) == 4:      # a tag, the tag before it, a letter, is it deleted
             unseen = fields["issued"][record.fields["after"].get(me, 0):]
             rivals = (state.get(f"{tag[0]}.{me}") for _, _, tag, _ in unseen)
@@ -139,11 +142,31 @@ class Merges(Teller):
             said = say(f"{sender} sends its state, and {me} merges it", _effect(fields, old))
             return turning(said, "catches up", sum(theirs.values()), why=True)
         headlines = f"{me} merges `{was}` and {sender}'s `{sent}` into `{now}`", f"{me}'s merge gives `{now}`"
-        state = f"Its merged state is `{plain_value(fields.get('state'))}`."
-        if fields.get("crdt") == "lww-register" and fields["state"] == max(old["state"], record.fields["state"]):
-            state = f"The write with the higher tag wins: `{plain_value(fields['state'][0])}`."
-        said = say(headlines, self._removal(fields) or (state, f"It had `{was}`, and {sender} had `{sent}`."))
-        return turning(said, "merges", was, now, major=True, why=True, times=2)
+        rule = self._removal(fields) or self._merge_rule(record, fields, old)
+        values = f"It had `{was}`, and {sender} had `{sent}`."
+        return turning(say(headlines, (rule or values, values)), "merges", was, now, major=True, why=True, times=2)
+
+    def _merge_rule(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> str:
+        """Says what the merged state keeps of both states, or else which of their updates were concurrent."""
+        mine, theirs, merged = (shown["state"] for shown in (old, record.fields, fields))
+        if fields.get("crdt") == "lww-register" and merged == max(mine, theirs):
+            return f"The write with the higher tag wins: `{plain_value(merged[0])}`."
+        if isinstance(fields["value"], int) and merged and merged == _counts(merged):
+            if any(count > max(mine.get(name, 0), theirs.get(name, 0)) for name, count in merged.items()):
+                return "It adds counts that both states include, so these count twice."
+            if all(name in self.nodes for name in merged):
+                counts = listed([f"{count} from {name}" for name, count in merged.items()])
+                return f"It keeps a count for each replica: {counts}."
+            if [*merged.values()] == [max([*mine.values(), *theirs.values()])]:
+                return "Its state is a single total, and the merge keeps only the larger one."
+        had, heard = _counts(old.get("seen")), _counts(record.fields.get("seen"))
+        own, other = self._unseen(had, heard), self._unseen(heard, had)
+        return f"{own[0]} and {other[0]} ran without knowing of each other." if own and other else ""
+
+    def _unseen(self, seen: dict[str, int], by: dict[str, int]) -> list[str]:
+        """Names the latest update of each replica that one state includes and another lacks."""
+        return [f"{name}'s `{_short(self.commands[name, count])}`" for name, count in seen.items()
+                if count > by.get(name, 0) and (name, count) in self.commands]
 
     def _removal(self, fields: dict[str, Any]) -> str:
         """Explains the fate of an element that one of the updates in a set has removed."""

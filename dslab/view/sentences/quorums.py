@@ -29,6 +29,7 @@ class Quorums(Teller):
         self.latest: dict[str, dict[str, Any]] = {}     # the last of the "reads" and of the "writes" to begin
         self.writes_begun = 0
         self.has_failed = False
+        self.is_disturbed = False                       # a link has changed, so a write may stay at one replica
         self.versions: dict[str, Any] = {}              # the first version of each write, by its name
         self.returned: dict[str, dict[str, Any]] = {}   # by key: the finished operation with the highest version
         self.sent: dict[tuple[str, str], MessageRecord] = {}    # the last write to a replica, by replica and version
@@ -51,6 +52,7 @@ class Quorums(Teller):
             self.is_outdated |= event.node in self.nodes and event.id != self.last_tally and bool(changed_state(event))
         elif event.kind not in ("drop", "request", "invoke", "complete"):
             self.is_outdated = True
+            self.is_disturbed |= event.kind in ("link", "cut", "partition")
         for record in self.facts.sent_in.get(event.id, ()):
             if record.type == "Write":
                 self.sent[record.target, repr(record.fields.get("version"))] = record
@@ -58,6 +60,11 @@ class Quorums(Teller):
             had, has = self.facts.before.get(event.node, {}), self.scene.nodes[event.node].fields
             if any(had.get(name) and not has.get(name) for name in ("versions", "siblings")):
                 return turning(say(f"{event.node} restarts, and has lost its values", ""), "forgets", major=True)
+        if event.kind == "deliver" and event.node in self.scene.clients and "unknown" in changed_state(event):
+            command = self.scene.nodes[event.node].state["unknown"][-1]
+            said = say(f"{event.node} hears that `{_short(command)}` has failed",
+                       "Too few replicas have answered, but any that has stored it keeps it.")
+            return turning(said, "hears of failure", command, why="=" in command, times=2)
         return self.retold.pop(event.id, None)
 
     # ---- how things stand
@@ -85,7 +92,11 @@ class Quorums(Teller):
         if writes := [call for _, call in self._going(running, "writes")]:
             if writes[1:]:
                 return "Several writes are under way at the same time."
-            return f"The write of `{_short(writes[0].get('key'))}={_short(writes[0].get('value'))}` is not complete."
+            key, value = str(writes[0].get("key")), writes[0].get("value")
+            holders = [name for name in running if (writes[0].get("version"), value) in self._copies(name, key)]
+            is_alone = self.is_disturbed and len(holders) == 1 and running == self.nodes
+            only = f": only {holders[0]} has it" if is_alone else ""
+            return f"The write of `{_short(key)}={_short(value)}` is not complete{only}."
         key, replicas = str(self.latest["writes"].get("key")), _names(self.latest["writes"].get("asked"))
         values = {name: " + ".join(sorted(f"`{_short(value)}`" for _, value in self._copies(name, key))) or "missing"
                   for name in running if name in replicas}
@@ -187,8 +198,10 @@ class Quorums(Teller):
     def _read_turn(self, event: Event, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
         """Explains whose answers a read has used, what it has missed, and how it has chosen."""
         answers, version, value = _answers(call), call.get("version"), _held(call.get("value"))
-        sources = listed([*answers]) + ("" if len(answers) > 1 else " alone")
-        headlines = (f"{event.node} reads {value} from {sources}", said[0])
+        sources = listed(["itself" if name == event.node else name for name in answers])
+        if len(answers) == 1:
+            sources += " alone"
+        headlines: tuple[str, ...] = (f"{event.node} reads {value} from {sources}", said[0])
         older = [name for name in answers if _is_newer(version, answers[name][0])]
         if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
             reason = self._why_missed(event, call, *newer)
@@ -198,7 +211,7 @@ class Quorums(Teller):
         elif value.endswith("siblings"):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
-            headlines = (f"{event.node} hears from {sources}, and takes {value}", said[0])
+            headlines = (f"{event.node} hears from {sources}, and takes {value}", *headlines)
             reason = f"{older[0]} has answered with {_held(answers[older[0]][1])}, but the newer version wins."
         else:
             return turning(say(headlines, ""), "reads", event.node, value, times=2)
@@ -207,7 +220,7 @@ class Quorums(Teller):
     def _why_missed(self, event: Event, call: dict[str, Any], holder: str, version: Any, value: str) -> str:
         returned, misses = self.returned.get(str(call.get("key")), {}), f"It misses {value} at {holder}"
         if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
-            return f"{misses}. It may: no operation has returned {value} yet."
+            return f"{misses}. That is allowed, as that write is not complete."
         if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
             return f"{misses}, which an earlier read has returned."
         for replica in _answers(call):
@@ -292,7 +305,9 @@ class Quorums(Teller):
             waits = f" and waits for {number_word(need)}" if isinstance(need, int) else ""
             headlines = f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"
             said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
-            return turning(said, "gives version", what, call["version"], times=2)
+            turn = turning(said, "gives version", what, call["version"], times=2)
+            self.retold.setdefault(event.id, turn.retold(say(said[0], _why_version(call))))
+            return turn
         if not was:
             return say(
                 f"{me} starts the write {what}", "It first asks the replicas for their versions, to choose a newer one."
@@ -378,6 +393,18 @@ def version_words(version: Any) -> str:
     if isinstance(version, dict):
         version = {name: count for name, count in sorted(version.items()) if name != "@"}
     return f"`{shorten(repr(version), 36)}`"
+
+
+def _why_version(call: dict[str, Any]) -> str:
+    """Compares the counter of a write's version with those that the replicas have reported."""
+    counter, heard = _pair(call["version"])[0], [_pair(version)[0] for version, _ in _answers(call).values()]
+    if not heard or not all(isinstance(number, int) for number in [counter, *heard]):
+        return ""
+    if counter <= max(heard):
+        return f"That does not exceed the counter {max(heard)}, which a replica has reported."
+    if max(heard) and counter == max(heard) + 1:
+        return f"Its counter is one above the highest at {listed([*_answers(call)])}."
+    return ""
 
 
 def _covers(one: Any, other: Any) -> bool:

@@ -87,13 +87,25 @@ class Repairs(SoleTeller):
             return self._store_turn(event, me, said, change)
         hashes = None if event.message is None else self.reading.messages[event.message].fields.get("hashes")
         if isinstance(hashes, dict) and hashes:
-            answer = next((m.fields for m in self.facts.sent_in.get(event.id, ())), {})
-            if followed := {str(child)[:-1] for child in answer.get("nodes", ())} or answer.get("leaves"):
-                does = "looks deeper into" if "nodes" in answer else "sends the entries of"
-                said = say(said[0], f"It compares with its own, and {does} {counted(len(followed), 'range')} of keys.")
-                return turning(said, "descends", len(str(next(iter(hashes)))), why=True, times=5)
-            return turning(said, "equal roots", why=True) if "" in hashes else None
+            return self._hashes_turn(event, me, said, hashes)
         return None
+
+    def _hashes_turn(self, event: Event, me: str, said: Said, hashes: dict[str, Any]) -> Said | None:
+        """Explains a step down a Merkle tree, whose nodes are named by their paths."""
+        answer = next((m.fields for m in self.facts.sent_in.get(event.id, ())), {})
+        level, sender = len(str(next(iter(hashes)))), str(self.facts.sender(event))
+        if level:
+            said = say(f"{me} gets {counted(len(hashes), 'hash', 'hashes')} of level {level} from {sender}", "")
+        if followed := {str(child)[:-1] for child in answer.get("nodes", ())}:
+            which = counted(len(followed), "hash", "hashes") if level else "the root"
+            reason = f"It sees a difference at {which}, and asks for the hashes below."
+        elif leaves := answer.get("leaves"):
+            reason = f"It sends only the entries of {counted(len(leaves), 'differing leaf', 'differing leaves')}."
+        elif not level and self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store"):
+            reason = "The stores are equal, so this one hash ends the comparison."
+        else:
+            return None
+        return turning(say(said[0], reason), "descends" if answer else "equal roots", level, why=True, times=5)
 
     def _store_turn(self, event: Event, me: str, said: Said, change: tuple[str, ...]) -> Said:
         old, store = self.facts.state_before[me]["store"], self.scene.nodes[me].state["store"]
@@ -103,7 +115,10 @@ class Repairs(SoleTeller):
         sender = self.facts.sender(event)
         if sender not in self.nodes:
             headlines = tuple(me + text.removeprefix("It").removesuffix(".") for text in change)
-            said = say(headlines, "Its store now has no record that the key was deleted.")
+            holders = [name for key in old if key not in store for name in self.nodes
+                       if _core(self.scene.nodes[name].state.get("store", {}).get(key))[1] is not None]
+            danger = f", and {holders[0]} still has the value" if holders else ""
+            said = say(headlines, f"It keeps no record of the delete{danger}.")
             return turning(said, "changes" if sender else "tidies", change, major=not sender, why=len(store) < len(old))
         if back := sorted(entry for entry in now - before if (me, entry) in self.erased):
             said = say(f"{me} copies {back[0]} back from {sender}", f"{me} had removed it, but {sender} still had it.")
@@ -132,7 +147,7 @@ class Repairs(SoleTeller):
             self.disputed = min(keys) if len(keys) == 1 else None
         if self.disputed is not None:
             values = {name: _value_in(store, self.disputed) for name, store in stores.items()}
-            text = f"The entry `{shorten(self.disputed, 14)}` is {values_at(values)}."
+            text = f"The value of `{shorten(self.disputed, 14)}` is {values_at(values)}."
         else:
             text = f"The running replicas {'differ in several keys' if keys else 'agree on every key'}."
         return f"{text} {separation(self.scene, self.nodes)}".strip()

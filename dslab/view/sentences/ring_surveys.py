@@ -105,6 +105,7 @@ class Successors(Teller):
         self.ring: list[tuple[int, str]] = []       # the running servers, by position
         self.flaw: str | None = None
         self.had_flaw = False
+        self.past_flaws: set[str | None] = set()    # that have ended since the last fault
         self.wrong_fingers: dict[str, bool] = {}
 
     def tell_event(self, event: Event) -> None:
@@ -118,9 +119,14 @@ class Successors(Teller):
             self.wrong_fingers = {name: self._has_wrong_finger(name) for _, name in self.ring}
         elif "fingers" in changed and event.node in self.wrong_fingers:
             self.wrong_fingers[event.node] = self._has_wrong_finger(event.node)
-        if event.kind in STATUS or event.kind in WORLD or LINKING.intersection(changed):
-            self.flaw = self._find_flaw()
-            self.had_flaw |= bool(self.flaw)
+        if event.kind in STATUS or event.kind in WORLD:
+            self.flaw, self.past_flaws = self._find_flaw(), set()
+        elif LINKING.intersection(changed) and (flaw := self._find_flaw()) != self.flaw:
+            self.past_flaws.add(self.flaw)
+            if flaw in self.past_flaws:             # flaws that come and go are told by their lasting cause
+                flaw = self._stale_predecessor() or flaw
+            self.flaw = flaw
+        self.had_flaw |= bool(self.flaw)
 
     def tell_situation(self) -> str | None:
         if self.flaw or len(self.ring) < 2:
@@ -134,6 +140,13 @@ class Successors(Teller):
                    for start, finger in pairs_in(self.scene.nodes[name].fields.get("fingers"))
                    if isinstance(start, int) and finger)
 
+    def _stale_predecessor(self) -> str | None:
+        for _, name in self.ring:
+            before = str(self.scene.nodes[name].fields.get("predecessor"))
+            if why := self.scene.condition(before):
+                return f"The ring is not mended: {name} still has {before} as its predecessor, but {why}."
+        return None
+
     def _find_flaw(self) -> str | None:
         order = [name for _, name in self.ring]
         following = {name: [*names_in(self.scene.nodes[name].fields["successors"]), name][0] for name in order}
@@ -143,12 +156,11 @@ class Successors(Teller):
         right = dict(zip(order, order[1:] + order[:1], strict=True))
         wrong = [name for name in order if following[name] != right[name]]
         if not wrong:
-            for name in order:
-                before = str(self.scene.nodes[name].fields.get("predecessor"))
-                if why := self.scene.condition(before):
-                    return f"{name} still has {before} as its predecessor, but {why}."
-            return None
+            return self._stale_predecessor()
         if alone := [name for name in wrong if following[name] == name]:
+            before = str(self.scene.nodes[alone[0]].fields.get("predecessor"))
+            if why := self.scene.condition(before):
+                return f"{alone[0]} knows no successor, and still has {before} as its predecessor, but {why}."
             return f"{alone[0]} knows no successor, so it is in no ring with the others."
         if (rings := _count_cycles(following)) > 1:
             whole = "" if self.scene.groups or self.scene.cuts else ", although the network is whole"

@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, counted, say, shorten, with_pronoun
 from .replicas import MOST_SURVEYED, table_in
-from .teller import SILENT, Facts, Teller, is_routine, turning
+from .teller import SILENT, Facts, Teller, TurningPoint, is_routine, turning
 
 WHOLE = "The ring is whole again"
 HEX_FROM_BITS = 24
@@ -25,6 +26,23 @@ class Rings(Teller):
         self.held: dict[int, str] = {}      # key -> who showed it last
         self.stranded: dict[str, Any] = {}  # a member without successors -> the lookups that it showed then
         self.on_ring = [name for name in self.reading.servers if name in nodes]
+        self.reasons: dict[int, str] = {}   # by event: the rule behind a turning point, which its caption lacks
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if isinstance(said, TurningPoint) and (reason := self.reasons.pop(event.id, None)):
+            return said.retold(say(said[0], (reason, said[1])))
+        if said is None and event.kind == "deliver" and self.reading.messages[event.message or 0].type == "Notify":
+            return self._refusal(event)
+        return None
+
+    def _refusal(self, event: Event) -> Said | None:
+        """Tells that a predecessor that no longer runs keeps a new one out."""
+        sender, kept = self.facts.sender(event), self.scene.nodes[str(event.node)].fields.get("predecessor")
+        if kept == sender or not (why := self.scene.condition(str(kept))):
+            return None
+        said = say(f"{event.node} does not take {sender} as its predecessor",
+                   f"It keeps {kept} in that place, and has not noticed that {why}.")
+        return turning(said, "refuses predecessor", major=True, why=True, times=1)
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if bits_of(node.fields) is None and "members" not in node.fields:
@@ -141,6 +159,10 @@ class Rings(Teller):
         self.held.update(dict.fromkeys(numbers_in(old.get("keys")), node.id))
         said = say(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}",
                    "From this list, it computes again where each key belongs.")
+        if node.fields.get("tokens"):
+            self.reasons[event.id] = "Each key belongs to the server with the next point on the ring."
+        elif "tokens" in node.fields:
+            self.reasons[event.id] = "Without a ring, each key's owner depends on the number of servers."
         return turning(said, "learns members", why=True, times=1)
 
     def _stored(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -188,6 +210,8 @@ class Rings(Teller):
         stuck, sender = self._stuck_replica(event), self.facts.sender(event)
         handed = event.message is not None and "items" in self.reading.messages[event.message].fields
         if stuck or not source or not sender or not handed:
+            if isinstance(k := node.state.get("k"), int):
+                self.reasons[event.id] = f"A key is stored on the nearest {counted(k, 'server')} that a lookup finds."
             return turning(say(f"{me} keeps {what}", stuck or has), "keeps key", me)
         if self.scene.is_up(sender) and new[0] in numbers_in(self.scene.nodes[sender].fields.get("keys")):
             return turning(say(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
@@ -213,6 +237,8 @@ class Rings(Teller):
         shape = self._ring_shape()
         if not now:
             said = say(f"{me} knows no successor any more", f"{shape or 'It acts as a ring of its own'}.")
+            if len(was) == 1:
+                self.reasons[event.id] = f"It has given up on {was[0]}, and its successor list has no other server."
             return turning(said, "loses successors", me, major=True, why=True)
         silence = self.scene.silence(me, now[0])
         if not was:
@@ -220,6 +246,10 @@ class Rings(Teller):
             does = "turns to" if returns else "enters the ring before"
             said = say(f"{me} {does} {now[0]}",
                        f"But {silence}." if silence else f"{shape or 'It now knows a successor'}.")
+            if now[0] == old.get("predecessor") and not silence:
+                self.reasons[event.id] = f"It had no successor, so it takes its predecessor {now[0]} as one."
+            elif not returns and not silence:
+                self.reasons[event.id] = f"Its successor list has {'' if now[1:] else 'only '}{listed(now)}."
             return turning(said, "enters ring", me, major=True)
         why = self.scene.silence(me, was[0]) or (
             f"{was[0]} has not answered in time" if event.kind == "timer" else f"Its old successor was {was[0]}")
@@ -231,7 +261,19 @@ class Rings(Teller):
         if silence:
             outcome = f" {me} does not know yet that {with_pronoun(me, silence)}."
         said = say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
+        self.reasons[event.id] = self._why_successor(event, node, was, now[0])
         return turning(said, "changes successor", me, now[0], major=True, why=True, times=4)
+
+    def _why_successor(self, event: Event, node: NodeScene, was: list[str], new: str) -> str:
+        """Says how a server has come by its new successor, where the run shows that."""
+        if event.message is None:
+            return f"{was[0]} has not answered, and {new} is next in its successor list." if was[1:2] == [new] else ""
+        record = self.reading.messages[event.message]
+        if record.type != "PredecessorIs" or not self._nearer(node, new, was[0]):
+            return ""
+        if record.source != new and (why := self.scene.condition(new)):
+            return f"{record.source} names {new} as its predecessor. {node.id} does not check it, but {why}."
+        return f"It has asked who stands before its successor, and {new} is nearer than {was[0]}."
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
         here = positions_of(node.fields)
@@ -251,11 +293,16 @@ class Rings(Teller):
             if silence := self.scene.silence(node.id, now):
                 return say(fact, f"It claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
             said = say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
+            if not shape and event.message is not None and self.reading.messages[event.message].type == "Notify":
+                instead = f"takes the place of {was}" if was else f"{node.id} had no predecessor"
+                self.reasons[event.id] = f"{now} has notified it, and {instead}."
             return turning(said, "closes ring" if shape else "changes predecessor", why=bool(shape), times=1)
         if isinstance(was, str):
             why = self.scene.silence(node.id, was) or f"It has had no answer from {was}"
             outlook = shape or f"{node.id} waits for a new one"
             said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
+            if event.kind == "timer":
+                self.reasons[event.id] = f"{was} has not answered its check. Now another server can take that place."
             return turning(said, "drops predecessor", why=True, times=1)
         return None
 
@@ -282,7 +329,8 @@ class Rings(Teller):
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
         said = say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
                    (f"{why} {shape}.", why) if shape and shape != WHOLE else why)
-        return turning(said, "changes finger", why=why != right, times=1)
+        self.reasons[event.id] = "Fingers are shortcuts for lookups, which each server renews in turn."
+        return turning(said, "changes finger", why=True, times=1) if why == right else said
 
     def _buckets(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = _buckets_of(old), _buckets_of(node.fields)

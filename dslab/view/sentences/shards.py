@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
 
-from ..scene import STATUS, WORLD, changed_state
+from ..scene import STATUS, WORLD, NodeScene, changed_state
 from ..words import Said, in_words, say, shorten
 from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
@@ -29,50 +30,97 @@ class Shards(Teller):
         self.decided: dict[str, Any] = {}
         self.writes: dict[str, dict[str, Any]] = {}
         self.waiting: dict[str, str] = {}       # transaction -> the leader that is in its commit wait
-        self.clocks: dict[str | None, str] = {}
+        self.skews: dict[str | None, dict[str, Any]] = {}
+        self.choices: dict[tuple[str, float], str] = {}     # how a transaction has come by a proposed timestamp
         self.stopped: list[str] = []
         self.order = self.anomaly = ""
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind in STATUS or event.kind in WORLD:
             self.stopped = self._stopped_groups()
-        if event.kind == "skew" and said:
-            self.clocks[event.node] = f"{said[0]}."
+        if event.kind == "skew":
+            self.skews[event.node] = event.detail
         if isinstance(said, TurningPoint):
-            return said.retold(say(said[0], self._reasons(event, said))) if said.kind in ("sees", "ends wait") else None
+            explain = {"sees": self._why_seen, "ends wait": self._why_past}.get(said.kind)
+            return said.retold(say(said[0], (*explain(event), said[1]))) if explain else None
         node = self.scene.nodes.get(event.node or "")
-        if said is None or node is None or node.role != "leader" or "ledger" not in changed_state(event):
+        if said is None or node is None:
             return None
-        for name, entry in node.fields.get("ledger", {}).items():
-            if entry["step"] == "prepared" and name not in self.prepared:
-                self.prepared[name] = entry["timestamp"]
+        if event.kind == "complete":
+            took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
+            return turning(say(f"{node.id} hears of its commit after {took_ms:.0f} ms", ""), "commits", event.id)
+        changed = changed_state(event)
+        if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
+            _, name, timestamp = proposal
+            self.choices[name, timestamp] = self._why_chosen(event, name, timestamp)
+        return self._ledger_turn(node, said) if node.role == "leader" and "ledger" in changed else None
+
+    def _ledger_turn(self, node: NodeScene, said: Said) -> Said | None:
+        """Explains the step of a transaction that a leader's group has just logged."""
+        for name, entry in node.fields["ledger"].items():
+            step, timestamp = entry["step"], entry["timestamp"]
+            if step == "prepared" and name not in self.prepared:
+                self.prepared[name] = timestamp
+                said = say(said[0], f"It asks for a timestamp of at least {timestamp}, above all that it has used.")
                 return turning(said, "prepares", name, why=True, times=2)
-            if entry["step"] == "decided" and name not in self.decided:
-                self._note_decision(name, entry["timestamp"])
+            if step == "decided" and name not in self.decided:
+                self._note_decision(name, timestamp)
                 self.waiting[name], self.writes[name] = node.id, entry["writes"]
+                choice = self.choices.get((name, timestamp), "")
                 hurries = "There is no commit wait." if name in node.state.get("waited", ()) else ""
-                said = say((f"{node.id} gives {_code(entry['writes'])} timestamp {entry['timestamp']}", said[0]),
-                           f"{self.clocks.get(node.id, 'Its group has logged this decision.')} {hurries}".strip())
+                said = say((f"{node.id} gives {_code(entry['writes'])} timestamp {timestamp}", said[0]),
+                           (f"{choice} {hurries}".strip(), hurries))
                 return turning(said, "decides", name, major=True, why=True)
+            if step == "applied" and name in self.prepared and entry != self.facts.before[node.id]["ledger"].get(name):
+                return turning(said, "applies", name, node.id, times=2)
         return None
 
-    def _reasons(self, event: Event, said: TurningPoint) -> tuple[str, ...]:
-        """Compares a read's timestamp with those of writes, or the true time with the one that was waited for."""
-        if said.kind == "sees":
-            at, keys = event.detail["result"]["timestamp"], event.detail["result"]["read"]
-            reasons = [f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
-                       for name, timestamp in self.decided.items() if timestamp > at and {*keys} & {*self.writes[name]}]
+    def _clock(self, event: Event) -> int | None:
+        """What the clock of an event's node shows, ms; None if it drifts."""
+        skew = self.skews.get(event.node, {"offset": 0, "rate": 1})
+        return round(event.time_us / 1000 + skew["offset"]) if skew["rate"] == 1 else None
+
+    def _why_chosen(self, event: Event, name: str, timestamp: float) -> str:
+        if timestamp == self.prepared.get(name):
+            return "The other group's vote allows no lower one."
+        if timestamp == self.facts.before[str(event.node)]["highest"] + 1:
+            return "That is just above its group's highest so far."
+        if (clock := self._clock(event)) is None:
+            return ""
+        if (margin := round(timestamp) - clock) > 0:
+            return f"It adds {margin} ms for clock error to its time, {clock}."
+        return f"It adds nothing for clock error to its time, {clock}."
+
+    def _why_past(self, event: Event) -> Iterator[str]:
+        """Compares the timestamp that a leader has waited for with its clock, and with the true time."""
+        at = self.decided[self.scene.nodes[str(event.node)].state["waited"][-1]]
+        now, clock = event.time_us / 1000, self._clock(event)
+        if at >= now:
+            yield f"It takes timestamp {at} to be past, but the true time is only {now:.0f}."
+        elif clock is not None and clock > at:
+            yield f"Its clock shows {clock}, so {at} is past if it errs by less than {clock - at:.0f} ms."
+
+    def _why_seen(self, event: Event) -> Iterator[str]:
+        """Compares a read's timestamp with those of the writes of its keys."""
+        at, seen = event.detail["result"]["timestamp"], event.detail["result"]["read"]
+        newest: dict[str, Any] = {}
+        for name, timestamp in sorted(self.decided.items(), key=lambda item: item[1]):
+            if timestamp <= at:
+                newest |= self.writes[name]
+            elif seen.keys() & self.writes[name].keys():
+                yield f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
+        if missed := {key: newest[key] for key in seen if newest.get(key, seen[key]) != seen[key]}:
+            yield f"Its timestamp {at} covers {_code(missed)}, which it misses."
         else:
-            now, waited = event.time_us / 1000, self.scene.nodes[event.node or ""].state["waited"]
-            reasons = [f"The true time is {now:.0f}, so timestamp {at} is {'past' if at < now else 'still ahead'}."
-                       for name, at in reversed(self.decided.items()) if name in waited]
-        return *reasons, said[1]
+            yield f"It gets the newest versions up to its timestamp {at}."
 
     def _note_decision(self, name: str, timestamp: float) -> None:
         if self.decided:
             earlier = next(reversed(self.decided.values()))
             verb = "rise" if timestamp > earlier else "do not rise"
             self.order = f"The timestamps of the last two commits {verb}: {earlier}, then {timestamp}."
+        else:
+            self.order = f"A transaction has committed with timestamp {timestamp}."
         if timestamp < self.prepared.get(name, timestamp):
             self.anomaly = f"The commit timestamp {timestamp} is below the prepare timestamp {self.prepared[name]}."
         self.decided[name] = timestamp
