@@ -86,6 +86,8 @@ def sees_answer(t, peer, text, where, question, why):
 
 
 def orders_differ(t, peer, other, first, second):
+    if any(upside_down(t, name) for name in t.servers):
+        return False
     return any(reads(first, a["text"]) and reads(second, b["text"]) and (b, a) in combinations(lines(t, other), 2)
                and a["answers"] != b["text"] and b["answers"] != a["text"] for a, b in combinations(lines(t, peer), 2))
 
@@ -153,7 +155,9 @@ def records(t):
     return [t.get(name, "recorded") for name in t.servers]
 
 
-def snapshot_has(t, balances, links):
+def snapshot_has(t, balances, links, error, way):
+    if int(balances) + int(links) + int(error or 0) * (-1 if way == "much" else 1) != 100 * len(t.servers):
+        return False
     on_links = sum(sum(t.get(name, "channels").values()) for name in t.servers)
     is_complete = not any(t.get(name, "waiting") for name in t.servers)
     return is_complete and (sum(records(t)), on_links) == (int(balances), int(links))
@@ -174,11 +178,12 @@ def sample_took(t, there, back, error, way):
     return all(abs(rounded - exact) <= 0.5 for rounded, exact in pairs)
 
 
-def estimates_as_ntp(t):
-    """Whether the latest estimate takes half the round trip for the query's delay. Both values are rounded."""
-    reply = ended(t, "Reply")[-1]
-    client = state_at(t, reply.end_event)[reply.target]
-    return abs(reply.fields["t2"] - reply.fields["t1"] - client["round_trip"] / 2 - client["estimate"]) <= 0.75
+def average_is_off(t, slower, way):
+    """Applies NTP's formula to the true times, for which the right estimate is 0."""
+    queries = {m.fields["t1"]: m for m in reversed(ended(t, "Query"))}
+    samples = [(queries[reply.fields["t1"]], reply) for reply in ended(t, "Reply")]
+    error = sum((query.end_us - query.sent_us + reply.sent_us - reply.end_us) / 2 for query, reply in samples)
+    return {("queries", "high"): error > 0, ("replies", "low"): error < 0}.get((slower, way))
 
 
 def last_timer(t, attribute, timer=None):
@@ -228,7 +233,8 @@ CLAIMS = {
     rf"(\w+) does not see {TEXT}, which was lost on its way\.": lambda t, peer, text: any(
         m.target == peer and reads(text, m.fields["text"]) and m.fields["text"] not in texts(t, peer)
         for m in ended(t, "Line", "dropped")),
-    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but neither answers the other\.": orders_differ,
+    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer above its question\.":
+        orders_differ,
     r"All windows show the (?:same order|order of the (stamps|positions)), and no answer is above its question\.":
         windows_agree,
     rf"(\w+) did not hold back {TEXT}, whose stamp counts a message that \1 lacked\.": showed_early,
@@ -251,8 +257,9 @@ CLAIMS = {
     rf"(\w+) lacks the permission of (\w+), and {FAULT}\.":
         lambda t, name, other, fault: other in t.get(name, "awaited") and is_so(t, fault),
     r"Only (\w+) holds lock (\w+)\.": lambda t, name, lock: holders(state_at(t, t.event.id)) == [(lock, name)],
-    r"Requests for a lock wait for replies from other servers\.": lambda t: any(
-        t.get(name, "awaited") and "wanted" in t.get(name, "state").values() for name in t.servers),
+    rf"{FEW} waits? for permission to take a lock\.": lambda t, few: are(few, [
+        name for name in t.servers if t.nodes[name].status in ("up", "paused")
+        and t.get(name, "awaited") and "wanted" in t.get(name, "state").values()]),
     r"All locks are free, and none has had two holders at once\.":
         lambda t: not holders(state_at(t, t.event.id)) and not overlaps(t),
 
@@ -260,14 +267,15 @@ CLAIMS = {
     r"No snapshot is recorded\.": lambda t: set(records(t)) == {None},
     r"Only some banks have recorded their balances\.": lambda t: set(records(t)) > {None},
     r"The recorded balances add up to (\d+)\.": lambda t, total: sum(records(t)) == int(total),
-    r"The snapshot has (\d+) in balances and (\d+) on its way\.": snapshot_has,
+    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right total|(\d+) too (much|little))\.":
+        snapshot_has,
     rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.":
         lambda t, name, other, fault: other in t.get(name, "waiting") and is_so(t, fault),
     r"(\w+)'s checkpoint has an orphan message: (\w+) has saved nothing since it paid\.": has_orphan,
 
     r"The query took (\d+) ms and the reply (\d+) ms, which "
     r"(?:adds no error|makes NTP's estimate ([\d.]+) ms too (low|high))\.": sample_took,
-    r"Unequal delays of a query and its reply shift an estimate by half their difference\.": estimates_as_ntp,
+    r"The (\w+) were slower overall, which makes even the average too (\w+)\.": average_is_off,
     r"The client has paired a reply with a query that it does not answer\.": lambda t: any(
         state_at(t, m.end_event)[m.target]["sample"][0] in {q.fields["t1"] for q in sent(t, "Query")} - {m.fields["t1"]}
         for m in ended(t, "Reply")),

@@ -57,6 +57,11 @@ def held_back(t):
     return any(event.detail == "next" and event.id not in senders for event in t.trace.events[:t.event.id + 1])
 
 
+def has_skipped(t, balancer, server):
+    states = ((m, state_at(t, m.sent_event)) for m in sent(t, "Request") if m.source == balancer)
+    return any(state[m.target].get("load", 0) < state[server].get("load", 0) for m, state in states)
+
+
 def chunks(t):
     return {name: t.get(name, "chunk") for name in t.servers if t.get(name, "chunk") is not None}
 
@@ -95,7 +100,7 @@ CLAIMS = {
         serves(t, a) and serves(t, b) and bool(differ) == (t.get(a, "orders") != t.get(b, "orders"))),
 
     r"The storage (accepted|refused) (\w+)'s token (\d+) after "
-    r"(?:it had got token (\d+)|the lease, but before any higher token)\.": late_write,
+    r"(?:it had got token (\d+)|the lease, before any higher token)\.": late_write,
     r"(\w+) still believes that it has the lock, but its lease has ended\.":
         lambda t, name: t.get(name, "ticket") and t.get("lock", "holder") != name,
     rf"The lock is lent to (\w+)(?:, but {FAULT})?\.":
@@ -107,6 +112,7 @@ CLAIMS = {
         change[1] < int(load) for event in changes(t, "load") for change in event.patch if change[0] == "load"),
     r"(\w+) has refused requests\.":
         lambda t, name: any(m.source == name and not m.fields["ok"] for m in sent(t, "Reply")),
+    r"(\w+) has skipped (\w+) for a server with a shorter queue\.": has_skipped,
     r"The users have held requests back\.": held_back,
 
     rf"An append needs every replica, but {FAULT}\.":

@@ -23,10 +23,13 @@ from dslab.protocols import (
 )
 from dslab.protocols.balancing import theory as queues
 from dslab.protocols.broadcast.variants import Waiting
+from dslab.protocols.leases.theory import PROOF as FENCING
 from dslab.protocols.lost_requests.theory import Deduplicating
+from dslab.protocols.mutual_exclusion.variants import IgnoresNames
 from dslab.view.narrate import narrate_with_story
 
 from .situations import false_situations
+from .stories import story_lines
 from .sweep import without_markup
 from .truth import Truth
 
@@ -48,7 +51,7 @@ STORIES = [
     (chat.cluster(), [lose("Ada", "Cem")], 500,
      "Cem sees “Yes!” without its question “Lunch?”, which was lost on its way.", ("was lost", "is still")),
     (chat.cluster(), [], 500,
-     "Ada and Cem see “Lunch?” and “Hello” in different orders, but neither answers the other.", ("Cem", "Ben")),
+     "Ada and Cem see “Lunch?” and “Hello” in different orders, but no answer above its question.", ("Cem", "Ben")),
     (causal_delivery.cluster(), [lose("Ada", "Cem")], 500,
      "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.", ("Lunch?", "Where?")),
     (vector_clocks.cluster(), [lose("Ben", "Cem")], 500,
@@ -57,7 +60,8 @@ STORIES = [
      "“+50” waits for a timestamp of at least 1 from n3, but n3 is down.", ("from n3", "from n2")),
     (mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")), [], 100,
      "n1 and n2 wait for each other's deferred replies: a deadlock.", ("n2", "n3")),
-    (chandy_lamport.cluster(), [], 400, "The snapshot has 280 in balances and 20 on its way.", ("20", "30")),
+    (chandy_lamport.cluster(), [], 400,
+     "The snapshot has 280 in balances and 20 on its way: the right total.", ("the right total", "20 too much")),
     (ntp.estimating(), [at(0, "link", source="server", target="client", latency=250)], 900,
      "The query took 50 ms and the reply 250 ms, which makes NTP's estimate 100 ms too low.", ("low", "high")),
     (lost_requests.cluster(), [lose("n1", "c1"), ask("add 5")], 600,
@@ -76,6 +80,10 @@ STORIES = [
                         at(13_000, "resume", node="c1")], 15_000,
      "The storage accepted c1's token 33 after it had got token 34.", ("accepted", "refused")),
     (queues._system(None), [], 400, "s3 got requests faster than it finished them: its queue reached 4.", ("s3", "s1")),
+    (queues._system(None, policy=queues.least_loaded), [], 100,
+     "b1 has skipped s3 for a server with a shorter queue.", ("b1", "s1")),
+    (ntp.estimating(queries=3), ntp.cases.SLOW_QUERIES, 900,
+     "The queries were slower overall, which makes even the average too high.", ("high", "low")),
     (gfs.one_chunk(), gfs.ONE_LOSS, 1_100, "s3 has a gap where it missed a record.", ("s3", "s2")),
     (mapreduce.word_count(), [crash("w1", 500)], 7_000, "The job is finished, with m1 handed out again.", ("m1", "m2")),
 ]
@@ -106,7 +114,9 @@ def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until
 
 @pytest.mark.parametrize(("system", "schedule", "cause"), [
     (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
-    (total_order.cluster(), [lose("n1", "n2")], "n2 delivers “×2” after n1's ack"),
+    (total_order.cluster(), [lose("n1", "n2")], "n1's ack ends the wait, but its “+50” has not arrived"),
+    (mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames), [], "It ignores that n1 has priority"),
+    (chat.cluster(), [], "In the order of arrival, it goes below Cem's own “Hello”"),
     (lost_requests.cluster(server=Deduplicating), [lose("n1", "c1"), ask("add 5")], "replies without running `add 5`"),
     (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure that all have it"),
 ])
@@ -115,9 +125,31 @@ def test_turning_point_names_the_deciding_cause(system, schedule, cause):
     assert any(cause in " ".join(turn.told) for turn in narrate_with_story(run.reading)[1].turns.values())
 
 
+def test_storage_that_replies_later_is_told():
+    without = FENCING.without["R7"]
+    run, _ = told(FENCING.system(without.case, **without.change), without.case.schedule, 5_000)
+    assert ("The storage gets `c` with token 33", "It does not reply yet.") in (
+        narrate_with_story(run.reading)[1].turns.values())
+
+
 @message
 class Note:
     """{source} sends a note."""
+
+
+def test_step_without_a_topic_says_what_it_does_not_send():
+    class Mute(Node):
+        def on_client_request(self, sender, m):
+            self.broadcast(Note())
+
+        def on_note(self, sender, m):
+            pass
+
+    lab = Lab(System(Mute, 2, clients=1), schedule=[ask("a", to="n1")], until=100)
+    *_, request, note = (line for line in story_lines(lab, lab._tree[lab.branch]) if "receives" in line)
+    lab.close()
+    assert request.endswith("n1 receives c1's request / It sends Note to n2, but no reply yet.")
+    assert note.endswith("It sends nothing.")
 
 
 @pytest.mark.parametrize("word", ["chat", "hold_back", "total_order", "mutex", "snapshot", "time_server", "broadcast",

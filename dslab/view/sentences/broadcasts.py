@@ -37,7 +37,8 @@ class Broadcasts(SoleTeller):
             return None
         if "sure" in changed and self.scene.nodes[me].state["sure"]:
             cause = "a timeout" if event.kind == "timer" else f"{self.facts.sender(event)}'s ack"
-            return turning(say(f"After {cause}, {me} is sure that all have it", ""), "sure", major=True)
+            reason = "It trusts that no message is lost or slower than that." if event.kind == "timer" else ""
+            return turning(say(f"After {cause}, {me} is sure that all have it", reason), "sure", major=True, why=True)
         if said and "news" in changed:
             news, sender = quoted(self.scene.nodes[me].state["news"]), self.facts.sender(event)
             targets = list(dict.fromkeys(m.target for m in sent if "text" in m.fields))
@@ -48,6 +49,10 @@ class Broadcasts(SoleTeller):
             return turning(say(headline, reason), "delivers", me, news, major=bool(targets), why=True, times=5)
         if said and "deliveries" in changed:
             return turning(say(f"{said[0]} again", said[1]), "delivers again", major=True, why=True)
+        text = None if event.message is None else self.reading.messages[event.message].fields.get("text")
+        if text and not sent and self.scene.nodes[me].state.get("news") is not None:
+            said = say(f"{me} ignores {quoted(text)} from {self.facts.sender(event)}", "It has delivered already.")
+            return turning(said, "ignores copy", text, why=True)
         return turning(said, "sends again") if said and event.kind == "timer" and sent else None
 
     def tell_situation(self) -> str | None:

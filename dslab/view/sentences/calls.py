@@ -107,6 +107,8 @@ class Calls(Teller):
                 said = say(said[0], f"Its disk has this id as {saved}. It replies {_code(status)} without printing.")
             return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
+            if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):
+                said = say(said[0], "Its timer has run out, and no reply has ended the call.")
             return turning(said, f"sends {sent.type}", _number(sent), why=True)
         if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
             return turning(said, "old reply", major=True, why=True)

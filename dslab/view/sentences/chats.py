@@ -87,15 +87,20 @@ class Chats(Teller):
     def _arrival(self, me: str, line: dict[str, Any], said: Said) -> Said | None:
         old, clock, stamp = self.facts.before.get(me, {}), self.scene.nodes[me].fields.get("clock"), line.get("stamp")
         had = lines_of(old)
-        if isinstance(said, TurningPoint) or line in had:
+        if isinstance(said, TurningPoint) or any(other["text"] == line["text"] for other in had):
             return None
-        if any(other.get("answers") == line["text"] for other in had):
+        held = lines_of(old, "held")
+        if any(other.get("answers") == line["text"] for other in had + held):
             return turning(said, "late question", major=True, why=True)
         if isinstance(clock, int) and isinstance(stamp, int):
             past = "past" if clock > stamp else "not past"
             reason = f"{me}'s clock goes from {old.get('clock')} to {clock}, {past} the message's stamp {stamp}."
             return turning(say(said[0], reason), "moves clock", past, why=True)
-        if stamp is None and had and had[-1].get("author") == me and not line.get("answers"):
+        if stamp is None and line.get("answers"):
+            return turning(said, "answer arrives", me)
+        if stamp is None and had and had[-1].get("author") == me:
+            if lines_of(self.scene.nodes[me].fields)[:-1] == had:
+                said = say(said[0], f"In the order of arrival, it goes below {me}'s own {quoted(had[-1]['text'])}.")
             return turning(said, "follows own line", me, why=True, times=2)
         return None
 
@@ -110,10 +115,20 @@ class Chats(Teller):
             return turning(say(f"{me} gives {text} position {as_written(stamp)}", reason), "orders", text,
                            why=stamp == 1)
         reason = f"{me} has read {quoted(question)}." if question else ""
+        fields, clock = self.scene.nodes[me].fields, self.facts.before.get(me, {}).get("clock")
+        unseen = sorted(self._written - {str(other["text"]) for other in [line, *lines_of(fields)]})
+        if unseen and not question:
+            reason = f"{me} has yet to see {listed([quoted(other) for other in unseen[:3]])}."
         if why := self.facts.unreached(me, [m.target for m in sent]):
             reason = f"The message is sent, but {why}."
         elif is_first and isinstance(stamp, list):
             reason = f"A stamp has one count each for {listed(self.scene.servers)}."
+        elif is_first and isinstance(stamp, str):
+            reason = "The stamp is the time on the author's own wall clock."
+        elif isinstance(clock, int) and isinstance(stamp, int):
+            now = fields.get("clock")
+            moves = f"stays at {clock}" if now == clock else f"goes from {clock} to {now}"
+            reason = f"{reason} {me}'s clock {moves}.".lstrip()
         headline = said[0] if stamp is None else (f"{said[0]}, stamped {as_written(stamp)}", said[0])
         return turning(say(headline, reason), "writes", text, major=bool(question), why=True, times=4)
 
@@ -151,7 +166,7 @@ class Chats(Teller):
             for first, second in zip(windows[peers[0].id], texts):
                 if first != second:
                     return (f"{peers[0].id} and {me} see {quoted(first)} and {quoted(second)} in different orders, "
-                            "but neither answers the other.")
+                            "but no answer above its question.")
         stamps = [line.get("stamp", "") for line in lines_of(peers[0].fields)]
         is_sorted = set(map(type, stamps)) in ({int}, {str}) and all(stamps) and stamps == sorted(stamps)
         key = "positions" if len(peers) < len(self.nodes) else "stamps"

@@ -106,7 +106,9 @@ class Trees(Teller):
         sender, heard = str(self.facts.sender(event)), self._heard.setdefault(me, set())
         heard.add(sender)
         if "parent" in changed_state(event):
-            reason = f"The first wave that reached it came from {sender}."
+            reason = f"Its first wave came from {sender}."
+            if targets := [m.target for m in sent if m.type == "Wave"]:
+                reason += f" It passes the wave on to {few(targets)}."
             return turning(say(said[0], reason), "parent", sender, why=True) if said and len(heard) == 1 else None
         if sent and sent[0].type == "Echo":
             silent = [peer for peer in (self.scene.topology or {}).get(me, self.nodes) if peer not in (me, *heard)]
@@ -116,6 +118,9 @@ class Trees(Teller):
             return turning(say(f"The network is quiet after {self._sent} messages", ""), "quiet", major=True)
         if self.facts.before.get(me, {}).get("parent") and self.reading.messages[event.message or 0].type == "Wave":
             relays = any(m.type == "Wave" for m in sent)
+            if relays and self._repeats:
+                said = say(f"The waves go on: {self._sent} messages so far", f"{me} passes on yet another wave.")
+                return turning(said, "waves go on", self._sent.bit_length(), times=6)
             self._repeats |= relays
             reason = f"It is already in the tree, {'but passes it on' if relays else 'and does not pass it on'}."
             return turning(say(f"{me} gets another wave", reason), "second wave", relays, major=True, why=True)
@@ -134,7 +139,8 @@ class Trees(Teller):
         if root not in self._reached:
             self._reached[root] = set(hops(self.scene.open_links(), root) if self.scene.topology else self.nodes)
         if apart := [me for me in outside if me not in self._reached[root]]:
-            return f"No way leads from {root} to {few(apart)}, which {_are(apart)} not in the tree."
+            names = listed(apart) if len(apart) <= 6 else few(apart)
+            return f"No way leads from {root} to {names}, which {_are(apart)} not in the tree."
         return f"Some running servers have not joined the tree of {root}."
 
 

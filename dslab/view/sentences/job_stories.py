@@ -24,6 +24,9 @@ class Appends(Teller):
         m = self.reading.messages[event.message]
         if m.type == "AppendReply" and not m.fields.get("ok") and event.id in self.facts.sent_in:
             return turning(say(f"{m.target} sends the same record again", ""), "appends again")
+        if m.type == "PutReply" and event.id in self.facts.sent_in:
+            said = say(f"The append at position {m.fields['position']} succeeds", "Every replica has confirmed it.")
+            return turning(said, "append succeeds", event.id, why=True)
         return turning(said, "appends", event.id, why=True) if m.type == "Append" else SILENT
 
     def tell_situation(self) -> str | None:

@@ -7,8 +7,8 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import NodeScene, Scene
-from ..words import Said, say, unaware
-from .teller import Teller, turning
+from ..words import Said, counted, say, unaware
+from .teller import Teller, TurningPoint, turning
 
 
 class Pings(Teller):
@@ -27,7 +27,7 @@ class Pings(Teller):
                 why = self.scene.silence(me, waited)
                 said = say(f"{me} has no ack from {waited} yet",
                            unaware(me, why) if why else "The ack should have arrived by now.")
-                return turning(said, "no ack", me, waited, why=True, times=2)
+                return turning(said, "no ack", me, waited, why=True)
             return None
         m = self.reading.messages[event.message]
         about = m.fields.get("server")
@@ -46,6 +46,18 @@ class Pings(Teller):
             return turning(say(f"{me} receives {way}", f"It no longer suspects {about}."), "trusts", why=True)
         said = say(f"{me} receives {way}", f"The ack says that {about} is running.")
         return turning(said, "helped", me, about, major=True, why=True) if about == waited != m.source else said
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if not isinstance(said, TurningPoint) or said.kind not in ("no ack", "helped"):
+            return None
+        me = str(event.node)
+        waited = self.facts.before[me]["waits_for"]
+        if said.kind == "no ack":
+            helpers = {m.target for m in self.facts.sent_in.get(event.id, ()) if m.type == "PingRequest"}
+            return said.retold(say(f"{me} lacks {waited}'s ack, and asks {counted(len(helpers), 'helper')}", said[1]))
+        if self.scene.nodes[me].fields.get("waits_for") == waited:
+            return None
+        return said.retold(say(said[0], f"An ack on any path counts, so it has no reason to suspect {waited}."))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):

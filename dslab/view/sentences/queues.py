@@ -7,7 +7,7 @@ from collections import Counter
 from dslab.sim import Event
 
 from ..scene import NodeScene
-from ..words import Said, say
+from ..words import Said, counted, say
 from .teller import Facts, SoleTeller, turning
 
 
@@ -19,6 +19,9 @@ class Queues(SoleTeller):
         self._received: Counter[str] = Counter()
         self._mark = 4      # the next length of a queue that is news
         self._growth = self._limit = ""
+        self._began_us: dict[str, int] = {}     # the work on each server's present request
+        self._in_turn = [name for name in nodes if name in self.scene.servers]      # the last chosen comes last
+        self._passed_us = 0
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         sent = next(reversed(self.facts.sent_in.get(event.id, [])), None)
@@ -46,23 +49,43 @@ class Queues(SoleTeller):
         return say(f"{node.id} passes on {what} from {got.source}", f"It belongs to {request}.")
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if said and event.kind == "timer" and event.node in self._began_us:
+            took = (event.time_us - self._began_us[event.node]) // 1000
+            self._began_us[event.node] = event.time_us
+            return turning(say(f"{event.node} has taken {took} ms for a request", ""), "speed", event.node)
         if said is None or event.kind != "deliver" or self.reading.messages[event.message or 0].type != "Request":
             return None
         me, sent = str(event.node), next(reversed(self.facts.sent_in.get(event.id, [])), None)
         load = self.scene.nodes[me].fields.get("load")
         if not isinstance(load, int):
-            return turning(said, "balances", sent.target) if sent else None
+            return self._choice(event, sent.target, said) if sent else None
         self._received[me] += 1
         if sent and not sent.fields.get("ok", True):
             self._limit = f"{me} has refused requests."
             return turning(said, "refuses", me, major=True, why=True)
+        if load == 1:
+            self._began_us[me] = event.time_us
         if load < self._mark:
             return None
-        self._mark = 2 * load
+        self._mark, self._limit = 2 * load, ""
         self._growth = f"{me} got requests faster than it finished them: its queue reached {load}."
         share = f"It has got {self._received[me]} of all {self._received.total()} requests."
         return turning(say(f"{me}'s queue grows to {load}", share), "queue grows", load, major=True, why=True)
 
+    def _choice(self, event: Event, chosen: str, said: Said) -> Said:
+        """Compares a balancer's choice with round robin."""
+        nodes = self.scene.nodes
+        due = next((name for name in self._in_turn if isinstance(nodes[name].fields.get("load"), int)), chosen)
+        self._in_turn.sort(key=lambda name: name == chosen)
+        gap, self._passed_us = (event.time_us - self._passed_us) // 1000, event.time_us
+        load, other = nodes[chosen].fields.get("load"), nodes[due].fields.get("load", 0)
+        if isinstance(load, int) and load < other:
+            self._limit = self._limit or f"{event.node} has skipped {due} for a server with a shorter queue."
+            reason = f"It is {due}'s turn, but {due} holds {counted(other, 'request')} and {chosen} holds fewer."
+            return turning(say(said[0], reason), "skips", due, major=True, why=True)
+        reason = f"It came {gap} ms after the one before. It is {due}'s turn."
+        return turning(say(said[0], reason), "balances", chosen, why=due == chosen and bool(self._received))
+
     def tell_situation(self) -> str | None:
         growth = self._growth or f"No server has held {self._mark} requests at once."
-        return f"{growth} {self._limit}".strip() if self._received else None
+        return (self._limit or growth) if self._received else None

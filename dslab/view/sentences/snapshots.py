@@ -59,8 +59,10 @@ class Snapshots(Teller):
         if said and got and "amount" in got.fields:
             return self._receipt(got, said, changed)
         if said and "recorded" in changed:
+            if (old := self.facts.before.get(me, {}).get("recorded")) is not None:
+                said = say(said[0], f"It had recorded {old} already, and overwrites that.")
             return turning(said, "records", event.id, major=len(self._saved_in) == 1, why=True, times=4)
-        return turning(said, "pays", event.id, times=5) if said and got is None else None
+        return turning(said, "pays", event.id, times=8) if said and got is None else None
 
     def _receipt(self, m: MessageRecord, said: Said, changed: list[str]) -> Said:
         """Tells on which side of the cut a payment was sent and received."""
@@ -68,6 +70,8 @@ class Snapshots(Teller):
         if "checkpoints" in changed:
             if not sent_inside:
                 self._orphans.append(m)
+            said = say((f"{said[0]} and saves its state", said[0]),
+                       said[1] if sent_inside else f"If {m.source} rolls back now, this checkpoint is useless.")
             return turning(said, "checkpoint", m.id, why=True, times=5)
         sent_outside = m.source in self._saved_in and not sent_inside
         received_inside, is_recorded = m.target not in self._saved_in, "channels" in changed
@@ -101,7 +105,9 @@ class Snapshots(Teller):
         balances, links = (_money([bank.get(name) for bank in banks.values()]) for name in ("recorded", "channels"))
         if missing:
             return f"{began} The recorded balances add up to {balances}."
-        return f"{began} The snapshot has {balances} in balances and {links} on its way."
+        excess = balances + links - sum(self._opening.values())
+        verdict = f"{abs(excess)} too {'much' if excess > 0 else 'little'}" if excess else "the right total"
+        return f"The snapshot has {balances} in balances and {links} on its way: {verdict}."
 
     def _marker(self, node: NodeScene, sender: str) -> Said | None:
         banks = [self.scene.nodes[name].fields for name in self.scene.servers]

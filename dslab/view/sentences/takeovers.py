@@ -73,7 +73,7 @@ class Takeovers(SoleTeller):
         else:
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
         said = say(f"{node.id} confirms {_named(order)} to {client}", reason)
-        return turning(said, f"{node.id} confirms", order, why=True)
+        return turning(said, f"{node.id} confirms", order, why=True, times=5)
 
 
 class Detectors(SoleTeller):
@@ -93,6 +93,16 @@ class Detectors(SoleTeller):
         said = say(f"{node.id} gets a heartbeat from {sender}",
                    f"It still suspects {sender}." if suspect == sender else "It suspects nobody.")
         return turning(said, "keeps suspecting", why=True) if suspect == sender else said
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "timer" and event.detail == "heartbeat" and event.id not in self.facts.sent_in:
+            return turning(say(f"{event.node} skips a heartbeat", ""), "skips heartbeat")
+        if event.kind == "deliver" and event.node in self.nodes:
+            node = self.scene.nodes[event.node]
+            if not node.timers and node.fields.get("suspect") not in self.scene.servers:
+                said = say(f"{node.id} gets a heartbeat", "It sets no timer, so it cannot notice a silence.")
+                return turning(said, "no timer", why=True)
+        return None
 
     def tell_situation(self) -> str | None:
         suspicions = (suspicion(self.scene, me, self.scene.nodes[me].fields.get("suspect"))

@@ -19,7 +19,9 @@ class Times(Teller):
         self._width: int | None = None
         self._situation: str | None = None
         self._mistake: str | None = None
-        self._replies, self._has_news = 0, False        # news is a reply since the last interval
+        self._replies = 0
+        self._has_news = False                  # a reply has come since the last interval
+        self._excesses_us: list[int] = []       # by which each query took longer than its reply
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind not in ("start", "timer", "deliver"):
@@ -90,12 +92,16 @@ class Times(Teller):
                            m.id, why=True, times=2)
         effect = f"makes NTP's estimate {abs(back - there) / 2:g} ms too {'low' if back > there else 'high'}"
         self._situation = f"{took}, which {'adds no error' if back == there else effect}."
-        reason = "NTP assumes that the query and the reply took equally long."
-        if self._replies > 1:
-            self._situation = "Unequal delays of a query and its reply shift an estimate by half their difference."
-            reason = f"{took}. The average is now {state.get('average')} ms."
-        return turning(say(f"Sample {self._replies} puts the clock offset at {state['estimate']} ms", reason), "sample",
-                       self._replies.bit_length(), major=True, why=True, times=6)
+        self._excesses_us.append((query.end_us or 0) - query.sent_us - (m.end_us or 0) + m.sent_us)
+        if self._replies == 1:
+            said = say(f"Sample 1 puts the clock offset at {state['estimate']} ms",
+                       "NTP assumes that the query and the reply took equally long.")
+            return turning(said, "first sample", major=True, why=True)
+        if len(self._excesses_us) == self._replies and (excess := sum(self._excesses_us)):
+            slower, way = ("queries", "high") if excess > 0 else ("replies", "low")
+            self._situation = f"The {slower} were slower overall, which makes even the average too {way}."
+        said = say(f"After {self._replies} samples, the average is {state.get('average')} ms", f"{took}.")
+        return turning(said, "sample", m.id, why=self._replies == 2, times=15)
 
     def _interval_turn(self, said: Said, display: Any, time: float) -> Said:
         if not _is_interval(display):

@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 from ..scene import NodeScene
 from ..words import Said, say
 from .chats import lines_of, quoted
-from .teller import Facts, Teller, turning
+from .teller import Facts, Teller, TurningPoint, turning
 
 
 class Vectors(Teller):
@@ -50,6 +50,17 @@ class Vectors(Teller):
         if shown and not self._relation and _is_vector(old.get("clock")) and self._lacks(me, old["clock"], line):
             self._relation = f"{me} did not hold back {text}, whose stamp counts a message that {me} lacked."
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if not isinstance(said, TurningPoint) or said.kind != "merges clocks":
+            return None
+        me, stamp = str(event.node), self.reading.messages[event.message or 0].fields["stamp"]
+        old, clock = self.facts.before[me].get("clock", []), self.scene.nodes[me].fields["clock"]
+        if not _is_vector(old):
+            return None
+        merged = [max(counts) + (peer == me) for peer, *counts in zip(self.scene.servers, old, stamp)]
+        rule = f": the higher of each count, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
+        return said.retold(say(said[0], (f"The clock becomes {clock}{rule}.", said[1])))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):

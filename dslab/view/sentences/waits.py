@@ -19,6 +19,7 @@ class TotalOrders(Teller):
     """Tells of nodes that are shown as "total_order"."""
 
     _has_delivered = False
+    _tie = ""       # as it was last explained
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, queue = node.id, triples(node.fields, "queue")
@@ -48,22 +49,33 @@ class TotalOrders(Teller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.node not in self.nodes or event.kind != "deliver":
             return None
-        me, fields, m = event.node, self.scene.nodes[event.node].fields, self.reading.messages[event.message or 0]
+        fields, m = self.scene.nodes[event.node].fields, self.reading.messages[event.message or 0]
         if "delivered" in changed_state(event) and (done := triples(fields, "delivered")):
-            is_first, self._has_delivered = not self._has_delivered, True
-            (stamp, sender, text), reason = done[-1], said[1] if is_first else ""
-            if not is_first and done[1:] and done[-2][0] == stamp:
-                rule = "by" if str(sender) > str(done[-2][1]) else "against"
-                reason = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} the order of names."
-            missing = unheard(fields, stamp)
-            when = f"without waiting for {few(missing)}" if missing else f"after {m.source}'s {m.type.lower()}"
-            said = say((f"{said[0]} {when}", said[0]), reason)
-            return turning(said, "delivers", me, text, major=is_first, why=True, times=5)
+            return self._delivery(m, done, said)
         if m.type != "Update":
             return None
         acks = self.facts.sent_in.get(event.id)
         reason = f"It acknowledges it with timestamp {acks[0].fields.get('stamp')}." if acks else "It sends no ack."
         return turning(say(said[0], reason), "queues update", bool(acks), why=True)
+
+    def _delivery(self, m: MessageRecord, done: list[Any], said: Said) -> Said:
+        """Tells why the last update of `done` is delivered now, or why in this place."""
+        is_first, self._has_delivered = not self._has_delivered, True
+        (stamp, sender, text), fields = done[-1], self.scene.nodes[m.target].fields
+        reason = f"With {m.source}'s {m.type.lower()}, it has a timestamp of at least {stamp} from all the others."
+        theirs, known = self.scene.nodes[m.source].fields, done + triples(fields, "queue")
+        skipped = [update for update in triples(theirs, "delivered") + triples(theirs, "queue")
+                   if update[1] == m.source and update[0] <= stamp and update not in known]
+        if unheard(fields, stamp):
+            reason = f"It does not wait for a timestamp of at least {stamp} from {few(unheard(fields, stamp))}."
+        elif skipped:
+            reason = f"{m.source}'s {m.type.lower()} ends the wait, but its {quoted(skipped[0][2])} has not arrived."
+        elif not is_first and done[1:] and done[-2][0] == stamp:
+            rule = "by" if str(sender) > str(done[-2][1]) else "against"
+            tie = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} the order of names."
+            if tie != self._tie:
+                reason = self._tie = tie
+        return turning(say(said[0], reason), "delivers", m.target, text, major=is_first, why=True, times=6)
 
     def tell_situation(self) -> str | None:
         running = {me: self.scene.nodes[me].fields for me in self.nodes if self.scene.is_up(me)}
@@ -103,11 +115,11 @@ class Mutexes(Teller):
             missing = [name for name in awaited(old) if name != sender]
             reason = f"It has no reply from {few(missing)}." if missing else "It awaits no more replies."
             said = say(f"{me} takes lock {listed(taken)}", f"It now asks for lock {wanted[0]}." if wanted else reason)
-            return turning(said, "takes lock", me, taken, major=True, why=True, times=4)
+            return turning(said, "takes lock", event.id, major=True, why=True, times=6)
         if released := [lock for lock in locks(old, "held") if lock not in held]:
             said = say(f"{me} releases {'locks' if released[1:] else 'lock'} {listed(released)}",
                        self.facts.sends(event, me) or "It sends no reply.")
-            return turning(said, "releases lock", me, why=event.id in self.facts.sent_in)
+            return turning(said, "releases lock", event.id, why=event.id in self.facts.sent_in, times=6)
         if wanted and wanted != locks(old, "wanted"):
             return say(f"{me} asks for lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
                        self.facts.sends(event, me) or "It sends no request.")
@@ -139,8 +151,9 @@ class Mutexes(Teller):
         if event.message is not None and (m := self.reading.messages[event.message]).type == "Request":
             self._seen[me, m.source] = m.fields.get("time")
             if m.fields.get("lock") in wanted:
-                reason = _priority(m, request_stamp(fields, m.fields["lock"])) or said[1]
-                return turning(say(said[0], reason), "compares requests", me, m.source, major=True, why=True)
+                replies = event.id in self.facts.sent_in
+                reason = _priority(m, request_stamp(fields, m.fields["lock"]), replies) or said[1]
+                return turning(say(said[0], reason), "compares requests", me, m.source, major=not replies, why=True)
         if isinstance(said, TurningPoint) or not wanted or "mine" not in changed_state(event):
             return None
         reason, own = "", request_stamp(fields, wanted[0])
@@ -150,7 +163,7 @@ class Mutexes(Teller):
                 reason = f"It has seen {other}'s timestamp {seen}, but its clock has not moved past that."
             elif other != me and wanted[0] in locks(theirs, "wanted") and seen != request_stamp(theirs, wanted[0]):
                 reason = f"{other} has asked already, but that request has not reached {me}."
-        return turning(say(said[0], reason), "asks for lock", me, why=True)
+        return turning(say(said[0], reason), "asks for lock", event.id, why=True, times=6)
 
     def tell_situation(self) -> str | None:
         alive = {me: self.scene.nodes[me].fields for me in self.nodes
@@ -171,7 +184,9 @@ class Mutexes(Teller):
             return f"Only {holder} holds lock {lock}."
         if self._seen and not holders and not waits:
             return "All locks are free, and none has had two holders at once."
-        return "Requests for a lock wait for replies from other servers." if waits else None
+        if waiters := list(dict.fromkeys(me for me, _ in waits)):
+            return f"{few(waiters)} {'wait' if waiters[1:] else 'waits'} for permission to take a lock."
+        return None
 
     def _deadlock(self) -> str | None:
         graph: TopologicalSorter[str] = TopologicalSorter()
@@ -184,11 +199,14 @@ class Mutexes(Teller):
         return None
 
 
-def _priority(request: MessageRecord, own: Any) -> str | None:
-    """Says whether a request comes before the receiver's `own`, whatever the receiver makes of that."""
+def _priority(request: MessageRecord, own: Any, replies: bool) -> str | None:
+    """Says whether a request comes before the receiver's `own`, and if the receiver acts against that."""
     if not isinstance(own, int) or not isinstance(request.fields.get("time"), int):
         return None
     (low, first), (high, _) = sorted([(own, request.target), (request.fields["time"], request.source)])
+    if replies == (first == request.target):
+        rule = "name, as the timestamps tie" if low == high else "timestamp"
+        return f"It ignores that {first} has priority by its smaller {rule}."
     if low == high:
         return f"Both ask with timestamp {low}, and the smaller name, {first}, has priority."
     return f"Both ask, and {first} has priority: its timestamp {low} is below {high}."

@@ -10,7 +10,7 @@ from dslab.sim import Event
 from ..sentences.faults import request_headline
 from ..sentences.teller import Facts, TurningPoint
 from ..words import say
-from .general import FAULTS, GENERAL, STEP, is_intervention
+from .general import FAULTS, GENERAL, STEP, is_intervention, tell_step
 from .requests import recall_request, tell_request
 from .standing import LONG_WAIT_US
 
@@ -74,7 +74,7 @@ class Chapters:
             chosen = chosen.retold(tell_request(self._facts, event))
         self._latest = chosen
         self._in_sight.append(event.id)
-        return chosen
+        return chosen.retold(tell_step(self._facts, event, chosen)) if chosen.kind == STEP else chosen
 
     def _choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         if not self._has_opened and event.time_us >= self._start_us:

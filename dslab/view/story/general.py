@@ -55,8 +55,28 @@ def _step(facts: Facts, event: Event, said: Said) -> TurningPoint | None:
         return turning(said, STEP, event.detail, changed, why=True)
     record = facts.reading.messages[event.message]
     if not changed and (record.source == event.node or record.source in facts.scene.clients):
-        return None
+        sent = facts.sent_in.get(event.id)
+        if not sent or sent[0].target == record.source:
+            return None
     return turning(said, STEP, record.type, changed, why=bool(changed))
+
+
+def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
+    """Adds what a step sends. That it sends nothing, or no reply, is often why a run is stuck."""
+    headline, change = step[0], step.told[1] if changed_state(event) else ""
+    sent, sender = facts.sent_in.get(event.id, []), facts.sender(event)
+    targets: dict[str, dict[str, None]] = {}
+    for record in sent:
+        what = "a reply" if record.type == "ClientReply" else f"`{record.type}`"
+        targets.setdefault(what, {})[record.target] = None
+    sends = listed([f"{what} to {listed(list(names))}" for what, names in targets.items()]) or "nothing"
+    choices = [f"It sends {sends}."]
+    if sender in facts.scene.clients and facts.reading.messages[event.message or 0].type == "ClientRequest":
+        headline = f"{event.node} receives {sender}'s request"
+        if sent and all(record.target != sender for record in sent):
+            choices = [f"It sends {sends}, but no reply yet.", f"It sends `{sent[0].type}`, but no reply yet."]
+    reasons = [f"{change} {choice}".lstrip() for choice in choices]
+    return say(headline, (*reasons, step.told[1]))
 
 
 def overtaken(step: TurningPoint, record: MessageRecord, by: MessageRecord) -> TurningPoint:
@@ -133,7 +153,7 @@ def _links(events: list[Event]) -> Said | None:
             for link, changed in settings.items()
             if changed
         ]
-        return say("Several links change", (f"Now {listed(each)}.", "") if each else "")
+        return say((f"{links} change", "Several links change"), (f"Now {listed(each)}.", "") if each else "")
     headline = fit(HEADLINE, f"{links} {does}", f"Several links {does}")
     if any(end == "*" or end in headline.split() for link in settings for end in link):
         return headline, ""

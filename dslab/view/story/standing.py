@@ -22,14 +22,16 @@ class Faults:
         self._scene = facts.scene
         self._links: dict[str, set[tuple[str, str]]] = {"loss": set(), "duplicate": set(), "latency": set()}
         self.on_links: list[str] = []
-        self._skewed: dict[str, bool] = {}
+        self._clocks: dict[str, str] = {}  # what is wrong with each
 
     def follow(self, event: Event) -> tuple[str, ...]:
         """Takes a fault or a repair, and returns the sentences that hold after it."""
         if event.kind == "link":
             self._set_links(event)
         elif event.kind == "skew":
-            self._skewed[str(event.node)] = bool(event.detail["offset"]) or event.detail["rate"] != 1
+            offset = event.detail["offset"]
+            error = f"{abs(offset):.10g} ms {'ahead' if offset > 0 else 'behind'}" if offset else ""
+            self._clocks[str(event.node)] = error if event.detail["rate"] == 1 else "wrong"
         scene, sentences = self._scene, []
         if stopped := stopped_servers(scene):
             starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
@@ -49,7 +51,7 @@ class Faults:
                 self.on_links.append(f"The link from {links[0][0]} to {links[0][1]} {one}.")
             elif links:
                 self.on_links.append(f"{links_named(links) if len(links) <= 6 else 'Several links'} {several}.")
-        clocks = [f"{node}'s clock is wrong." for node, is_wrong in self._skewed.items() if is_wrong]
+        clocks = [f"{node}'s clock is {error}." for node, error in self._clocks.items() if error]
         return *sentences, *self.on_links, *clocks
 
     def _set_links(self, event: Event) -> None:
