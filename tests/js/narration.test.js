@@ -4,11 +4,11 @@ import { Run } from "./fixture.js";
 import { lab } from "./lab-fixture.js";
 
 /** A lab with one event every 10 ms. Every second one is a turning point. Its timers wait for `heard`. */
-function storyLab({ spec, branch } = {}) {
+function storyLab({ spec, branch, timeOf = (i) => 10_000 * i } = {}) {
   const run = new Run(3);
   const turns = [];
   for (let i = 0; i <= 12; i++) {
-    run.event(10_000 * i, "timer", "n1", { detail: { name: "tick" }, says: [`Event ${i}`, `Cause ${i}.`] });
+    run.event(timeOf(i), "timer", "n1", { detail: { name: "tick" }, says: [`Event ${i}`, `Cause ${i}.`] });
     const reason = i === 4 ? "" : `Reason ${i}.`;
     if (i % 2 === 0) turns.push({ event: run.events.length - 1, headline: `Turn ${i}`, reason, major: true });
   }
@@ -85,6 +85,15 @@ test("a screen reader hears each turning point and a lasting situation once, and
   it.playUntil(70_000);
   it.control("play").click();
   assert.equal(it.heard(), "Turn 0. Reason 0; Turn 2. Reason 2; Turn 4; Turn 6. Reason 6. Situation <b>.");
+  it.stop();
+});
+
+test("a screen reader hears the reason of a turning point that is listed before it is the heading", () => {
+  const it = storyLab({ spec: { speed: "auto" }, timeOf: (i) => 10_000 * (i === 7 || i === 8 ? 6 : i) });
+  it.playUntil(60_000);
+  assert.match(it.heard(), /Turn 6\. Reason 6; Turn 8\.(?! Reason)/);
+  it.playUntil(90_000);
+  assert.equal(it.heard(), "Turn 8. Reason 8.");
   it.stop();
 });
 

@@ -72,9 +72,13 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     if (!store.guided) lastingTimer = win.setTimeout(() => speaker.say(situation.el.textContent), LASTING_MS);
   }
 
-  /** @param {Words} before */
+  /**
+   * A turn that was listed before it became the heading is said again, if it has a reason.
+   * @param {Words} before
+   */
   function sayNewTurns(before) {
     const heard = new Set([before.turn, ...(before.listed ?? [])].map((turn) => turn?.event));
+    if (shown.turn?.reason && shown.turn.event !== before.turn?.event) heard.delete(shown.turn.event);
     const fresh = [shown.turn, ...(shown.listed ?? [])].filter((turn) => turn && !heard.has(turn.event));
     for (const turn of fresh.sort((a, b) => a.event - b.event)) {
       speaker.tell(turn === shown.turn ? plainSentence() : plainText(turn.headline));
