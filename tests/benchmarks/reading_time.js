@@ -20,7 +20,11 @@ function longestStays(frames, inSight) {
   const longest = new Map();
   let stays = new Map();
   for (const frame of frames) {
-    stays = new Map(inSight(frame).filter(Boolean).map((thing) => [thing, (stays.get(thing) ?? 0) + 1]));
+    stays = new Map(
+      inSight(frame)
+        .filter(Boolean)
+        .map((thing) => [thing, (stays.get(thing) ?? 0) + 1]),
+    );
     for (const [thing, count] of stays) longest.set(thing, Math.max(longest.get(thing) ?? 0, count * FRAME_S));
   }
   for (const thing of stays.keys()) longest.set(thing, Infinity);
@@ -31,7 +35,7 @@ function playToEnd({ playback, watch }) {
   let frames = [];
   while (!playback.atEnd()) {
     playback.play(1);
-    frames = frames.concat(watch().slice(1));      // the first frame takes no time
+    frames = frames.concat(watch().slice(1)); // the first frame takes no time
   }
   return frames;
 }
@@ -53,7 +57,11 @@ function secondsToEffects({ store, act, watch }) {
 
 function measure({ name, state }) {
   const player = openPlayer(state, { frameMs: 1000 * FRAME_S });
-  const { branch: { story }, cursor: opening, autoSpeed } = player.store;
+  const {
+    branch: { story },
+    cursor: opening,
+    autoSpeed,
+  } = player.store;
   const frames = playToEnd(player);
   const turns = story.turns.filter(({ event }) => event > opening.event);
   const situations = story.situations.filter(([event, text]) => text && event > opening.event);
@@ -63,7 +71,11 @@ function measure({ name, state }) {
   const asSituation = longestStays(frames, (frame) => [situationOf(frame)]);
   const explained = turns.filter(({ reason }) => reason);
   return {
-    name, autoSpeed, turns, asHeading, seconds: rounded(frames.length * FRAME_S),
+    name,
+    autoSpeed,
+    turns,
+    asHeading,
+    seconds: rounded(frames.length * FRAME_S),
     headlines: turns.map((turn) => anywhere.get(turn) >= neededSeconds(turn.headline)),
     reasons: explained.map((turn) => asHeading.get(turn) >= neededSeconds(turn.reason)),
     whole: explained.map((turn) => asHeading.get(turn) >= neededSeconds(`${turn.headline} ${turn.reason}`)),
@@ -80,8 +92,11 @@ function figures(labs) {
   return {
     labs: labs.length,
     readable: {
-      sentences: tally(all("headlines", "reasons", "situations")), headlines: tally(all("headlines")),
-      reasons: tally(all("reasons")), situations: tally(all("situations")), whole_headings: tally(all("whole")),
+      sentences: tally(all("headlines", "reasons", "situations")),
+      headlines: tally(all("headlines")),
+      reasons: tally(all("reasons")),
+      situations: tally(all("situations")),
+      whole_headings: tally(all("whole")),
     },
     situations_left_blank: tally(all("blank")),
     median_heading_seconds: quantile(all("headings"), 0.5),
@@ -106,8 +121,14 @@ function printStory(lab) {
 }
 
 const [path, option, wanted = ""] = argv.slice(2);
-const opened = readFileSync(path, "utf8").trim().split("\n").map((line) => JSON.parse(line));
-const measured = opened.filter(({ name }) => name.includes(wanted)).map(measure).filter(({ seconds }) => seconds > 0);
+const opened = readFileSync(path, "utf8")
+  .trim()
+  .split("\n")
+  .map((line) => JSON.parse(line));
+const measured = opened
+  .filter(({ name }) => name.includes(wanted))
+  .map(measure)
+  .filter(({ seconds }) => seconds > 0);
 if (option === "--labs") measured.toSorted((a, b) => b.seconds - a.seconds).forEach(printLab);
 else if (option === "--story") measured.forEach(printStory);
 else {

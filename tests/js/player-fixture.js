@@ -9,7 +9,10 @@ export function openPlayer(state, { frameMs = 20, reducedMotion = false } = {}) 
   const nothing = () => {};
   let [now, due, shown] = [0, null, null];
   const win = {
-    CustomEvent, setTimeout: nothing, clearTimeout: nothing, queueMicrotask: (call) => call(),
+    CustomEvent,
+    setTimeout: nothing,
+    clearTimeout: nothing,
+    queueMicrotask: (call) => call(),
     performance: { now: () => now },
     requestAnimationFrame: (call) => (due = call),
     cancelAnimationFrame: () => (due = null),
@@ -19,7 +22,12 @@ export function openPlayer(state, { frameMs = 20, reducedMotion = false } = {}) 
   const session = createSession(model, win, { data: reload });
   const { store } = session;
   const playback = createPlayback(root, {
-    session, refresh, settings: { reducedMotion }, drawInstant: nothing, closePopover: nothing, paced: nothing,
+    session,
+    refresh,
+    settings: { reducedMotion },
+    drawInstant: nothing,
+    closePopover: nothing,
+    paced: nothing,
     narration: new Proxy({}, { get: () => nothing }),
   });
 

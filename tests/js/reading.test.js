@@ -130,7 +130,9 @@ test("while a prediction is open, runs with different futures play alike", () =>
   const futures = [[{ ms: 65, turn: turn("soon"), situation: "over" }, { ms: 900 }], [{ ms: 900 }]];
   const [one, other] = futures.map((future) => {
     const state = stateOf([...THREE_TURNS, ...future], { predict: { reveal_us: 900_000 } });
-    return playing({ ...state, prediction: { choice: "yes" }, feedback: {} }).watch().filter(({ us }) => us < 65_000);
+    return playing({ ...state, prediction: { choice: "yes" }, feedback: {} })
+      .watch()
+      .filter(({ us }) => us < 65_000);
   });
   assert.deepEqual(one, other);
 });
@@ -138,7 +140,10 @@ test("while a prediction is open, runs with different futures play alike", () =>
 test("reduced motion steps from turn to turn, and waits until each is read", () => {
   const frames = playing(stateOf([{ ms: 5 }, ...THREE_TURNS]), { reducedMotion: true }).watch();
   assert.deepEqual([...new Set(frames.map(({ us }) => us))], [10_000, 30_000, 50_000]);
-  assert.equal(shownMs(frames, ({ us }) => us === 30_000), 4000);
+  assert.equal(
+    shownMs(frames, ({ us }) => us === 30_000),
+    4000,
+  );
 });
 
 test("the way to a goal leaves time to read, but takes at most five seconds", () => {
@@ -149,7 +154,11 @@ test("the way to a goal leaves time to read, but takes at most five seconds", ()
 });
 
 test("a fixed speed, a guide and playing backwards do not wait for the story", () => {
-  for (const [changes, way] of [[{ autoSpeed: false }, 1], [{ guided: true }, 1], [{}, -1]]) {
+  for (const [changes, way] of [
+    [{ autoSpeed: false }, 1],
+    [{ guided: true }, 1],
+    [{}, -1],
+  ]) {
     const [told, untold] = [true, false].map((hasStory) => {
       const player = openPlayer(stateOf(THREE_TURNS, { start_us: 20_000 }));
       if (!hasStory) delete player.store.branch.story;

@@ -6,7 +6,10 @@ import { turnsUntil } from "../time/story.js";
 const ACT_SEEN_MS = 600; // as long as the islands slide after a cut
 const EFFECT_SEEN_MS = 920; // within a second, also if frames are slow
 
-/** The time of the first event after the cursor that has a sentence or loses a message, or null. */
+/**
+ * The time of the first event after the cursor that has a sentence or loses a message, or null.
+ * @param {Store} store
+ */
 function firstEffectUs({ branch: { story }, trace, cursor }) {
   const turn = story?.turns[turnsUntil(story, cursor.event)];
   for (let event = cursor.event + 1; event < trace.n; event++) {

@@ -5,8 +5,16 @@
 
 import { plainMsAt } from "./pace.js";
 import {
-  LISTED, SHORTEST_READING_MS, headingMs, isLastingSituation, needsHeading, readingMs, sightAt, situationIndex,
-  situationLastsMs, turnsUntil,
+  LISTED,
+  SHORTEST_READING_MS,
+  headingMs,
+  isLastingSituation,
+  needsHeading,
+  readingMs,
+  sightAt,
+  situationIndex,
+  situationLastsMs,
+  turnsUntil,
 } from "./story.js";
 /** @import { Store } from "../shared/context.js" */
 
@@ -14,10 +22,10 @@ import {
 
 /** Play is never slower than this, so the picture keeps moving. */
 export const CRAWL_SPEED = 1 / 1500;
-const LATEST_HEADING_US = 10_000;       // how far the picture may run ahead of a turn that waits to be shown
-const LONGEST_BACKLOG = 8;              // of more turns than this, the oldest are left unread
-const SPARE_MS = 50;                    // a sentence appears and goes only with a frame
-const LASTING_SHARE = 0.4;              // play waits for a situation that lasts this share of its reading time anyway
+const LATEST_HEADING_US = 10_000; // how far the picture may run ahead of a turn that waits to be shown
+const LONGEST_BACKLOG = 8; // of more turns than this, the oldest are left unread
+const SPARE_MS = 50; // a sentence appears and goes only with a frame
+const LASTING_SHARE = 0.4; // play waits for a situation that lasts this share of its reading time anyway
 
 /**
  * Begins with what is in sight at the cursor, which counts as read. It keeps `store.sight` up to date.
@@ -25,7 +33,8 @@ const LASTING_SHARE = 0.4;              // play waits for a situation that lasts
  * @param {number} [readEvent] turns after this event are new, since an act has just made them
  */
 export function createReading(store, readEvent = store.cursor.event) {
-  const story = () => store.branch.story;      // a longer run brings a new one, which begins like the old
+  const story = () => store.branch.story; // a longer run brings a new one, which begins like the old
+  /** @param {number} index */
   const turnUs = (index) => store.trace.time(story().turns[index].event);
   const happened = () => turnsUntil(story(), store.cursor.event);
   const headlinesReadAt = new Map();
@@ -45,18 +54,25 @@ export function createReading(store, readEvent = store.cursor.event) {
     return turns.flatMap((turn, i) => (needsHeading(turn) ? [heading + 1 + i] : []));
   }
 
-  /** How long it takes until the heading is free for a turn. */
+  /**
+   * How long it takes until the heading is free for a turn.
+   * @param {number} index
+   */
   function headingWaitMs(index) {
     const before = comingHeadings(index).map((i) => headingMs(store, story().turns[i]));
     return before.reduce((sum, ms) => sum + ms, Math.max(0, headingReadAt - now));
   }
 
-  /** How long it takes until the headline that a turn pushes out of the list is read. */
+  /**
+   * How long it takes until the headline that a turn pushes out of the list is read.
+   * @param {number} index
+   */
   function listWaitMs(index) {
     const pushedOut = index - LISTED - (heading >= index - LISTED ? 1 : 0);
     return (headlinesReadAt.get(pushedOut) ?? 0) - now;
   }
 
+  /** @param {number} index */
   function showHeading(index) {
     const turn = story().turns[index];
     heading = index;
@@ -84,7 +100,10 @@ export function createReading(store, readEvent = store.cursor.event) {
     else if (hasRoomForMinor()) showHeading(told - 1);
   }
 
-  /** Whether the situation is worth waiting for. One that recurs must last by itself. */
+  /**
+   * Whether the situation is worth waiting for. One that recurs must last by itself.
+   * @param {string} text
+   */
   function situationLasts(text) {
     const ms = readingMs(text);
     const end = story().situations[situation + 1]?.[0];
@@ -106,7 +125,10 @@ export function createReading(store, readEvent = store.cursor.event) {
     situationReadAt = showsSituation ? now + SPARE_MS + readingMs(text) : 0;
   }
 
-  /** Lets real time pass, and catches up with the cursor. Returns whether the heading or the list has changed. */
+  /**
+   * Lets real time pass, and catches up with the cursor. Returns whether the heading or the list has changed.
+   * @param {number} ms
+   */
   function pass(ms) {
     const before = store.sight;
     now += ms;
@@ -124,6 +146,7 @@ export function createReading(store, readEvent = store.cursor.event) {
   function waits() {
     const count = happened();
     const known = store.asking ? count : story().turns.length;
+    /** @param {number} index */
     const dueUs = (index) => turnUs(index) + (index < count ? LATEST_HEADING_US : 0);
     const headings = comingHeadings(known);
     const next = [headings[0], headings.find((index) => index >= count)].filter((index) => index !== undefined);

@@ -5,6 +5,7 @@ import { leadingCount, plainMsAt } from "./pace.js";
 /** @import { Store } from "../shared/context.js" */
 
 /** @typedef {{event: number, headline: string, reason: string, major: boolean}} Turn */
+/** @typedef {{turns: Turn[], situations: [number, string][]}} Story */
 /**
  * @typedef {object} Sight how far the story has been told at a cursor
  * @property {Store["cursor"]} cursor
@@ -18,24 +19,42 @@ export const LISTED = 3;
 export const SHORTEST_READING_MS = 1500;
 const WORD_MS = 1000 / 3;
 
-/** Whether a lab shows a story. A guide and the site's first page have sentences of their own. */
+/**
+ * Whether a lab shows a story. A guide and the site's first page have sentences of their own.
+ * @param {Store} store
+ */
 export const showsStory = (store) => Boolean(store.branch.story) && !store.guided;
 
 /** @param {string} text */
 export const readingMs = (text) => Math.max(SHORTEST_READING_MS, plainText(text).trim().split(/\s+/).length * WORD_MS);
 
-/** How long a turn takes to read as the heading. An open prediction shows only its event's headline. */
+/**
+ * How long a turn takes to read as the heading. An open prediction shows only its event's headline.
+ * @param {Store} store
+ * @param {Turn} turn
+ */
 export function headingMs({ asking, trace }, { event, headline, reason }) {
   return readingMs(asking ? trace.says(event)?.[0] : `${headline} ${reason}`);
 }
 
-/** Whether the list is not enough for a turn. */
+/**
+ * Whether the list is not enough for a turn.
+ * @param {Turn} turn
+ */
 export const needsHeading = ({ major, reason }) => major || reason !== "";
 
-/** How many turns have happened up to an event, and with it. */
+/**
+ * How many turns have happened up to an event, and with it.
+ * @param {Story} story
+ * @param {number} event
+ */
 export const turnsUntil = ({ turns }, event) => leadingCount(turns, (turn) => turn.event <= event);
 
-/** The index of the situation that holds after an event, or -1. */
+/**
+ * The index of the situation that holds after an event, or -1.
+ * @param {Story} story
+ * @param {number} event
+ */
 export const situationIndex = ({ situations }, event) => leadingCount(situations, ([from]) => from <= event) - 1;
 
 /**
@@ -49,15 +68,30 @@ export function situationLastsMs({ branch, trace, autoSpeed: auto, speed }, inde
   return auto ? plainMsAt(trace, to) - plainMsAt(trace, from) : (to - from) / speed / 1000;
 }
 
-/** Whether a situation can be read although play does not wait for it. */
+/**
+ * Whether a situation can be read although play does not wait for it.
+ * @param {Store} store
+ * @param {number} index
+ */
 export function isLastingSituation(store, index) {
   const text = store.branch.story.situations[index]?.[1];
   return Boolean(text) && !store.asking && situationLastsMs(store, index) >= readingMs(text);
 }
 
-/** The latest turn, unless it is minor and comes just after one that needs the heading. */
+/**
+ * The latest turn, unless it is minor and comes just after one that needs the heading.
+ * @param {Store} store
+ * @param {number} told
+ */
 function headingIndex(store, told) {
-  const { branch: { story: { turns } }, trace, cursor } = store;
+  const {
+    branch: {
+      story: { turns },
+    },
+    trace,
+    cursor,
+  } = store;
+  /** @param {Turn} turn */
   const ageMs = (turn) => (cursor.time_us - trace.time(turn.event)) / store.speed / 1000;
   const latest = told - 1;
   if (latest < 0 || (turns[latest].event === cursor.event && ageMs(turns[latest]) === 0)) return latest;
@@ -73,7 +107,11 @@ function headingIndex(store, told) {
  * @returns {Sight}
  */
 export function sightAt(store) {
-  const { branch: { story }, cursor, sight } = store;
+  const {
+    branch: { story },
+    cursor,
+    sight,
+  } = store;
   const told = turnsUntil(story, cursor.event);
   const isHere = sight && ["branch", "event", "time_us"].every((name) => sight.cursor[name] === cursor[name]);
   if (isHere && sight.told <= told) return sight;
