@@ -65,7 +65,8 @@ def _made_up_for(reading: Reading, lost: MessageRecord) -> bool:
 
 def _unfinished(reading: Reading, scene: Scene, lost: list[MessageRecord], unreached: bool) -> tuple[str, ...]:
     waiting = [call["client"] for call in reading.trace.history
-               if call["completed_us"] is None and scene.is_up(call["client"])]
+               if call["completed_us"] is None and scene.is_up(call["client"])
+               and not scene.nodes[call["client"]].is_idle_client]
     if not waiting and not unreached:
         return ()
     if last := next((record for record in reversed(lost) if not _made_up_for(reading, record)), None):

@@ -103,6 +103,11 @@ class NodeScene:
     def leads(self) -> bool:
         return self.status in ("up", "paused") and self.role in LEADING
 
+    @property
+    def is_idle_client(self) -> bool:
+        """Whether it shows that it has no request. One that it has given up stays open in the history."""
+        return "command" in self.state and self.state["command"] is None
+
     def kept(self) -> NodeScene:
         """A copy that later events leave as it is."""
         twin = copy(self)

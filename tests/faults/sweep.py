@@ -97,7 +97,7 @@ def _judge_end(truth: Truth, system: System, description: dict[str, Any]) -> Ite
             longer.run(trace.until_us / 1000 + 600_000, lambda run: run.now_us > trace.until_us)
             return len(longer.trace()) > len(trace)
 
-    waits = any(call["completed_us"] is None and truth.up(call["client"]) for call in trace.history)
+    waits = any(map(truth.up, truth.waiting))
     undone = waits or any(verdict["status"] == "not yet" for verdict in description["verdicts"])
     quiet = trace.until_us - truth.event.time_us > 500_000
     if ending:

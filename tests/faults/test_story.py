@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from dslab import Lab, Network, Node, Prediction, System, at, echo, message, raft
+from dslab import Lab, Network, Node, Prediction, System, at, echo, message, quorum, raft
 from dslab.protocols.offers import names
 from dslab.sim.shown_as import WORDS, attributes_of
 from dslab.view.sentences.clients import Clients
@@ -237,6 +237,13 @@ def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
     assert story(lab)["situations"] == [] == [turn for turn in story(lab)["turns"] if turn["reason"]]
     lab.answer("no")
     assert outcome(lab).startswith("n2 is down. Nothing has been sent")
+
+
+def test_a_client_that_was_told_of_a_failure_waits_no_longer():
+    crashes = [at(5, "crash", node="n2"), at(5, "crash", node="n3")]
+    lab = Lab(quorum.cluster(), schedule=[*crashes, at(10, "request", command="x=1", to="n1")], until=3_000)
+    assert "c1 still waits" in json.dumps(story(lab))
+    assert "waits" not in outcome(lab) and "failed" in outcome(lab)
 
 
 def test_an_open_prediction_gets_no_headline_that_names_a_cause():

@@ -13,7 +13,7 @@ class Truth:
 
     Attributes:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
-        waiting: the clients that have begun an operation, and have neither its result nor crashed.
+        waiting: the clients that have begun an operation, and have not finished it, given it up or crashed.
         traitors: the nodes that lie.
         clocks: the offset and the rate of those that were skewed.
         link_settings: the arguments of each action "link" so far.
@@ -61,6 +61,8 @@ class Truth:
                 self.traitors.add(event.node)
             elif event.kind == "turn_loyal":
                 self.traitors.discard(event.node)
+            if event.node in self.waiting and vars(self.nodes[event.node]).get("command", "unknown") is None:
+                self.waiting.remove(event.node)
             yield event
 
     def get(self, name: str, attribute: str) -> Any:

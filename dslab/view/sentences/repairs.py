@@ -98,7 +98,8 @@ class Repairs(SoleTeller):
             said = say(f"{me} gets {counted(len(hashes), 'hash', 'hashes')} of level {level} from {sender}", "")
         if followed := {str(child)[:-1] for child in answer.get("nodes", ())}:
             which = counted(len(followed), "hash", "hashes") if level else "the root"
-            reason = f"It sees a difference at {which}, and asks for the hashes below."
+            are_equal = self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store")
+            reason = f"The stores {'are equal, yet' if are_equal else 'differ, and'} it asks for what is below {which}."
         elif leaves := answer.get("leaves"):
             reason = f"It sends only the entries of {counted(len(leaves), 'differing leaf', 'differing leaves')}."
         elif not level and self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store"):

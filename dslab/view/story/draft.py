@@ -36,7 +36,7 @@ class Draft:
         self._with_situations = overriding(tellers, "tell_situation")
         declared = {node for teller in tellers if not isinstance(teller, OF_ANY_PROTOCOL) for node in teller.nodes}
         self._with_topic = declared | set(facts.scene.clients)
-        self._faults, self._waits = Faults(facts), Waits()
+        self._faults, self._waits = Faults(facts), Waits(facts)
         self._silence = None if declared else Silence(facts)
         self._newest: dict[tuple[str, str], MessageRecord] = {}  # that a link has delivered
         self._retries: dict[tuple[Said, str], TurningPoint] = {}  # by caption and command

@@ -10,7 +10,7 @@ from ..sentences.teller import Facts
 from ..words import Said, as_written, say, shorten, with_pronoun
 
 WITH_COMPARE_AND_SET = frozenset({"local_reads", "sharded_store"})
-STORES = WITH_COMPARE_AND_SET | {"log", "quorum", "chain", "primary_backup"}
+STORES = WITH_COMPARE_AND_SET | {"log", "quorum", "chain", "primary_backup", "hash_ring", "anti_entropy"}
 LONGEST_COMMAND = 50
 
 
@@ -20,6 +20,8 @@ def _task(facts: Facts, server: str, command: object) -> str:
     text = shorten(as_written(command), LONGEST_COMMAND)
     if text.isidentifier() and STORES.intersection(words) and "shop" not in words:
         return f"to read `{text}`"
+    if "hash_ring" in words and re.fullmatch(r"#\d+", text):
+        return f"for the owner of {text[1:]}"
     if WITH_COMPARE_AND_SET.intersection(words) and (swap := re.fullmatch(r"(\w+):(\w+)>(\w+)", text)):
         return f"to set `{swap[1]}` to `{swap[3]}` if it is `{swap[2]}`"
     return f"`{text}`"

@@ -70,14 +70,17 @@ class Faults:
 class Waits:
     """Says which clients have waited long for a reply."""
 
-    def __init__(self) -> None:
+    def __init__(self, facts: Facts) -> None:
+        self._nodes = facts.scene.nodes
         self._overdue_at: dict[str, int] = {}  # in order of time
         self._overdue: list[str] = []
         self._sentence = ""
 
     def follow(self, event: Event) -> str:
         """Takes the next event, and returns the sentence that holds after it, or ""."""
-        if event.kind in ("invoke", "complete", "crash", "leave") and event.node is not None:
+        has_waited = event.node in self._overdue_at or event.node in self._overdue
+        gives_up = has_waited and self._nodes[str(event.node)].is_idle_client
+        if (gives_up or event.kind in ("invoke", "complete", "crash", "leave")) and event.node is not None:
             self._overdue_at.pop(event.node, None)
             if event.node in self._overdue:
                 self._tell([client for client in self._overdue if client != event.node])
