@@ -3,6 +3,7 @@
 import re
 from collections import defaultdict
 
+from .general_situations import link_does
 from .network_claims import NAMES, is_newest, leads, majority, named
 from .truth import Truth
 
@@ -82,6 +83,16 @@ def has_majority(t, name):
     return all(len(set(group) & set(t.reach(name))) > len(group) / 2 for group in groups if group)
 
 
+def loses_nothing(t, name):
+    links = [link for other in members(t, name) - {name} for link in ((name, other), (other, name))]
+    return not any(link_does(t, *link, "loses messages") for link in links)
+
+
+def is_left_behind(t, name):
+    asking = [other for other in t.running() if t.get(other, "role") == "changing view"]
+    return asking == [name] and any(past(t).executed[n] for n in past(t).executed if n > t.get(name, "last_executed"))
+
+
 def lacks_old_majority(t, name):
     answers = [member in t.reach(name) for member in t.get(name, "configuration").outgoing]
     return leads(t, name) and bool(answers) and answers.count(True) <= answers.count(False)
@@ -145,7 +156,7 @@ CLAIMS = {
     r"Nobody leads\.": nobody_leads,
     r"(?!Nobody)(\w+) leads\.": lambda t, name: leads(t, name) and is_newest(t, name),
     r"(\w+) leads, and reaches all the others\.":
-        lambda t, name: leads(t, name) and members(t, name) <= set(t.reach(name)),
+        lambda t, name: leads(t, name) and members(t, name) <= set(t.reach(name)) and loses_nothing(t, name),
     r"(\w+) leads, and all running servers know it\.":
         lambda t, name: leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name},
     r"The leader (\w+) is paused\.": lambda t, name: leads(t, name) and not t.up(name),
@@ -167,10 +178,11 @@ CLAIMS = {
         lambda t, why: obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers),
     r"(\w+) leads a joint configuration of the old and the new members\.":
         lambda t, name: leads(t, name) and bool(t.get(name, "configuration").outgoing),
-    r"(\w+) leads, but has not committed (.*) of an older term\.": lambda t, name, what: inherited(t, name, what) > 0,
-    r"A majority holds (.*) of an older term, but (\w+) has not committed it\.":
+    r"(\w+) leads, but does not count (.*) of an older term as committed\.":
+        lambda t, name, what: inherited(t, name, what) > 0,
+    r"A majority holds (.*) of an older term, but (\w+) does not count it as committed\.":
         lambda t, what, name: inherited(t, name, what) > len(members(t, name)) / 2,
-    r"(\w+) leads, but has a gap at slot (\d+), before a chosen slot\.": has_gap,
+    r"(\w+) leads, but has a gap at slot (\d+), for which later chosen slots must wait\.": has_gap,
 
     r"No ballot has been accepted by a majority yet\.": lambda t: not chosen(t),
     r"A majority has accepted (.*)\.": is_chosen,
@@ -189,6 +201,7 @@ CLAIMS = {
         len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1,
     rf"{AWAY}, so at most two thirds of the replicas run\.":
         lambda t, why: away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3,
+    r"(\w+) has fallen behind, but is alone in asking for a new view\.": is_left_behind,
     r"Replicas wait for a quorum to begin a new view\.":
         lambda t: any(t.get(name, "role") == "changing view" for name in t.running()),
     r"Correct replicas agree on what they have executed\.":
@@ -208,7 +221,7 @@ CLAIMS = {
         lambda t, name, shards: leads(t, name) and set(t.get(name, "serves").split()) == set(shards.split(" and ")),
     r"(\w+) has committed, but (\w+) has aborted\.":
         lambda t, a, b: (t.get(a, "state"), t.get(b, "state")) == ("committed", "aborted"),
-    r"All participants have (committed|aborted)\.":
+    r"All participants have (committed|aborted)(?:, so none has to wait for \w+)?\.":
         lambda t, state: {t.get(name, "state") for name in participants(t)} == {state},
     rf"{NAMES} voted yes and must wait for the decision, but {OBSTACLE}\.": lambda t, names, why:
         {t.get(name, "state") for name in named(t, names)} == {"prepared"} and obstacle(t, why)

@@ -3,7 +3,19 @@
 import pytest
 
 from dslab import Lab, Node, System, at
-from dslab.protocols import bully, generals, paxos, pbft, raft, ring, transfer, two_generals, two_phase_commit
+from dslab.protocols import (
+    bully,
+    generals,
+    local_reads,
+    multi_paxos,
+    paxos,
+    pbft,
+    raft,
+    ring,
+    transfer,
+    two_generals,
+    two_phase_commit,
+)
 
 from .situations import false_situations
 from .stories import story_lines
@@ -17,11 +29,24 @@ RUNS = {
     "two sides": (
         raft.cluster(5, clients=2), TWO_SIDES, 2_600,
         ["n1 appends x=2, but has no majority", "n1 believes that it still leads", "throws away x=2", "commits x=2"],
-        ["n1 leads.", "Nobody leads.", "n4 leads, but has not committed x=2 of an older term."]),
+        ["n1 leads.", "Nobody leads.", "n4 leads, but does not count x=2 of an older term as committed."]),
     "no majority": (
         raft.cluster(5), [at(400, "crash", node=name) for name in ("n2", "n3", "n4")], 500,
         ["3 of 5 are down, so n1 has no majority."],
         ["4 of 5 are down, so n1 has no majority.", "3 of 5 are down, but n1 leads with a majority."]),
+    "lossy link": (
+        raft.cluster(3), [at(400, "link", source="n2", target="n1", loss=1)], 450, ["n1 leads."],
+        ["n1 leads, and reaches all the others."]),
+    "gap": (
+        multi_paxos.cluster(3, clients=3), multi_paxos.cases.HOLE.schedule, 400, ["does not execute it yet"], []),
+    "overlapping read": (
+        local_reads.cluster(3, latency=10),
+        [at(0, "link", source="n1", target="*", latency=100), at(10, "request", command="x=1", to="n1", client="c1"),
+         at(30, "request", command="x", to="n3", client="c2")], 100, ["linearizability allows this"], []),
+    "deceived replica": (
+        pbft.cluster(4, clients=2), pbft.cases.HALF_AND_HALF.schedule, 250,
+        ["The primary n1 has told", "no quorum for number 1", "n4 has fallen behind"],
+        ["n3 has fallen behind, but is alone in asking for a new view."]),
     "stuck change": (
         raft.membership.cluster(5), raft.membership_cases.TWO_MAJORITIES.schedule, 300,
         ["n3 begins a joint change", "n3's change of members has no majority of the old members."],

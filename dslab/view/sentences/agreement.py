@@ -7,11 +7,12 @@ from functools import cached_property
 from typing import Any
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, Scene, changed_state
 from ..words import Said, number_word, say
 from .leaders import out_of_reach
-from .teller import Facts, Teller, TurningPoint, turning
+from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
 CHANGING = "changing view"
 REQUEST_ID = re.compile(r"(?<=`)\w+\.\d+ ")     # the client and number with which a digest begins
@@ -70,12 +71,56 @@ class Agreement(Teller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if not isinstance(said, TurningPoint) or event.node not in self.nodes:
             return None
-        headline, reason = (REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in said.told)
-        return said.retold((headline, reason))
+        if said.kind == "executes" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
+            return SILENT     # a new view has only confirmed what was executed before
+        headline, reason = said.told
+        if reason:
+            reason = self._cause(event, self.scene.nodes[event.node], said.kind) or reason
+        return said.retold(say(*(REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))))
+
+    def _cause(self, event: Event, node: NodeScene, kind: str) -> str | None:
+        """Says which messages, or the lack of which, have led to a turning point of this kind."""
+        slots = node.fields["slots"]
+        if kind == "asks for view" and event.kind == "timer" and not self.facts.hurried(event):
+            return self._why_stuck(self.facts.state_before[node.id])
+        got = self.reading.messages[event.message or 0]
+        if event.kind != "deliver" or not (slot := slots.get(str(got.fields.get("sequence")))):
+            return None
+        digest, primary = slot["digest"], node.state["primary"]
+        if kind == "contradicts" and self.scene.nodes[primary].traitor and got.source != primary and not got.forged:
+            return f"The primary {primary} has told {got.source} `{got.fields['digest']}`, but {node.id} `{digest}`."
+        if kind == "prepared":
+            backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)
+            return f"It has `{digest}` from {backers}, and takes that for a quorum."
+        if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
+            if rival := self._rival(str(got.fields["sequence"]), slot):
+                return f"Its quorum of {listed(names)} shares no correct replica with {rival}'s."
+            return f"`Commit` came from {listed(names)}. It takes {len(names)} of {len(self.nodes)} for a quorum."
+        return None
+
+    def _rival(self, number: str, slot: dict[str, Any]) -> str | None:
+        """A correct replica that has executed another request, with no correct replica in both quorums."""
+        correct = [name for name in self.nodes if not self.scene.nodes[name].traitor]
+        for name in correct:
+            other = self.scene.nodes[name].fields["slots"].get(number)
+            differs = other and other["state"] == "executed" and other["digest"] != slot["digest"]
+            if differs and not {*correct} & {*_backers(slot, "commits")} & {*_backers(other, "commits")}:
+                return name
+        return None
+
+    def _why_stuck(self, state: dict[str, Any]) -> str:
+        number = state["last_executed"] + 1
+        slot = state["slots"].get(str(number))
+        if not slot or slot["digest"] is None:
+            return f"A request waits, but no number {number} has come from the primary {state['primary']}."
+        is_prepared = slot["state"] != "pre-prepared"
+        count = len(_backers(slot, "commits")) if is_prepared else len(_backers(slot, "prepares")) + 1
+        what = "Commit" if is_prepared else slot["digest"]
+        return f"It has no quorum for number {number}: it heard `{what}` from only {count} of {len(self.nodes)}."
 
     def _advances(self, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
-        same = {phase: sum(said == digest for said in slot[phase].values()) for phase in ("prepares", "commits")}
+        same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
         if state == "executed":
             headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
             does = "counts that as a quorum" if same["commits"] > 1 else "waits for no more"
@@ -116,7 +161,7 @@ class Agreement(Teller):
                 (f"{sender} says `{said}`, but {me} has heard `{digest}`. {why}", why),
             )
             return told if node.traitor else turning(told, "contradicts", major=True, why=True)
-        same = sum(other == digest for other in slot[phase].values())
+        same = len(_backers(slot, phase))
         if phase == "prepares":
             reason = f"{me} has this request from {_of(self.scene, same + 1)}, including the primary."
             return say(f"{sender} agrees with {me} about number {number}", reason)
@@ -157,7 +202,11 @@ class Orders(Teller):
         if 3 * len(running) <= 2 * len(self.nodes):
             return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas run."
         faulty = faulty_servers(self.scene)
-        if 3 * sum(node.role == CHANGING for node in running) >= len(self.nodes):
+        changing = [node for node in running if node.role == CHANGING]
+        is_alone = len(changing) == 1 and sum(node.term >= changing[0].term for node in running) == 1
+        if is_alone and changing[0].state["last_executed"] < len(self.executed):
+            return f"{faulty}{changing[0].id} has fallen behind, but is alone in asking for a new view."
+        if 3 * len(changing) >= len(self.nodes):
             return f"{faulty}Replicas wait for a quorum to begin a new view."
         if not faulty and (self.scene.groups or len(running) < len(self.nodes)):
             return None     # the general line names the fault
@@ -172,6 +221,11 @@ def faulty_servers(scene: Scene) -> str:
     if len(names) > 1:
         return f"{len(names)} of {len(scene.servers)} are Byzantine. "
     return f"{names[0]} is Byzantine. " if names else ""
+
+
+def _backers(slot: dict[str, Any], phase: str) -> list[str]:
+    """The replicas whose message of this phase names the slot's own request."""
+    return sorted(name for name, digest in slot[phase].items() if digest == slot["digest"])
 
 
 def _of(scene: Scene, count: int) -> str:

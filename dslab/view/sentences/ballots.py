@@ -35,7 +35,7 @@ class Ballots(Teller):
             value = brief(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
             headline = (f"{accepts} under {named(ballot)}", accepts)
-            if _below(ballot, old.get("promised")):
+            if is_below(ballot, old.get("promised")):
                 return say(headline, f"It does so although it has promised {named(old['promised'])}.")
             said = say(headline, "It remembers no promise for a higher ballot.")
             return turning(said, "accepts", value, why=True)
@@ -64,13 +64,11 @@ class Ballots(Teller):
         slot, what = slots[number], payload(slots[number].get("value"))
         if slot["chosen"]:
             if node.role in LEADING:
-                said = say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
-                return turning(said, "slot chosen", number, why=True)
+                return say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
             return say(f"{node.id} hears that slot {number} is `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
-            said = say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
-            return turning(said, "proposes slot", number)
+            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
         return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -138,7 +136,7 @@ class Ballots(Teller):
             return None
         record = self.reading.messages[event.message]
         ballot = record.fields.get("ballot")
-        if record.type not in ("Prepare", "Accept") or not _below(ballot, node.fields["promised"]):
+        if record.type not in ("Prepare", "Accept") or not is_below(ballot, node.fields["promised"]):
             return None
         return say(
             f"{node.id} {'refuses' if event.id in self.facts.sent_in else 'does not answer'} {named(ballot)}",
@@ -164,24 +162,13 @@ class Ballots(Teller):
             acceptors = listed(sorted({*old.get("accepts", ()), got.source}))
             said = say(said[0], f"It was accepted by {acceptors}, which {me} counts as a quorum.")
             return turning(said, "chosen", me, major=True, why=True)
-        if got.type in ("Prepare", "Accept") and _below(got.fields.get("ballot"), old.get("promised")):
+        if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), old.get("promised")):
             what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
             accepts = "accepted_ballot" in changed_state(event) or "promised" in changed_state(event)
             does = f"takes {what} against its promise" if accepts else f"turns down {what}"
             said = say(f"{me} {does}", f"It promised {named(old['promised'])}, above {named(got.fields['ballot'])}.")
             return turning(said, "too late", does, major=True, why=True)
-        return _open_slots(node, said[0]) if node.role in LEADING and old.get("role") not in LEADING else None
-
-
-def _open_slots(leader: NodeScene, headline: str) -> Said | None:
-    """Tells what a new leader proposes for the slots that earlier leaders have begun."""
-    again = {number: payload(slot["value"]) for number, slot in leader.fields.get("slots", {}).items()
-             if slot["ballot"] == leader.fields.get("ballot")}
-    kept = [f"`{value}`" for value in again.values() if value != "no-op"]
-    gaps = [str(number) for number, value in again.items() if value == "no-op"]
-    fills = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " in the same slot"
-    said = say(headline, (f"It proposes the reported {listed(kept)}{fills}.", "It proposes what was reported."))
-    return turning(said, "wins", leader.id, leader.era, major=True, why=True) if kept else None
+        return None
 
 
 def _why_this_value(proposer: NodeScene, earlier: Any, last: MessageRecord, headline: str) -> Said:
@@ -242,7 +229,7 @@ class Choices(Teller):
             self.proposers.append(node.id)
         if event.kind == "deliver" and not is_news and isinstance(promised := fields.get("promised"), list):
             got = self.reading.messages[event.message or 0]
-            if got.type in ("Prepare", "Accept") and _below(got.fields.get("ballot"), promised):
+            if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), promised):
                 rivals = got.source, str(promised[-1])
                 if rivals not in self.outbid:
                     is_news = True
@@ -282,7 +269,7 @@ def named(ballot: Any) -> str:
     return f"ballot `{brief(ballot)}`"
 
 
-def _below(ballot: Any, promised: Any) -> bool:
+def is_below(ballot: Any, promised: Any) -> bool:
     try:
         return bool(ballot < promised)
     except TypeError:

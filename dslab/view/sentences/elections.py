@@ -20,6 +20,7 @@ class Elections(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.votes_given: dict[tuple[str, int], tuple[int, Any]] = {}     # voter and term -> event and candidate
+        self.stood_us: dict[str, int] = {}        # when each server last stood for election
         self.elected: NodeScene | None = None     # the newest leader, until all servers that it reaches know it
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -28,7 +29,8 @@ class Elections(Teller):
         if node.fields.get("voted_for") is not None:
             self.votes_given.setdefault((node.id, node.term), (event.id, node.fields["voted_for"]))
         if now in LEADING and was not in LEADING:
-            return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True)
+            has_too_few = "votes" in old and 2 * (granted(old["votes"]) + 1) <= len(self.scene.voters_of(node.id))
+            return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True, why=has_too_few)
         if now in ASKING and was not in ASKING:
             said = say(f"{node.id} asks who would vote for it in term {{term:{node.term + 1}}}",
                        "It raises its term only if a majority would vote for it.")
@@ -232,6 +234,10 @@ class Elections(Teller):
         return say(moves, self._newer_term(event, node))
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.id == self.facts.first_start and said:
+            starters = [name for name in self.nodes if self.scene.nodes[name].role in STANDING]
+            reason = (f"An election is started by {listed(starters)}.", "Many start an election.")
+            return turning(say(said[0], reason), "starts", why=True) if starters else None
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
@@ -241,12 +247,29 @@ class Elections(Teller):
         if old.get("role") in ASKING and node.term == term_of(old) and (leader := node.fields.get("leader")):
             said = say(f"{node.id} follows {leader} again", "It only asked and kept its term, so it disturbs nobody.")
             return turning(said, "returns", node.id, major=True, why=True)
+        if said and node.role in STANDING and node.term > term_of(old):
+            return self._stands_again(event, node, old, said[0])
         if said and (vote := node.fields.get("voted_for")) and vote != old.get("voted_for"):
             _, first = self.votes_given.get((node.id, node.term), (0, vote))
             if first != vote:
                 said = say(f"{node.id} votes twice in {term_words(node)}", f"It voted for {first}, and now for {vote}.")
                 return turning(said, "votes twice", major=True, why=True)
+            earlier = old.get("voted_for")
+            if earlier != node.id and earlier in self.scene.reach(node.id):
+                reason = f"Its vote for {earlier} counted only in term {{term:{term_of(old)}}}."
+                return turning(say(f"{node.id} votes for {vote} in {term_words(node)}", reason), "new vote", why=True)
         return self._passes_on(event, node) if "successor" in node.fields else None
+
+    def _stands_again(self, event: Event, node: NodeScene, old: dict[str, Any], headline: str) -> Said | None:
+        """Tells how far a candidate's last election had come, if it could have reached a majority."""
+        waited_ms = (event.time_us - self.stood_us.get(node.id, 0)) // 1000
+        self.stood_us[node.id] = event.time_us
+        timed_out = old.get("role") in STANDING and event.kind == "timer" and not self.facts.hurried(event)
+        if not timed_out or "votes" not in old or not self.scene.reaches_majority(node.id):
+            return None
+        votes = f"{granted(old['votes'])} of {len(self.scene.voters_of(node.id))} votes"
+        said = say(headline, f"Its timer ran out after {waited_ms} ms, when it had only {votes}.")
+        return turning(said, "stands again", why=True)
 
     def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:
         """Explains a victory that needs no votes: by the highest number heard, by Bully, or round a ring."""
@@ -282,7 +305,8 @@ class Elections(Teller):
         size = "higher" if number > own else "lower"
         does = "passes on" if number in sent else "replaces" if sent else "drops"
         instead = f" with {payload(sent[0])}" if does == "replaces" else ""
-        return turning(say(f"{node.id} {does} the {size} number {number}{instead}", ""), f"{does} {size} number")
+        said = say(f"{node.id} {does} the {size} number {number}{instead}", "Only the highest number is to get round.")
+        return turning(said, f"{does} {size} number", why=does == "drops" and size == "lower")
 
     def tell_lull(self) -> Said | None:
         """Once, when all servers that a new leader reaches know it."""

@@ -7,13 +7,17 @@ from dslab.sim import Event
 from ..scene import NodeScene, changed_state
 from ..words import Said, in_words, replica_holds, say
 from .plain import tell_plainly
-from .teller import SoleTeller, turning
+from .teller import Facts, SoleTeller, turning
 
 
 class Groups(SoleTeller):
     """Tells changes of `role`, `serves` and `store`."""
 
     needs = ("serves",)
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.writers: dict[tuple[str, Any], str] = {}     # by client and number, the leader that first ran a write
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, changed = node.id, changed_state(event)
@@ -36,11 +40,14 @@ class Groups(SoleTeller):
         )
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if said is None or event.kind not in ("deliver", "timer") or event.node not in self.nodes:
+        if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
         me, state, changed = event.node, self.scene.nodes[event.node].state, changed_state(event)
         if state.get("role") != "leader":
             return None
+        replied = self._gets_parcel(event, me) or self._replies(event, me)
+        if said is None:
+            return replied
         if "role" in changed:
             return turning(said, "leads group", me)
         old = self.facts.state_before.get(me, {})
@@ -54,7 +61,34 @@ class Groups(SoleTeller):
                 if str(key)[:1] not in now and value != old["store"].get(key):
                     said = say(f"{me} writes `{key}` outside its shards", "Its group does not serve that key now.")
                     return turning(said, "writes elsewhere", major=True, why=True)
-        return None
+        return replied
+
+    def _gets_parcel(self, event: Event, me: str) -> Said | None:
+        parcel = None if event.message is None else self.reading.messages[event.message].fields.get("command")
+        if not isinstance(parcel, dict) or "shard" not in parcel:
+            return None
+        table = "and the table" if parcel.get("replies") else "but no table"
+        said = say(f"{me} gets the parcel of shard `{parcel['shard']}`", f"It has the keys, {table} of past replies.")
+        return turning(said, "parcel", parcel["shard"], why=True)
+
+    def _replies(self, event: Event, me: str) -> Said | None:
+        """Tells a leader's reply to a write, to its retry, or to a request for another group's shard."""
+        replies = [sent for sent in self.facts.sent_in.get(event.id, []) if sent.fields.get("ok") is True]
+        if len(replies) != 1:
+            return None
+        client, fields, has_written = replies[0].target, replies[0].fields, "store" in changed_state(event)
+        holds = replica_holds(self.scene.nodes[me].state.get("store"))
+        if fields["result"] == "wrong group":
+            said = say(f"{me} refuses {client}'s request", "Its group does not serve that shard now.")
+            return turning(said, "refuses", me, why=True)
+        if first := self.writers.get((client, fields["number"])):
+            does = "does not recognise" if has_written else "writes nothing for"
+            said = say(f"{me} {does} {client}'s retry", f"That request has run at {first} already. {holds}")
+            return turning(said, "retried", does, major=True, why=True)
+        if not has_written:
+            return None
+        self.writers[client, fields["number"]] = me
+        return turning(say(f"{me}'s group commits {client}'s write", holds), "writes", event.id, why=True)
 
     def tell_situation(self) -> str | None:
         states = {name: self.scene.nodes[name].state for name in filter(self.scene.is_up, self.nodes)}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dslab.sim import Event
+from dslab.sim.topology import covers
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, STANDING, STATUS, WORLD, NodeScene, Scene, changed_state, counter_of, term_of
@@ -22,10 +23,15 @@ class Leaders(Teller):
         self.situation: str | None = None
         self.working: NodeScene | None = None     # the only leader, if it reaches a majority
         self.failed_elections = 0                 # since the last leader or fault
+        self.lossy: set[tuple[str, str]] = set()  # the ends of links that lose messages; "*" is any node
 
     def tell_event(self, event: Event) -> None:
         if event.kind in STATUS or event.kind in WORLD:
             self.outdated, self.failed_elections = True, 0
+        elif event.kind == "link" and (loss := event.detail.get("loss")) is not None:
+            ends = event.detail["source"], event.detail["target"]
+            self.lossy = self.lossy | {ends} if loss else {link for link in self.lossy if not covers(ends, *link)}
+            self.outdated = True
         elif event.patch and event.node and not LEADERSHIP.isdisjoint(changed_state(event)):
             node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
             if "votes" in old and "configuration" not in old and node.role == old.get("role") == "follower":
@@ -60,6 +66,8 @@ class Leaders(Teller):
             stuck = _stuck_change(scene, leaders[0])
             return stuck or (f"{why}, so {leader} has no majority." if why else f"{leader} leads.")
         self.working = leaders[0]
+        if self.lossy:
+            return f"{why}, and {leader} leads." if why else f"{leader} leads."
         return f"{why}, but {leader} leads with a majority." if why else f"{leader} leads, and reaches all the others."
 
     def _leaderless(self) -> str:
@@ -131,13 +139,14 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
         return f"{leader.id} leads a joint configuration of the old and the new members."
     entry = leader.entry_at(leader.committed + 1)
     if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
+        what = f"`{payload(entry)}` of an older term"
         if is_majority(len(scene.holders(leader.committed + 1, entry)), scene):
-            return f"A majority holds `{payload(entry)}` of an older term, but {leader.id} has not committed it."
-        return f"{leader.id} leads, but has not committed `{payload(entry)}` of an older term."
+            return f"A majority holds {what}, but {leader.id} does not count it as committed."
+        return f"{leader.id} leads, but does not count {what} as committed."
     slots = leader.fields.get("slots")
     if isinstance(slots, dict):
         chosen = {str(number) for number, slot in slots.items() if isinstance(slot, dict) and slot.get("chosen")}
         for number in range(1, len(chosen) + 1):
             if str(number) not in chosen:
-                return f"{leader.id} leads, but has a gap at slot {number}, before a chosen slot."
+                return f"{leader.id} leads, but has a gap at slot {number}, for which later chosen slots must wait."
     return None

@@ -21,6 +21,10 @@ class LocalReads(SoleTeller):
         self.first_applied_us: dict[int, int] = {}     # by place in the order
         self.ordered: set[tuple[str, int]] = set()     # the requests, by client and number
         self.lagging: list[str] = []
+        self.places: dict[tuple[str, int], int] = {}   # by request, the place in the order that its reply reflects
+        self.stale: set[tuple[str, int]] = set()       # the requests that an outdated replica has answered
+        self.seen = 0                                  # the latest place that any client has had a reply from
+        self.seen_before: dict[str, int] = {}          # what that was when each client began its request
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if "applied" not in changed_state(event):
@@ -34,6 +38,10 @@ class LocalReads(SoleTeller):
         )
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "invoke":
+            self.seen_before[str(event.node)] = self.seen
+        elif event.kind == "complete" and said:
+            return self._completes(str(event.node), event.detail["number"], said[0])
         if event.kind != "deliver" or event.node not in self.nodes:
             return None
         me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
@@ -53,9 +61,24 @@ class LocalReads(SoleTeller):
             return None
         newest = max(self.nodes, key=self._applied)
         own, fresh = (in_words(self.scene.nodes[name].state.get("values") or {}) for name in (me, newest))
+        self.places[_request(got)] = self._applied(me)
+        if own != fresh:
+            self.stale.add(_request(got))
         said = say(f"{me} answers from its own replica",
                    (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."))
         return turning(said, "answers alone", me, own != fresh, major=own != fresh, why=own != fresh)
+
+    def _completes(self, client: str, number: int, headline: str) -> Said | None:
+        """Tells whether the clients could notice that a reply is outdated."""
+        place = self.places.get((client, number), 0)
+        self.seen = max(self.seen, place)
+        if (client, number) not in self.stale:
+            return None
+        if place < self.seen_before[client]:
+            reason = "It misses a write that a client knew of before this request began."
+        else:
+            reason = "It overlaps the write that it misses, so linearizability allows this."
+        return turning(say(headline, reason), "stale reply", client, number, major=True, why=True)
 
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:
         command = payload(got.fields)
@@ -64,6 +87,7 @@ class LocalReads(SoleTeller):
             said = say(f"{me} {does} {got.source}'s late copy of `{command}`", "It has run this request before.")
             return turning(said, "late copy", command, major=True, why=True)
         self.ordered.add(_request(got))
+        self.places[_request(got)] = self._applied(me)
         return turning(say(f"{me} puts `{command}` next in the common order", ""), "orders", command)
 
     def tell_situation(self) -> str | None:

@@ -1,7 +1,4 @@
-"""The turning points of replicated logs. They name commands, since a story's reader may not see the indexes.
-
-The headline of a mistake names its cause, because a broken property takes the place of the reason.
-"""
+"""The turning points of replicated logs. They name commands, since a story's reader may not see the indexes."""
 
 from __future__ import annotations
 
@@ -28,6 +25,7 @@ class LogTurns(Teller):
         self.stores: dict[int, tuple[str, Any]] = {}      # by index, the first server to apply it, and its store
         self.mismatched: set[str] = set()                 # who has refused entries since its log last changed
         self.requests: dict[tuple[str, int], int] = {}    # by client and number, the index at which it was appended
+        self.repeated: tuple[int, Any] | None = None      # the latest index and entry that repeat a committed request
         self.has_leases = False                           # leaders ask for confirmation while no read waits
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -79,45 +77,61 @@ class LogTurns(Teller):
                           f"It takes entry 1 for entry {node.base + 1}.", "fault")
         if node.base:
             return _major(f"{me} restarts", f"It loads its snapshot of entries 1 to {node.base}.", "fault")
-        store = ", but not its store" if old.get("store") and not node.fields.get("store") else ""
         kept = listed([parts[name] for name in had])
-        return _major(f"{me} restarts", f"Its disk has kept its {kept}{store}.", "fault") if kept else None
+        reason: tuple[str, ...] = (f"Its disk has kept its {kept}.",)
+        if old.get("store") and not node.fields.get("store") and not node.committed:
+            reason = (f"It keeps its {kept}, but not its store or commit index.", *reason)
+        return _major(f"{me} restarts", reason, "fault") if kept else None
 
     def _wins(self, node: NodeScene, said: Said) -> Said | None:
         me, index = node.id, len(self.committed)
         if index > node.base and index in self.committed and node.entry_at(index) != self.committed[index]:
             what = _command(self.committed[index])
-            return _major((f"{me} wins term {{term:{node.term}}} without {what}", said[0]),
-                          f"It lacks {what}, which was committed at index {index}.", "wins", me, node.era)
+            reason = f"It lacks {what}, the committed entry {index}."
+            if "configuration" in node.fields:
+                voters = " ".join(self.scene.voters_of(me))
+                reason = f"It lacks committed entry {index}, and counts votes among `{voters}`."
+            elif recency(node)[0] > term_of(self.committed[index]):
+                reason = f"Its last entry has a newer term than {what}, which was committed."
+            headline = f"{me} wins term {{term:{node.term}}} without {what}"
+            return _major((headline, said[0]), reason, "wins", me, node.era)
         for voter in self.scene.nodes.values():
             has_voted = voter.term == node.term and voter.fields.get("voted_for") == me
             is_older = 0 < recency(voter)[0] < recency(node)[0] < node.term and voter.last_index > node.base
             if has_voted and is_older and voter.log[-1] != node.entry_at(voter.last_index):
-                reason = f"It lacks {voter.id}'s {_command(voter.log[-1])}, but its last entry has a newer term."
+                reason = f"Unlike {voter.id} it lacks {_command(voter.log[-1])}, but its last entry has a newer term."
                 return _major(said[0], reason, "wins", me, node.era)
         return None
 
     def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        me, is_first, entries = node.id, not self.committed, []
+        me, entries = node.id, []
         last = min(node.committed, node.last_index)
         for index in range(max(index_of(old.get("commit_index")), node.base) + 1, last + 1):
             entries.append(node.entry_at(index))
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
                 does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
-                return _major((f"{does} in place of {other}", does),
-                              f"Another entry was committed at index {index} before.", "commits another")
+                reason = (f"Another entry was committed at index {index} before." if node.role in LEADING else
+                          f"It follows the leader's commit index, but holds another entry at index {index}.")
+                return _major((f"{does} in place of {other}", does), reason, "commits another")
         if node.role not in LEADING or not entries:
             return None
+        if self.repeated == (last, entries[-1]) and (store := node.fields.get("store")):
+            return _major(f"{me} commits {_command(entries[-1])} a second time", replica_holds(store), "commits twice")
         held = len(self.scene.holders(last, entries[-1]))
         headline = (f"{me} commits {_commands(entries)}", f"{me} commits up to entry {last}")
         copies = held_by(held, len(self.scene.voters))
         if not is_majority(held, self.scene) and not self.scene.configuration:
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
-            return _major((f"{headline[0]} of an older term", *headline), f"{copies}.", "commits early")
+            return _major((f"{headline[0]} of an older term", *headline),
+                          f"{copies}, and it counts copies of any term.", "commits early")
         if 0 < term_of(entries[0]) < node.term:
             return _minor(headline, "The last is of its own term, and commits the older ones with it.", "commits old")
-        return turning(say(headline, f"{copies}."), "commits", entries[-1], why=is_first and not entries[1:])
+        if payload(entries[-1]) == "no-op":
+            return _minor(headline, "With this empty entry, a new leader learns what is committed.", "opens term", me)
+        is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
+        said = say(headline, f"{copies}, and a majority is enough.")
+        return turning(said, "commits", entries[-1], why=is_first_of_term and not entries[1:])
 
     def _differs(self, node: NodeScene) -> Said | None:
         index, store = index_of(node.fields["last_applied"]), node.fields["store"]
@@ -149,7 +163,7 @@ class LogTurns(Teller):
             return None
         me, got = node.id, self.reading.messages[event.message]
         headline = f"{me} appends {_command(node.log[-1])}"
-        if mismatch := _mismatch(node, got):
+        if mismatch := _mismatch(node, got, self.scene.nodes[got.source]):
             return _major((f"{headline} despite a mismatch", headline), mismatch, "ignores mismatch")
         if got.source not in self.scene.clients:
             if me not in self.mismatched:
@@ -165,6 +179,7 @@ class LogTurns(Teller):
             return turning(say((f"{headline}, but has no majority", headline), ""), "stranded entry", request)
         done = self.committed.get(earlier)
         if isinstance(done, dict) and (done.get("client"), done.get("number")) == request:
+            self.repeated = node.last_index, node.log[-1]
             return _major(f"{headline} a second time",
                           f"It does not recognise {got.source}'s retry of committed entry {earlier}.", "appends twice")
         return _minor((f"{got.source} retries, and {headline}", headline), "", "retry", request) if earlier else None
@@ -173,26 +188,38 @@ class LogTurns(Teller):
         """Tells a client's request that does not go into the log."""
         me, client = node.id, got.source
         if not any(reply.target == client and reply.fields.get("ok") is True for reply in sent):
-            has_expired = self.has_leases and term_of(node.entry_at(node.committed)) == node.term
-            reason = f"{'It has no valid lease, so the' if has_expired else 'The'} read waits for a majority's answers."
-            asks = bool(sent) and sent[0].type == "Confirm"
-            return _minor(f"{me} first asks whether it still leads", reason, "confirms", me) if asks else None
+            return self._confirms(node) if sent and sent[0].type == "Confirm" else None
         if (client, index_of(got.fields.get("number"))) in self.requests:
             reason = f"It has run {_command(got.fields)} already, so it only repeats the saved result."
             return _major(f"{me} recognises {client}'s retry", reason, "recognises retry", client)
         how = "under its lease" if self.has_leases else "from its own store"
         headline: tuple[str, ...] = (f"{me} answers {client} {how}",)
-        if any(leader.term > node.term for leader in self.scene.leaders()):
+        reason = "It does not wait for a majority to confirm that it leads."
+        if newer := [leader.id for leader in self.scene.leaders() if leader.term > node.term]:
             headline = (f"{me} is replaced but answers {how}", *headline)
+            reason = f"It asks nobody, so it does not notice that {newer[0]} leads a newer term."
         elif node.committed < len(self.committed) and (missed := self.committed.get(len(self.committed))):
             headline = (f"{me} answers before it has applied {_command(missed)}", *headline)
-        return _major(headline, "It does not wait for a majority to confirm that it leads.", "answers alone", headline)
+            reason = "It does not know yet that this is committed, and reads its own store."
+        if self.has_leases:
+            reason = "By its own clock the lease still holds, so it asks nobody."
+        return _major(headline, reason, "answers alone", headline)
+
+    def _confirms(self, leader: NodeScene) -> Said:
+        has_expired = self.has_leases and term_of(leader.entry_at(leader.committed)) == leader.term
+        waits = "With no valid lease, the read waits" if has_expired else "The read waits"
+        whom = "a majority's answers" if self.scene.reaches_majority(leader.id) else "a majority, which is out of reach"
+        return _minor(f"{leader.id} first asks whether it still leads", f"{waits} for {whom}.", "confirms", leader.id)
 
     def _hears_follower(self, node: NodeScene, got: MessageRecord, sent: list[MessageRecord]) -> Said | None:
         if got.type == "Confirmed" and sent:
             return _minor(f"{node.id} answers the read", "A majority has confirmed that it still leads.", "confirmed")
         is_old = "commit_index" in node.fields and node.committed < node.last_index and 0 < recency(node)[0] < node.term
         if is_old and is_majority(len(self.scene.holders(node.last_index, node.log[-1])), self.scene):
+            if self.committed.get(node.last_index) == node.log[-1]:
+                return _minor((f"{node.id} does not know that {_command(node.log[-1])} is committed",
+                               f"{node.id} does not know what is committed"),
+                              "A new leader learns that only by committing an entry of its own term.", "old term")
             return _minor(f"{node.id} does not commit {_command(node.log[-1])} yet",
                           "A majority holds it, but a leader counts copies only for its own term.", "old term")
         return None
@@ -200,26 +227,30 @@ class LogTurns(Teller):
     def _replies(self, event: Event, node: NodeScene, got: MessageRecord, reply: MessageRecord) -> Said | None:
         """Tells a follower's answer that leaves its log as it is."""
         me, sender, what = node.id, got.source, "entries" if got.fields.get("entries") else "heartbeat"
-        if mismatch := _mismatch(node, got):
+        if mismatch := _mismatch(node, got, self.scene.nodes[got.source]):
             if reply.fields.get("success"):
                 return _major(f"{me} accepts {sender}'s {what} despite a mismatch", mismatch, "ignores mismatch")
             self.mismatched.add(me)
+            matched = self.scene.nodes[sender].fields.get("match_index")
+            if isinstance(matched, dict) and index_of(matched.get(me)) > node.last_index:
+                mismatch = f"It lacks entry {matched[me]}, but {sender} believes that {me} has it already."
             return _minor(f"{me} refuses {sender}'s {what}", mismatch, "refuses entries")
         if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
             what = "snapshot" if got.type == "InstallSnapshot" else "message"
-            return _minor(f"{me} gets a late {what} from {sender}",
-                          f"{me} keeps the later {_command(node.log[-1])}, since no entry conflicts.", "late")
+            return _minor(f"{me} gets a late {what}, up to entry {_last_index(got)}",
+                          f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.", "late")
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
             return _minor(f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
-                          f"{sender}'s commit index is higher, but their logs may differ there.", "holds back")
+                          f"{sender}'s commit index is higher, but counts only where logs are known to agree.",
+                          "holds back")
         return None
 
 
-def _major(headline: str | tuple[str, ...], reason: str, kind: str, *news: object) -> Said:
+def _major(headline: str | tuple[str, ...], reason: str | tuple[str, ...], kind: str, *news: object) -> Said:
     return turning(say(headline, reason), kind, *news, major=True, why=True)
 
 
-def _minor(headline: str | tuple[str, ...], reason: str, kind: str, *news: object) -> Said:
+def _minor(headline: str | tuple[str, ...], reason: str | tuple[str, ...], kind: str, *news: object) -> Said:
     return turning(say(headline, reason), kind, *news, why=True)
 
 
@@ -254,19 +285,23 @@ def _last_index(got: MessageRecord) -> int:
     return index_of(got.fields.get("last_index")) if got.type == "InstallSnapshot" else 0
 
 
-def _mismatch(node: NodeScene, got: MessageRecord) -> str | None:
+def _mismatch(node: NodeScene, got: MessageRecord, leader: NodeScene) -> str | None:
     """Says how a server's log differs at the entry that precedes those of a leader's message; None if it matches."""
     index = index_of(got.fields.get("prev_index"))
     entry = node.entry_at(index)
     if index <= node.base or "prev_term" not in got.fields or term_of(entry) == got.fields["prev_term"]:
         return None
-    differs = f"which {node.id} lacks" if entry is None else f"where {node.id}'s log has another term"
-    return f"The message builds on entry {index}, {differs}."
+    expected = leader.entry_at(index)
+    what = f"{_command(expected)} at index" if expected and term_of(expected) == got.fields["prev_term"] else "entry"
+    differs = f"which {node.id} lacks" if entry is None else f"where {node.id} has another term"
+    return f"The message builds on {what} {index}, {differs}."
 
 
 def _command(entry: Any) -> str:
     """Names an entry by its command."""
     command = entry.get("command") if isinstance(entry, dict) else None
+    if isinstance(command, str) and command.isidentifier() and entry.get("client"):
+        return f"a read of `{payload(entry)}`"
     return "the new members" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
 
 

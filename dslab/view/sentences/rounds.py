@@ -69,12 +69,9 @@ class Rounds(Teller):
             if node.role == "commander":
                 return turning(say(f"The commander {node.id} orders `{brief(decision)}`", ""), "orders")
             if isinstance(heard, dict):
-                counts = Counter(map(brief, heard.values()))
-                values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
-                is_tie = len(heard) == len(self.nodes) - 1 and 2 * max(counts.values(), default=0) <= len(heard)
-                headline = f"{node.id} falls back on `{brief(decision)}` in a tie" if is_tie else said[0]
-                said = say(headline, f"It has heard {listed(values) or 'nothing'}.")
-            return None if node.traitor else turning(said, "decides", decision, major=True, why=True)
+                said = self._tally(node, heard, said[0])
+            order = heard.get(self.nodes[0]) if isinstance(heard, dict) else None
+            return None if node.traitor else turning(said, "decides", decision, order, major=True, why=True)
         got = None if event.message is None else self.reading.messages[event.message]
         if got and got.forged and "value" in got.forged and got.forged["value"] != got.fields.get("value"):
             lie = say(said[0], f"That is a lie: {got.source} should have sent `{brief(got.forged['value'])}`.")
@@ -82,6 +79,17 @@ class Rounds(Teller):
         if got and "path" in got.fields and heard != old.get("heard"):
             return turning(said, "hears order", len(got.fields["path"]), got.fields.get("value"), times=4)
         return None
+
+    def _tally(self, node: NodeScene, heard: dict[str, Any], headline: str) -> Said:
+        """Compares a general's decision with the orders that it has heard."""
+        decision, counts = brief(_decision(node.fields)), Counter(map(brief, heard.values()))
+        if len(heard) == len(self.nodes) - 1:
+            if 2 * counts[decision] > len(heard):
+                headline = f"{node.id} follows the majority: `{decision}`"
+            elif 2 * max(counts.values(), default=0) <= len(heard):
+                headline = f"{node.id} falls back on `{decision}` in a tie"
+        values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
+        return say(headline, f"It has heard {listed(values) or 'nothing'}.")
 
     def tell_situation(self) -> str | None:
         nodes = [self.scene.nodes[name] for name in self.nodes]

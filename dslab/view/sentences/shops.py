@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event
+from dslab.sim.wording import listed
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
-from .teller import Teller, turning
+from .teller import Teller, TurningPoint, turning
 
 HOW = {"at once": "It has asked no other server.", "waited": "No majority has answered in time.",
        "majority": "The request is committed, so a majority has it."}
@@ -29,8 +30,19 @@ class Shops(Teller):
                    "The request is in its log, but not yet committed." if leader == node.id else
                    self.facts.unless_stopped(node.id, leader, f"It passes the request of {client} on to {leader}"))
             does = "waits" if tries == 1 else "still waits"
-            return say(f"{node.id} {does} for the others: `{command}`", way)
+            said = say(f"{node.id} {does} for the others: `{command}`", way)
+            return said if tries != 1 or self.scene.reaches_majority(node.id) else turning(said, "waits", command)
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if not isinstance(said, TurningPoint) or said.kind != "replies" or not said.major:
+            return None
+        sold = self.scene.nodes[str(event.node)].fields["store"]
+        missed = sorted({seat for name in self.nodes for seat in self.scene.nodes[name].fields["store"]} - {*sold})
+        replica = f"has {listed(list(sold)) or 'no seat'} as sold"
+        if missed:
+            replica = f"{replica}, but not {listed(missed)}" if sold else f"lacks the sale of {listed(missed)}"
+        return said.retold(say(said[0], (f"{said[1]} Its replica {replica}.", said[1])))
 
 
 def _new(node: NodeScene, old: dict[str, Any], field: str) -> list[tuple[str, Any]]:

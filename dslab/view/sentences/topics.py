@@ -29,6 +29,7 @@ from .ring_surveys import Placements, Successors
 from .rounds import Rounds
 from .shards import Shards
 from .shops import Shops
+from .slot_turns import SlotTurns
 from .snapshots import Snapshots
 from .tables import Tables
 from .takeovers import Detectors, Takeovers
@@ -80,6 +81,7 @@ TOPICS: dict[type[Teller], set[str]] = {
     Quorums: {"quorum"},
     Merges: {"crdt"},
     Ballots: {"ballots"},
+    SlotTurns: {"ballots"},
     Choices: {"ballots"},
     Rounds: {"rounds"},
     Snapshots: {"snapshot"},

@@ -38,7 +38,8 @@ def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | 
     if committed and aborted:
         return f"{committed[0]} has committed, but {aborted[0]} has aborted."
     if states and len(committed or aborted) == len(states):
-        return f"All participants have {'committed' if committed else 'aborted'}."
+        harmless = "" if scene.is_up(coordinator) else f", so none has to wait for {coordinator}"
+        return f"All participants have {'committed' if committed else 'aborted'}{harmless}."
     waiting = list(filter(scene.is_up, prepared))
     for name in waiting:
         if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):

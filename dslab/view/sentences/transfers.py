@@ -56,17 +56,22 @@ class Transfers(SoleTeller):
             return None
         me, sender = event.node, self.facts.sender(event)
         state, was = self.scene.nodes[me].state.get("state"), self.facts.state_before.get(me, {}).get("state")
+        got = {} if event.message is None else self.reading.messages[event.message].fields
         if event.kind == "restart":
             headline = f"{me} restarts, and has lost its decision" if state != was and str(was) in DECIDES else said[0]
             said = say(headline, f"It is still `{was}`." if state == was else f"It was `{was}`, and is now `{state}`.")
+            if (was, state) == ("asking", "aborted"):
+                said = say(f"{me} restarts, and aborts the transfer", "It finds no decision on its disk.")
+        elif state == "aborted" != was and "change" in got and self.scene.nodes[me].state["balance"] < -got["change"]:
+            said = say(said[0], f"Its balance is too low to pay {-got['change']}.")
         elif state == was or str(state) not in DECIDES:
             return None
         elif event.kind == "timer" and event.detail == "votes":
             said = say(said[0], "Not all votes have arrived in time.")
         elif event.kind == "timer" and was == "prepared":
             said = say(f"{me} stops waiting, and {DECIDES[str(state)]} alone", "It voted yes, and knows no decision.")
-        elif sender and (vote := self.reading.messages[event.message or 0].fields.get("yes")) is not None:
-            said = say(said[0], "All votes that it waited for are in." if vote else f"The no of {sender} is enough.")
+        elif (vote := got.get("yes")) is not None:
+            said = say(said[0], "Each vote that it waited for is a yes." if vote else f"The no of {sender} is enough.")
         else:
             return None
         return turning(said, "decides", me, state, major=True, why=True)

@@ -1,0 +1,74 @@
+"""The turning points of a log with one decree for each slot, as in Multi-Paxos."""
+
+from __future__ import annotations
+
+from dslab.sim import Event, MessageRecord
+from dslab.sim.wording import listed
+
+from ..scene import LEADING, NodeScene, changed_state
+from ..words import Said, payload, say
+from .ballots import is_below, named
+from .teller import Teller, turning
+
+
+class SlotTurns(Teller):
+    """Tells what a leader proposes and executes, and what becomes of the proposals of earlier leaders."""
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind not in ("deliver", "restart") or event.node not in self.nodes:
+            return None
+        node, old = self.scene.nodes[event.node], self.facts.before.get(event.node, {})
+        if "slots" not in old:
+            return None
+        if event.kind == "restart":
+            does = "has forgotten" if is_below(node.fields["ballot"], old["ballot"]) else "remembers"
+            said = say(f"{node.id} restarts", f"It {does} its promise for {named(old['ballot'])}.")
+            return turning(said, "fault", major=True, why=True) if old["slots"] else None
+        got, has_changed = self.reading.messages[event.message or 0], "slots" in changed_state(event)
+        if got.type == "Accept" and is_below(got.fields.get("ballot"), old.get("ballot")):
+            what = f"{got.source}'s `{payload(got.fields['value'])}`"
+            accepts = has_changed or any(sent.type == "Accepted" for sent in self.facts.sent_in.get(event.id, []))
+            does = f"takes {what} against its promise" if accepts else f"ignores {what}"
+            said = say(f"{node.id} {does}", f"It promised {named(old['ballot'])}, above {named(got.fields['ballot'])}.")
+            return turning(said, "too late", does, major=True, why=True)
+        if said is None or node.role not in LEADING:
+            return None
+        if old.get("role") not in LEADING:
+            return turning(say(said[0], _takeover(node, got)), "wins", node.id, node.era, major=True, why=True)
+        if has_changed and got.type == "Accepted":
+            return _chooses(node, got.fields["slot"])
+        if has_changed and got.source in self.scene.clients:
+            reason = ("Its promises cover all slots, so it skips phase 1 and sends only `Accept`."
+                      if self.scene.reaches_majority(node.id) else "Its `Accept` cannot get a majority's answers now.")
+            return turning(say(said[0], reason), "proposes slot", said[0], why=True)
+        return None
+
+
+def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
+    """Says what a new leader proposes for the slots that earlier leaders have begun."""
+    again = {number: payload(slot["value"]) for number, slot in leader.fields["slots"].items()
+             if slot["ballot"] == leader.fields.get("ballot")}
+    kept = [f"`{value}`" for value in again.values() if value != "no-op"]
+    gaps = [str(number) for number, value in again.items() if value == "no-op"]
+    if kept:
+        rest = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " again, which may be chosen"
+        if len(leader.fields["slots"]) < max(map(int, again)):
+            rest = ", but leaves an earlier slot empty"
+        return f"It proposes the reported {listed(kept)}{rest}.", "It proposes what was reported."
+    if promise.fields.get("accepted") and not gaps:
+        return (f"It proposes none of the commands that {promise.source} has reported.",)
+    return ("It has enough promises, and they count for all later slots.",)
+
+
+def _chooses(leader: NodeScene, number: int) -> Said:
+    """Tells that a slot is chosen, and what the leader executes because of that."""
+    slots, executed = leader.fields["slots"], leader.state["executed"]
+    if number > 1 and number - 1 not in executed:
+        does = "executes it although" if number in executed else "does not execute it yet, because"
+        reason = f"It {does} an earlier slot is still open."
+    elif number + 1 in executed and executed[-1] != number:
+        reason = f"That closes the gap, so it also executes `{payload(slots[str(number + 1)]['value'])}`."
+    else:
+        reason = "Enough servers have accepted it."
+    headline = f"{leader.id} marks `{payload(slots[str(number)]['value'])}` as chosen for slot {number}"
+    return turning(say((headline, f"{leader.id} marks slot {number} as chosen"), reason), "chosen", number, why=True)
