@@ -116,10 +116,10 @@ def inherited(t, name, shown):
     """Counts the copies of a leader's first uncommitted entry; 0 unless it has this command and an older term."""
     logs = {n: ["snapshot"] * (t.get(n, "snapshot_index") or 0) + list(t.get(n, "log") or []) for n in t.servers}
     place = t.get(name, "commit_index")
-    for entry in logs[name][place:place + 1]:
+    for entry in logs[name][place : place + 1]:
         fits = not isinstance(entry.command, str) or same(shown, entry.command)
         if fits and leads(t, name) and entry.term < t.get(name, "term"):
-            return sum(logs[other][place:place + 1] in ([entry], ["snapshot"]) for other in members(t, name))
+            return sum(logs[other][place : place + 1] in ([entry], ["snapshot"]) for other in members(t, name))
     return 0
 
 
@@ -155,77 +155,101 @@ def participants(t):
 CLAIMS = {
     r"Nobody leads\.": nobody_leads,
     r"(?!Nobody)(\w+) leads\.": lambda t, name: leads(t, name) and is_newest(t, name),
-    r"(\w+) leads, and reaches all the others\.":
-        lambda t, name: leads(t, name) and members(t, name) <= set(t.reach(name)) and loses_nothing(t, name),
-    r"(\w+) leads, and all running servers know it\.":
-        lambda t, name: leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name},
+    r"(\w+) leads, and reaches all the others\.": lambda t, name: (
+        leads(t, name) and members(t, name) <= set(t.reach(name)) and loses_nothing(t, name)
+    ),
+    r"(\w+) leads, and all running servers know it\.": lambda t, name: (
+        leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name}
+    ),
     r"The leader (\w+) is paused\.": lambda t, name: leads(t, name) and not t.up(name),
     rf"{AWAY}, so (\w+) has no majority\.": lambda t, why, name: away(t, why, name) and not has_majority(t, name),
-    rf"{AWAY}, but (\w+) leads with a majority\.":
-        lambda t, why, name: away(t, why, name) and leads(t, name) and has_majority(t, name),
+    rf"{AWAY}, but (\w+) leads with a majority\.": lambda t, why, name: (
+        away(t, why, name) and leads(t, name) and has_majority(t, name)
+    ),
     rf"{AWAY}, so no server has a majority\.": lambda t, why: away(t, why) and no_majority(t),
     rf"{AWAY}, and nobody leads\.": lambda t, why: away(t, why) and nobody_leads(t),
     rf"{AWAY}, and (?!nobody)(\w+) leads\.": lambda t, why, name: away(t, why, name) and leads(t, name),
     r"Nobody leads, and no server reaches a majority\.": lambda t: nobody_leads(t) and no_majority(t),
-    r"Nobody leads, because candidates keep timing out before they win\.":
-        lambda t: nobody_leads(t) and past(t).timeouts > 1,
+    r"Nobody leads, because candidates keep timing out before they win\.": lambda t: (
+        nobody_leads(t) and past(t).timeouts > 1
+    ),
     r"(\w+) and (\w+) both believe that they lead\.": lambda t, a, b: leads(t, a) and leads(t, b),
-    r"(\w+) and (\w+) both lead, and count majorities of different members\.":
-        lambda t, a, b: leads(t, a) and leads(t, b) and members(t, a) != members(t, b) and has_majority(t, a),
+    r"(\w+) and (\w+) both lead, and count majorities of different members\.": lambda t, a, b: (
+        leads(t, a) and leads(t, b) and members(t, a) != members(t, b) and has_majority(t, a)
+    ),
     r"(\w+)'s change of members has no majority of the old members\.": lacks_old_majority,
     r"(\w+) believes that it still leads(?:, but (has no majority|is paused))?\.": is_replaced,
-    rf"{OBSTACLE}, so no message gets round the ring\.":
-        lambda t, why: obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers),
-    r"(\w+) leads a joint configuration of the old and the new members\.":
-        lambda t, name: leads(t, name) and bool(t.get(name, "configuration").outgoing),
-    r"(\w+) leads, but does not count (.*) of an older term as committed\.":
-        lambda t, name, what: inherited(t, name, what) > 0,
-    r"A majority holds (.*) of an older term, but (\w+) does not count it as committed\.":
-        lambda t, what, name: inherited(t, name, what) > len(members(t, name)) / 2,
+    rf"{OBSTACLE}, so no message gets round the ring\.": lambda t, why: (
+        obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers)
+    ),
+    r"(\w+) leads a joint configuration of the old and the new members\.": lambda t, name: (
+        leads(t, name) and bool(t.get(name, "configuration").outgoing)
+    ),
+    r"(\w+) leads, but does not count (.*) of an older term as committed\.": lambda t, name, what: (
+        inherited(t, name, what) > 0
+    ),
+    r"A majority holds (.*) of an older term, but (\w+) does not count it as committed\.": lambda t, what, name: (
+        inherited(t, name, what) > len(members(t, name)) / 2
+    ),
     r"(\w+) leads, but has a gap at slot (\d+), for which later chosen slots must wait\.": has_gap,
-
     r"No ballot has been accepted by a majority yet\.": lambda t: not chosen(t),
     r"A majority has accepted (.*)\.": is_chosen,
     r"Only (.*) is chosen: a majority has accepted it\.": lambda t, value: is_chosen(t, value) and len(chosen(t)) == 1,
     r"One majority has accepted (.*), and another (.*)\.": lambda t, v, w: is_chosen(t, v) and is_chosen(t, w),
-    r"(\w+) takes (.*) as chosen, without a majority in any ballot\.":
-        lambda t, name, value: same(value, t.get(name, "chosen")) and not is_chosen(t, value),
-    r"(\w+) and (\w+) keep outbidding each other, so nothing is chosen\.":
-        lambda t, a, b: {(a, b), (b, a)} <= past(t).too_late and t.up(a) and t.up(b) and not chosen(t),
-    rf"{AWAY}, so (\w+) has no majority of the acceptors\.": lambda t, why, name: away(t, why, name)
-        and sum(other in t.reach(name) for other in having(t, "promised")) <= len(having(t, "promised")) / 2,
-
+    r"(\w+) takes (.*) as chosen, without a majority in any ballot\.": lambda t, name, value: (
+        same(value, t.get(name, "chosen")) and not is_chosen(t, value)
+    ),
+    r"(\w+) and (\w+) keep outbidding each other, so nothing is chosen\.": lambda t, a, b: (
+        {(a, b), (b, a)} <= past(t).too_late and t.up(a) and t.up(b) and not chosen(t)
+    ),
+    rf"{AWAY}, so (\w+) has no majority of the acceptors\.": lambda t, why, name: (
+        away(t, why, name)
+        and sum(other in t.reach(name) for other in having(t, "promised")) <= len(having(t, "promised")) / 2
+    ),
     r"(\w+) is Byzantine\.": lambda t, name: past(t).byzantine == {name},
     r"(\d+ of \d+) are Byzantine\.": lambda t, count: count == f"{len(past(t).byzantine)} of {len(t.servers)}",
-    rf"{NAMES} ha(?:s|ve) executed different requests as number (\d+)\.": lambda t, names, number:
-        len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1,
-    rf"{AWAY}, so at most two thirds of the replicas run\.":
-        lambda t, why: away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3,
+    rf"{NAMES} ha(?:s|ve) executed different requests as number (\d+)\.": lambda t, names, number: (
+        len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1
+    ),
+    rf"{AWAY}, so at most two thirds of the replicas run\.": lambda t, why: (
+        away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3
+    ),
     r"(\w+) has fallen behind, but is alone in asking for a new view\.": is_left_behind,
-    r"Replicas wait for a quorum to begin a new view\.":
-        lambda t: any(t.get(name, "role") == "changing view" for name in t.running()),
-    r"Correct replicas agree on what they have executed\.":
-        lambda t: all(len({digest for _, digest in runs}) <= 1 for runs in past(t).executed.values()),
-    r"No correct replica has executed a request\.":
-        lambda t: not any(t.get(name, "last_executed") for name in set(t.servers) - past(t).byzantine),
+    r"Replicas wait for a quorum to begin a new view\.": lambda t: any(
+        t.get(name, "role") == "changing view" for name in t.running()
+    ),
+    r"Correct replicas agree on what they have executed\.": lambda t: all(
+        len({digest for _, digest in runs}) <= 1 for runs in past(t).executed.values()
+    ),
+    r"No correct replica has executed a request\.": lambda t: (
+        not any(t.get(name, "last_executed") for name in set(t.servers) - past(t).byzantine)
+    ),
     r"(\w+) has decided (.*), but (\w+) (.*)\.": lambda t, a, v, b, w: has_decided(t, a, v) and has_decided(t, b, w),
-    r"All correct servers that run have decided (.*)\.":
-        lambda t, value: all(has_decided(t, name, value) for name in set(t.running()) - past(t).byzantine),
-    r"The two generals have decided (alike|differently)\.": lambda t, how:
+    r"All correct servers that run have decided (.*)\.": lambda t, value: all(
+        has_decided(t, name, value) for name in set(t.running()) - past(t).byzantine
+    ),
+    r"The two generals have decided (alike|differently)\.": lambda t, how: (
         len({t.get(n, "decision") for n in t.servers}) == 1 + (how != "alike")
-        and all(t.get(n, "decision") for n in t.servers),
-
-    r"(.*) ha(?:s|ve) not applied the latest command\.":
-        lambda t, who: set(named(t, who)) <= set(behind(t)) if named(t, who) else int(who.split()[0]) <= len(behind(t)),
-    r"(\w+)'s group serves (.*)\.":
-        lambda t, name, shards: leads(t, name) and set(t.get(name, "serves").split()) == set(shards.split(" and ")),
-    r"(\w+) has committed, but (\w+) has aborted\.":
-        lambda t, a, b: (t.get(a, "state"), t.get(b, "state")) == ("committed", "aborted"),
-    r"All participants have (committed|aborted)(?:, so none has to wait for \w+)?\.":
-        lambda t, state: {t.get(name, "state") for name in participants(t)} == {state},
-    rf"{NAMES} voted yes and must wait for the decision, but {OBSTACLE}\.": lambda t, names, why:
-        {t.get(name, "state") for name in named(t, names)} == {"prepared"} and obstacle(t, why)
-        and named(t, why)[0] not in participants(t),
-    r"Those that voted yes are in doubt until they learn the decision\.":
-        lambda t: any(t.get(name, "state") == "prepared" for name in participants(t)),
+        and all(t.get(n, "decision") for n in t.servers)
+    ),
+    r"(.*) ha(?:s|ve) not applied the latest command\.": lambda t, who: (
+        set(named(t, who)) <= set(behind(t)) if named(t, who) else int(who.split()[0]) <= len(behind(t))
+    ),
+    r"(\w+)'s group serves (.*)\.": lambda t, name, shards: (
+        leads(t, name) and set(t.get(name, "serves").split()) == set(shards.split(" and "))
+    ),
+    r"(\w+) has committed, but (\w+) has aborted\.": lambda t, a, b: (
+        (t.get(a, "state"), t.get(b, "state")) == ("committed", "aborted")
+    ),
+    r"All participants have (committed|aborted)(?:, so none has to wait for \w+)?\.": lambda t, state: (
+        {t.get(name, "state") for name in participants(t)} == {state}
+    ),
+    rf"{NAMES} voted yes and must wait for the decision, but {OBSTACLE}\.": lambda t, names, why: (
+        {t.get(name, "state") for name in named(t, names)} == {"prepared"}
+        and obstacle(t, why)
+        and named(t, why)[0] not in participants(t)
+    ),
+    r"Those that voted yes are in doubt until they learn the decision\.": lambda t: any(
+        t.get(name, "state") == "prepared" for name in participants(t)
+    ),
 }

@@ -83,8 +83,9 @@ CLAIMS = {
     rf"(\w+) links {DOES}": so_many_links,
     rf"{NAMES} (?:is|are) faulty\.": lambda t, names: set(named(t, names)) == t.traitors,
     r"(\w+)'s clock is wrong\.": lambda t, name: t.clocks.get(name, (0, 1)) != (0, 1),
-    r"(\w+)'s clock is ([\d.]+) ms (ahead|behind)\.":
-        lambda t, name, ms, way: t.clocks.get(name) == (float(ms) if way == "ahead" else -float(ms), 1),
+    r"(\w+)'s clock is ([\d.]+) ms (ahead|behind)\.": lambda t, name, ms, way: (
+        t.clocks.get(name) == (float(ms) if way == "ahead" else -float(ms), 1)
+    ),
     r"Nothing has been sent yet\.": lambda t: not sent(t),
     r"Nothing more is being sent\.": is_silent,
     r"Nothing has been sent since (\w+)'s (\w+) to (\w+) was lost\.": is_silent_since_loss,

@@ -88,8 +88,14 @@ def sees_answer(t, peer, text, where, question, why):
 def orders_differ(t, peer, other, first, second):
     if any(upside_down(t, name) for name in t.servers):
         return False
-    return any(reads(first, a["text"]) and reads(second, b["text"]) and (b, a) in combinations(lines(t, other), 2)
-               and a["answers"] != b["text"] and b["answers"] != a["text"] for a, b in combinations(lines(t, peer), 2))
+    return any(
+        reads(first, a["text"])
+        and reads(second, b["text"])
+        and (b, a) in combinations(lines(t, other), 2)
+        and a["answers"] != b["text"]
+        and b["answers"] != a["text"]
+        for a, b in combinations(lines(t, peer), 2)
+    )
 
 
 def windows_agree(t, key):
@@ -114,7 +120,7 @@ def holds_back(t, peer, text, lacks, *authors):
     if held is None or not any(authors):
         return held is not None
     seen = texts(t, held["author"])
-    missing = set(seen[:seen.index(held["text"])]) - set(texts(t, peer))
+    missing = set(seen[: seen.index(held["text"])]) - set(texts(t, peer))
     return held["author"] in authors and (any(reads(lacks, other) for other in missing) if lacks else not missing)
 
 
@@ -126,28 +132,50 @@ def higher_entries(t, first, second):
 
 
 def waiting_updates(t):
-    return [(name, text, stamp, peer) for name in t.running() for stamp, _, text in t.get(name, "queue") or ()
-            for peer, heard in t.get(name, "heard").items() if heard < stamp]
+    return [
+        (name, text, stamp, peer)
+        for name in t.running()
+        for stamp, _, text in t.get(name, "queue") or ()
+        for peer, heard in t.get(name, "heard").items()
+        if heard < stamp
+    ]
 
 
 def update_waits(t, where, text, stamp, peer, fault):
-    return is_so(t, fault) and any(where in (None, name) and reads(text, update) and (int(stamp), peer) == (own, other)
-                                   for name, update, own, other in waiting_updates(t))
+    return is_so(t, fault) and any(
+        where in (None, name) and reads(text, update) and (int(stamp), peer) == (own, other)
+        for name, update, own, other in waiting_updates(t)
+    )
 
 
 def holders(state):
-    return [(lock, name) for name, node in state.items() if node["status"] in ("up", "paused")
-            for lock, now in node.get("state", {}).items() if now == "held"]
+    return [
+        (lock, name)
+        for name, node in state.items()
+        if node["status"] in ("up", "paused")
+        for lock, now in node.get("state", {}).items()
+        if now == "held"
+    ]
 
 
 def overlaps(t):
-    return [(lock, {a, b}) for event in changes(t, "state")
-            for (lock, a), (other, b) in combinations(holders(state_at(t, event.id)), 2) if lock == other]
+    return [
+        (lock, {a, b})
+        for event in changes(t, "state")
+        for (lock, a), (other, b) in combinations(holders(state_at(t, event.id)), 2)
+        if lock == other
+    ]
 
 
 def is_deadlock(t, few):
-    graph = nx.DiGraph([(waiter, name) for name in t.servers for lock, _, waiter in t.get(name, "deferred") or ()
-                        if t.get(waiter, "state")[lock] == "wanted" and name in t.get(waiter, "awaited")])
+    graph = nx.DiGraph(
+        [
+            (waiter, name)
+            for name in t.servers
+            for lock, _, waiter in t.get(name, "deferred") or ()
+            if t.get(waiter, "state")[lock] == "wanted" and name in t.get(waiter, "awaited")
+        ]
+    )
     return any(are(few, cycle) for cycle in nx.simple_cycles(graph))
 
 
@@ -165,8 +193,10 @@ def snapshot_has(t, balances, links, error, way):
 
 def has_orphan(t, receiver, payer):
     received_by, sent_by = (changes(t, "checkpoints", name)[-1].id for name in (receiver, payer))
-    return any((m.source, m.target) == (payer, receiver) and sent_by < m.sent_event and m.end_event <= received_by
-               for m in ended(t, "Transfer"))
+    return any(
+        (m.source, m.target) == (payer, receiver) and sent_by < m.sent_event and m.end_event <= received_by
+        for m in ended(t, "Transfer")
+    )
 
 
 def sample_took(t, there, back, error, way):
@@ -232,68 +262,77 @@ CLAIMS = {
     rf"(\w+) sees {TEXT} (without|above) its question {TEXT}(?:, which (.*))?\.": sees_answer,
     rf"(\w+) does not see {TEXT}, which was lost on its way\.": lambda t, peer, text: any(
         m.target == peer and reads(text, m.fields["text"]) and m.fields["text"] not in texts(t, peer)
-        for m in ended(t, "Line", "dropped")),
-    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer above its question\.":
-        orders_differ,
-    r"All windows show the (?:same order|order of the (stamps|positions)), and no answer is above its question\.":
-        windows_agree,
+        for m in ended(t, "Line", "dropped")
+    ),
+    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer above its question\.": orders_differ,
+    r"All windows show the (?:same order|order of the (stamps|positions)), and no answer is above its question\.": windows_agree,
     rf"(\w+) did not hold back {TEXT}, whose stamp counts a message that \1 lacked\.": showed_early,
-    rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although it has all that (\w+) had seen)?\.":
-        holds_back,
-    rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher count\.":
-        lambda t, a, b: (True, True) in higher_entries(t, a, b),
-    rf"By their stamps, {TEXT} happened before {TEXT}: only the second has higher counts\.":
-        lambda t, a, b: (False, True) in higher_entries(t, a, b),
-
-    r"(\w+) and (\w+) have delivered different sequences of updates\.":
-        lambda t, a, b: any(x != y for x, y in zip(t.get(a, "delivered"), t.get(b, "delivered"))),
+    rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although it has all that (\w+) had seen)?\.": holds_back,
+    rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher count\.": lambda t, a, b: (
+        (True, True) in higher_entries(t, a, b)
+    ),
+    rf"By their stamps, {TEXT} happened before {TEXT}: only the second has higher counts\.": lambda t, a, b: (
+        (False, True) in higher_entries(t, a, b)
+    ),
+    r"(\w+) and (\w+) have delivered different sequences of updates\.": lambda t, a, b: any(
+        x != y for x, y in zip(t.get(a, "delivered"), t.get(b, "delivered"))
+    ),
     rf"(?:At (\w+), )?{TEXT} waits for a timestamp of at least (\d+) from (\w+)(?:, but {FAULT})?\.": update_waits,
     r"Updates wait in the queues for timestamps from other servers\.": waiting_updates,
-    r"All running servers have delivered the same updates in the same order\.":
-        lambda t: len({repr(t.get(name, "delivered")) for name in t.running()}) == 1,
-
+    r"All running servers have delivered the same updates in the same order\.": lambda t: (
+        len({repr(t.get(name, "delivered")) for name in t.running()}) == 1
+    ),
     r"(\w+) and (\w+) have held lock (\w+) at the same time\.": lambda t, a, b, lock: (lock, {a, b}) in overlaps(t),
     rf"{FEW} wait for each other's deferred replies: a deadlock\.": is_deadlock,
-    rf"(\w+) lacks the permission of (\w+), and {FAULT}\.":
-        lambda t, name, other, fault: other in t.get(name, "awaited") and is_so(t, fault),
+    rf"(\w+) lacks the permission of (\w+), and {FAULT}\.": lambda t, name, other, fault: (
+        other in t.get(name, "awaited") and is_so(t, fault)
+    ),
     r"Only (\w+) holds lock (\w+)\.": lambda t, name, lock: holders(state_at(t, t.event.id)) == [(lock, name)],
-    rf"{FEW} waits? for permission to take a lock\.": lambda t, few: are(few, [
-        name for name in t.servers if t.nodes[name].status in ("up", "paused")
-        and t.get(name, "awaited") and "wanted" in t.get(name, "state").values()]),
-    r"All locks are free, and none has had two holders at once\.":
-        lambda t: not holders(state_at(t, t.event.id)) and not overlaps(t),
-
+    rf"{FEW} waits? for permission to take a lock\.": lambda t, few: are(
+        few,
+        [
+            name
+            for name in t.servers
+            if t.nodes[name].status in ("up", "paused")
+            and t.get(name, "awaited")
+            and "wanted" in t.get(name, "state").values()
+        ],
+    ),
+    r"All locks are free, and none has had two holders at once\.": lambda t: (
+        not holders(state_at(t, t.event.id)) and not overlaps(t)
+    ),
     r"The banks began with (\d+)\.": lambda t, total: int(total) == 100 * len(t.servers),
     r"No snapshot is recorded\.": lambda t: set(records(t)) == {None},
     r"Only some banks have recorded their balances\.": lambda t: set(records(t)) > {None},
     r"The recorded balances add up to (\d+)\.": lambda t, total: sum(records(t)) == int(total),
-    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right total|(\d+) too (much|little))\.":
-        snapshot_has,
-    rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.":
-        lambda t, name, other, fault: other in t.get(name, "waiting") and is_so(t, fault),
+    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right total|(\d+) too (much|little))\.": snapshot_has,
+    rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.": lambda t, name, other, fault: (
+        other in t.get(name, "waiting") and is_so(t, fault)
+    ),
     r"(\w+)'s checkpoint has an orphan message: (\w+) has saved nothing since it paid\.": has_orphan,
-
     r"The query took (\d+) ms and the reply (\d+) ms, which "
     r"(?:adds no error|makes NTP's estimate ([\d.]+) ms too (low|high))\.": sample_took,
     r"The (\w+) were slower overall, which makes even the average too (\w+)\.": average_is_off,
     r"The client has paired a reply with a query that it does not answer\.": lambda t: any(
         state_at(t, m.end_event)[m.target]["sample"][0] in {q.fields["t1"] for q in sent(t, "Query")} - {m.fields["t1"]}
-        for m in ended(t, "Reply")),
+        for m in ended(t, "Reply")
+    ),
     r"The (server is \w+)\.": is_so,
     r"The client's last interval (contained|missed) the true time\.": interval_did,
     r"At the last check, the wall clock had counted (.*) the monotonic clock\.": wall_counted,
-
     r"No running server has delivered the message\.": lambda t: without(t, "news") == set(t.running()),
     r"Every running server has delivered the message\.": lambda t: not without(t, "news"),
-    r"The running servers have delivered different messages\.":
-        lambda t: len({t.get(name, "news") for name in t.running()} - {None}) > 1,
+    r"The running servers have delivered different messages\.": lambda t: (
+        len({t.get(name, "news") for name in t.running()} - {None}) > 1
+    ),
     rf"Only some have the message(?:: nobody has sent it to {FEW}|: a message to {FEW} was lost)?\.": only_some,
-
-    r"Waves have been passed on by servers that were already in the tree\.":
-        lambda t: any(m.sent_event > changes(t, "parent", m.source)[0].id
-                      and state_at(t, m.sent_event - 1)[m.source].get("parent") for m in sent(t, "Wave")),
+    r"Waves have been passed on by servers that were already in the tree\.": lambda t: any(
+        m.sent_event > changes(t, "parent", m.source)[0].id and state_at(t, m.sent_event - 1)[m.source].get("parent")
+        for m in sent(t, "Wave")
+    ),
     r"The wave has reached every running server, and each has a parent\.": lambda t: not without(t, "parent"),
     rf"No way leads from (\w+) to {FEW}, which (?:is|are) not in the tree\.": no_way,
-    r"Some running servers have not joined the tree of (\w+)\.":
-        lambda t, root: t.get(root, "parent") == root and without(t, "parent"),
+    r"Some running servers have not joined the tree of (\w+)\.": lambda t, root: (
+        t.get(root, "parent") == root and without(t, "parent")
+    ),
 }

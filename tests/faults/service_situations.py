@@ -18,8 +18,11 @@ def request_arrived(t, number, client, arrivals=None, effects=None):
 
 
 def is_printed(t, page, often, status):
-    calls = [event for event in t.trace.events[:t.event.id + 1]
-             if event.kind in ("invoke", "complete") and not event.detail.get("ignored")]
+    calls = [
+        event
+        for event in t.trace.events[: t.event.id + 1]
+        if event.kind in ("invoke", "complete") and not event.detail.get("ignored")
+    ]
     if status and not (calls[-1].kind == "complete" and reads(status, calls[-1].detail["result"])):
         return False
     return so_often(often, sum(reads(page, m.fields["text"]) for m in ended(t, "Page")))
@@ -54,7 +57,7 @@ def late_write(t, did, writer, token, higher):
 
 def held_back(t):
     senders = {m.sent_event for m in sent(t)}
-    return any(event.detail == "next" and event.id not in senders for event in t.trace.events[:t.event.id + 1])
+    return any(event.detail == "next" and event.id not in senders for event in t.trace.events[: t.event.id + 1])
 
 
 def has_skipped(t, balancer, server):
@@ -81,53 +84,62 @@ def is_finished(t, tasks):
 
 
 CLAIMS = {
-    rf"Request (\d+) of (\w+) has arrived {OFTEN}, and (?:changed the counter {OFTEN}|left the counter as it was)\.":
-        request_arrived,
-    rf"Request (\d+) of (\w+) has not arrived(?:, and {FAULT})?\.":
-        lambda t, number, client, fault: request_arrived(t, number, client) and is_so(t, fault),
+    rf"Request (\d+) of (\w+) has arrived {OFTEN}, and (?:changed the counter {OFTEN}|left the counter as it was)\.": request_arrived,
+    rf"Request (\d+) of (\w+) has not arrived(?:, and {FAULT})?\.": lambda t, number, client, fault: (
+        request_arrived(t, number, client) and is_so(t, fault)
+    ),
     rf"Page (\S+) is (?:not printed|printed {OFTEN})(?:, and the call has ended with (.*))?\.": is_printed,
-
     rf"(\w+) (rightly|wrongly) suspects (\w+): {FAULT}\.": suspects,
-    rf"Nobody is suspected(?:, although {FAULT})?\.":
-        lambda t, fault: is_so(t, fault) and not any(suspects_of(t, name) for name in t.running()),
-
-    rf"(\w+) is still the backup, and {FAULT}\.":
-        lambda t, name, fault: t.get(name, "role") == "backup" and is_so(t, fault),
-    r"(\w+) is the primary, and its heartbeats can reach the backup (\w+)\.":
-        lambda t, a, b: serves(t, a) and t.delivers(a, b) and t.get(b, "role") == "backup",
+    rf"Nobody is suspected(?:, although {FAULT})?\.": lambda t, fault: (
+        is_so(t, fault) and not any(suspects_of(t, name) for name in t.running())
+    ),
+    rf"(\w+) is still the backup, and {FAULT}\.": lambda t, name, fault: (
+        t.get(name, "role") == "backup" and is_so(t, fault)
+    ),
+    r"(\w+) is the primary, and its heartbeats can reach the backup (\w+)\.": lambda t, a, b: (
+        serves(t, a) and t.delivers(a, b) and t.get(b, "role") == "backup"
+    ),
     rf"(\w+) is the primary while {FAULT}(?:, but lacks (\w+)'s order (.*))?\.": serves_alone,
     r"(\w+) and (\w+) both act as the primary(, with different orders)?: a split brain\.": lambda t, a, b, differ: (
-        serves(t, a) and serves(t, b) and bool(differ) == (t.get(a, "orders") != t.get(b, "orders"))),
-
+        serves(t, a) and serves(t, b) and bool(differ) == (t.get(a, "orders") != t.get(b, "orders"))
+    ),
     r"The storage (accepted|refused) (\w+)'s token (\d+) after "
     r"(?:it had got token (\d+)|the lease, before any higher token)\.": late_write,
-    r"(\w+) still believes that it has the lock, but its lease has ended\.":
-        lambda t, name: t.get(name, "ticket") and t.get("lock", "holder") != name,
-    rf"The lock is lent to (\w+)(?:, but {FAULT})?\.":
-        lambda t, name, fault: t.get("lock", "holder") == name and is_so(t, fault),
-
+    r"(\w+) still believes that it has the lock, but its lease has ended\.": lambda t, name: (
+        t.get(name, "ticket") and t.get("lock", "holder") != name
+    ),
+    rf"The lock is lent to (\w+)(?:, but {FAULT})?\.": lambda t, name, fault: (
+        t.get("lock", "holder") == name and is_so(t, fault)
+    ),
     r"(\w+) got requests faster than it finished them: its queue reached (\d+)\.": lambda t, name, load: any(
-        ("load", int(load)) in map(tuple, event.patch) for event in changes(t, "load", name)),
+        ("load", int(load)) in map(tuple, event.patch) for event in changes(t, "load", name)
+    ),
     r"No server has held (\d+) requests at once\.": lambda t, load: all(
-        change[1] < int(load) for event in changes(t, "load") for change in event.patch if change[0] == "load"),
-    r"(\w+) has refused requests\.":
-        lambda t, name: any(m.source == name and not m.fields["ok"] for m in sent(t, "Reply")),
+        change[1] < int(load) for event in changes(t, "load") for change in event.patch if change[0] == "load"
+    ),
+    r"(\w+) has refused requests\.": lambda t, name: any(
+        m.source == name and not m.fields["ok"] for m in sent(t, "Reply")
+    ),
     r"(\w+) has skipped (\w+) for a server with a shorter queue\.": has_skipped,
     r"The users have held requests back\.": held_back,
-
-    rf"An append needs every replica, but {FAULT}\.":
-        lambda t, fault: fault.split()[0] in chunks(t) and is_so(t, fault),
+    rf"An append needs every replica, but {FAULT}\.": lambda t, fault: (
+        fault.split()[0] in chunks(t) and is_so(t, fault)
+    ),
     r"(\w+) has a gap where it missed a record\.": lambda t, name: "_" in chunks(t)[name],
-    r"(\w+) has the record (.*) more than once\.":
-        lambda t, name, record: sum(reads(record, item) for item in chunks(t)[name]) > 1,
-    r"The replicas of the chunk (are equal|differ)\.":
-        lambda t, how: (len(set(map(repr, chunks(t).values()))) > 1) == (how == "differ"),
-
+    r"(\w+) has the record (.*) more than once\.": lambda t, name, record: (
+        sum(reads(record, item) for item in chunks(t)[name]) > 1
+    ),
+    r"The replicas of the chunk (are equal|differ)\.": lambda t, how: (
+        (len(set(map(repr, chunks(t).values()))) > 1) == (how == "differ")
+    ),
     r"Reduce task (\w+) was handed out before map task (\w+) was reported\.": lambda t, early, task: any(
-        m.fields["task"] == early and unreported(t, None, task, m.sent_event) for m in sent(t, "Run")),
-    r"The job counts as finished, but (\w+) has not reported (\w+)\.":
-        lambda t, worker, task: ended(t, "Finished") and unreported(t, worker, task),
+        m.fields["task"] == early and unreported(t, None, task, m.sent_event) for m in sent(t, "Run")
+    ),
+    r"The job counts as finished, but (\w+) has not reported (\w+)\.": lambda t, worker, task: (
+        ended(t, "Finished") and unreported(t, worker, task)
+    ),
     r"The job is finished, with (.*) handed out again\.": is_finished,
-    rf"No report of (\w+) has come from (\w+), and {FAULT}\.":
-        lambda t, task, worker, fault: unreported(t, worker, task) and is_so(t, fault),
+    rf"No report of (\w+) has come from (\w+), and {FAULT}\.": lambda t, task, worker, fault: (
+        unreported(t, worker, task) and is_so(t, fault)
+    ),
 }

@@ -64,9 +64,11 @@ def are_held(text, values):
 
 # ---- quorums
 
+
 def going(truth, attribute, servers):
-    return [call for name in servers for call in (truth.get(name, attribute) or {}).values()
-            if call["state"] == "going"]
+    return [
+        call for name in servers for call in (truth.get(name, attribute) or {}).values() if call["state"] == "going"
+    ]
 
 
 def calls_so_far(truth, attribute):
@@ -76,8 +78,11 @@ def calls_so_far(truth, attribute):
 def lacks_quorum(truth, name, need, key, reached):
     calls = going(truth, "reads", [name]) + going(truth, "writes", [name])
     return truth.up(name) and any(
-        spells(key, call["key"]) and call["need"] == number(need) > number(reached)
-        and number(reached) == len({*call["asked"]} & {*truth.reach(name)}) for call in calls)
+        spells(key, call["key"])
+        and call["need"] == number(need) > number(reached)
+        and number(reached) == len({*call["asked"]} & {*truth.reach(name)})
+        for call in calls
+    )
 
 
 def writes_back(truth, name, value):
@@ -90,8 +95,10 @@ def has_write_alone(truth, text, holder):
         siblings = (truth.get(name, "siblings") or {}).get(call["key"], [])
         return [call["version"], call["value"]] in [*siblings, (truth.get(name, "versions") or {}).get(call["key"])]
 
-    return any(spells(text, [call["key"], call["value"]]) and [n for n in truth.servers if has(n, call)] == [holder]
-               for call in going(truth, "writes", truth.running()))
+    return any(
+        spells(text, [call["key"], call["value"]]) and [n for n in truth.servers if has(n, call)] == [holder]
+        for call in going(truth, "writes", truth.running())
+    )
 
 
 def key_is(truth, text, values):
@@ -106,12 +113,16 @@ def key_is(truth, text, values):
 
 def quorums_overlap(truth, r, need_not, w):
     read, write = calls_so_far(truth, "reads")[-1], calls_so_far(truth, "writes")[-1]
-    meet = all({*readers} & {*writers} for readers in combinations(write["asked"], int(r))
-               for writers in combinations(write["asked"], int(w)))
+    meet = all(
+        {*readers} & {*writers}
+        for readers in combinations(write["asked"], int(r))
+        for writers in combinations(write["asked"], int(w))
+    )
     return (read["need"], write["need"]) == (int(r), int(w)) and meet != bool(need_not)
 
 
 # ---- rings
+
 
 def nearest(truth, key):
     size = 2 ** truth.get(truth.running()[0], "bits")
@@ -144,13 +155,16 @@ def form_rings(truth, count, whole):
 
 
 def available(truth):
-    return {name: {*(truth.get(name, "keys") or ()), *(item[0] for item in (truth.get(name, "stored") or {}).values())}
-            for name in truth.running()}
+    return {
+        name: {*(truth.get(name, "keys") or ()), *(item[0] for item in (truth.get(name, "stored") or {}).values())}
+        for name in truth.running()
+    }
 
 
 def ever_placed(truth):
     return {key for _, keys in past(truth, "keys") for key in keys} | {
-        item[0] for _, stored in past(truth, "stored") for item in stored.values()}
+        item[0] for _, stored in past(truth, "stored") for item in stored.values()
+    }
 
 
 def lost(truth):
@@ -172,8 +186,9 @@ def are_on_hosts(truth, names, share):
 
 def have_moved(truth, newcomer, count, total, only):
     if "joins" not in truth.memory:
-        truth.memory["joins"] = [event for event in truth.trace.events
-                                 if event.kind == "join" and "ignored" not in event.detail]
+        truth.memory["joins"] = [
+            event for event in truth.trace.events if event.kind == "join" and "ignored" not in event.detail
+        ]
     joined = max(event.id for event in truth.memory["joins"] if event.node == newcomer and event.id <= truth.event.id)
     held, old, moves = {}, set(), set()
     for event, keys in past(truth, "keys"):
@@ -198,17 +213,23 @@ def table_is(truth, count, some):
 
 # ---- CRDTs and anti-entropy
 
+
 def alike(values):
     return all(a == b for a, b in pairwise(values.values()))
 
 
 def are_missing(truth, text):
     """Whether each command has made an update at its replica that a running replica lacks."""
-    missing = [(event.node, truth.trace.messages[event.message].fields["command"])
-               for event, issued in past(truth, "issued") if event.kind == "deliver"
-               and any(seen.get(event.node, 0) < len(issued) for seen in shown(truth, "seen").values())]
-    return all(any(name == origin and spells(told, command) for origin, command in missing)
-               for name, told in re.findall(r"(n\d+)'s (.*?)(?:, | and |$)", text))
+    missing = [
+        (event.node, truth.trace.messages[event.message].fields["command"])
+        for event, issued in past(truth, "issued")
+        if event.kind == "deliver"
+        and any(seen.get(event.node, 0) < len(issued) for seen in shown(truth, "seen").values())
+    ]
+    return all(
+        any(name == origin and spells(told, command) for origin, command in missing)
+        for name, told in re.findall(r"(n\d+)'s (.*?)(?:, | and |$)", text)
+    )
 
 
 def tells_rumour(truth, name):
@@ -233,6 +254,7 @@ def unaware(truth):
 
 # ---- chains and pairs
 
+
 def at_master(truth, attribute):
     return next(truth.get(name, attribute) for name in truth.running() if truth.get(name, "silent") is not None)
 
@@ -253,10 +275,15 @@ def pair_is(truth, primary, backup):
 
 # ---- Spanner
 
+
 def timestamps(truth, step):
     """Returns the timestamp of each transaction, in the order in which they have taken a step."""
-    return {name: entry["timestamp"] for _, ledger in past(truth, "ledger") for name, entry in ledger.items()
-            if entry["step"] == step}
+    return {
+        name: entry["timestamp"]
+        for _, ledger in past(truth, "ledger")
+        for name, entry in ledger.items()
+        if entry["step"] == step
+    }
 
 
 def commits_rise(truth, do_not, first, second):
@@ -266,14 +293,22 @@ def commits_rise(truth, do_not, first, second):
 
 def commits_too_low(truth, commit, prepare):
     decided = timestamps(truth, "decided")
-    return any(decided.get(name) == float(commit) < float(prepare) == timestamp
-               for name, timestamp in timestamps(truth, "prepared").items())
+    return any(
+        decided.get(name) == float(commit) < float(prepare) == timestamp
+        for name, timestamp in timestamps(truth, "prepared").items()
+    )
 
 
 def is_in_commit_wait(truth, leader, timestamp):
-    return truth.nodes[leader].status != "crashed" and truth.get(leader, "role") == "leader" and any(
-        (entry["step"], entry["timestamp"]) == ("decided", float(timestamp)) and name not in truth.get(leader, "waited")
-        for name, entry in truth.get(leader, "ledger").items())
+    return (
+        truth.nodes[leader].status != "crashed"
+        and truth.get(leader, "role") == "leader"
+        and any(
+            (entry["step"], entry["timestamp"]) == ("decided", float(timestamp))
+            and name not in truth.get(leader, "waited")
+            for name, entry in truth.get(leader, "ledger").items()
+        )
+    )
 
 
 def group_is_stopped(truth, group):
@@ -285,68 +320,77 @@ CLAIMS = {
     r"(\w+ cannot reach \w+)\.": is_so,
     r"(\w+) needs (\w+) replicas? of (.*) for a quorum, but reaches (?:only )?(\w+)\.": lacks_quorum,
     r"Several writes are under way at the same time\.": lambda t: len(going(t, "writes", t.running())) > 1,
-    r"The write of (.*) is not complete\.":
-        lambda t, text: any(spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())),
+    r"The write of (.*) is not complete\.": lambda t, text: any(
+        spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())
+    ),
     r"The write of (.*) is not complete: only (\w+) has it\.": has_write_alone,
     rf"(\S+) is {VALUES}\.": key_is,
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
     r"A read quorum of (\d+) (?:(can miss a)|meets every) write quorum of (\d+)\.": quorums_overlap,
     r"(\w+) is writing (.*) back before it answers a read\.": writes_back,
-
-    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server (?:to|at or after) key (\d+)\.":
-        lambda t, xor, name, at, key: (t.get(name, "metric") == "xor") == bool(xor) and nearest(t, int(key)) == name
-        and t.get(name, "position") == int(at),
+    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server (?:to|at or after) key (\d+)\.": lambda t, xor, name, at, key: (
+        (t.get(name, "metric") == "xor") == bool(xor)
+        and nearest(t, int(key)) == name
+        and t.get(name, "position") == int(at)
+    ),
     r"(?:Each running server has the right successor|All successors are right)\.": lambda t: not misled(t),
     r"Some fingers are wrong, which can cost hops\.": fingers_are_wrong,
     r"No ring is used\.": lambda t: not any(shown(t, "tokens").values()),
-    rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.":
-        lambda t, name, after, why: t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why),
-    rf"(\w+) knows no successor, and still has (\w+) as its predecessor, but {WHY}\.":
-        lambda t, name, before, why: successor(t, name) == name and shown(t, "predecessor").get(name) == before
-        and is_so(t, why),
-    rf"The ring is not mended: (\w+) still has (\w+) as its predecessor, but {WHY}\.":
-        lambda t, name, before, why: shown(t, "predecessor").get(name) == before and is_so(t, why),
-    r"(\w+) knows no successor, so it is in no ring with the others\.":
-        lambda t, name: name in misled(t) and successor(t, name) == name,
+    rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.": lambda t, name, after, why: (
+        t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why)
+    ),
+    rf"(\w+) knows no successor, and still has (\w+) as its predecessor, but {WHY}\.": lambda t, name, before, why: (
+        successor(t, name) == name and shown(t, "predecessor").get(name) == before and is_so(t, why)
+    ),
+    rf"The ring is not mended: (\w+) still has (\w+) as its predecessor, but {WHY}\.": lambda t, name, before, why: (
+        shown(t, "predecessor").get(name) == before and is_so(t, why)
+    ),
+    r"(\w+) knows no successor, so it is in no ring with the others\.": lambda t, name: (
+        name in misled(t) and successor(t, name) == name
+    ),
     r"The successors form (\d+) separate rings(, although the network is whole)?\.": form_rings,
     r"Several servers have a wrong successor, so lookups can go wrong\.": lambda t: len(misled(t)) > 1,
-    r"(\w+)'s successor is (\w+), so the ring skips (\w+)\.":
-        lambda t, name, after, skipped: successor(t, name) == after and t.up(skipped)
-        and all(successor(t, other) != skipped for other in t.running()),
+    r"(\w+)'s successor is (\w+), so the ring skips (\w+)\.": lambda t, name, after, skipped: (
+        successor(t, name) == after and t.up(skipped) and all(successor(t, other) != skipped for other in t.running())
+    ),
     r"No running server has (?:key (\d+)|(\d+) keys)(?:, which only (.*) held| any more)\.": are_lost,
-    r"Key (\d+) is available on (.*)\.":
-        lambda t, key, who: named(who) == {n for n, has in available(t).items() if int(key) in has},
+    r"Key (\d+) is available on (.*)\.": lambda t, key, who: (
+        named(who) == {n for n, has in available(t).items() if int(key) in has}
+    ),
     rf"({SERVERS}) (?:(share) a host|are on different hosts)\.": are_on_hosts,
     r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, (?:(all) to \1|also to other servers)\.": have_moved,
     r"The running servers hold between (\d+) and (\d+) keys\.": loads_are,
     r"Each has (\w+) points? on the ring\.": lambda t, n: {*map(len, shown(t, "tokens").values())} == {number(n)},
     r"The table has (\w+) buckets?, and (some|no) keys share one\.": table_is,
-
     r"Not every replica has all updates\.": lambda t: not alike(shown(t, "seen")),
     r"Not every replica has (n\d+'s .*)\.": are_missing,
-    r"All running replicas have the same updates, and show (.*)\.":
-        lambda t, text: alike(shown(t, "seen")) and all(spells(text, value) for value in shown(t, "value").values()),
-    rf"Despite the same updates, the value is {VALUES}\.":
-        lambda t, text: alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value")),
+    r"All running replicas have the same updates, and show (.*)\.": lambda t, text: (
+        alike(shown(t, "seen")) and all(spells(text, value) for value in shown(t, "value").values())
+    ),
+    rf"Despite the same updates, the value is {VALUES}\.": lambda t, text: (
+        alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value"))
+    ),
     rf"The value of (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
     r"The running replicas differ in several keys\.": lambda t: len(disputed(t)) > 1,
     r"The running replicas agree on every key\.": lambda t: not disputed(t),
     r"The rumour has reached every running peer\.": lambda t: not unaware(t),
     r"The rumour has reached most running peers, but not all\.": lambda t: 0 < unaware(t) < len(t.running()) / 2,
     r"The rumour has reached at most half of the running peers\.": lambda t: unaware(t) >= len(t.running()) / 2,
-    r"No running peer tells the rumour any more, and it has missed (\w+) peers?\.":
-        lambda t, count: not any(tells_rumour(t, name) for name in t.running()) and unaware(t) == number(count),
-
+    r"No running peer tells the rumour any more, and it has missed (\w+) peers?\.": lambda t, count: (
+        not any(tells_rumour(t, name) for name in t.running()) and unaware(t) == number(count)
+    ),
     rf"{CHAIN}\.": chain_is,
     rf"{CHAIN}, but {WHY}, so new updates get stuck\.": chain_is_stuck,
-    rf"{CHAIN}, but (\w+) still believes that it is the (\w+)\.":
-        lambda t, text, name, role: chain_is(t, text) and name not in text.split() and shown(t, "role")[name] == role,
-    rf"{PAIR}(?:, but {WHY})?\.":
-        lambda t, primary, backup, why: pair_is(t, primary, backup) and (not why or is_so(t, why)),
-    rf"{PAIR}, but (\w+) still believes that it is the primary\.":
-        lambda t, primary, backup, name: pair_is(t, primary, backup) and shown(t, "role")[name] == "primary",
+    rf"{CHAIN}, but (\w+) still believes that it is the (\w+)\.": lambda t, text, name, role: (
+        chain_is(t, text) and name not in text.split() and shown(t, "role")[name] == role
+    ),
+    rf"{PAIR}(?:, but {WHY})?\.": lambda t, primary, backup, why: (
+        pair_is(t, primary, backup) and (not why or is_so(t, why))
+    ),
+    rf"{PAIR}, but (\w+) still believes that it is the primary\.": lambda t, primary, backup, name: (
+        pair_is(t, primary, backup) and shown(t, "role")[name] == "primary"
+    ),
     r"This view is not confirmed\.": lambda t: at_master(t, "at_work") < at_master(t, "view")[0],
-
     r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
     r"(\w+) is in the commit wait for timestamp (\S+), and keeps its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),

@@ -22,66 +22,128 @@ from .stories import story_lines
 from .sweep import judge
 from .truth import Truth
 
-TWO_SIDES = [at(400, "partition", groups=[["n1", "n2"]]), at(900, "request", command="x=1", to="n4", client="c1"),
-             at(1_100, "request", command="x=2", to="n1", client="c2"), at(1_900, "heal")]
+TWO_SIDES = [
+    at(400, "partition", groups=[["n1", "n2"]]),
+    at(900, "request", command="x=1", to="n4", client="c1"),
+    at(1_100, "request", command="x=2", to="n1", client="c2"),
+    at(1_900, "heal"),
+]
 # A system, its schedule and its end, what its story says, and situations that are false at the end.
 RUNS = {
     "two sides": (
-        raft.cluster(5, clients=2), TWO_SIDES, 2_600,
+        raft.cluster(5, clients=2),
+        TWO_SIDES,
+        2_600,
         ["n1 appends x=2, but has no majority", "n1 believes that it still leads", "throws away x=2", "commits x=2"],
-        ["n1 leads.", "Nobody leads.", "n4 leads, but does not count x=2 of an older term as committed."]),
+        ["n1 leads.", "Nobody leads.", "n4 leads, but does not count x=2 of an older term as committed."],
+    ),
     "no majority": (
-        raft.cluster(5), [at(400, "crash", node=name) for name in ("n2", "n3", "n4")], 500,
+        raft.cluster(5),
+        [at(400, "crash", node=name) for name in ("n2", "n3", "n4")],
+        500,
         ["3 of 5 are down, so n1 has no majority."],
-        ["4 of 5 are down, so n1 has no majority.", "3 of 5 are down, but n1 leads with a majority."]),
+        ["4 of 5 are down, so n1 has no majority.", "3 of 5 are down, but n1 leads with a majority."],
+    ),
     "lossy link": (
-        raft.cluster(3), [at(400, "link", source="n2", target="n1", loss=1)], 450, ["n1 leads."],
-        ["n1 leads, and reaches all the others."]),
-    "gap": (
-        multi_paxos.cluster(3, clients=3), multi_paxos.cases.HOLE.schedule, 400, ["does not execute it yet"], []),
+        raft.cluster(3),
+        [at(400, "link", source="n2", target="n1", loss=1)],
+        450,
+        ["n1 leads."],
+        ["n1 leads, and reaches all the others."],
+    ),
+    "gap": (multi_paxos.cluster(3, clients=3), multi_paxos.cases.HOLE.schedule, 400, ["does not execute it yet"], []),
     "overlapping read": (
         local_reads.cluster(3, latency=10),
-        [at(0, "link", source="n1", target="*", latency=100), at(10, "request", command="x=1", to="n1", client="c1"),
-         at(30, "request", command="x", to="n3", client="c2")], 100, ["linearizability allows this"], []),
+        [
+            at(0, "link", source="n1", target="*", latency=100),
+            at(10, "request", command="x=1", to="n1", client="c1"),
+            at(30, "request", command="x", to="n3", client="c2"),
+        ],
+        100,
+        ["linearizability allows this"],
+        [],
+    ),
     "deceived replica": (
-        pbft.cluster(4, clients=2), pbft.cases.HALF_AND_HALF.schedule, 250,
+        pbft.cluster(4, clients=2),
+        pbft.cases.HALF_AND_HALF.schedule,
+        250,
         ["The primary n1 has told", "no quorum for number 1", "n4 has fallen behind"],
-        ["n3 has fallen behind, but is alone in asking for a new view."]),
+        ["n3 has fallen behind, but is alone in asking for a new view."],
+    ),
     "stuck change": (
-        raft.membership.cluster(5), raft.membership_cases.TWO_MAJORITIES.schedule, 300,
+        raft.membership.cluster(5),
+        raft.membership_cases.TWO_MAJORITIES.schedule,
+        300,
         ["n3 begins a joint change", "n3's change of members has no majority of the old members."],
-        ["n1's change of members has no majority of the old members.",
-         "n3 and n1 both lead, and count majorities of different members."]),
+        [
+            "n1's change of members has no majority of the old members.",
+            "n3 and n1 both lead, and count majorities of different members.",
+        ],
+    ),
     "recognised retry": (
-        raft.snapshots.cluster(3, clients=4), raft.snapshots_cases.ASKED_TWICE.schedule, 500,
-        ["It loads its snapshot", "n2 recognises c1's retry"], []),
+        raft.snapshots.cluster(3, clients=4),
+        raft.snapshots_cases.ASKED_TWICE.schedule,
+        500,
+        ["It loads its snapshot", "n2 recognises c1's retry"],
+        [],
+    ),
     "late accept": (paxos.cases.stage(), paxos.cases.LATE_ACCEPT.schedule, 300, ["a2 turns down p1's v"], []),
     "broken ring": (
-        ring.cluster(4), [at(1, "crash", node="n3")], 200, ["n3 is down, so no message gets round the ring."],
-        ["n2 is down, so no message gets round the ring."]),
+        ring.cluster(4),
+        [at(1, "crash", node="n3")],
+        200,
+        ["n3 is down, so no message gets round the ring."],
+        ["n2 is down, so no message gets round the ring."],
+    ),
     "two bullies": (
-        bully.cluster(3, starters=("n1", "n3")), [at(0, "partition", groups=[["n3"]])], 500,
+        bully.cluster(3, starters=("n1", "n3")),
+        [at(0, "partition", groups=[["n3"]])],
+        500,
         ["no higher server answers in time", "n2 and n3 both believe that they lead."],
-        ["n3 leads, and all running servers know it."]),
+        ["n3 leads, and all running servers know it."],
+    ),
     "duel": (
-        paxos.cases.stage(), paxos.cases.duel(4).schedule, 100, ["p1 and p2 keep outbidding each other"],
-        ["A majority has accepted v.", "p1 and a1 keep outbidding each other, so nothing is chosen."]),
+        paxos.cases.stage(),
+        paxos.cases.duel(4).schedule,
+        100,
+        ["p1 and p2 keep outbidding each other"],
+        ["A majority has accepted v.", "p1 and a1 keep outbidding each other, so nothing is chosen."],
+    ),
     "small quorums": (
-        pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), pbft.cases.ONE_MORE_NODE.schedule, 100,
+        pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2),
+        pbft.cases.ONE_MORE_NODE.schedule,
+        100,
         ["n1 is Byzantine.", "executed different requests as number 1."],
-        ["Correct replicas agree on what they have executed.", "n2 is Byzantine."]),
+        ["Correct replicas agree on what they have executed.", "n2 is Byzantine."],
+    ),
     "lying lieutenant": (
-        generals.cluster(3), generals.cases.THREE_LIEUTENANT.schedule, 100, ["n3 should have sent attack"],
-        ["All correct servers that run have decided attack."]),
+        generals.cluster(3),
+        generals.cases.THREE_LIEUTENANT.schedule,
+        100,
+        ["n3 should have sent attack"],
+        ["All correct servers that run have decided attack."],
+    ),
     "blocked transfer": (
-        transfer.bank(), [at(35, "crash", node="n1")], 200, ["wait for the decision, but n1 is down"],
-        ["All participants have aborted.", "n2 has committed, but n3 has aborted."]),
+        transfer.bank(),
+        [at(35, "crash", node="n1")],
+        200,
+        ["wait for the decision, but n1 is down"],
+        ["All participants have aborted.", "n2 has committed, but n3 has aborted."],
+    ),
     "silent database": (
-        two_phase_commit.cluster(), [at(0, "cut", source="rm1", target="tm")], 2_000,
-        ["tm aborts the transaction", "All participants have aborted."], ["All participants have committed."]),
+        two_phase_commit.cluster(),
+        [at(0, "cut", source="rm1", target="tm")],
+        2_000,
+        ["tm aborts the transaction", "All participants have aborted."],
+        ["All participants have committed."],
+    ),
     "lost acknowledgement": (
-        two_generals.cluster(), [at(0, "cut", source="n2", target="n1")], 500, ["have decided differently"],
-        ["The two generals have decided alike."]),
+        two_generals.cluster(),
+        [at(0, "cut", source="n2", target="n1")],
+        500,
+        ["have decided differently"],
+        ["The two generals have decided alike."],
+    ),
 }
 
 
@@ -99,8 +161,21 @@ def test_story_tells_the_lesson_and_planted_situations_are_caught(name):
         assert list(false_situations(truth, sentence)) == [f"untrue: {sentence}"]
 
 
-@pytest.mark.parametrize("words", ["election log", "election", "ballots", "agreement", "rounds", "local_reads",
-                                   "sharded_store", "transfer", "two_phase_commit", "two_generals"])
+@pytest.mark.parametrize(
+    "words",
+    [
+        "election log",
+        "election",
+        "ballots",
+        "agreement",
+        "rounds",
+        "local_reads",
+        "sharded_store",
+        "transfer",
+        "two_phase_commit",
+        "two_generals",
+    ],
+)
 def test_half_written_class_has_a_story(words):
     class Odd(Node):
         shown_as = tuple(words.split())

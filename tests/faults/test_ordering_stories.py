@@ -48,42 +48,126 @@ def crash(node, ms=5):
 
 # A system, a schedule, the run's length, its last situation, and a replacement that makes that false.
 STORIES = [
-    (chat.cluster(), [lose("Ada", "Cem")], 500,
-     "Cem sees “Yes!” without its question “Lunch?”, which was lost on its way.", ("was lost", "is still")),
-    (chat.cluster(), [], 500,
-     "Ada and Cem see “Lunch?” and “Hello” in different orders, but no answer above its question.", ("Cem", "Ben")),
-    (causal_delivery.cluster(), [lose("Ada", "Cem")], 500,
-     "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.", ("Lunch?", "Where?")),
-    (vector_clocks.cluster(), [lose("Ben", "Cem")], 500,
-     "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher count.", ("Yes!", "Lunch?")),
-    (total_order.cluster(), [crash("n3")], 100,
-     "“+50” waits for a timestamp of at least 1 from n3, but n3 is down.", ("from n3", "from n2")),
-    (mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")), [], 100,
-     "n1 and n2 wait for each other's deferred replies: a deadlock.", ("n2", "n3")),
-    (chandy_lamport.cluster(), [], 400,
-     "The snapshot has 280 in balances and 20 on its way: the right total.", ("the right total", "20 too much")),
-    (ntp.estimating(), [at(0, "link", source="server", target="client", latency=250)], 900,
-     "The query took 50 ms and the reply 250 ms, which makes NTP's estimate 100 ms too low.", ("low", "high")),
-    (lost_requests.cluster(), [lose("n1", "c1"), ask("add 5")], 600,
-     "Request 1 of c1 has arrived twice, and changed the counter twice.", ("twice.", "once.")),
-    (rpc.cluster(), [ask("print A"), crash("n1", 200)], 1_200,
-     "Page A is printed once, and the call has ended with DEADLINE_EXCEEDED.", ("printed once", "not printed")),
-    (broadcast.cluster(), [lose("n1", "n4")], 100,
-     "Only some have the message: a message to n4 was lost.", ("n4", "n5")),
-    (flooding.cluster({"n0": ["n1"], "n1": ["n0", "n2"], "n2": ["n1"]}), [crash("n1")], 100,
-     "No way leads from n0 to n2, which is not in the tree.", ("n2", "n0")),
-    (swim.cluster(watches={"n1": "n2"}), [at(5, "pause", node="n2")], 500,
-     "n1 wrongly suspects n2: n2 is paused.", ("wrongly", "rightly")),
-    (failover.cluster(), [ask("a", to="n1"), crash("n1", 60)], 500,
-     "n2 is the primary while n1 is down, but lacks n1's order a.", ("order a", "order b")),
-    (leases.cluster(), [ask("a"), at(900, "pause", node="c1"), ask("b", 1_000, client="c2"),
-                        at(13_000, "resume", node="c1")], 15_000,
-     "The storage accepted c1's token 33 after it had got token 34.", ("accepted", "refused")),
+    (
+        chat.cluster(),
+        [lose("Ada", "Cem")],
+        500,
+        "Cem sees “Yes!” without its question “Lunch?”, which was lost on its way.",
+        ("was lost", "is still"),
+    ),
+    (
+        chat.cluster(),
+        [],
+        500,
+        "Ada and Cem see “Lunch?” and “Hello” in different orders, but no answer above its question.",
+        ("Cem", "Ben"),
+    ),
+    (
+        causal_delivery.cluster(),
+        [lose("Ada", "Cem")],
+        500,
+        "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.",
+        ("Lunch?", "Where?"),
+    ),
+    (
+        vector_clocks.cluster(),
+        [lose("Ben", "Cem")],
+        500,
+        "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher count.",
+        ("Yes!", "Lunch?"),
+    ),
+    (
+        total_order.cluster(),
+        [crash("n3")],
+        100,
+        "“+50” waits for a timestamp of at least 1 from n3, but n3 is down.",
+        ("from n3", "from n2"),
+    ),
+    (
+        mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")),
+        [],
+        100,
+        "n1 and n2 wait for each other's deferred replies: a deadlock.",
+        ("n2", "n3"),
+    ),
+    (
+        chandy_lamport.cluster(),
+        [],
+        400,
+        "The snapshot has 280 in balances and 20 on its way: the right total.",
+        ("the right total", "20 too much"),
+    ),
+    (
+        ntp.estimating(),
+        [at(0, "link", source="server", target="client", latency=250)],
+        900,
+        "The query took 50 ms and the reply 250 ms, which makes NTP's estimate 100 ms too low.",
+        ("low", "high"),
+    ),
+    (
+        lost_requests.cluster(),
+        [lose("n1", "c1"), ask("add 5")],
+        600,
+        "Request 1 of c1 has arrived twice, and changed the counter twice.",
+        ("twice.", "once."),
+    ),
+    (
+        rpc.cluster(),
+        [ask("print A"), crash("n1", 200)],
+        1_200,
+        "Page A is printed once, and the call has ended with DEADLINE_EXCEEDED.",
+        ("printed once", "not printed"),
+    ),
+    (
+        broadcast.cluster(),
+        [lose("n1", "n4")],
+        100,
+        "Only some have the message: a message to n4 was lost.",
+        ("n4", "n5"),
+    ),
+    (
+        flooding.cluster({"n0": ["n1"], "n1": ["n0", "n2"], "n2": ["n1"]}),
+        [crash("n1")],
+        100,
+        "No way leads from n0 to n2, which is not in the tree.",
+        ("n2", "n0"),
+    ),
+    (
+        swim.cluster(watches={"n1": "n2"}),
+        [at(5, "pause", node="n2")],
+        500,
+        "n1 wrongly suspects n2: n2 is paused.",
+        ("wrongly", "rightly"),
+    ),
+    (
+        failover.cluster(),
+        [ask("a", to="n1"), crash("n1", 60)],
+        500,
+        "n2 is the primary while n1 is down, but lacks n1's order a.",
+        ("order a", "order b"),
+    ),
+    (
+        leases.cluster(),
+        [ask("a"), at(900, "pause", node="c1"), ask("b", 1_000, client="c2"), at(13_000, "resume", node="c1")],
+        15_000,
+        "The storage accepted c1's token 33 after it had got token 34.",
+        ("accepted", "refused"),
+    ),
     (queues._system(None), [], 400, "s3 got requests faster than it finished them: its queue reached 4.", ("s3", "s1")),
-    (queues._system(None, policy=queues.least_loaded), [], 100,
-     "b1 has skipped s3 for a server with a shorter queue.", ("b1", "s1")),
-    (ntp.estimating(queries=3), ntp.cases.SLOW_QUERIES, 900,
-     "The queries were slower overall, which makes even the average too high.", ("high", "low")),
+    (
+        queues._system(None, policy=queues.least_loaded),
+        [],
+        100,
+        "b1 has skipped s3 for a server with a shorter queue.",
+        ("b1", "s1"),
+    ),
+    (
+        ntp.estimating(queries=3),
+        ntp.cases.SLOW_QUERIES,
+        900,
+        "The queries were slower overall, which makes even the average too high.",
+        ("high", "low"),
+    ),
     (gfs.one_chunk(), gfs.ONE_LOSS, 1_100, "s3 has a gap where it missed a record.", ("s3", "s2")),
     (mapreduce.word_count(), [crash("w1", 500)], 7_000, "The job is finished, with m1 handed out again.", ("m1", "m2")),
 ]
@@ -99,8 +183,9 @@ def told(system, schedule, until):
     return run, dict(description["story"]["situations"])
 
 
-@pytest.mark.parametrize(("system", "schedule", "until", "lesson", "lie"), STORIES,
-                         ids=[system.name for system, *_ in STORIES])
+@pytest.mark.parametrize(
+    ("system", "schedule", "until", "lesson", "lie"), STORIES, ids=[system.name for system, *_ in STORIES]
+)
 def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until, lesson, lie):
     run, situations = told(system, schedule, until)
     truth, line = Truth(run.trace), ""
@@ -112,14 +197,21 @@ def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until
     assert list(false_situations(truth, lesson.replace(*lie))) == [f"untrue: {lesson.replace(*lie)}"]
 
 
-@pytest.mark.parametrize(("system", "schedule", "cause"), [
-    (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
-    (total_order.cluster(), [lose("n1", "n2")], "n1's ack ends the wait, but its “+50” has not arrived"),
-    (mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames), [], "It ignores that n1 has priority"),
-    (chat.cluster(), [], "In the order of arrival, it goes below Cem's own “Hello”"),
-    (lost_requests.cluster(server=Deduplicating), [lose("n1", "c1"), ask("add 5")], "replies without running `add 5`"),
-    (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure that all have it"),
-])
+@pytest.mark.parametrize(
+    ("system", "schedule", "cause"),
+    [
+        (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
+        (total_order.cluster(), [lose("n1", "n2")], "n1's ack ends the wait, but its “+50” has not arrived"),
+        (mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames), [], "It ignores that n1 has priority"),
+        (chat.cluster(), [], "In the order of arrival, it goes below Cem's own “Hello”"),
+        (
+            lost_requests.cluster(server=Deduplicating),
+            [lose("n1", "c1"), ask("add 5")],
+            "replies without running `add 5`",
+        ),
+        (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure that all have it"),
+    ],
+)
 def test_turning_point_names_the_deciding_cause(system, schedule, cause):
     run, _ = told(system, schedule, 500)
     assert any(cause in " ".join(turn.told) for turn in narrate_with_story(run.reading)[1].turns.values())
@@ -129,7 +221,8 @@ def test_storage_that_replies_later_is_told():
     without = FENCING.without["R7"]
     run, _ = told(FENCING.system(without.case, **without.change), without.case.schedule, 5_000)
     assert ("The storage gets `c` with token 33", "It does not reply yet.") in (
-        narrate_with_story(run.reading)[1].turns.values())
+        narrate_with_story(run.reading)[1].turns.values()
+    )
 
 
 @message
@@ -152,11 +245,48 @@ def test_step_without_a_topic_says_what_it_does_not_send():
     assert note.endswith("It sends nothing.")
 
 
-@pytest.mark.parametrize("word", ["chat", "hold_back", "total_order", "mutex", "snapshot", "time_server", "broadcast",
-                                  "tree", "pings", "failover", "detector", "lease", "queue", "chunks", "job"])
+@pytest.mark.parametrize(
+    "word",
+    [
+        "chat",
+        "hold_back",
+        "total_order",
+        "mutex",
+        "snapshot",
+        "time_server",
+        "broadcast",
+        "tree",
+        "pings",
+        "failover",
+        "detector",
+        "lease",
+        "queue",
+        "chunks",
+        "job",
+    ],
+)
 def test_attributes_of_odd_types_raise_nothing(word):
-    names = ("window", "held", "queue", "heard", "delivered", "state", "awaited", "deferred", "recorded", "waiting",
-             "news", "parent", "suspects", "suspect", "orders", "holder", "load", "chunk", "display")
+    names = (
+        "window",
+        "held",
+        "queue",
+        "heard",
+        "delivered",
+        "state",
+        "awaited",
+        "deferred",
+        "recorded",
+        "waiting",
+        "news",
+        "parent",
+        "suspects",
+        "suspect",
+        "orders",
+        "holder",
+        "load",
+        "chunk",
+        "display",
+    )
 
     class Odd(Node):
         shown_as, shows = (word,), names

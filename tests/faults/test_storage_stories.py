@@ -11,28 +11,44 @@ from .stories import story_lines
 from .sweep import judge
 from .truth import Truth
 
-LESSONS = [     # the lab, a part of a turning point, a situation, and a change that makes it false
+LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
     ("sessions-predict", "still on its way to n3", "x is 5 at n1, but 3 at n2 and n3.", ("3 at", "4 at")),
     ("sessions-play", "has seen a newer version", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
-    ("quorum-sizes", "the newer version wins", "A read quorum of 2 meets every write quorum of 2.",
-     ("meets every", "can miss a")),
+    (
+        "quorum-sizes",
+        "the newer version wins",
+        "A read quorum of 2 meets every write quorum of 2.",
+        ("meets every", "can miss a"),
+    ),
     ("quorum-play-abd", "That is allowed", "n1 is writing 1 back before it answers a read.", ("n1", "n3")),
     ("merging-predict-or-set", "the add wins", "Not every replica has n2's add milk.", ("n2", "n1")),
     ("stand-in-strict", "gives up", "n3 needs two replicas of b for a quorum, but reaches only one.", ("n3", "n1")),
     ("churn-predict", "n5's successor is now n6", "n5's successor is n2, so the ring skips n6.", ("n6", "n4")),
-    ("kademlia-predict", "n4 owns it", "By XOR distance, n4 at 10 is the nearest running server to key 8.",
-     ("n4", "n3")),
+    (
+        "kademlia-predict",
+        "n4 owns it",
+        "By XOR distance, n4 at 10 is the nearest running server to key 8.",
+        ("n4", "n3"),
+    ),
     ("ring-copies-play", "n1 and n2 are down", "n1 and n2 share a host.", ("n2", "n3")),
     ("merging-predict-operation", "twice", "Despite the same updates, the value is 3 at n1, but 6 at n2.", ("6", "3")),
     ("repair-predict-deleted", "back from", "The value of tea is missing at n1, but 1 at n2 and n3.", ("missing", "2")),
     ("primary-predict", "n3 was not the backup", "The primary is n3, with no backup.", ("no backup", "backup n2")),
     ("write-back-own", "writes it back", "The write of x=1 is not complete: only n1 has it.", ("n1", "n2")),
     ("killed-predict", "again for a retry", "x is 2 at n1, but 1 at n2 and n3.", ("1 at", "3 at")),
-    ("kademlia-own", "stops waiting for n16", "By XOR distance, n15 at 230 is the nearest running server to key 200.",
-     ("n15", "n16")),
+    (
+        "kademlia-own",
+        "stops waiting for n16",
+        "By XOR distance, n15 at 230 is the nearest running server to key 200.",
+        ("n15", "n16"),
+    ),
     ("spanner-play", "Its clock shows 301", "A transaction has committed with timestamp 200.", ("200", "1")),
-    ("spanner-predict", "no commit wait", "The timestamps of the last two commits do not rise: 210, then 70.",
-     ("do not ", "")),
+    (
+        "spanner-predict",
+        "no commit wait",
+        "The timestamps of the last two commits do not rise: 210, then 70.",
+        ("do not ", ""),
+    ),
 ]
 
 
@@ -47,8 +63,11 @@ def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, 
     assert not list(judge(cell.name, lab, branch))
     truth, planted = Truth(lab.trace()), situation.replace(*change)
     told = dict(lab._runs.describe(branch, {})[0]["story"]["situations"])
-    verdicts = [list(false_situations(truth, planted)) for event in truth.follow()
-                if situation in told.get(event.id, "").replace("`", "")]
+    verdicts = [
+        list(false_situations(truth, planted))
+        for event in truth.follow()
+        if situation in told.get(event.id, "").replace("`", "")
+    ]
     assert verdicts
     assert all(verdict == [f"untrue: {planted}"] for verdict in verdicts)
     lab.close()
@@ -58,6 +77,8 @@ def test_a_ring_that_adopts_a_dead_server_again_and_again_has_a_steady_situation
     system = chord.cluster(5, server=chord.variants.Chord2001)
     lab = Lab(system, schedule=[at(200, "crash", node="n2")], until=4_000)
     situations = [line.partition(" = ")[2] for line in story_lines(lab, lab._tree[lab.branch]) if " = " in line]
-    assert situations == ["The ring is broken: n1's successor is n2, but n2 is down.",
-                          "The ring is not mended: n4 still has n2 as its predecessor, but n2 is down."]
+    assert situations == [
+        "The ring is broken: n1's successor is n2, but n2 is down.",
+        "The ring is not mended: n4 still has n2 as its predecessor, but n2 is down.",
+    ]
     lab.close()

@@ -248,8 +248,10 @@ def test_a_client_that_was_told_of_a_failure_waits_no_longer():
 
 def test_an_open_prediction_gets_no_headline_that_names_a_cause():
     question = Prediction("Is it committed?", [("yes", "Yes", ""), ("no", "No", "")], right="no", reveal=600)
-    schedule = [*(at(400, "crash", node=node) for node in ("n3", "n4", "n5")),
-                at(410, "request", command="x=1", to="n1")]
+    schedule = [
+        *(at(400, "crash", node=node) for node in ("n3", "n4", "n5")),
+        at(410, "request", command="x=1", to="n1"),
+    ]
     lab = Lab(raft.cluster(5), seed=7, schedule=schedule, start=450, until=600, predict=question)
     assert "n1 appends" in json.dumps(story(lab)) and "majority" not in json.dumps(story(lab))
     lab.answer("no")

@@ -17,7 +17,7 @@ class Groups(SoleTeller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.writers: dict[tuple[str, Any], str] = {}     # by client and number, the leader that first ran a write
+        self.writers: dict[tuple[str, Any], str] = {}  # by client and number, the leader that first ran a write
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, changed = node.id, changed_state(event)
@@ -92,8 +92,11 @@ class Groups(SoleTeller):
 
     def tell_situation(self) -> str | None:
         states = {name: self.scene.nodes[name].state for name in filter(self.scene.is_up, self.nodes)}
-        return " ".join(f"{name}'s group serves `{'` and `'.join(sorted(_shards(state)))}`."
-                        for name, state in states.items() if state.get("role") == "leader" and _shards(state))
+        return " ".join(
+            f"{name}'s group serves `{'` and `'.join(sorted(_shards(state)))}`."
+            for name, state in states.items()
+            if state.get("role") == "leader" and _shards(state)
+        )
 
 
 def _shards(state: dict[str, Any]) -> set[str]:

@@ -10,7 +10,7 @@ from dslab.sim.wording import listed
 from ..words import Said, as_written, say, shorten
 from .teller import SILENT, Facts, Teller, turning
 
-GAP = "_"     # a position that a replica has missed
+GAP = "_"  # a position that a replica has missed
 
 
 class Appends(Teller):
@@ -30,8 +30,11 @@ class Appends(Teller):
         return turning(said, "appends", event.id, why=True) if m.type == "Append" else SILENT
 
     def tell_situation(self) -> str | None:
-        chunks = {node.id: node.state["chunk"] for node in self.scene.nodes.values()
-                  if isinstance(node.state.get("chunk"), list)}
+        chunks = {
+            node.id: node.state["chunk"]
+            for node in self.scene.nodes.values()
+            if isinstance(node.state.get("chunk"), list)
+        }
         if why := next(filter(None, map(self.scene.condition, chunks)), None):
             return f"An append needs every replica, but {why}."
         if not any(chunks.values()):
@@ -50,8 +53,8 @@ class Tasks(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self._workers: dict[str, str] = {}      # who got each task last
-        self._open: list[str] = []              # handed out, and not reported since
+        self._workers: dict[str, str] = {}  # who got each task last
+        self._open: list[str] = []  # handed out, and not reported since
         self._repeated: dict[str, None] = {}
         self._early = ""
         self._is_finished = False
@@ -97,13 +100,23 @@ class Tasks(Teller):
         if previous is None:
             is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
             reason = f"It needs the pairs of all map tasks. {'Not all' if maps else 'All'} that began have reported."
-            return turning(say(f"{worker} is given {kind} task {task}", reason), f"{kind} task", task,
-                           major=is_next_phase, why=is_next_phase)
+            return turning(
+                say(f"{worker} is given {kind} task {task}", reason),
+                f"{kind} task",
+                task,
+                major=is_next_phase,
+                why=is_next_phase,
+            )
         self._repeated[task] = None
         reason = f"No report has come from {previous}." if was_open else f"Its pairs were kept only on {previous}."
         reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
-        return turning(say(f"{task} is handed out again, to {worker}", reason), "task again", task,
-                       major=True, why=was_open or kind == "map")
+        return turning(
+            say(f"{task} is handed out again, to {worker}", reason),
+            "task again",
+            task,
+            major=True,
+            why=was_open or kind == "map",
+        )
 
     def tell_situation(self) -> str | None:
         if self._early:

@@ -21,8 +21,8 @@ class Leaders(Teller):
         super().__init__(facts, nodes)
         self.outdated = True
         self.situation: str | None = None
-        self.working: NodeScene | None = None     # the only leader, if it reaches a majority
-        self.failed_elections = 0                 # since the last leader or fault
+        self.working: NodeScene | None = None  # the only leader, if it reaches a majority
+        self.failed_elections = 0  # since the last leader or fault
         self.lossy: set[tuple[str, str]] = set()  # the ends of links that lose messages; "*" is any node
 
     def tell_event(self, event: Event) -> None:

@@ -8,7 +8,7 @@ from ..words import Said, in_words, payload, replica_holds, say
 from .plain import tell_plainly
 from .teller import Facts, SoleTeller, turning
 
-LAG_US = 30_000     # a replica that is behind for less time is routine
+LAG_US = 30_000  # a replica that is behind for less time is routine
 
 
 class LocalReads(SoleTeller):
@@ -18,13 +18,13 @@ class LocalReads(SoleTeller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.first_applied_us: dict[int, int] = {}     # by place in the order
-        self.ordered: set[tuple[str, int]] = set()     # the requests, by client and number
+        self.first_applied_us: dict[int, int] = {}  # by place in the order
+        self.ordered: set[tuple[str, int]] = set()  # the requests, by client and number
         self.lagging: list[str] = []
-        self.places: dict[tuple[str, int], int] = {}   # by request, the place in the order that its reply reflects
-        self.stale: set[tuple[str, int]] = set()       # the requests that an outdated replica has answered
-        self.seen = 0                                  # the latest place that any client has had a reply from
-        self.seen_before: dict[str, int] = {}          # what that was when each client began its request
+        self.places: dict[tuple[str, int], int] = {}  # by request, the place in the order that its reply reflects
+        self.stale: set[tuple[str, int]] = set()  # the requests that an outdated replica has answered
+        self.seen = 0  # the latest place that any client has had a reply from
+        self.seen_before: dict[str, int] = {}  # what that was when each client began its request
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if "applied" not in changed_state(event):
@@ -47,8 +47,11 @@ class LocalReads(SoleTeller):
         me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
         self.first_applied_us.setdefault(self._applied(me), event.time_us)
         was_lagging = me in self.lagging
-        self.lagging = [name for name in self.nodes
-                        if self.first_applied_us.get(self._applied(name) + 1, event.time_us) < event.time_us - LAG_US]
+        self.lagging = [
+            name
+            for name in self.nodes
+            if self.first_applied_us.get(self._applied(name) + 1, event.time_us) < event.time_us - LAG_US
+        ]
         if said and was_lagging and me not in self.lagging:
             return turning(say(f"{me} catches up", said[1]), "catches up", me, why=True)
         if got.type == "Order" or (got.source in self.scene.clients and "applied" in changed):
@@ -64,8 +67,10 @@ class LocalReads(SoleTeller):
         self.places[_request(got)] = self._applied(me)
         if own != fresh:
             self.stale.add(_request(got))
-        said = say(f"{me} answers from its own replica",
-                   (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."))
+        said = say(
+            f"{me} answers from its own replica",
+            (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."),
+        )
         return turning(said, "answers alone", me, own != fresh, major=own != fresh, why=own != fresh)
 
     def _completes(self, client: str, number: int, headline: str) -> Said | None:

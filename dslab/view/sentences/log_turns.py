@@ -13,7 +13,7 @@ from .elections import recency
 from .replication import common_prefix, held_by
 from .teller import Facts, Teller, is_majority, turning
 
-LATE_US = 25_000     # a message that is overtaken within less time is routine
+LATE_US = 25_000  # a message that is overtaken within less time is routine
 
 
 class LogTurns(Teller):
@@ -21,12 +21,12 @@ class LogTurns(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.committed: dict[int, Any] = {}               # by index, the entry that was committed first
-        self.stores: dict[int, tuple[str, Any]] = {}      # by index, the first server to apply it, and its store
-        self.mismatched: set[str] = set()                 # who has refused entries since its log last changed
-        self.requests: dict[tuple[str, int], int] = {}    # by client and number, the index at which it was appended
-        self.repeated: tuple[int, Any] | None = None      # the latest index and entry that repeat a committed request
-        self.has_leases = False                           # leaders ask for confirmation while no read waits
+        self.committed: dict[int, Any] = {}  # by index, the entry that was committed first
+        self.stores: dict[int, tuple[str, Any]] = {}  # by index, the first server to apply it, and its store
+        self.mismatched: set[str] = set()  # who has refused entries since its log last changed
+        self.requests: dict[tuple[str, int], int] = {}  # by client and number, the index at which it was appended
+        self.repeated: tuple[int, Any] | None = None  # the latest index and entry that repeat a committed request
+        self.has_leases = False  # leaders ask for confirmation while no read waits
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind not in ("deliver", "timer", "restart") or event.node not in self.nodes:
@@ -70,11 +70,17 @@ class LogTurns(Teller):
         parts = {"term": "term", "voted_for": "vote" if vote == me else f"vote for {vote}", "log": "log"}
         had = [name for name in parts if old.get(name)]
         if lost := [parts[name] for name in had if not node.fields.get(name)]:
-            return _major((f"{me} restarts without its {listed(lost)}", f"{me} restarts without its {lost[-1]}"),
-                          f"Its disk did not keep its {listed(lost)}.", "fault")
+            return _major(
+                (f"{me} restarts without its {listed(lost)}", f"{me} restarts without its {lost[-1]}"),
+                f"Its disk did not keep its {listed(lost)}.",
+                "fault",
+            )
         if node.base and node.log and node.log[0] == self.committed.get(1):
-            return _major(f"{me} restarts with a snapshot and its uncut log",
-                          f"It takes entry 1 for entry {node.base + 1}.", "fault")
+            return _major(
+                f"{me} restarts with a snapshot and its uncut log",
+                f"It takes entry 1 for entry {node.base + 1}.",
+                "fault",
+            )
         if node.base:
             return _major(f"{me} restarts", f"It loads its snapshot of entries 1 to {node.base}.", "fault")
         kept = listed([parts[name] for name in had])
@@ -110,8 +116,11 @@ class LogTurns(Teller):
             entries.append(node.entry_at(index))
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
                 does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
-                reason = (f"Another entry was committed at index {index} before." if node.role in LEADING else
-                          f"It follows the leader's commit index, but holds another entry at index {index}.")
+                reason = (
+                    f"Another entry was committed at index {index} before."
+                    if node.role in LEADING
+                    else f"It follows the leader's commit index, but holds another entry at index {index}."
+                )
                 return _major((f"{does} in place of {other}", does), reason, "commits another")
         if node.role not in LEADING or not entries:
             return None
@@ -123,8 +132,11 @@ class LogTurns(Teller):
         if not is_majority(held, self.scene) and not self.scene.configuration:
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
-            return _major((f"{headline[0]} of an older term", *headline),
-                          f"{copies}, and it counts copies of any term.", "commits early")
+            return _major(
+                (f"{headline[0]} of an older term", *headline),
+                f"{copies}, and it counts copies of any term.",
+                "commits early",
+            )
         if 0 < term_of(entries[0]) < node.term:
             return _minor(headline, "The last is of its own term, and commits the older ones with it.", "commits old")
         if payload(entries[-1]) == "no-op":
@@ -169,9 +181,12 @@ class LogTurns(Teller):
             if me not in self.mismatched:
                 return None
             self.mismatched.remove(me)
-            new = node.log[common_prefix(event, old["log"], node.log):]
-            return _minor((f"{me} catches up with {_commands(new)}", f"{me} catches up"),
-                          f"This message from {got.source} begins where their logs agree.", "catches up")
+            new = node.log[common_prefix(event, old["log"], node.log) :]
+            return _minor(
+                (f"{me} catches up with {_commands(new)}", f"{me} catches up"),
+                f"This message from {got.source} begins where their logs agree.",
+                "catches up",
+            )
         request = got.source, index_of(got.fields.get("number"))
         earlier = self.requests.get(request, 0)
         self.requests[request] = node.last_index
@@ -180,8 +195,11 @@ class LogTurns(Teller):
         done = self.committed.get(earlier)
         if isinstance(done, dict) and (done.get("client"), done.get("number")) == request:
             self.repeated = node.last_index, node.log[-1]
-            return _major(f"{headline} a second time",
-                          f"It does not recognise {got.source}'s retry of committed entry {earlier}.", "appends twice")
+            return _major(
+                f"{headline} a second time",
+                f"It does not recognise {got.source}'s retry of committed entry {earlier}.",
+                "appends twice",
+            )
         return _minor((f"{got.source} retries, and {headline}", headline), "", "retry", request) if earlier else None
 
     def _serves(self, node: NodeScene, got: MessageRecord, sent: list[MessageRecord]) -> Said | None:
@@ -217,11 +235,19 @@ class LogTurns(Teller):
         is_old = "commit_index" in node.fields and node.committed < node.last_index and 0 < recency(node)[0] < node.term
         if is_old and is_majority(len(self.scene.holders(node.last_index, node.log[-1])), self.scene):
             if self.committed.get(node.last_index) == node.log[-1]:
-                return _minor((f"{node.id} does not know that {_command(node.log[-1])} is committed",
-                               f"{node.id} does not know what is committed"),
-                              "A new leader learns that only by committing an entry of its own term.", "old term")
-            return _minor(f"{node.id} does not commit {_command(node.log[-1])} yet",
-                          "A majority holds it, but a leader counts copies only for its own term.", "old term")
+                return _minor(
+                    (
+                        f"{node.id} does not know that {_command(node.log[-1])} is committed",
+                        f"{node.id} does not know what is committed",
+                    ),
+                    "A new leader learns that only by committing an entry of its own term.",
+                    "old term",
+                )
+            return _minor(
+                f"{node.id} does not commit {_command(node.log[-1])} yet",
+                "A majority holds it, but a leader counts copies only for its own term.",
+                "old term",
+            )
         return None
 
     def _replies(self, event: Event, node: NodeScene, got: MessageRecord, reply: MessageRecord) -> Said | None:
@@ -237,12 +263,17 @@ class LogTurns(Teller):
             return _minor(f"{me} refuses {sender}'s {what}", mismatch, "refuses entries")
         if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
             what = "snapshot" if got.type == "InstallSnapshot" else "message"
-            return _minor(f"{me} gets a late {what}, up to entry {_last_index(got)}",
-                          f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.", "late")
+            return _minor(
+                f"{me} gets a late {what}, up to entry {_last_index(got)}",
+                f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.",
+                "late",
+            )
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
-            return _minor(f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
-                          f"{sender}'s commit index is higher, but counts only where logs are known to agree.",
-                          "holds back")
+            return _minor(
+                f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
+                f"{sender}'s commit index is higher, but counts only where logs are known to agree.",
+                "holds back",
+            )
         return None
 
 
@@ -257,8 +288,12 @@ def _minor(headline: str | tuple[str, ...], reason: str | tuple[str, ...], kind:
 def _reconfigures(leader: str, old: dict[str, Any], new: dict[str, Any]) -> Said:
     voters = " ".join(new["voters"])
     if new["outgoing"]:
-        return _major(f"{leader} begins a joint change of members",
-                      f"It needs majorities of both `{' '.join(new['outgoing'])}` and `{voters}`.", "joint", voters)
+        return _major(
+            f"{leader} begins a joint change of members",
+            f"It needs majorities of both `{' '.join(new['outgoing'])}` and `{voters}`.",
+            "joint",
+            voters,
+        )
     does = "commits the joint configuration" if old["outgoing"] else "changes members without a joint step"
     return _major(f"{leader} {does}", f"Now it needs only a majority of `{voters}`.", "new members", voters)
 

@@ -8,8 +8,8 @@ from dslab.sim.wording import listed
 
 from ..scene import Scene
 
-MOST_SURVEYED = 64      # servers; the state of a larger system is not told
-ROOM = 88               # characters of a situation beside which a broken property still fits
+MOST_SURVEYED = 64  # servers; the state of a larger system is not told
+ROOM = 88  # characters of a situation beside which a broken property still fits
 
 
 def values_at(values: dict[str, str]) -> str:

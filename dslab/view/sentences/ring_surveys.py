@@ -22,7 +22,7 @@ class Placements(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.keys: dict[str, set[int]] = {}         # what each server held when it last ran
+        self.keys: dict[str, set[int]] = {}  # what each server held when it last ran
         self.known: set[int] = set()
         self.newcomer = ""
         self.before_join: set[int] = set()
@@ -49,7 +49,7 @@ class Placements(Teller):
             self.newcomer, self.before_join, self.moved, self.receivers = me, set(self.known), set(), set()
         if self.scene.is_up(me):
             keys = {item[0] for item in stored_of(fields).values()}
-            if "successors" not in fields:          # Chord's `keys` leave out its replicas
+            if "successors" not in fields:  # Chord's `keys` leave out its replicas
                 keys.update(numbers_in(fields.get("keys")))
             if gained := (keys - self.keys.get(me, set())) & self.before_join:
                 self.moved |= gained
@@ -102,10 +102,10 @@ class Successors(Teller):
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
-        self.ring: list[tuple[int, str]] = []       # the running servers, by position
+        self.ring: list[tuple[int, str]] = []  # the running servers, by position
         self.flaw: str | None = None
         self.had_flaw = False
-        self.past_flaws: set[str | None] = set()    # that have ended since the last fault
+        self.past_flaws: set[str | None] = set()  # that have ended since the last fault
         self.wrong_fingers: dict[str, bool] = {}
 
     def tell_event(self, event: Event) -> None:
@@ -114,8 +114,9 @@ class Successors(Teller):
         changed = changed_state(event)
         if event.kind in STATUS or "position" in changed:
             nodes = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
-            self.ring = sorted((at, node.id) for node in nodes if "successors" in node.fields
-                               for at in positions_of(node.fields)[:1])
+            self.ring = sorted(
+                (at, node.id) for node in nodes if "successors" in node.fields for at in positions_of(node.fields)[:1]
+            )
             self.wrong_fingers = {name: self._has_wrong_finger(name) for _, name in self.ring}
         elif "fingers" in changed and event.node in self.wrong_fingers:
             self.wrong_fingers[event.node] = self._has_wrong_finger(event.node)
@@ -123,7 +124,7 @@ class Successors(Teller):
             self.flaw, self.past_flaws = self._find_flaw(), set()
         elif LINKING.intersection(changed) and (flaw := self._find_flaw()) != self.flaw:
             self.past_flaws.add(self.flaw)
-            if flaw in self.past_flaws:             # flaws that come and go are told by their lasting cause
+            if flaw in self.past_flaws:  # flaws that come and go are told by their lasting cause
                 flaw = self._stale_predecessor() or flaw
             self.flaw = flaw
         self.had_flaw |= bool(self.flaw)
@@ -136,9 +137,11 @@ class Successors(Teller):
         return "Each running server has the right successor." if self.had_flaw else None
 
     def _has_wrong_finger(self, name: str) -> bool:
-        return any(finger != self.ring[bisect_left(self.ring, (start, "")) % len(self.ring)][1]
-                   for start, finger in pairs_in(self.scene.nodes[name].fields.get("fingers"))
-                   if isinstance(start, int) and finger)
+        return any(
+            finger != self.ring[bisect_left(self.ring, (start, "")) % len(self.ring)][1]
+            for start, finger in pairs_in(self.scene.nodes[name].fields.get("fingers"))
+            if isinstance(start, int) and finger
+        )
 
     def _stale_predecessor(self) -> str | None:
         for _, name in self.ring:

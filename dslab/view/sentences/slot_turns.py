@@ -38,16 +38,22 @@ class SlotTurns(Teller):
         if has_changed and got.type == "Accepted":
             return _chooses(node, got.fields["slot"])
         if has_changed and got.source in self.scene.clients:
-            reason = ("Its promises cover all slots, so it skips phase 1 and sends only `Accept`."
-                      if self.scene.reaches_majority(node.id) else "Its `Accept` cannot get a majority's answers now.")
+            reason = (
+                "Its promises cover all slots, so it skips phase 1 and sends only `Accept`."
+                if self.scene.reaches_majority(node.id)
+                else "Its `Accept` cannot get a majority's answers now."
+            )
             return turning(say(said[0], reason), "proposes slot", said[0], why=True)
         return None
 
 
 def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
     """Says what a new leader proposes for the slots that earlier leaders have begun."""
-    again = {number: payload(slot["value"]) for number, slot in leader.fields["slots"].items()
-             if slot["ballot"] == leader.fields.get("ballot")}
+    again = {
+        number: payload(slot["value"])
+        for number, slot in leader.fields["slots"].items()
+        if slot["ballot"] == leader.fields.get("ballot")
+    }
     kept = [f"`{value}`" for value in again.values() if value != "no-op"]
     gaps = [str(number) for number, value in again.items() if value == "no-op"]
     if kept:

@@ -33,8 +33,9 @@ class Transactions(SoleTeller):
 def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | None:
     """Says how a two-phase commit has come out, or who is in doubt and why."""
     states = {name: scene.nodes[name].state.get("state") for name in nodes if name != coordinator}
-    committed, aborted, prepared = ([name for name in states if states[name] == state]
-                                    for state in ("committed", "aborted", "prepared"))
+    committed, aborted, prepared = (
+        [name for name in states if states[name] == state] for state in ("committed", "aborted", "prepared")
+    )
     if committed and aborted:
         return f"{committed[0]} has committed, but {aborted[0]} has aborted."
     if states and len(committed or aborted) == len(states):

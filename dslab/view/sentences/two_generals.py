@@ -27,8 +27,12 @@ class TwoGenerals(SoleTeller):
         if "decision" not in changed_state(event):
             return turning(said, "hears", event.id, times=4) if event.kind == "deliver" else None
         if isinstance(missing := self.scene.nodes[event.node].state.get("missing"), int):
-            said = say(said[0], "A message that it expects has not arrived." if missing > 0 else
-                       "It misses no message, but cannot know whether the other does.")
+            said = say(
+                said[0],
+                "A message that it expects has not arrived."
+                if missing > 0
+                else "It misses no message, but cannot know whether the other does.",
+            )
         return turning(said, "decides", event.node, major=True, why=True)
 
     def tell_situation(self) -> str | None:

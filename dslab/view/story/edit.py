@@ -78,14 +78,19 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
 
 
 def _for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
-    return [{"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
-            for number, turn in sorted(turns.items())]
+    return [
+        {"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
+        for number, turn in sorted(turns.items())
+    ]
 
 
 def _without_hints(turns: Mapping[int, TurningPoint], says: Mapping[int, Said]) -> dict[int, TurningPoint]:
     """A topic's own headline may name a cause, which answers a prediction. That of a caption never does."""
-    return {number: turn.retold((turn[0] if turn.kind == GENERAL else says[number][0], ""))
-            for number, turn in turns.items() if number in says}
+    return {
+        number: turn.retold((turn[0] if turn.kind == GENERAL else says[number][0], ""))
+        for number, turn in turns.items()
+        if number in says
+    }
 
 
 def _events_of(events: Sequence[Event], time_us: int, verb: str) -> Iterator[Event]:
@@ -151,8 +156,13 @@ def _unseen_faults(draft: Draft, opening: int) -> dict[int, list[str]]:
     return unseen
 
 
-def _situations(draft: Draft, broken: Mapping[int, list[str]], beginnings: Collection[int],
-                unseen: Mapping[int, list[str]], turns: Mapping[int, TurningPoint]) -> Iterator[list[Any]]:
+def _situations(
+    draft: Draft,
+    broken: Mapping[int, list[str]],
+    beginnings: Collection[int],
+    unseen: Mapping[int, list[str]],
+    turns: Mapping[int, TurningPoint],
+) -> Iterator[list[Any]]:
     """Yields each change of the line. For the one event of a violation, it leaves room for a long reason."""
     sentences: tuple[str, ...] = ()
     titles: list[str] = []
