@@ -265,9 +265,11 @@ CLAIMS = {
         for m in ended(t, "Line", "dropped")
     ),
     rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer above its question\.": orders_differ,
-    r"All windows show the (?:same order|order of the (stamps|positions)), and no answer is above its question\.": windows_agree,
+    r"All windows show the (?:same order|order of the (stamps|positions)), and no "
+    r"answer is above its question\.": windows_agree,
     rf"(\w+) did not hold back {TEXT}, whose stamp counts a message that \1 lacked\.": showed_early,
-    rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although it has all that (\w+) had seen)?\.": holds_back,
+    rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although "
+    rf"it has all that (\w+) had seen)?\.": holds_back,
     rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher count\.": lambda t, a, b: (
         (True, True) in higher_entries(t, a, b)
     ),
@@ -305,7 +307,8 @@ CLAIMS = {
     r"No snapshot is recorded\.": lambda t: set(records(t)) == {None},
     r"Only some banks have recorded their balances\.": lambda t: set(records(t)) > {None},
     r"The recorded balances add up to (\d+)\.": lambda t, total: sum(records(t)) == int(total),
-    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right total|(\d+) too (much|little))\.": snapshot_has,
+    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right "
+    r"total|(\d+) too (much|little))\.": snapshot_has,
     rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.": lambda t, name, other, fault: (
         other in t.get(name, "waiting") and is_so(t, fault)
     ),

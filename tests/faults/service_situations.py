@@ -84,7 +84,8 @@ def is_finished(t, tasks):
 
 
 CLAIMS = {
-    rf"Request (\d+) of (\w+) has arrived {OFTEN}, and (?:changed the counter {OFTEN}|left the counter as it was)\.": request_arrived,
+    rf"Request (\d+) of (\w+) has arrived {OFTEN}, and (?:changed the counter "
+    rf"{OFTEN}|left the counter as it was)\.": request_arrived,
     rf"Request (\d+) of (\w+) has not arrived(?:, and {FAULT})?\.": lambda t, number, client, fault: (
         request_arrived(t, number, client) and is_so(t, fault)
     ),

@@ -328,7 +328,8 @@ CLAIMS = {
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
     r"A read quorum of (\d+) (?:(can miss a)|meets every) write quorum of (\d+)\.": quorums_overlap,
     r"(\w+) is writing (.*) back before it answers a read\.": writes_back,
-    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server (?:to|at or after) key (\d+)\.": lambda t, xor, name, at, key: (
+    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server "
+    r"(?:to|at or after) key (\d+)\.": lambda t, xor, name, at, key: (
         (t.get(name, "metric") == "xor") == bool(xor)
         and nearest(t, int(key)) == name
         and t.get(name, "position") == int(at)

@@ -256,8 +256,8 @@ class Elections(Teller):
                 return turning(said, "votes twice", major=True, why=True)
             earlier = old.get("voted_for")
             if earlier != node.id and earlier in self.scene.reach(node.id):
-                reason = f"Its vote for {earlier} counted only in term {{term:{term_of(old)}}}."
-                return turning(say(f"{node.id} votes for {vote} in {term_words(node)}", reason), "new vote", why=True)
+                rule = f"Its vote for {earlier} counted only in term {{term:{term_of(old)}}}."
+                return turning(say(f"{node.id} votes for {vote} in {term_words(node)}", rule), "new vote", why=True)
         return self._passes_on(event, node) if "successor" in node.fields else None
 
     def _stands_again(self, event: Event, node: NodeScene, old: dict[str, Any], headline: str) -> Said | None:
