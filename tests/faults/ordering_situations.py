@@ -211,7 +211,8 @@ def sample_took(t, there, back, error, way):
 def average_is_off(t, slower, way):
     """Applies NTP's formula to the true times, for which the right estimate is 0."""
     queries = {m.fields["t1"]: m for m in reversed(ended(t, "Query"))}
-    samples = [(queries[reply.fields["t1"]], reply) for reply in ended(t, "Reply")]
+    began = {event.node: event.id for event in t.trace.events[: t.event.id + 1] if event.kind == "restart"}
+    samples = [(queries[m.fields["t1"]], m) for m in ended(t, "Reply") if m.end_event > began.get(m.target, 0)]
     error = sum((query.end_us - query.sent_us + reply.sent_us - reply.end_us) / 2 for query, reply in samples)
     return {("queries", "high"): error > 0, ("replies", "low"): error < 0}.get((slower, way))
 

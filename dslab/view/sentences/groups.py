@@ -67,8 +67,8 @@ class Groups(SoleTeller):
         parcel = None if event.message is None else self.reading.messages[event.message].fields.get("command")
         if not isinstance(parcel, dict) or "shard" not in parcel:
             return None
-        table = "and the table" if parcel.get("replies") else "but no table"
-        said = say(f"{me} gets the parcel of shard `{parcel['shard']}`", f"It has the keys, {table} of past replies.")
+        table = "and the table of" if parcel.get("replies") else "but no"
+        said = say(f"{me} gets the parcel of shard `{parcel['shard']}`", f"It has the keys, {table} past replies.")
         return turning(said, "parcel", parcel["shard"], why=True)
 
     def _replies(self, event: Event, me: str) -> Said | None:

@@ -22,7 +22,7 @@ class LocalReads(SoleTeller):
         self.ordered: set[tuple[str, int]] = set()  # the requests, by client and number
         self.lagging: list[str] = []
         self.places: dict[tuple[str, int], int] = {}  # by request, the place in the order that its reply reflects
-        self.stale: set[tuple[str, int]] = set()  # the requests that an outdated replica has answered
+        self.stale: set[tuple[str, int]] = set()  # the requests whose answers were all outdated
         self.seen = 0  # the latest place that any client has had a reply from
         self.seen_before: dict[str, int] = {}  # what that was when each client began its request
 
@@ -63,10 +63,14 @@ class LocalReads(SoleTeller):
         if got.source not in self.scene.clients or not is_answered or _request(got) in self.ordered:
             return None
         newest = max(self.nodes, key=self._applied)
-        own, fresh = (in_words(self.scene.nodes[name].state.get("values") or {}) for name in (me, newest))
-        self.places[_request(got)] = self._applied(me)
-        if own != fresh:
+        values, latest = (self.scene.nodes[name].state.get("values") or {} for name in (me, newest))
+        key = str(got.fields.get("key", got.fields.get("command"))).partition(":")[0]
+        if values.get(key) == latest.get(key):
+            self.stale.discard(_request(got))
+        elif _request(got) not in self.places:
             self.stale.add(_request(got))
+        self.places[_request(got)] = self._applied(me)
+        own, fresh = in_words(values), in_words(latest)
         said = say(
             f"{me} answers from its own replica",
             (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."),

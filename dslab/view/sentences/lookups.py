@@ -167,7 +167,7 @@ class Lookups(Rings):
             if silent:
                 return f"It stops waiting for {listed(silent)}, and {owner} is the nearest that has answered."
             if is_right and not search.reads:
-                return "The nearest servers that it has heard of have all answered."
+                return "The nearest servers that it has heard of have all answered or timed out."
         elif last in search.hops and names_in(self.scene.nodes[str(last)].fields.get("successors"))[:1] == [owner]:
             if is_right:
                 hops = counted(len(search.hops), "hop")

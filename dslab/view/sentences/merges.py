@@ -80,7 +80,8 @@ class Merges(Teller):
         message = record.sent_event, event.node, repr(record.fields.get("effect"))
         if message in self.delivered and record.type != "Have":
             stays = old.get("value") == fields.get("value")
-            rule = "Its state already includes it." if stays else "It does not recognise the copy."
+            known = "It has had this operation before." if "effect" in record.fields else "Its state includes it."
+            rule = known if stays else "It does not recognise the copy."
             said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
                        f"{rule} {_effect(fields, old)}")
             return turning(said, "duplicate", stays, major=True, why=True)
@@ -152,7 +153,7 @@ class Merges(Teller):
         if fields.get("crdt") == "lww-register" and merged == max(mine, theirs):
             return f"The write with the higher tag wins: `{plain_value(merged[0])}`."
         if isinstance(fields["value"], int) and merged and merged == _counts(merged):
-            if any(count > max(mine.get(name, 0), theirs.get(name, 0)) for name, count in merged.items()):
+            if any(merged.get(name, 0) > max(mine.get(name, 0), theirs.get(name, 0)) for name in self.nodes):
                 return "It adds counts that both states include, so these count twice."
             if all(name in self.nodes for name in merged):
                 counts = listed([f"{count} from {name}" for name, count in merged.items()])

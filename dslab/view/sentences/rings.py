@@ -161,7 +161,7 @@ class Rings(Teller):
                    "From this list, it computes again where each key belongs.")
         if node.fields.get("tokens"):
             self.reasons[event.id] = "Each key belongs to the server with the next point on the ring."
-        elif "tokens" in node.fields:
+        elif "tokens" in node.fields and node.id in names_in(node.fields["members"]):
             self.reasons[event.id] = "Without a ring, each key's owner depends on the number of servers."
         return turning(said, "learns members", why=True, times=1)
 

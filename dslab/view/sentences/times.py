@@ -52,6 +52,8 @@ class Times(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "restart" and "average" in self.scene.nodes[str(event.node)].state:
+            self._replies, self._excesses_us, self._situation = 0, [], None
         if said is None or event.kind not in ("timer", "deliver"):
             return None
         state = self.scene.nodes[event.node or ""].state
