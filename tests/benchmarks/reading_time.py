@@ -18,6 +18,13 @@ computed. Where a violation stops it, play is pressed again at once. Labs with n
 - "Two sides" has the gestures of its steps as a schedule.
 - Each lab's first crash, cut and request are also played as if the reader had just made them. The first effect is the
   first event of a later instant that has a caption or a turn, or loses a message. Python's time is not included.
+
+The figures are those of the pace alone, and a reader may see less:
+
+- Nothing is drawn. "In sight" is what `storyAt` returns, so a mistake in it or in lab/telling.js goes unnoticed.
+- No style applies. A question, a broken property, an inspection or a small window can hide the list, the reason, the
+  situation and even the heading. The list also cuts long headlines short.
+- Until a prediction's outcome, a real lab shows neither reasons nor situations, and has another pace.
 """
 
 import base64
