@@ -9,6 +9,8 @@ from playwright.sync_api import Page, expect
 from dslab import Lab, at
 from dslab.protocols import raft
 
+from .course_labs import course_labs
+from .tabs import use_control
 from .test_fit import MISFITS, add_steps, draw
 from .test_room import HOLDS
 
@@ -44,3 +46,17 @@ def test_the_story_and_the_logs_stay_in_sight_and_a_click_goes_back(page: Page, 
     expect(page.locator(".dslab-lab")).to_have_attribute("data-time-us", "380000")
     expect(page.locator(".ds-headline")).to_contain_text("n4 crashes")
     expect(page.locator(".ds-say p")).not_to_be_empty()
+
+
+def test_an_outcome_makes_room_for_the_story_of_a_replay(page: Page) -> None:
+    [(_, lab)] = course_labs("flp-predict-duel")
+    lab.answer(lab.spec["predict"]["options"][0]["id"])
+    draw(page, lab, 934, 523)
+    use_control(page, "end")
+    page.get_by_role("button", name="Show the moment").click()
+    use_control(page, "play")
+    expect(page.locator(".ds-outcome")).to_be_hidden()
+    for part in (".ds-headline", ".ds-say p", ".ds-situation"):
+        expect(page.locator(part)).to_be_visible()
+    use_control(page, "play")
+    expect(page.locator(".ds-outcome")).to_be_visible()
