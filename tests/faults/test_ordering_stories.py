@@ -49,6 +49,16 @@ def crash(node, ms=5):
 # A system, a schedule, the run's length, its last situation, and a replacement that makes that false.
 STORIES = [
     (
+        chat.cluster(script=(("Ada", "Hello", 20, None), ("Cem", "Lunch?", 40, "Hello"))),
+        [
+            at(0, "link", source="Ada", target="Ben", latency=300),
+            at(161, "partition", groups=[["Ben"], ["Ada", "Cem"]]),
+        ],
+        500,
+        "Ben sees “Lunch?” without its question “Hello”, which was lost on its way.",
+        ("was lost", "is still"),
+    ),
+    (
         chat.cluster(),
         [lose("Ada", "Cem")],
         500,

@@ -3,7 +3,8 @@
 import pytest
 
 from dslab import Lab, at
-from dslab.protocols import chord
+from dslab.protocols import chord, local_reads
+from dslab.protocols.local_reads.variants import Session, Traveller
 
 from .labs import cells, open_labs
 from .situations import false_situations
@@ -82,3 +83,20 @@ def test_a_ring_that_adopts_a_dead_server_again_and_again_has_a_steady_situation
         "The ring is not mended: n4 still has n2 as its predecessor, but n2 is down.",
     ]
     lab.close()
+
+
+def test_no_read_is_allowed_to_miss_a_write_that_a_waiting_read_has_returned():
+    schedule = [
+        at(0, "drop_next", source="n1", target="n2"),
+        at(1, "request", command="x=1", client="c1", to="n1"),
+        at(5, "request", command="x", client="c2", to="n1"),
+        *(at(8, "link", source="n1", target=target, latency=2_000) for target in ("c1", "n3")),
+        at(9, "request", command="x=2", client="c1", to="n1"),
+        at(12, "request", command="x", client="c2", to="n2"),
+        at(290, "request", command="x", client="c3", to="n3"),
+    ]
+    lab = Lab(local_reads.cluster(server=Session, client=Traveller, clients=3, latency=1), schedule=schedule, until=300)
+    story = "\n".join(story_lines(lab, lab._tree[lab.branch]))
+    lab.close()
+    assert "n2 lets the read wait" in story
+    assert "It misses a write that a client knew of" in story, story

@@ -88,14 +88,14 @@ class Agreement(Teller):
             return None
         digest, primary = slot["digest"], node.state["primary"]
         if kind == "contradicts" and self.scene.nodes[primary].traitor and got.source != primary and not got.forged:
-            return f"The primary {primary} has told {got.source} `{got.fields['digest']}`, but {node.id} `{digest}`."
+            return f"The primary {primary} has told `{got.fields['digest']}` to {got.source}, `{digest}` to {node.id}."
         if kind == "prepared":
             backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)
-            return f"It has `{digest}` from {backers}, and takes that for a quorum."
+            return f"It has `{digest}` from {backers}, and waits for no more."
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
             if rival := self._rival(str(got.fields["sequence"]), slot):
                 return f"Its quorum of {listed(names)} shares no correct replica with {rival}'s."
-            return f"`Commit` came from {listed(names)}. It takes {len(names)} of {len(self.nodes)} for a quorum."
+            return f"`Commit` came from {listed(names)}. Its quorum is {len(names)} of {len(self.nodes)}."
         return None
 
     def _rival(self, number: str, slot: dict[str, Any]) -> str | None:

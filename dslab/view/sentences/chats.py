@@ -79,6 +79,8 @@ class Chats(Teller):
             self._fates.pop((me, str(line["text"])), None)
             turn = self._arrival(me, line, said) if said else None
         if flaw := self._flaw(me, window):
+            if line and event.kind == "drop" and said is None and flaw != self._flaws.get(me):
+                turn = turning(say(f"{quoted(line['text'])} to {me} is lost", ""), "lost line", me, line["text"])
             self._flaws[me] = flaw
         else:
             self._flaws.pop(me, None)

@@ -46,6 +46,12 @@ class LocalReads(SoleTeller):
             return None
         me, got, changed = event.node, self.reading.messages[event.message or 0], changed_state(event)
         self.first_applied_us.setdefault(self._applied(me), event.time_us)
+        if "readers" in changed:
+            for reply in self.facts.sent_in.get(event.id, []):
+                if reply.target in self.scene.clients and "place" in reply.fields:  # to a read that has waited
+                    request = reply.target, index_of(reply.fields.get("number"))
+                    self.places[request] = index_of(reply.fields["place"])
+                    self.stale.discard(request)
         was_lagging = me in self.lagging
         self.lagging = [
             name
@@ -71,11 +77,15 @@ class LocalReads(SoleTeller):
             self.stale.add(_request(got))
         self.places[_request(got)] = self._applied(me)
         own, fresh = in_words(values), in_words(latest)
+        if own == fresh:
+            is_current = 0 < self._applied(me) == self._applied(newest)
+            reason = "It has already applied the latest command." if is_current else ""
+            return turning(say(f"{me} answers from its own replica", reason), "answers alone", me, False, why=True)
         said = say(
             f"{me} answers from its own replica",
             (f"It still holds `{own}`, while {newest} already holds `{fresh}`.", f"It is behind {newest}."),
         )
-        return turning(said, "answers alone", me, own != fresh, major=own != fresh, why=own != fresh)
+        return turning(said, "answers alone", me, True, major=True, why=True)
 
     def _completes(self, client: str, number: int, headline: str) -> Said | None:
         """Tells whether the clients could notice that a reply is outdated."""

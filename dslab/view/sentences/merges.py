@@ -101,7 +101,7 @@ class Merges(Teller):
             return turning(said, "no effect", command, major=True, why=argument in state.get("removed", ()), times=1)
         first, _, rest = argument.partition(" ")
         does = DOES.get(verb, "runs `{command}`").format(all=argument, first=first, rest=rest, command=command)
-        said = say(f"{me} {does}", f"It asks no other replica, and now shows `{self.values[event.id]}`.")
+        said = say(f"{me} {does}", f"{me} asks no other replica. Its value is now `{self.values[event.id]}`.")
         return turning(said, "update", event.id, why=True, times=4)
 
     def _operation(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:

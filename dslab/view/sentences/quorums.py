@@ -218,9 +218,9 @@ class Quorums(Teller):
         return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
 
     def _why_missed(self, event: Event, call: dict[str, Any], holder: str, version: Any, value: str) -> str:
-        returned, misses = self.returned.get(str(call.get("key")), {}), f"It misses {value} at {holder}"
+        returned, misses = self.returned.get(str(call.get("key")), {}), f"It misses {holder}'s copy of {value}"
         if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
-            return f"{misses}. That is allowed, as that write is not complete."
+            return f"{misses}. That is allowed: the write is not complete."
         if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
             return f"{misses}, which an earlier read has returned."
         for replica in _answers(call):
@@ -265,8 +265,12 @@ class Quorums(Teller):
             said = say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
             return turning(said, "gives up", key, major=True, why=True, times=2)
         if repairs and call.get("state") == "going":
-            said = say(f"{me} finds {value} for {call.get('client')}, and writes it back",
-                       "It holds back its reply until enough replicas have confirmed this value.")
+            has, quorum = len(_names(call.get("acks"))), self.latest.get("writes", {}).get("need")
+            reason = "It holds back its reply until enough replicas have confirmed this value."
+            if isinstance(quorum, int) and 0 < has < quorum:
+                need = number_word(quorum)
+                reason = f"Its reply waits: it has {counted(has, 'confirmation')}, and a write needs {need}."
+            said = say(f"{me} finds {value} for {call.get('client')}, and writes it back", reason)
             self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
             return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
@@ -335,9 +339,13 @@ class Quorums(Teller):
         reason = (_its(version) + held, _its(version))
         sender = self.facts.sender(event)
         reads = _records(self.scene.nodes[sender].fields.get("reads")).values() if sender else ()
+        caption = say(f"{node.id} stores {what}", reason)
         if any(str(call.get("key")) == str(key) and call.get("version") == version
                and node.id in _names(call.get("repairs")) for call in reads):
-            return turning(say(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
+            caption = say(f"{sender}'s read repairs {node.id}: {what}", reason)
+            is_original = str(self.reading.messages[event.message or 0].fields.get("operation")) in self.versions
+            if not is_original:
+                return turning(caption, "read repair", what, times=2)
         travelled_us = 0 if event.message is None else event.time_us - self.reading.messages[event.message].sent_us
         if _is_newer(_pair(before.get(key))[0], version):
             said = say(f"{node.id} stores {what} over a newer version", held.strip())
@@ -345,7 +353,7 @@ class Quorums(Teller):
         elif travelled_us >= LATE_US:
             said = say(f"{what} reaches {node.id} after {travelled_us // 1000} ms", "")
             self.retold[event.id] = turning(said, "arrives late", what, times=2)
-        return say(f"{node.id} stores {what}", reason)
+        return caption
 
     def _siblings(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         now, before = table_in(node.fields.get("siblings")), table_in(old.get("siblings"))

@@ -25,6 +25,7 @@ class Rings(Teller):
         super().__init__(facts, nodes)
         self.held: dict[int, str] = {}      # key -> who showed it last
         self.stranded: dict[str, Any] = {}  # a member without successors -> the lookups that it showed then
+        self.misled: set[tuple[str, str]] = set()   # who has taken which stopped server as its successor
         self.on_ring = [name for name in self.reading.servers if name in nodes]
         self.reasons: dict[int, str] = {}   # by event: the rule behind a turning point, which its caption lacks
 
@@ -262,6 +263,11 @@ class Rings(Teller):
             outcome = f" {me} does not know yet that {with_pronoun(me, silence)}."
         said = say(f"{me}'s successor is now {now[0]}", f"{why}.{outcome}")
         self.reasons[event.id] = self._why_successor(event, node, was, now[0])
+        if self.scene.condition(now[0]) and (sender := self.facts.sender(event)) not in (None, now[0]):
+            if (me, now[0]) in self.misled:
+                self.reasons[event.id] = f"{me} keeps going back to {now[0]}, because {sender} still names it."
+                return turning(said, "goes back to successor", major=True, why=True, times=1)
+            self.misled.add((me, now[0]))
         return turning(said, "changes successor", me, now[0], major=True, why=True, times=4)
 
     def _why_successor(self, event: Event, node: NodeScene, was: list[str], new: str) -> str:

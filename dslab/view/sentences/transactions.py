@@ -6,7 +6,7 @@ from dslab.sim.wording import listed
 from ..scene import NodeScene, Scene, changed_state
 from ..words import DECIDES, Said, say
 from .plain import tell_plainly
-from .teller import SoleTeller, turning
+from .teller import SoleTeller, TurningPoint, turning
 
 
 class Transactions(SoleTeller):
@@ -24,6 +24,14 @@ class Transactions(SoleTeller):
             said = say(f"{me} is {state}", "It saves this first, and then tells the transaction manager.")
             return turning(said, "prepares", me)
         return tell_plainly(self.facts, event, node, values=False)
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if not isinstance(said, TurningPoint) or said.kind != "decides" or event.node not in self.nodes:
+            return None
+        votes = self.scene.nodes[event.node].state.get("prepared")
+        if not isinstance(votes, (dict, list)):
+            return None
+        return said.retold(say(said[0], f"It holds a yes from {len(votes)} of {len(self.nodes) - 1} participants."))
 
     def tell_situation(self) -> str | None:
         managers = [name for name in self.nodes if "prepared" in self.scene.nodes[name].state]

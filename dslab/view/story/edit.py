@@ -66,7 +66,10 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
     for verdict in reader.verdicts:
         if verdict.status == VIOLATED and verdict.event is not None:
             if verdict.event not in broken:
-                turns[verdict.event] = tell_violation(verdict, cause(verdict.event))
+                event, said = events[verdict.event], cause(verdict.event)
+                if event.kind == "timer" and said == (bare_headline(draft.facts, event), ""):
+                    said = "The run breaks a property", ""  # a routine timer need not be the cause
+                turns[verdict.event] = tell_violation(verdict, said)
             broken.setdefault(verdict.event, []).append(verdict.title)
     for verdict in reader.verdicts:
         if verdict.status != REACHED or verdict.event is None:
@@ -185,12 +188,12 @@ def _situations(
 
 
 def _line(sentences: list[str], titles: list[str]) -> str:
-    """Joins the sentences that fit. Broken properties always stay, in fewer words if the first sentence needs that."""
+    """Joins the sentences that fit. Broken properties take fewer words, or none, if the first sentence needs that."""
     if not titles and _fits(sentences):
         return " ".join(sentences)
     ending = ""
     if titles:
-        endings = broken_endings(titles)
+        endings = (*broken_endings(titles), "")  # the banner names them too
         ending = next((words for words in endings if _fits([*sentences[:1], words])), fit(SITUATION, *endings))
     kept: list[str] = []
     for sentence in sentences:
