@@ -288,7 +288,13 @@ def timestamps(truth, step):
 
 def commits_rise(truth, do_not, first, second):
     told = [float(first), float(second)]
-    return list(timestamps(truth, "decided").values())[-2:] == told and (told[0] < told[1]) != bool(do_not)
+    decisions = dict.fromkeys(
+        (name, entry["timestamp"])
+        for _, ledger in past(truth, "ledger")
+        for name, entry in ledger.items()
+        if entry["step"] == "decided"
+    )
+    return [timestamp for _, timestamp in decisions][-2:] == told and (told[0] < told[1]) != bool(do_not)
 
 
 def commits_too_low(truth, commit, prepare):

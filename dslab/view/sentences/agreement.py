@@ -185,9 +185,12 @@ class Orders(Teller):
         self.disagreement = ""
 
     def tell_event(self, event: Event) -> None:
-        if event.node not in self.nodes or "last_executed" not in changed_state(event):
+        if event.node not in self.nodes:
             return
-        node = self.scene.nodes[event.node]
+        node, changed = self.scene.nodes[event.node], changed_state(event)
+        may_reuse_number = node.term > 0 and "slots" in changed
+        if "last_executed" not in changed and not may_reuse_number:
+            return
         for number, slot in _agreement(node.fields.get("slots")).items():
             if slot["state"] == "executed" and not node.traitor and not self.disagreement:
                 first, digest = self.executed.setdefault(number, (node.id, slot["digest"]))

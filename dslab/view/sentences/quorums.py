@@ -339,13 +339,11 @@ class Quorums(Teller):
         reason = (_its(version) + held, _its(version))
         sender = self.facts.sender(event)
         reads = _records(self.scene.nodes[sender].fields.get("reads")).values() if sender else ()
-        caption = say(f"{node.id} stores {what}", reason)
         if any(str(call.get("key")) == str(key) and call.get("version") == version
                and node.id in _names(call.get("repairs")) for call in reads):
-            caption = say(f"{sender}'s read repairs {node.id}: {what}", reason)
             is_original = str(self.reading.messages[event.message or 0].fields.get("operation")) in self.versions
             if not is_original:
-                return turning(caption, "read repair", what, times=2)
+                return turning(say(f"{sender}'s read repairs {node.id}: {what}", reason), "read repair", what, times=2)
         travelled_us = 0 if event.message is None else event.time_us - self.reading.messages[event.message].sent_us
         if _is_newer(_pair(before.get(key))[0], version):
             said = say(f"{node.id} stores {what} over a newer version", held.strip())
@@ -353,7 +351,7 @@ class Quorums(Teller):
         elif travelled_us >= LATE_US:
             said = say(f"{what} reaches {node.id} after {travelled_us // 1000} ms", "")
             self.retold[event.id] = turning(said, "arrives late", what, times=2)
-        return caption
+        return say(f"{node.id} stores {what}", reason)
 
     def _siblings(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         now, before = table_in(node.fields.get("siblings")), table_in(old.get("siblings"))

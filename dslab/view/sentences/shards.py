@@ -63,7 +63,7 @@ class Shards(Teller):
                 self.prepared[name] = timestamp
                 said = say(said[0], f"It asks for a timestamp of at least {timestamp}, above all that it has used.")
                 return turning(said, "prepares", name, why=True, times=2)
-            if step == "decided" and name not in self.decided:
+            if step == "decided" and self.decided.get(name) != timestamp:
                 self._note_decision(name, timestamp)
                 self.waiting[name], self.writes[name] = node.id, entry["writes"]
                 choice = self.choices.get((name, timestamp), "")
@@ -123,6 +123,7 @@ class Shards(Teller):
             self.order = f"A transaction has committed with timestamp {timestamp}."
         if timestamp < self.prepared.get(name, timestamp):
             self.anomaly = f"The commit timestamp {timestamp} is below the prepare timestamp {self.prepared[name]}."
+        self.decided.pop(name, None)    # a group that has lost its log decides again
         self.decided[name] = timestamp
 
     def tell_situation(self) -> str | None:
