@@ -25,6 +25,7 @@ PLAY = """async () => {
     if (lab.dataset.playing === 'false') break;
   }
   if (lab.dataset.playing === 'true') lab.querySelector('.ds-play').click();
+  places.add(String(parts.map(el => el.offsetTop)));
   return [...places];
 }"""
 

@@ -3,13 +3,14 @@
 import pytest
 
 from dslab import Lab, at
-from dslab.protocols import chord, local_reads
+from dslab.protocols import chord, local_reads, pbft, spanner
 from dslab.protocols.local_reads.variants import Session, Traveller
+from dslab.protocols.pbft.theory import TwoRounds
 
 from .labs import cells, open_labs
 from .situations import false_situations
 from .stories import story_lines
-from .sweep import judge
+from .sweep import judge, without_markup
 from .truth import Truth
 
 LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
@@ -100,3 +101,28 @@ def test_no_read_is_allowed_to_miss_a_write_that_a_waiting_read_has_returned():
     lab.close()
     assert "n2 lets the read wait" in story
     assert "It misses a write that a client knew of" in story, story
+
+
+def test_a_group_that_has_lost_its_log_decides_again():
+    schedule = [at(20, "request", command="photo=party"), at(40, "leave", node="us1"), at(45, "join", node="us1")]
+    lab = Lab(spanner.database(), schedule=schedule, until=2_000)
+    assert "last two commits rise: 130, then 730" in lab.branches[0]["story"]["situations"][-1][1]
+
+
+def test_a_number_that_a_new_view_uses_again_is_a_disagreement_at_once():
+    schedule = [
+        at(1, "turn_traitor", node="n1", behaviour="corrupt", fields={"prepared": []}),
+        *(at(2, "cut", source=source, target=target) for source, target in [("n1", "n2"), ("n3", "n2"), ("n3", "n4")]),
+        at(10, "request", command="x=1", to="n1"),
+        at(10, "request", command="y=2", to="n2", client="c2"),
+        at(41, "heal"),
+    ]
+    lab = Lab(pbft.cluster(4, server=TwoRounds, clients=2), schedule=schedule, until=500)
+    assert "n3 has executed different requests" in lab.branches[0]["story"]["situations"][-1][1]
+
+
+def test_a_late_write_is_no_read_repair():
+    [(lab, _)] = open_labs(next(cell for cell in cells() if cell.name.endswith("/quorum-predict-half-written")))
+    captions = [without_markup(said) for said in lab._run(None).says.values()]
+    assert any(text.startswith("n2 stores x=1") for text in captions)
+    assert not any("read repairs" in text for text in captions)

@@ -28,6 +28,7 @@ class Shards(Teller):
         super().__init__(facts, nodes)
         self.prepared: dict[str, Any] = {}      # timestamps by transaction
         self.decided: dict[str, Any] = {}
+        self.logged: set[tuple[str, str, Any]] = set()      # transaction, step and timestamp
         self.writes: dict[str, dict[str, Any]] = {}
         self.waiting: dict[str, str] = {}       # transaction -> the leader that is in its commit wait
         self.skews: dict[str | None, dict[str, Any]] = {}
@@ -59,11 +60,13 @@ class Shards(Teller):
         """Explains the step of a transaction that a leader's group has just logged."""
         for name, entry in node.fields["ledger"].items():
             step, timestamp = entry["step"], entry["timestamp"]
-            if step == "prepared" and name not in self.prepared:
+            is_new = (name, step, timestamp) not in self.logged
+            self.logged.add((name, step, timestamp))
+            if step == "prepared" and is_new:
                 self.prepared[name] = timestamp
                 said = say(said[0], f"It asks for a timestamp of at least {timestamp}, above all that it has used.")
                 return turning(said, "prepares", name, why=True, times=2)
-            if step == "decided" and self.decided.get(name) != timestamp:
+            if step == "decided" and is_new:
                 self._note_decision(name, timestamp)
                 self.waiting[name], self.writes[name] = node.id, entry["writes"]
                 choice = self.choices.get((name, timestamp), "")
