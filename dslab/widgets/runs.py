@@ -12,7 +12,7 @@ from typing import Any
 
 from dslab.check.assumptions import broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
-from dslab.check.invariants import NOT_YET, VIOLATED, Verdict, check_trace
+from dslab.check.invariants import NOT_YET, REACHED, VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
 from dslab.sim.network import latency_range_us
 from dslab.sim.schedule import Action, to_us
@@ -27,6 +27,7 @@ from dslab.view.pack import pack_words
 from dslab.view.sentences.jobs import lost_job
 from dslab.view.story.draft import Draft
 from dslab.view.story.edit import Reader, edit
+from dslab.view.story.verdicts import Decided
 from dslab.view.strip import strip
 from dslab.view.words import Said
 
@@ -357,7 +358,8 @@ class Runs:
         ending = None
         if self.simulated and not run.pending:
             ending = run.unjudged_dead_end if self.hidden else run.dead_end
-        story = None if run.pending else run.story(self.reader._replace(verdicts=verdicts, acts=self._acts(branch)))
+        reader = self.reader._replace(verdicts=_decided(verdicts), acts=self._acts(branch))
+        story = None if run.pending else run.story(reader)
         description = {
             "id": branch.id,
             "parent": branch.parent,
@@ -491,6 +493,16 @@ def _apart(trace: Trace) -> Trace:
     twin = copy(trace)
     twin._patches = {event: keep(patch) for event, patch in trace._patches.items()}
     return twin
+
+
+def _decided(verdicts: Sequence[Verdict]) -> list[Decided]:
+    """The verdicts that a story tells."""
+    decided = []
+    for verdict in verdicts:
+        if verdict.status in (VIOLATED, REACHED) and verdict.event is not None:
+            found = str(verdict.violation.text if verdict.violation else verdict.title)
+            decided.append(Decided(verdict.title, verdict.sentence, verdict.event, verdict.status == VIOLATED, found))
+    return decided
 
 
 def _verdict(verdict: Verdict, assumption: str | None = None) -> dict[str, Any]:

@@ -270,6 +270,7 @@ def named(ballot: Any) -> str:
 
 
 def is_below(ballot: Any, promised: Any) -> bool:
+    """Whether a ballot is lower than a promise; False if the two cannot be compared."""
     try:
         return bool(ballot < promised)
     except TypeError:

@@ -124,6 +124,15 @@ class Lookups(Rings):
             if search.joins and node.fields.get("successors") == [owner]:
                 self.reasons[event.id] = f"It enters the ring at once, with only {owner} in its successor list."
             return turning(said, "finds successor", times=1) if search.joins else said
+        return self._next_hop(event, node, search, lookup, was, silent)
+
+    def _next_hop(self, event: Event, node: NodeScene, search: Search, lookup: dict[str, Any], was: dict[str, Any],
+                  silent: list[str]) -> Said | None:
+        """Tells whom a lookup asks next, or that it stops waiting for the `silent` servers."""
+        me, key = node.id, key_text(lookup["key"], node.fields)
+        waited, waiting = names_in(was.get("asking")), names_in(lookup.get("asking"))
+        why = self._why_silent(me, silent) if silent else ()
+        asked = [name for name in waiting if name not in waited]
         path = names_in(was.get("path"))
         asked = asked or [name for name in names_in(lookup.get("path"))[1:] if name not in [*path, *waited]]
         sender = self.facts.sender(event)

@@ -7,7 +7,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
-from dslab.check.invariants import REACHED, VIOLATED, Verdict
 from dslab.sim import Event
 
 from ..scene import ignored
@@ -16,7 +15,7 @@ from ..words import SITUATION, Said, fit, plain_text
 from .chapters import IN_SIGHT, Chapters
 from .draft import Draft
 from .general import FAULTS, GENERAL, bare_headline, is_intervention, together
-from .verdicts import broken_endings, tell_goal, tell_violation
+from .verdicts import Decided, broken_endings, tell_goal, tell_violation
 
 MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
 MOST_THINNED = 6  # turns just before a lab opens
@@ -32,7 +31,7 @@ class Reader(NamedTuple):
         is_predicting: a prediction is open, which a reason or a situation might answer.
     """
 
-    verdicts: Sequence[Verdict] = ()
+    verdicts: Sequence[Decided] = ()
     start_us: int = 0
     acts: Collection[tuple[int, str]] = ()
     is_predicting: bool = False
@@ -64,7 +63,7 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
 
     broken: dict[int, list[str]] = {}
     for verdict in reader.verdicts:
-        if verdict.status == VIOLATED and verdict.event is not None:
+        if verdict.is_broken:
             if verdict.event not in broken:
                 event, said = events[verdict.event], cause(verdict.event)
                 if event.kind == "timer" and said == (bare_headline(draft.facts, event), ""):
@@ -72,9 +71,9 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
                 turns[verdict.event] = tell_violation(verdict, said)
             broken.setdefault(verdict.event, []).append(verdict.title)
     for verdict in reader.verdicts:
-        if verdict.status != REACHED or verdict.event is None:
+        if verdict.is_broken:
             continue
-        if all(events[number].time_us != verdict.time_us for number in turns):
+        if all(events[number].time_us != events[verdict.event].time_us for number in turns):
             turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
     situations = _situations(draft, broken, chapters.beginnings, _unseen_faults(draft, opening), turns)
     return {"turns": _for_the_browser(turns), "situations": list(situations)}

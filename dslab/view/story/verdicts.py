@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
+from typing import NamedTuple
 
-from dslab.check.invariants import Verdict
 from dslab.sim.wording import listed
 
 from ..sentences.teller import TurningPoint, turning
@@ -16,9 +16,19 @@ LONGEST_WITH_PROOF = 150  # which leaves room for a topic's situation
 OF_A_PROOF = re.compile(r"(Step|Lemma) [\d.]+")  # the titles that the course gives to the lines of its proofs
 
 
-def tell_violation(verdict: Verdict, said: Said) -> TurningPoint:
+class Decided(NamedTuple):
+    """A property that an event has broken or reached. `found` says what is wrong, if it is broken."""
+
+    title: str
+    sentence: str
+    event: int
+    is_broken: bool
+    found: str
+
+
+def tell_violation(verdict: Decided, said: Said) -> TurningPoint:
     """Tells what happened, why, and what that breaks."""
-    found = " ".join(str(verdict.violation.text if verdict.violation else verdict.title).split()).removesuffix(".")
+    found = " ".join(verdict.found.split()).removesuffix(".")
     choices = [f"{said[1]} Broken: {found}.".lstrip(), f"Broken: {found}."]
     if OF_A_PROOF.fullmatch(verdict.title) and verdict.sentence:
         explained = f"{choices[0]} The proof needs: “{verdict.sentence}”"
@@ -27,7 +37,7 @@ def tell_violation(verdict: Verdict, said: Said) -> TurningPoint:
     return turning((said[0], fit(LONGEST_VIOLATION, *choices)), GENERAL, major=True, why=True)
 
 
-def tell_goal(verdict: Verdict, headline: str) -> TurningPoint:
+def tell_goal(verdict: Decided, headline: str) -> TurningPoint:
     """A numbered title says nothing, so the goal's sentence takes its place."""
     choices = [f"Goal reached: {_named([verdict.title])}."]
     if verdict.title[-1:].isdigit() and verdict.sentence:
