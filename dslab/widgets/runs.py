@@ -194,7 +194,7 @@ class Run:
         if self.stopped or draft is None or system.by_hand:
             return None
         unreached = knows_goals and bool(system.eventually) and any(v.status == NOT_YET for v in self.verdicts)
-        return dead_end(self.reading, draft.scene, unreached, sum(latency_range_us(system.disk, "disk")))
+        return dead_end(self.reading, unreached, sum(latency_range_us(system.disk, "disk")), draft.scene)
 
     def history(self, name: str) -> Chart:
         """The operations, judged by the property of this name that is about histories; each is worked out once.
