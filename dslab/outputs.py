@@ -30,6 +30,7 @@ from itertools import count
 from pathlib import Path, PurePosixPath
 from typing import BinaryIO, NamedTuple, Self
 
+from dslab.disk_space import why_no_room
 from dslab.locks import take_lock
 
 RECORD = ".dslab-output"  # in a folder: a line of JSON on what it belongs to, then one for each file written
@@ -406,7 +407,8 @@ def _explained(path: Place) -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise OutputError(f"{path} cannot be written ({error.strerror or error}); give another place") from None
+        raise OutputError(why_no_room(error, path)
+                          or f"{path} cannot be written ({error.strerror or error}); give another place") from None
 
 
 def _bytes(data: str | bytes) -> bytes:

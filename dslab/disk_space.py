@@ -1,0 +1,47 @@
+"""Recognises a full disk, a used-up quota and a limit on the size of files, and words each in one sentence."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import os
+import tempfile
+
+from dslab.limits import SCRATCH_BYTES
+
+_CAUSES = {
+    errno.ENOSPC: "the disk is full: free some space there",
+    errno.EDQUOT: "your disk quota is used up: delete some files or ask for more",
+    errno.EFBIG: "the size of files is limited: raise the limit (`ulimit -f`) or use another disk",
+}
+
+
+def why_no_room(error: BaseException | str, place: object = None) -> str:
+    """Return the sentence for an error that comes from lack of room; "" for any other.
+
+    Args:
+        error: an exception, or the message of a process that runs no student's code.
+        place: what was being written, if the caller knows it better than the error.
+    """
+    for number, cause in _CAUSES.items():
+        if getattr(error, "errno", None) == number or os.strerror(number) in str(error):
+            place = place or getattr(error, "filename", None) or "A file"
+            return f"{place} cannot be written, because {cause}, and run the same command again"
+    return ""
+
+
+def why_no_scratch(folder: os.PathLike[str] | None = None, largest: int = SCRATCH_BYTES) -> str:
+    """Return the sentence for a temporary folder without room for work, or for a file of `largest` bytes; else "".
+
+    Kernels and compilers fail there in ways that look like a wrong answer. Only writing shows a quota.
+    """
+    place = folder or os.environ.get("TMPDIR") or "/tmp"
+    try:
+        with contextlib.suppress(FileNotFoundError):  # Python finds no folder if all of them are full
+            place = folder or tempfile.gettempdir()
+        with tempfile.TemporaryFile(dir=place) as file:
+            file.write(bytes(SCRATCH_BYTES))
+            file.truncate(largest)
+    except OSError as error:
+        return why_no_room(error, f"Temporary files in {place}")
+    return ""
