@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-import tomllib
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
+from dslab.pasted import parse_toml
 from dslab.places import PACKAGE
 
 OUTLINE = Path("data", "outline.json")
@@ -82,6 +82,7 @@ class Contents:
         omitted: the places of the notebooks that have a source, but are not in this course.
         covers: for the notebook of an exam, the sections that course.toml gives that exam.
         schedule: its weeks and marked work, as `authoring/schedule.py` describes them.
+        title, welcome: the lecturer's words for the README of a release, or "".
     """
 
     notebooks: list[Notebook]
@@ -89,6 +90,8 @@ class Contents:
     omitted: list[str] = field(default_factory=list)
     covers: dict[str, list[str]] = field(default_factory=dict)
     schedule: dict[str, Any] = field(default_factory=dict)
+    title: str = ""
+    welcome: str = ""
 
     @property
     def parts(self) -> dict[str, Part]:
@@ -99,16 +102,24 @@ class Contents:
 def read_contents(folder: Path | None = None) -> Contents:
     """Read the course in a folder of notebooks, or else the one that came with the package."""
     for place in (folder, PACKAGE / "notebooks", PACKAGE.parent / "notebooks"):
-        if place and (data := _course_data(place)) and (notebooks := _read(place)):
-            outcomes = {int(number): text for number, text in data["outcomes"].items()}
-            return Contents(notebooks, outcomes, data["omitted"], data["covers"], data["schedule"])
+        if place and (contents := contents_in(place)):
+            return contents
     return Contents([])
+
+
+def contents_in(folder: Path) -> Contents | None:
+    """Read the course in a folder of notebooks; None if it has not been built."""
+    if not (data := _course_data(folder)) or not (notebooks := _read(folder)):
+        return None
+    outcomes = {int(number): text for number, text in data["outcomes"].items()}
+    return Contents(notebooks, outcomes, data["omitted"], data["covers"], data["schedule"], data.get("title", ""),
+                    data.get("welcome", ""))
 
 
 def choice_digest(folder: Path) -> str:
     """Digest the settings from which the contents are built. Comments and line ends make no difference."""
     def read(path: Path) -> dict[str, Any]:
-        return tomllib.loads(path.read_text("utf-8-sig"))
+        return parse_toml(path.read_text("utf-8-sig"))
 
     parts = {path.parent.name: read(path) for path in folder.glob("source/[0-9][0-9]_*/[!._]*/part.toml")}
     labels = {name: [keys["number"], keys.get("outcome"), keys.get("question_outcome")]

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from dslab.authoring.cells import BuildError
+from dslab.pasted import name_hint, parse_toml, pasted_hint, with_plain_spaces
 
 _KINDS = {str: "a text in quotes", int: "a whole number", float: "a number", bool: "true or false", dict: "a table",
           list: "a list"}
@@ -54,7 +55,7 @@ class Settings:
     def error(self, word: str, text: str, key: str = "") -> BuildError:
         """Make an error at the line that has `word`, looking from `key` on."""
         table = replace(self, start=self.line_of(key)) if key else self
-        return BuildError(self.path, table.line_of(word), text)
+        return BuildError(self.path, table.line_of(word), text + name_hint(self.text, word))
 
     def allow(self, *keys: str) -> None:
         """Refuse every other key."""
@@ -78,7 +79,8 @@ class Settings:
             raise self.error(key, f'`{key}` is no list of names: write them in quotes, as in {key} = ["a", "b"]')
         for at, name in enumerate(names):
             if known is not None and name not in known:
-                raise self.error(name, f'"{name}" is no {what}: {suggestion(name, known)}', key)
+                hint = "".join(name_hint(self.text, close) for close in difflib.get_close_matches(name, known, n=1))
+                raise self.error(name, f'"{name}" is no {what}: {suggestion(name, known)}{hint}', key)
             if name in names[:at]:
                 raise self.error(name, f'`{key}` has "{name}" twice: remove one', key)
         return list(names)
@@ -99,8 +101,9 @@ class Settings:
         return [replace(self, keys=table, start=start) for table, start in zip(tables, starts, strict=True)]
 
     def _headers(self, key: str) -> list[int]:
-        found = re.finditer(rf"(?m)^[ \t]*\[+ *{re.escape(key)} *\]", self.text)
-        return [self.text.count("\n", 0, header.start()) + 1 for header in found]
+        text = with_plain_spaces(self.text)
+        found = re.finditer(rf"(?m)^[ \t]*\[+ *{re.escape(key)} *\]", text)
+        return [text.count("\n", 0, header.start()) + 1 for header in found]
 
 
 def read_settings(path: Path) -> Settings:
@@ -111,9 +114,10 @@ def read_settings(path: Path) -> Settings:
 @lru_cache(maxsize=256)
 def _parse(path: Path, text: str) -> Settings:
     try:
-        return Settings(path, text, tomllib.loads(text))
+        return Settings(path, text, parse_toml(text))
     except tomllib.TOMLDecodeError as error:
         reason, _, place = str(error).partition(" (at ")
         found = re.match(r"line (\d+)", place)
         line = int(found[1]) if found else len(text.splitlines())
-        raise BuildError(path, line, f"this is no TOML ({reason}): check its quotes, commas and brackets") from None
+        raise BuildError(path, line, f"this is no TOML ({reason}): check its quotes, commas and brackets"
+                         + pasted_hint(text, error)) from None

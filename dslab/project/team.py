@@ -11,6 +11,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
 from dslab.limits import DESIGN_BYTES, MB, NESTING, PROJECT_FILE_BYTES, PROJECT_FILES
+from dslab.pasted import parse_toml, pasted_hint
 from dslab.programs.source import MOST_BYTES, BuildError, Source, is_source
 from dslab.programs.source import MOST_FILES as MOST_SOURCES
 from dslab.project.briefs import BRIEFS, Brief, offered
@@ -81,9 +82,9 @@ def _table(folder: Place, name: str) -> dict[str, Any]:
         if len(re.findall(r"\.+", line)) > NESTING:
             raise ProjectError(f"{name} has more than {NESTING} dots in line {number}; make that line shorter")
     try:
-        return tomllib.loads(text)
+        return parse_toml(text)
     except (tomllib.TOMLDecodeError, RecursionError) as error:
-        raise ProjectError(f"{name} has a mistake, such as missing quotes: {error}") from None
+        raise ProjectError(f"{name} has a mistake, such as missing quotes: {error}{pasted_hint(text, error)}") from None
     except ValueError:
         raise ProjectError(f"{name} has a number with too many digits; make it shorter") from None
 
