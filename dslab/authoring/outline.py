@@ -46,9 +46,10 @@ def course_data_of(folder: Path) -> str | None:
     sections = [notebook_name(path) for path in course.sources + course.omitted if path.name[0].isdigit()]
     covers = {table.keys["name"]: table.names("covers", sections, "section")
               for table in course.settings.tables("section") if "covers" in table.keys}
+    words = {key: course.settings.get(key, str) for key in ("title", "welcome") if key in course.settings.keys}
     return _json({"made_from": choice_digest(folder), "outcomes": course.outcomes, "covers": covers,
                   "omitted": [notebook_place(path).as_posix() for path in course.omitted],
-                  "schedule": schedule_of(course)})
+                  "schedule": schedule_of(course), **words})
 
 
 def notes_of(folder: Path) -> str | None:

@@ -1,0 +1,109 @@
+"""Writes the README of a release, which tells students about the course that they have."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from urllib.parse import quote
+
+from dslab.commands.course.files import RELEASED, Files, read
+from dslab.commands.course.given import from_json
+from dslab.commands.course.links import without_omitted
+from dslab.contents import Contents, contents_in
+
+README = "README.md"
+GENERATED = "<!-- Generated from course.toml. -->"
+# A README with one of these is the repository's, even under another title.
+_SIGNS_OF_OURS = (b"| section | you break | you build |", b"dslab release --course", GENERATED.encode())
+
+_ON_A_LAPTOP = """You need Python 3.11 or newer. Give this command in the folder that holds this README:
+
+    python3 -m dslab lab
+
+It installs what it needs into `.venv`, and opens the first notebook. On Windows, write `py` for `python3`.
+[Installing](dslab/docs/installing.md) helps if it fails, and has other ways to start."""
+_ON_A_HUB = """Open the first notebook in the JupyterLab that your lecturer has named.
+The notebooks need the course's package, which is installed there and is not in this folder."""
+_ROUTINE = """## Hand in
+
+Press *Hand in* in a notebook's toolbar, and download the file. **Then upload it where your lecturer asks.**
+
+## Get corrections
+
+Save your notebooks, and give one of these commands. Both keep your answers.
+
+    python3 -m dslab update         # in a Git clone, instead of `git pull`
+    python3 -m dslab update FROM    # from your lecturer's folder, zip file or Git address"""
+_PAGES = {"notebooks/README.md": "The plan of the course", "notebooks/studying.md": "Help with studying",
+          "notebooks/glossary.md": "The glossary", "dslab/docs/README.md": "The manual", "LICENSE": "The licence"}
+
+
+def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Files:
+    """Return the files for a release of `root` into `folder`, with pages that speak only of what is among them.
+
+    A README that the lecturer wrote, in either place, is not replaced.
+    """
+    if not (contents := contents_in(root / "notebooks")):
+        return files
+    own = README in files and not any(sign in files[README] for sign in _SIGNS_OF_OURS)
+    added_by_hand = (folder / README).exists() and README not in dict(from_json(read(folder / RELEASED)))
+    if not own and (package or not added_by_hand):
+        files = files | {README: front_page(contents, files, package).encode()}
+    return without_omitted(files, root)
+
+
+def front_page_report(files: Files) -> str:
+    """Tell the lecturer which README students get."""
+    if GENERATED.encode() in files.get(README, b""):
+        return "Students get a README.md that is made from course.toml. For your own words, set `title` and `welcome`."
+    return "No README.md was generated: check that yours describes this course."
+
+
+def front_page(contents: Contents, files: Files, package: bool) -> str:
+    """Return the README's Markdown. Its first line is the title, below which a link to Binder may be put."""
+    weeks = len(contents.schedule["weeks"])
+    blocks = [f"# {_escape(contents.title) or 'Distributed systems'}", contents.welcome.strip()]
+    if weeks:
+        blocks.append(f"This course takes {weeks} {'week' if weeks == 1 else 'weeks'}.")
+    blocks += ["## Start", _ON_A_LAPTOP if package else _ON_A_HUB, "## The notebooks", "\n".join(_notebooks(contents))]
+    if work := "\n".join(_marked_work(contents)):
+        blocks += ["## Marked work", work]
+    pages = "\n".join(f"- [{title}]({page})" for page, title in _PAGES.items() if page in files)
+    return "\n\n".join(filter(None, [*blocks, _ROUTINE, "## More", pages, GENERATED])) + "\n"
+
+
+def _notebooks(contents: Contents) -> Iterator[str]:
+    for notebook in contents.notebooks:
+        if not notebook.is_workshop:
+            yield f"- {_link(contents, notebook.name)}"
+    if any(notebook.is_workshop for notebook in contents.notebooks):
+        yield "- [Workshops](notebooks/workshops), which are optional unless they are marked"
+
+
+def _marked_work(contents: Contents) -> Iterator[str]:
+    for kind, weight in contents.schedule["weights"].items():
+        pieces = [work for work in contents.schedule["work"] if work["kind"] == kind]
+        share = f"- **{kind.capitalize()}: {weight:g} %** of your mark"
+        if kind not in ("exercises", "builds"):
+            yield share + _when(pieces[0]["week"])
+            continue
+        yield share
+        for work in pieces:
+            name = f"{_escape(work['name'])}: " if kind == "builds" else ""
+            links = ", ".join(_link(contents, notebook) for notebook in work["notebooks"])
+            yield f"  - {name}{links}{_when(work['week'])}"
+
+
+def _when(week: int | None) -> str:
+    return f", at the end of week {week}" if week else ""
+
+
+def _link(contents: Contents, name: str) -> str:
+    notebook = next(notebook for notebook in contents.notebooks if notebook.name == name)
+    title = name if notebook.is_workshop else f"{name[:2]} {notebook.title}"
+    return f"[{_escape(title)}](notebooks/{quote(notebook.place)})"
+
+
+def _escape(text: str) -> str:
+    return re.sub(r"[\\`*_\[\]<>&$#]", r"\\\g<0>", " ".join(text.split()))
