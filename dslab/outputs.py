@@ -267,10 +267,11 @@ class Output:
         taken = {name for name in files if name in same or known and (self.path / name).is_file()}
         self.check(name for name in files if name not in taken or _identity(self.path / name) in self._inputs)
         for name in taken:
-            self._record(name, _digest(self.path / name) if name in same else "")
+            self.remember(name, _digest(self.path / name) if name in same else "")
         return [name for name, data in files.items() if name not in same and self.write(name, data)]
 
-    def _record(self, name: str, digest: str) -> None:
+    def remember(self, name: str, digest: str) -> None:
+        """Records a digest of a file. A file with a recorded digest is replaced without a copy."""
         if digest not in self.record.files.get(name, ()):
             self._note([name, digest])
             self.record.files.setdefault(name, set()).add(digest)
@@ -292,7 +293,7 @@ class Output:
                 yield file
                 file.flush()
                 self._keep_if_changed(name)
-                self._record(name, _digest(draft))
+                self.remember(name, _digest(draft))
 
     def remove(self, name: str) -> None:
         """Removes a file if dslab wrote it; any other is left alone."""
