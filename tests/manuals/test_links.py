@@ -38,7 +38,9 @@ def targets(page, text):
 @cache
 def places_in(path):
     if path.endswith(".ipynb"):
-        return {f"cell-id={cell['id']}" for cell in json.loads((ROOT / path).read_bytes())["cells"]}
+        cells = json.loads((ROOT / path).read_bytes())["cells"]
+        named = {name for cell in cells for name in re.findall('<a id="(.+?)"', "".join(cell["source"]))}
+        return named | {f"cell-id={cell['id']}" for cell in cells}
     return anchors(PAGES.get(path, ""))
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import posixpath
 import re
 from pathlib import Path
@@ -10,7 +9,7 @@ from urllib.parse import unquote
 
 from dslab.commands.course.files import Files, omitted_in
 
-_CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|(?<!!)\[([^\[\]]*)\]\(([^\s():]+)\)", re.DOTALL)
+_CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|(?<!!)\[([^\[\]]*)\]\(([^\s():]{1,200})\)", re.DOTALL)
 _NOTEBOOK_LINK = re.compile(r"\[[^\[\]]*\]\(([\w/-]+\.ipynb)(?:#([\w-]+))?\)")
 _WORKED_PROJECTS = re.compile(r"notebooks/data/projects/(README\.md|auction\.py|strong/|fair/|weak/)")
 
@@ -44,7 +43,7 @@ def _unlink(text: str, page: str, files: Files, omitted: set[str], root: Path) -
             return link[0]
         if target.startswith("dslab/"):
             return f"{link[1]} (`{target}`)"
-        return link[1] if page.startswith("dslab/") or os.path.exists(root / target) else link[0]
+        return link[1] if page.startswith("dslab/") or (root / target).exists() else link[0]
 
     return _CODE_OR_LINK.sub(replacement, text)
 
