@@ -19,6 +19,7 @@ from dslab.authoring.rules import check_header, first_mistake
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
 from dslab.authoring.signposts import resolve_signposts
+from dslab.authoring.slips import OFF, refuse_ignored_headers, refuse_near_headers
 
 _SECTION = re.compile(r"\d\d(?:_[a-z0-9]+)+\.py")
 _WORKSHOP = re.compile(r"[a-z][a-z0-9]*(?:_[a-z0-9]+)*\.py")
@@ -29,7 +30,7 @@ _JUPYTEXT = ("lines_to_next_cell", "cell_marker")  # its own notes, not the auth
 
 def _headers(text: str) -> list[tuple[int, str]]:
     lines = enumerate(text.split("\n"), start=1)
-    return [(at, line) for at, line in lines if line.startswith("# %%") and not line.startswith(_PROGRAM)]
+    return [(at, line) for at, line in lines if re.match(r"# %%(\s|$)", line)]
 
 
 def _with_program(path: Path, cell: SourceCell, lines: list[str], end: int) -> SourceCell:
@@ -86,6 +87,7 @@ def _with_exercises(cells: list[SourceCell]) -> tuple[SourceCell, ...]:
 
 @lru_cache(maxsize=512)  # jupytext takes a tenth of a second for a section
 def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
+    refuse_near_headers(path, text)
     try:
         notebook = jupytext.reads(text.lstrip(), fmt="py:percent")
     except ValidationError as error:
@@ -94,8 +96,9 @@ def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
         raise BuildError(path, line, words) from None
     lines = _header_lines(text, notebook.cells)
     cells = [_cell(path, raw, line) for raw, line in zip(notebook.cells, lines, strict=True)]
+    refuse_ignored_headers(path, text, cells)
     rows, ends = text.split("\n"), [*(line - 1 for line in lines[1:]), len(text)]
-    return tuple(_with_program(path, cell, rows, end) for cell, end in zip(cells, ends))
+    return tuple(_with_program(path, cell, rows, end) for cell, end in zip(cells, ends) if OFF not in cell.tags)
 
 
 def _lesson_cells(path: Path, text: str) -> tuple[SourceCell, ...]:

@@ -84,6 +84,13 @@ def _read_explanations(path: Path, exercises: list[str]) -> dict[str, str]:
             words = f'"{section[1]}" is no exercise, or is there twice: choose from {", ".join(exercises)}'
             raise BuildError(path, text.count("\n", 0, section.start()) + 1, words)
         found[section[1]] = section[2].strip()
+    is_code = False
+    for at, line in enumerate(text.split("\n"), start=1):
+        is_code ^= line.startswith("```")
+        name = "".join(line.split()).strip("#<!->").lower()
+        if "#" in line and not is_code and name in exercises and name not in found:
+            raise BuildError(path, at, f'this line is nearly a heading: write exactly "## {name}", or delete it '
+                             "with its text")
     return found
 
 
