@@ -19,7 +19,8 @@ from dslab.commands.test import IN_BROWSER
 TOPS = ("dslab", "tests")
 AFFECT_ALL = {"pyproject.toml", "requirements.txt", "tests/conftest.py"}
 # Building any notebook rewrites these, and the quick run checks them.
-GENERATED = {"dslab/notebooks.sha256", "notebooks/data/outline.json", "notebooks/data/course.json",
+GENERATED = {"notebooks/source/built.txt",
+             "dslab/notebooks.sha256", "notebooks/data/outline.json", "notebooks/data/course.json",
              "notebooks/data/cells.json", "notebooks/data/notes.json", "notebooks/glossary.md"}
 AFFECT_ALL_NOTEBOOKS = {"notebooks/source/course.toml", "notebooks/source/catalogue.toml"}
 # Tables of modules: only who asks for an entry uses it.

@@ -15,6 +15,7 @@ from dslab.authoring.beside import files_beside
 from dslab.authoring.cells import BuildError, Source
 from dslab.authoring.compare import first_difference
 from dslab.authoring.course import Course, read_course
+from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.execute import ExecutionError, execute
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
@@ -28,8 +29,7 @@ from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source
 from dslab.authoring.style import advice
 from dslab.contents import COURSE_DATA, why_outdated
-from dslab.grading.reading.regions import fingerprint
-from dslab.outputs import Output, OutputError, keep, replace_file
+from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
 
 LIST = PACKAGE / "notebooks.sha256"
@@ -120,7 +120,7 @@ def _executed(source: Source, folder: Path) -> NotebookNode:
 def _stored(target: Path) -> NotebookNode | None:
     try:
         return nbformat.read(target, as_version=4)
-    except (OSError, ValueError, AttributeError, nbformat.ValidationError):
+    except (OSError, ValueError, AttributeError, TypeError, KeyError, RecursionError, nbformat.ValidationError):
         return None
 
 
@@ -128,16 +128,17 @@ def _bytes(notebook: NotebookNode) -> bytes:
     return (nbformat.writes(notebook).rstrip("\n") + "\n").encode("utf-8")
 
 
-def _write(notebook: NotebookNode, target: Path) -> str:
-    """Writes unless nothing but pictures' bytes would change; returns what was done. Answers in it are kept."""
-    stored = _stored(target)
-    if stored is not None and first_difference(stored, notebook) is None:
-        return "unchanged"
-    target.parent.mkdir(parents=True, exist_ok=True)
-    stubs = [(cell.metadata.get("dslab", {}).get("stub"), cell.source) for cell in stored.cells] if stored else []
-    kept = keep(target) if any(stub and stub != fingerprint(text) for stub, text in stubs) else None
-    replace_file(target, _bytes(notebook))
-    return f"written; the copy with answers is now {kept.name}" if kept else "written"
+def _write(source: Source, notebook: NotebookNode, folder: Path) -> str:
+    """Writes unless nothing but pictures' bytes would change; returns what was done. An edited notebook is kept."""
+    place, data = notebook_place(source.path), _bytes(notebook)
+    if edit := find_edit(folder / place, data, last_built(folder, place), source):
+        keep_copy(folder, folder / place, edit)
+    stored = None if edit else _stored(folder / place)
+    unchanged = stored is not None and first_difference(stored, notebook) is None
+    if not unchanged:
+        write_built(folder / place, data)
+    record_built(folder, place, data)
+    return "unchanged" if unchanged else "written"
 
 
 def _write_instructors(source: Source, folder: Path) -> str:
@@ -210,7 +211,7 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
             print(f"{source.name}: as its source builds it; {_proved(source, options.all_mutants)}")
         return not problems
     handout.parent.mkdir(exist_ok=True)
-    print(f"{handout}: {_write(_executed(source, handout.parent), handout)}")
+    print(f"{handout}: {_write(source, _executed(source, handout.parent), options.notebooks.resolve())}")
     return True
 
 
@@ -260,6 +261,14 @@ def main(argv: list[str] | None = None) -> int:
     if options.all_mutants and not options.check:
         _parser().error("--all-mutants needs --check")
     try:
+        return _build(options)
+    except OutputError as error:
+        print(error, file=sys.stderr)
+        return 2
+
+
+def _build(options: argparse.Namespace) -> int:
+    try:
         if options.new_part is not None:
             print(write_new_part(options.notebooks, "/".join([options.new_part, *options.names])))
             return 0
@@ -273,12 +282,9 @@ def main(argv: list[str] | None = None) -> int:
         except BuildError as error:
             print(error, file=sys.stderr)
             good = False
-        except OutputError as error:
-            print(error, file=sys.stderr)
-            return 2
         except KeyboardInterrupt:
             print(f"stopped at {path.name}; the notebooks named above are complete", file=sys.stderr)
             return 130
     if options.notebooks == NOTEBOOKS and not options.check and options.instructor is None:
-        replace_file(LIST, list_notebooks())
+        write_built(LIST, list_notebooks().encode())
     return 0 if good else 1

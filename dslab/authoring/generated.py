@@ -7,6 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from dslab.authoring.course import Course
+from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.glossary import GLOSSARY, glossary_of
 from dslab.authoring.originals import originals_of
@@ -15,12 +16,13 @@ from dslab.authoring.source import read_source
 from dslab.authoring.stale import stale_in
 from dslab.authoring.tables import teaching_page_of
 from dslab.contents import CELLS, COURSE_DATA, NOTES, OUTLINE
-from dslab.outputs import replace_file
 
 # In this order: the course's data vouch for the outline, and the page reads both.
 FILES: dict[Path, Callable[[Path], str | None]] = {
     OUTLINE: outline_of, GLOSSARY: glossary_of, COURSE_DATA: course_data_of, Path("README.md"): teaching_page_of,
     CELLS: originals_of, NOTES: notes_of}
+_MADE_FROM = {GLOSSARY: "the definition in its part's lesson.py",
+              Path("README.md"): "course.toml or a part.toml, from which the tables are made,"}
 _SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\(")
 
 
@@ -28,7 +30,7 @@ def record_numbers(course: Course) -> list[str]:
     """Write the number of each new part into its part.toml, so that it stays; return a sentence for each."""
     new = [part for part in course.parts.values() if "number" not in part.settings.keys]
     for part in new:
-        replace_file(part.settings.path, f'number = "{part.number}"\n{part.settings.text}')
+        write_built(part.settings.path, f'number = "{part.number}"\n{part.settings.text}'.encode())
     return [f'{part.settings.path}: "{part.name}" has the number {part.number} from now on' for part in new]
 
 
@@ -42,13 +44,22 @@ def renew_files(folder: Path, *, write: bool = True) -> list[Path]:
     outdated = []
     for name, make in FILES.items():
         text, target = data[name] if name in data else make(folder), folder / name
-        if text is None or (target.is_file() and target.read_text("utf-8", "replace") == text):
+        if text is None:
             continue
-        outdated.append(name)
+        if not target.is_file() or target.read_text("utf-8", "replace") != text:
+            outdated.append(name)
+            if write:
+                _replace(folder, name, text.encode())
         if write:
-            target.parent.mkdir(exist_ok=True)
-            replace_file(target, text)
+            record_built(folder, name, text.encode())
     return outdated
+
+
+def _replace(folder: Path, name: Path, data: bytes) -> None:
+    if edit := find_edit(folder / name, data, last_built(folder, name)):
+        sources = f"{_MADE_FROM.get(name, 'course.toml or a lesson')} in {folder / 'source'}"
+        keep_copy(folder, folder / name, edit._replace(sources=sources))
+    write_built(folder / name, data)
 
 
 def showing_contents(course: Course) -> list[Path]:

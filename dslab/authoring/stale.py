@@ -1,4 +1,4 @@
-"""Finds a students' notebook that was not built again after its source changed."""
+"""Finds a students' notebook that was edited, or not built again after its source changed."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ import json
 from pathlib import Path
 from typing import Any
 
+from dslab.authoring.cells import Source
 from dslab.authoring.course import read_course
-from dslab.authoring.folders import notebook_name, notebook_place
+from dslab.authoring.edits import find_edit, last_built
+from dslab.authoring.folders import notebook_place
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 
@@ -21,15 +23,38 @@ def _from_source(notebook: Any) -> list[Any]:
     return [notebook["metadata"]["dslab"], *cells]
 
 
+def _reason(folder: Path, source: Source) -> str | None:
+    """Say why a notebook must be built again, in words that follow "the notebook"."""
+    place, fresh = notebook_place(source.path), student_notebook(source)
+    if not (folder / place).is_file():
+        return "has not been built"
+    if edit := find_edit(folder / place, json.dumps(fresh).encode(), last_built(folder, place), source):
+        return f"{edit.what} (the build keeps a copy; a change for students belongs in {edit.sources})"
+    try:
+        stored = json.loads((folder / place).read_bytes())
+        if _from_source(stored) == _from_source(fresh):
+            return None
+        stored["cells"] = [cell for cell in stored["cells"] if "".join(cell["source"]).strip()]
+        return "has an added empty cell" if _from_source(stored) == _from_source(fresh) else "is older than its source"
+    except (ValueError, KeyError, TypeError, AttributeError):
+        return "is not as the build wrote it"
+
+
+def _reasons(folder: Path) -> dict[str, str]:
+    course = read_course(folder)
+    sources = (read_source(path, course) for path in course.sources)
+    return {source.name: reason for source in sources if (reason := _reason(folder, source))}
+
+
 def stale_in(folder: Path) -> list[str]:
     """Name the course's notebooks that are missing, unreadable, or not what their sources give."""
-    course = read_course(folder)
+    return list(_reasons(folder))
 
-    def is_stale(source: Path) -> bool:
-        fresh = _from_source(student_notebook(read_source(source, course)))
-        try:
-            return _from_source(json.loads((folder / notebook_place(source)).read_bytes())) != fresh
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
-            return True
 
-    return [notebook_name(source) for source in course.sources if is_stale(source)]
+def why_stale(folder: Path) -> str | None:
+    """Say which notebooks were edited or are older than their sources, and what to do; None if all are current."""
+    names: dict[str, list[str]] = {}
+    for name, reason in _reasons(folder).items():
+        names.setdefault(reason, []).append(name)
+    return "\n".join(f"{', '.join(group)}: the notebook {reason}; run `python -m dslab build {' '.join(group)}` first"
+                     for reason, group in names.items()) or None

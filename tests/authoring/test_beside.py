@@ -89,4 +89,5 @@ def test_a_build_keeps_the_answers_in_a_notebook(course, monkeypatch):
     next(cell for cell in notebook.cells if cell.metadata.get("dslab", {}).get("stub")).source = "mine = 1"
     nbformat.write(notebook, path)
     assert cli.main(["--notebooks", str(course)]) == 0
-    assert "mine = 1" in (course / "01-small-sum.ipynb.kept").read_text() and "mine = 1" not in path.read_text()
+    assert "mine = 1" in (course / "source/kept/01-small-sum.1.ipynb").read_text()
+    assert "mine = 1" not in path.read_text()
