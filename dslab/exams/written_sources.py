@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -173,6 +174,17 @@ def _lines(path: Path) -> Iterator[tuple[int, str, bool]]:
         raise _error(path, opened, f"this block of code has no end; close it with {fence}")
 
 
+def _is_nearly_secret(line: str) -> bool:
+    """Whether a line begins with a label such as "**Soluton:**", "> Solution:" or "Solution (a):"."""
+    label, colon, _ = line[:80].lower().partition(":")
+    if not colon and not line.lstrip().startswith(("#", "**")):
+        return False
+    letters = re.sub(r"(?:to |for )?\(\w\)|[\W_]", "", label)
+    if re.search(r"\s\w\W*$", label) or letters.startswith(("re", "ev")):  # "Solution B:", "Resolution:"
+        return False
+    return bool(difflib.get_close_matches(letters, ["solution", "modelsolution", "modelanswer"], cutoff=0.87))
+
+
 def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]:
     """The problems in a lecturer's file. What looks like the beginning of a solution is never part of a task.
 
@@ -182,7 +194,7 @@ def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]
     found: list[tuple[Line, dict[str, list[Line]]]] = []
     piece = "task"
     for at, line, is_code in _lines(path):
-        if not is_code and found and (secret := _SECRET.fullmatch(line)):
+        if not is_code and found and (secret := _SECRET.fullmatch(line.replace("\xa0", " "))):
             if piece == "task" and not line.startswith("#") and "answer" in line.partition(":")[0].lower():
                 raise _error(path, at, 'this may begin a solution; write "## Solution" above it, or use other words')
             piece = "scheme" if secret[1] else "solution"
@@ -190,6 +202,8 @@ def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]
         elif not is_code and (heading := _HEADING.fullmatch(line)):
             found.append(((at, heading[1]), {"task": [], "scheme": [], "solution": []}))
             piece = "task"
+        elif found and piece == "task" and not is_code and _is_nearly_secret(line):
+            raise _error(path, at, 'this may begin a solution; write "## Solution" in its place, or use other words')
         elif found:
             found[-1][1][piece].append((at, line))
         elif line.strip():
