@@ -19,6 +19,7 @@ from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built
 from dslab.authoring.execute import ExecutionError, execute
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
+from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.names import first_breach
 from dslab.authoring.new_part import write_new_part
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
@@ -217,10 +218,12 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
 
 def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Warn about the course, and renew its generated files. Return the dependent sources, and whether all is well."""
-    if not options.check:
-        for sentence in record_numbers(course):
-            print(sentence)
     try:
+        for sentence in mark_warnings(course):
+            print(f"warning: {sentence}", file=sys.stderr)
+        if not options.check:
+            for sentence in record_numbers(course):
+                print(sentence)
         for sentence in (*warnings_of(course), *schedule_warnings(course)):
             print(f"warning: {sentence}", file=sys.stderr)
         outdated = renew_files(course.folder, write=not options.check)
