@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import errno
 import os
+import signal
 import subprocess
 from pathlib import Path
 
 from dslab.commands.course.files import CourseError
+from dslab.disk_space import why_no_room, why_no_scratch
 
 _OTHER_REPOSITORY = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
 _SECONDS = 900
@@ -24,7 +27,12 @@ def git(folder: Path, *arguments: str) -> bytes:
     else:
         if done.returncode == 0:
             return done.stdout
-        reason = done.stderr.decode(errors="replace").strip().partition("\n")[0]
+        said = done.stderr.decode(errors="replace").strip()
+        if -done.returncode == getattr(signal, "SIGXFSZ", None):
+            said = os.strerror(errno.EFBIG)
+        if why := why_no_room(said, f"Git's files in {folder}"):
+            raise CourseError(why_no_scratch() or why)
+        reason = said.partition("\n")[0]
     raise CourseError(f"`git {arguments[0]}` failed ({reason}): put that right, or give the course as a zip file")
 
 

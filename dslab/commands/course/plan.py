@@ -40,7 +40,7 @@ class Plan:
     trusted: Files = field(default_factory=dict)
 
 
-def plan_update(folder: Path, files: Files, state: State, given: Given) -> Plan:
+def plan_update(folder: Path, files: Files, state: State, given: Given, missed: Given | None = None) -> Plan:
     """The update of a folder to the course in `files`. A folder without sources or without the package stays so."""
     if not (folder / SOURCES).is_dir():
         files = for_students(files, package=(folder / "dslab").is_dir())
@@ -48,7 +48,7 @@ def plan_update(folder: Path, files: Files, state: State, given: Given) -> Plan:
             files = {name: data for name, data in files.items() if name.startswith("notebooks/")}
     plan = Plan()
     _plan_other_files(plan, folder, files, state.received, given)
-    _plan_notebooks(plan, folder, files, state, given)
+    _plan_notebooks(plan, folder, files, state, given, missed)
     spelt = {name.casefold(): folder / name for name in files}
     for name in [name for name in plan.changes if name not in files and name.casefold() in spelt]:
         if spelt[name.casefold()].exists() and spelt[name.casefold()].samefile(folder / name):
@@ -86,7 +86,7 @@ def _was_given_out(name: str, notebook: Notebook) -> bool:
     return key(notebook, "name") == path.stem and str(path.parent) in ("notebooks", "notebooks/workshops")
 
 
-def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given: Given) -> None:
+def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given: Given, missed: Given | None) -> None:
     new = {name: notebook for name in files if is_notebook(name) and (notebook := parse(files[name]))}
     saved = _notebooks_in(folder) | {name: data for name in new if (data := read(folder / name)) is not None}
     old = {name: notebook for name, data in saved.items() if (notebook := parse(data))}
@@ -96,7 +96,7 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
                 f"Nothing was changed, because {name} cannot be read as a notebook and may hold your answers:"
                 " repair or rename it, and run the command again"
             )
-    merge = Merge(new, state.received, given)
+    merge = Merge(new, state.received, given, missed)
     ours = [name for name in old if name in new or _was_given_out(name, old[name])]
     for name in ours:
         if merge.take(name, old[name]) and name not in new:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import itertools
+import shutil
 import sqlite3
 import time
 from collections.abc import Sequence
@@ -30,10 +31,12 @@ from dslab.commands.course.files import (
 )
 from dslab.commands.course.git import fast_forward, last_received
 from dslab.commands.course.given import State, from_json, given_until
+from dslab.commands.course.missed import missed_corrections
 from dslab.commands.course.plan import Plan, plan_update
 from dslab.commands.environment import ROOT, Environment
 from dslab.commands.ready import course_around, is_newer, version_at, version_in, warn_if_older
 from dslab.commands.trust import LIST, trust_notebooks
+from dslab.disk_space import why_no_room
 from dslab.locks import take_lock
 
 
@@ -42,9 +45,13 @@ def _back_up(folder: Path, plan: Plan) -> Path:
     backups, day = private_folder(folder / BACKUPS), time.strftime("%Y-%m-%d")
     backup = next(path for number in itertools.count(1) if not (path := backups / f"{day}-{number}").exists())
     backup.mkdir()
-    for name, (old, _) in plan.changes.items():
-        if old is not None:
-            write(backup / name, old)
+    try:
+        for name, (old, _) in plan.changes.items():
+            if old is not None:
+                write(backup / name, old)
+    except OSError:  # half a backup would take the last room on a full disk
+        shutil.rmtree(backup, ignore_errors=True)
+        raise
     return backup
 
 
@@ -81,11 +88,12 @@ def _update(folder: Path, course: Course) -> list[str]:
     ours, theirs = version_at(folder), version_in(course.files.get)
     if is_newer(ours, theirs):
         raise CourseError(f"Nothing was changed, because {theirs} is older than your {ours}: give a newer one")
-    state = State.of(folder)
+    state, merged = State.of(folder), last_received(folder)
+    missed = missed_corrections(folder, merged, state.received)
     if not state.unfinished:
-        state.received |= from_json(read(folder / RELEASED)) | given_until(folder, last_received(folder))
-    given = state.received | state.arriving | course.given
-    plan = plan_update(folder, course.files, state, given)
+        state.received |= (from_json(read(folder / RELEASED)) | given_until(folder, merged)) - missed
+    given = state.received | state.arriving | course.given | missed
+    plan = plan_update(folder, course.files, state, given, missed)
     lines = ["The course is up to date."]
     if plan.changes:
         backup = _back_up(folder, plan)
@@ -140,6 +148,8 @@ def main(argv: Sequence[str]) -> int:
     try:
         print("\n".join(update(folder, options.source)))
     except OSError as error:
+        if why := why_no_room(error, error.filename or folder):
+            raise CourseError(f"{why}; none of your work is lost") from None
         raise CourseError(
             f"The update stopped at {error.filename or folder} ({error.strerror or error}), and none of your work is"
             " lost: put that right, and run the same command again"
