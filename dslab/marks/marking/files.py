@@ -6,10 +6,12 @@ import json
 from collections import defaultdict
 from typing import Any, NamedTuple
 
+from dslab.limits import MARKS_FILE_BYTES, MB
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import visible
 
 FORMAT, SCHEMA = "dslab-marks", 1
+_MOST_BRACKETS = MARKS_FILE_BYTES // 40  # the page saves fewer; parsed, each takes a hundred bytes or more
 
 
 class Decision(NamedTuple):
@@ -53,7 +55,12 @@ class Decisions:
 
     def read(self, file: str, text: str, assignment: str, owners: set[str]) -> str:
         """Adds a file, and returns a line on what it has. Raises GradebookError if it is damaged or for other work."""
+        if len(text.encode()) > MARKS_FILE_BYTES:
+            raise GradebookError(f"{file}: it is larger than {MARKS_FILE_BYTES // MB} MB; give a file that was saved "
+                                 "on the marking page")
         try:
+            if text.count("{") + text.count("[") > _MOST_BRACKETS:
+                raise ValueError(file)
             saved = json.loads(text)
             if saved["format"] != FORMAT or not (marker := saved["marker"].strip()):
                 raise ValueError(file)
