@@ -13,6 +13,7 @@ from tqdm import tqdm
 
 from dslab.arguments import Parser, whole_number
 from dslab.contents import COURSE_DATA, OUTLINE, course_folder, why_outdated
+from dslab.disk_space import why_no_room
 from dslab.exams import choice, pages, paper, written
 from dslab.exams.audit import audit, transcript
 from dslab.exams.compose import PLANS, plan_for, practice_exam, why_no_exam
@@ -280,7 +281,7 @@ def main(argv: Sequence[str]) -> int:
     except (ExamError, GradebookError, OutputError, ProblemError, TemplateError) as error:
         print(error, file=sys.stderr)
     except OSError as error:
-        if isinstance(error, BrokenPipeError) or "out" not in options:
+        if isinstance(error, BrokenPipeError) or why_no_room(error) or "out" not in options:
             raise
         print(f"{options.out}: nothing can be written there ({error.strerror}); give another place", file=sys.stderr)
     return 2

@@ -18,6 +18,7 @@ from typing import Any
 from markupsafe import Markup
 
 from dslab.arguments import Parser
+from dslab.disk_space import why_no_room
 from dslab.exams import pages
 from dslab.exams.compose import digest
 from dslab.exams.folder import ExamError, Folder
@@ -276,7 +277,8 @@ def main(argv: Sequence[str]) -> int:
         print(error, file=sys.stderr)
         return 2
     except OSError as error:
-        print(f"{options.out}: no reports can be written there ({error.strerror}); give another one", file=sys.stderr)
+        why = f"{options.out}: no reports can be written there ({error.strerror}); give another one"
+        print(why_no_room(error) or why, file=sys.stderr)
         return 2
     # Where answers may be on paper, only those who are typed as absent have no entry.
     listed = {hand_in.get("exam") for hand_in in hand_ins}

@@ -6,6 +6,7 @@ import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing
 
+from dslab.disk_space import why_no_room, why_no_scratch
 from dslab.grading.reading.submission_metadata import described
 from dslab.live.keeper import ServiceError
 from dslab.marks.file_names import file_names
@@ -27,6 +28,13 @@ from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
 
+def _stop_without_room(error: Exception | None = None) -> None:
+    """Raises OutputError if a disk has filled up while a team was judged, which must not cost that team points."""
+    why = why_no_room(error) if isinstance(error, OSError) else ""
+    if why := why or why_no_scratch():
+        raise OutputError(why)
+
+
 def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
             marking: int, briefs: Mapping[str, Brief]) -> Result:
     """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
@@ -42,8 +50,10 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
     except (MachineError, ServiceError) as error:
         return not_judged(name, f"{MACHINE}: {error}", design, marking, seed) | {"machine": True}
     except Exception as error:
+        _stop_without_room(error)
         why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
         return not_judged(name, why, design, marking, seed)
+    _stop_without_room()
     alias = "team " + hashlib.sha256(ascii((seed, name)).encode()).hexdigest()[:6]
     result["json"]["alias"] = alias
     result["json"]["findings"].append(f"On the page of the class, this is {alias}.")

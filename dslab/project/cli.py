@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from dslab.arguments import Parser
+from dslab.disk_space import why_no_room
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
 from dslab.marks.report_pages import student_page
@@ -195,5 +196,6 @@ def main(argv: Sequence[str]) -> int:
     except BrokenPipeError:  # the reader of the output has gone, which the caller expects
         raise
     except OSError as error:
-        print(f"{error.filename or options.folder}: {error.strerror}; give another folder", file=sys.stderr)
+        place = error.filename or options.folder
+        print(why_no_room(error, place) or f"{place}: {error.strerror}; give another folder", file=sys.stderr)
     return 2
