@@ -119,7 +119,8 @@ def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None]
                receipt: bool = False) -> None:
     """Writes one file in one step, if `check_file` allows it or the file has these very bytes. Text becomes UTF-8.
 
-    Of two commands that write it at once, the later one's file stays, whole.
+    An edit leaves the marks of `ours` in place. So such a file gets a receipt too, and a version that the receipt does
+    not know is kept as NAME.kept. Of two commands that write it at once, the later one's file stays, whole.
 
     Raises:
         OutputError: it is refused or can't be written; what was there is as it was.
@@ -136,10 +137,24 @@ def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None]
         with _replacing(target) as (file, _):
             file.write(content)
             file.flush()
-            if receipt:  # first, and with what is there now, so that a kill leaves a file that is known
+            if ours and not receipt and target.is_file() and target.stat().st_size:
+                _keep_unless_receipted(target, digest)
+            if receipt or ours:  # first, and with what is there now, so that a kill leaves a file that is known
                 known = [_digest(target)] if target.is_file() and not _receipt(target).exists() else []
                 with _receipt(target).open("ab") as digests:
                     digests.write("".join(f"\n{one}" for one in (*known, digest)).encode())
+
+
+def _keep_unless_receipted(path: Path, new_digest: str) -> None:
+    present = _digest(path)  # before the receipt is read, which another command extends before it replaces the file
+    written = _receipt(path).read_text("ascii", "replace").split() if _receipt(path).is_file() else []
+    if present not in (*written, new_digest):
+        _keep_and_say(path, has_record=bool(written))
+
+
+def _keep_and_say(path: Path, has_record: bool) -> None:
+    why = "was changed after dslab wrote it" if has_record else "has no record"
+    print(f"{path} {why}; that version is now {keep(path).name}", file=sys.stderr)
 
 
 def replace_file(path: Path, data: str | bytes) -> None:
@@ -224,8 +239,10 @@ class Output:
         if found and not any((self.path / name).exists() for name in found.files):
             recorded = found = None
         if not found and earlier and (old := earlier(self.path)):
-            found = Record(wanted.kind, old[0], "", {name: {_digest(self.path / name)} for name in old[1]
-                                                     if _is_inside(name) and (self.path / name).is_file()})
+            found = Record(wanted.kind, old[0], "", {})
+            for name in old[1]:
+                if _is_inside(name) and (self.path / name).is_file():  # somebody may have typed into a table
+                    found.files[name] = {"" if name.endswith(".csv") else _digest(self.path / name)}
         if found and (found.kind != wanted.kind or not any_of and found.of != wanted.of):
             held = f"{found.kind} of {found.of}" if found.of else found.kind
             raise OutputError(f"{self.path}: it holds the {held}; give another folder")
@@ -292,8 +309,9 @@ class Output:
             with _replacing(path, tidy=False) as (file, draft):
                 yield file
                 file.flush()
-                self._keep_if_changed(name)
-                self.remember(name, _digest(draft))
+                digest = _digest(draft)
+                self._keep_if_changed(name, digest)
+                self.remember(name, digest)
 
     def remove(self, name: str) -> None:
         """Removes a file if dslab wrote it; any other is left alone."""
@@ -302,12 +320,10 @@ class Output:
                 self._keep_if_changed(name)
                 (self.path / name).unlink(missing_ok=True)
 
-    def _keep_if_changed(self, name: str) -> None:
+    def _keep_if_changed(self, name: str, new_digest: str = "") -> None:
         path = self.path / name
-        if path.is_file() and _digest(path) not in self.record.files.get(name, ()):
-            kept = keep(path)
-            why = "has no record" if self.record.files.get(name) == {""} else "was changed after dslab wrote it"
-            print(f"{path} {why}; that version is now {kept.name}", file=sys.stderr)
+        if path.is_file() and _digest(path) not in (*self.record.files.get(name, ()), new_digest):
+            _keep_and_say(path, has_record=self.record.files.get(name) != {""})
 
     def close(self) -> None:
         """Lets another command write there."""

@@ -27,7 +27,28 @@ def test_only_an_empty_file_or_our_own_is_replaced(tmp_path):
     file.write_text("mine")
     with pytest.raises(OutputError, match="did not write"):
         write_file(file, "<svg 3", ours=marked(b"<svg"))
-    assert file.read_text() == "mine" and list(tmp_path.iterdir()) == [file]
+    assert file.read_text() == "mine" and {path.name for path in tmp_path.iterdir()} == {"x.svg", ".x.svg.dslab"}
+
+
+def test_an_edited_file_is_kept_although_it_still_has_our_marks(tmp_path, capsys):
+    file = tmp_path / "x.svg"
+    for edit in ("<svg from elsewhere", "<svg with a label"):
+        file.write_text(edit)
+        for text in ("<svg 1", "<svg 2"):
+            write_file(file, text, ours=marked(b"<svg"))
+    assert [path.read_text() for path in sorted(tmp_path.glob("x.*"))] == [
+        "<svg 2", "<svg from elsewhere", "<svg with a label"]
+    assert "was changed after dslab wrote it; that version is now x.svg.kept-2" in capsys.readouterr().err
+
+
+def test_a_table_is_kept_in_a_folder_that_was_copied_without_its_record(tmp_path):
+    tables = {"grades.csv": "a mark by hand", "integrity.csv": "ours"}
+    for name, text in tables.items():
+        (tmp_path / name).write_text(text)
+    with Output(tmp_path, "reports", earlier=lambda _: ("", tables)) as out:
+        for name in tables:
+            out.write(name, "ours")
+    assert [path.read_text() for path in tmp_path.glob("*.kept")] == ["a mark by hand"]
 
 
 def test_a_receipt_allows_a_second_run_until_somebody_edits_the_file(tmp_path):

@@ -169,7 +169,7 @@ def test_practice_is_endless(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     for seed in (1, 2, 2):
         assert run("exam", "practice", "retries", "--seed", seed) == 0
-    assert len(list(tmp_path.iterdir())) == 2
+    assert len(list(tmp_path.glob("[!.]*"))) == 2
     assert run("exam", "practice", "nothing") == 2 and "raft_votes" in capsys.readouterr().err
 
 
