@@ -15,9 +15,9 @@ from dslab.authoring.beside import files_beside
 from dslab.authoring.cells import BuildError, Source
 from dslab.authoring.compare import first_difference
 from dslab.authoring.course import Course, read_course
-from dslab.authoring.edits import find_edit, keep_copy, last_built, record_built, write_built
+from dslab.authoring.edits import digests_of, find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.execute import ExecutionError, execute
-from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
+from dslab.authoring.folders import NOTEBOOKS, folder_of, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.names import first_breach
@@ -34,6 +34,7 @@ from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
 
 LIST = PACKAGE / "notebooks.sha256"
+_CELLS = "cells "  # in the record of an instructor's folder, it begins the digests of a notebook's cells
 
 
 def _parser() -> Parser:
@@ -146,12 +147,27 @@ def _write_instructors(source: Source, folder: Path) -> str:
     """Writes the instructor's notebook and the files beside it; returns what was done."""
     place = notebook_place(source.path)
     files = {(place.parent / name).as_posix(): data for name, data in files_beside(source).files}
-    files[place.as_posix()] = _bytes(instructor_notebook(source))
+    name = place.as_posix()
+    files[name] = _bytes(instructor_notebook(source))
     with Output(folder, "instructor's notebooks", wait=True) as out:
         stored = _stored(folder / place)
         about = stored.metadata.get("dslab", {}) if stored else {}
         known = (about.get("name"), about.get("kind")) == (source.name, "instructor")
-        return "written" if place.as_posix() in out.renew(files, known=known) else "unchanged"
+        if (known or name in out.record.files) and (folder / place).is_file():
+            _keep_instructors_edit(source, out, name, files[name])
+        written = out.renew(files, known=known)
+        out.remember(name, _CELLS + " ".join(digests_of(place, files[name])))
+        return "written" if name in written else "unchanged"
+
+
+def _keep_instructors_edit(source: Source, out: Output, name: str, fresh: bytes) -> None:
+    """Copies an instructor's notebook if it was edited, and then lets `out` replace it."""
+    path, recorded = out.path / name, out.record.files.get(name, set())
+    digest = hashlib.sha256(path.read_bytes()).hexdigest()
+    built = [entry.removeprefix(_CELLS).split() for entry in recorded if entry.startswith(_CELLS)]
+    if (built or digest not in recorded) and (edit := find_edit(path, fresh, built, source)):
+        keep_copy(folder_of(source.path), path, edit)
+    out.remember(name, digest)
 
 
 def list_notebooks(folder: Path = NOTEBOOKS) -> str:

@@ -59,12 +59,12 @@ def test_the_instructors_folder_loses_nothing(course, capsys):
     notebook.unlink()
     assert cli.main(arguments) == 0
     built = notebook.read_bytes()
-    for recorded, kept in ((True, ".kept"), (False, ".kept-2")):
-        notebook.write_bytes(built + b" ")
+    for recorded, kept in ((True, "01-small-sum.1.ipynb"), (False, "01-small-sum.2.ipynb")):
+        notebook.write_bytes(edited := built.replace(b"Two numbers", kept.encode()))
         if not recorded:
             (out / RECORD).unlink()
         assert cli.main(arguments) == 0
-        assert (notebook.read_bytes(), notebook.with_name(notebook.name + kept).read_bytes()) == (built, built + b" ")
+        assert (notebook.read_bytes(), (course / "source/kept" / kept).read_bytes()) == (built, edited)
     assert cli.main(arguments) == 0 and capsys.readouterr().out.endswith("unchanged\n")
 
 

@@ -27,7 +27,7 @@ def no_kernel(monkeypatch):
     monkeypatch.setattr(cli, "execute", lambda notebook, _: notebook)
 
 
-@pytest.fixture(params=["student"])
+@pytest.fixture(params=["student", "instructor"])
 def built(request, course):
     """A built notebook, and the arguments that build it again."""
     arguments = ["--changed"] if request.param == "student" else ["--instructor", str(course / "out")]
