@@ -54,11 +54,13 @@ def _upload(assignment: Assignment, folder: Path) -> Found:
         return [name for name in names if Path(parent, name).is_symlink()]
 
     shutil.copytree("submission", folder / "upload", ignore=links)
-    found = for_assignment(find_hand_ins([folder]), assignment.name, assignment.stubs)
+    found = find_hand_ins([folder], assignment=assignment.name, exercises=assignment.stubs)
+    found = for_assignment(found, assignment.name, assignment.stubs)
     found = [hand_in for hand_in in found if not hand_in.problem] or found
     named = [hand_in for hand_in in found if hand_in.place.stem == assignment.name] or found
     if len(named) != 1:
-        return Found("upload", folder, f"there are {len(found)} notebooks: hand in only {assignment.name}.ipynb")
+        return Found("upload", folder, f"there are {len(found)} notebooks: hand in only {assignment.name}.ipynb, "
+                                       "with the files that it needs")
     return named[0]
 
 

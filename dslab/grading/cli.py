@@ -17,7 +17,7 @@ from tqdm import tqdm
 from dslab.arguments import Parser, whole
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
-from dslab.grading.reading.discovery import Found, find_hand_ins
+from dslab.grading.reading.discovery import Found, find_hand_ins, versions
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
@@ -227,9 +227,13 @@ def _class(options: argparse.Namespace) -> int:
     try:
         if options.out is None:
             raise UsageError("grade --assignment needs --out FOLDER, where the reports go")
-        advice = "is not graded, because a notebook lies outside it. To grade the zip, move that notebook away."
-        found = find_hand_ins(options.hand_ins, lambda path: print(repr(path.as_posix()), advice, file=sys.stderr))
-        found = for_assignment(found, options.assignment.stem, _exercises(options.assignment))
+        advice = "is not graded, because no single notebook was found in it. If it is a hand-in, unpack it."
+        name, exercises = options.assignment.stem, _exercises(options.assignment)
+        found = find_hand_ins(options.hand_ins, lambda path: print(repr(path.as_posix()), advice, file=sys.stderr),
+                              assignment=name, exercises=exercises)
+        found = for_assignment(found, name, exercises)
+        for names in versions(found):
+            print(f"{' and '.join(names)} seem to be one student's but differ, so each is graded", file=sys.stderr)
         if not found:
             raise UsageError("there is no .ipynb file in what was given: name the hand-ins' folder")
         return _graded(options, found)
@@ -258,6 +262,8 @@ def _own(options: argparse.Namespace) -> int:
     processes = Processes(worker.close)
     try:
         everything = find_hand_ins(options.hand_ins)
+        loose = {found.place.name for found in everything if not found.upload}  # beside these, a zip is a download
+        everything = [found for found in everything if not found.upload or found.place.name not in loose]
         wanted = [one for one in everything if not is_course_folder(one) and not is_program_folder(one, everything)]
         for found in wanted or everything:
             lines, problem = [], found.problem

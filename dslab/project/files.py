@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 import re
 import zipfile
@@ -23,6 +24,8 @@ from dslab.sim import DslabError
 
 FORM = "claims.toml"
 _DEEPEST = 3  # folders above a project
+_MOST_COMPARED = 1000  # files and folders of a project that was handed in twice
+_LEFT_BEHIND = ("__pycache__", "Thumbs.db", "desktop.ini")
 _OTHER_ARCHIVE = re.compile(r"\.(7z|rar|tar|tgz|gz|bz2|xz)$", re.IGNORECASE)
 
 
@@ -200,6 +203,23 @@ def _projects(top: Place, zips: list[Place] | None) -> Iterator[Place]:
         level = [one for one in below if one.is_folder]
 
 
+def _digest(project: Place) -> object:
+    """Returns the same for two copies of a project. One that is too large to compare equals no other."""
+    digest, room, places = hashlib.sha256(), HAND_IN_BYTES, [project]
+    for place in places:  # the list grows
+        inside = {name: below for name, below in place.inside.items() if name not in _LEFT_BEHIND}
+        places += inside.values()
+        try:
+            data = place.read(room) if place.is_file else b""
+        except OSError:
+            return project
+        room -= len(data)
+        if not room or len(places) > _MOST_COMPARED:
+            return project
+        digest.update(ascii((list(inside), len(data))).encode() + data)
+    return digest.digest()
+
+
 def project_in(team: Place) -> Place:
     """The project in a team's folder or zip file: a few levels down, or else in a zip file there.
 
@@ -214,6 +234,8 @@ def project_in(team: Place) -> Place:
         more: list[Place] = []
         found += (projects := list(_projects(one.opened(), more)))
         zips += [] if projects else more
+    if 1 < len(found) <= PROJECT_ZIPS:
+        found = list({_digest(project): project for project in found}.values())
     if len(found) > 1:
         raise ProjectError(f"both {found[0].name} and {found[1].name} hold a project; remove one")
     if not found:

@@ -142,7 +142,7 @@ def test_grade_names_each_unanswered_exercise_once_below_its_part():
 
 
 @pytest.mark.parametrize("is_packed", [False, True])
-def test_a_students_zip_counts_unless_that_student_has_a_notebook_too(tmp_path, is_packed):
+def test_a_students_zip_counts_if_it_has_one_notebook(tmp_path, is_packed):
     work = zipped({"raft.ipynb": "zipped", "raft.py": ""})
     files = {"anna/raft.zip": work, "ben_1_2_raft.zip": work, "cleo/raft.ipynb": "loose", "cleo/old/raft.zip": work,
              "dan.ipynb": "loose", "eve/raft.zip": zipped({"a.ipynb": "", "b.ipynb": ""}), "fay/raft.zip": "broken",
@@ -153,7 +153,7 @@ def test_a_students_zip_counts_unless_that_student_has_a_notebook_too(tmp_path, 
     found = find_hand_ins([tmp_path / ("class.zip" if is_packed else "class")])
     assert {hand_in.name: None if hand_in.problem else hand_in.read() for hand_in in found} == {
         "anna": b"zipped", "ben_1_2_raft": b"zipped", "cleo": b"loose", "dan": b"loose",
-        "eve": None, "fay": None, "gil": None}
+        "eve": None, "fay": None, "gil": b"zipped", "cleo/old": b"zipped"}
 
 
 @pytest.fixture(params=["class.zip", "class"])
@@ -184,10 +184,10 @@ def test_the_platform_says_who_handed_in_a_zip_and_when(export, folder, beside, 
     ("all/anna_1_7_raft.ipynb", "all/anna_1_8_raft.zip", "all/ben_2_9_raft.zip"),
     ("A_1_assignsubmission_file/a/x.ipynb", "A_1_assignsubmission_file/b/x.zip", "B_2_assignsubmission_file/x.zip"),
 ])
-def test_only_a_students_own_notebook_goes_before_a_zip_and_grade_says_so(export, capsys, loose, unread, another):
+def test_a_notebook_and_a_zip_that_differ_are_both_graded_and_grade_says_so(export, capsys, loose, unread, another):
     work = zipped({"raft.ipynb": "zipped"})
     path = export({loose: "loose", unread: work, another: work, "tuesday/cleo/raft.ipynb": "loose"})
-    assert [found.read() for found in find_hand_ins([path])] == [b"loose", b"zipped", b"loose"]
+    assert [found.read() for found in find_hand_ins([path])] == [b"loose", b"zipped", b"zipped", b"loose"]
     cli.main([str(path), f"--assignment={NOTEBOOKS / '00-start-here.ipynb'}", f"--out={path.with_name('reports')}"])
     said = capsys.readouterr().err
-    assert f"{unread}' is not graded" in said and another not in said
+    assert said.count("differ, so each is graded") == 1 and another[:8] not in said

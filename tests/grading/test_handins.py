@@ -103,7 +103,7 @@ def test_a_zip_among_hand_ins_is_named(tmp_path):
     tree(tmp_path, "anna/02.ipynb", "ben/02.zip", "cleo.zip", "anna/more.zip")
     found = given(tmp_path)
     assert list(found) == ["anna", "ben", "cleo"]
-    assert "only a zip" in found["ben"] and "zip file among" in found["cleo"]
+    assert "a broken one" in found["ben"] and "a broken one" in found["cleo"]
 
 
 def test_names_that_nobody_could_print_are_made_visible(tmp_path):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import os
 import stat
 import struct
 import zipfile
@@ -32,12 +33,17 @@ def _too_many() -> HandInError:
 
 
 def source_of(path: Path) -> Path | io.BytesIO:
-    """Returns what `ZipFile` opens. The path of a student's zip may lead through the class's zip."""
-    for outer in filter(Path.is_file, path.parents):
-        for entry in entries(outer):
-            if entry.filename.endswith(path.name) and outer / place_of(entry) == path:
-                return io.BytesIO(_unpack(outer, entry))
-    return path
+    """Returns what `ZipFile` opens. The path of a student's zip may lead through other zips."""
+    outer = next(filter(os.path.isfile, path.parents), path)
+    source: Path | bytes = outer
+    while outer != path:
+        inner = [entry for entry in entries(source) if entry.filename.endswith(path.parts[len(outer.parts):])
+                 and place_of(entry).parts and path.is_relative_to(outer / place_of(entry))
+                 and not place_of(entry).is_absolute()]
+        if not inner:
+            return path
+        source, outer = _unpack(source, inner[0]), outer / place_of(inner[0])
+    return source if isinstance(source, Path) else io.BytesIO(source)
 
 
 def entries(path: Path | bytes) -> list[zipfile.ZipInfo]:
@@ -79,20 +85,21 @@ def read_entry(path: Path, entry: zipfile.ZipInfo) -> bytes:
     return hand_in_file.lean(_unpack(path, entry))
 
 
-def _unpack(path: Path, entry: zipfile.ZipInfo) -> bytes:
+def _unpack(path: Path | bytes, entry: zipfile.ZipInfo) -> bytes:
     if entry.flag_bits & _ENCRYPTED:
-        raise HandInError("it is encrypted in the zip: hand in the .ipynb file without a password")
+        raise HandInError("it is encrypted in the zip: hand it in without a password")
     if stat.S_ISLNK(entry.external_attr >> 16):
         raise HandInError("this is a link, not a file: hand in the notebook itself")
     if entry.compress_type not in _PLAIN:
-        raise HandInError("it is packed in a way that is not read here: hand in the .ipynb file itself")
+        raise HandInError("it is packed in a way that is not read here: hand in the file that the button Hand in makes")
     if entry.file_size > hand_in_file.LARGEST_FILE:
         raise hand_in_file.too_large(entry.file_size)
     try:
-        with zipfile.ZipFile(source_of(path)) as archive, archive.open(entry) as file:
+        source = source_of(path) if isinstance(path, Path) else io.BytesIO(path)
+        with zipfile.ZipFile(source) as archive, archive.open(entry) as file:
             data = file.read(hand_in_file.LARGEST_FILE + 1)
     except Exception:  # a broken zip raises a dozen kinds, and there is one thing to say
-        raise HandInError("it is broken in the zip: hand in the .ipynb file again") from None
+        raise HandInError("it is broken in the zip: hand it in again") from None
     if len(data) > hand_in_file.LARGEST_FILE:
         raise hand_in_file.too_large(len(data))
     return data

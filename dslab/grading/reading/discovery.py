@@ -4,26 +4,34 @@ from __future__ import annotations
 
 import os
 import re
-from collections import Counter
+import zlib
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path, PurePath, PurePosixPath
+from typing import NamedTuple
 from zipfile import ZipInfo
 
 from dslab.grading.reading import archives
+from dslab.grading.reading.duplicates import Owner, Work, cells_digest, code_beside, owners
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
+from dslab.limits import HAND_IN_BYTES, HAND_IN_NOTEBOOKS, HAND_IN_ZIPS, MB
 from dslab.marks.platforms.origins import split_upload
 from dslab.marks.reports_folder import written_in
+from dslab.marks.text import some, visible
 from dslab.moved import keep_names
 
 # Control characters, signs that turn the direction of text, halves of a character.
 _UNSEEN = re.compile("[\x00-\x1f\x7f-\x9f\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _NOTEBOOK = re.compile(r"\.ipynb(\.txt|\.json)?$", re.IGNORECASE)
 _PLUGIN = re.compile(r"(?<=\d_assignsubmission_).*")  # Moodle has a folder for files, another one for online text
-_EMPTY = "there is no .ipynb file in this folder: hand in the notebook"
-_ONLY_ZIP = "there is only a zip file in this folder: hand in the .ipynb file itself"
-_ZIP = "this is a zip file among the hand-ins: hand in the .ipynb file itself"
-_OUTSIDE = "its place in the zip leads out of the zip: hand in the .ipynb file itself"
+_ADVICE = "hand in the file that the button Hand in makes"
+_EMPTY = f"there is no .ipynb file in this folder: {_ADVICE}"
+_OUTSIDE = f"its place in the zip leads out of the zip: {_ADVICE}"
+_TOO_MUCH = (f"it holds more than {HAND_IN_ZIPS} zips, {HAND_IN_NOTEBOOKS} notebooks or {HAND_IN_BYTES // MB} MB of "
+             f"them: unpack it, or {_ADVICE}")
 _TWICE = "the zip has another file of this name, which was taken: hand in one .ipynb file"
 
 
@@ -42,11 +50,19 @@ class Found:
     entry: ZipInfo | None = None
     single: bool = False
     upload: Found | None = None  # the student's own zip, beside which a platform says who handed in, and when
+    owner: Owner = ()  # the same for hand-ins that are known to be one student's
 
     @property
     def place(self) -> PurePath:
         """Its path, in which a zip file counts as a folder."""
         return self.path / archives.place_of(self.entry) if self.entry else self.path
+
+    def may_be_anothers(self, other: Found) -> bool:
+        """Whether files that lie near both hand-ins may belong to another student than this one's."""
+        if other is self or other.problem:
+            return False
+        in_own_folder = other.upload is not None and "/" in self.name and self.owner == other.owner[:len(self.owner)]
+        return not self.owner or not (self.owner == other.owner or in_own_folder)
 
     def read(self) -> bytes:
         """The bytes that were handed in.
@@ -59,13 +75,36 @@ class Found:
         return read_bytes(self.path) if self.entry is None else archives.read_entry(self.path, self.entry)
 
 
+class _Search(NamedTuple):
+    """The arguments of `find_hand_ins`."""
+
+    on_unread: Callable[[Path], object]
+    assignment: str
+    exercises: Collection[str]
+
+
+class _Candidate(NamedTuple):
+    """A notebook, and the code that came with it."""
+
+    found: Found
+    code: Mapping[str, PurePath]
+    files: Mapping[PurePath, Found]
+
+    def work(self) -> Work | None:
+        with suppress(HandInError):
+            files = {name: self.files[place] for name, place in self.code.items()}
+            sums = {name: file.entry.CRC if file.entry else zlib.crc32(file.read()) for name, file in files.items()}
+            return Work(cells_digest(self.found.read()), frozenset(sums.items()))
+        return None
+
+
 def _is_notebook(place: PurePath) -> bool:
     return bool(_NOTEBOOK.search(place.name)) and not place.name.startswith("._")
 
 
 def without_ending(place: PurePath) -> PurePath:
     """A file's place without ".ipynb", and without what a browser has put behind that."""
-    name = _NOTEBOOK.sub("", place.name)
+    name = _NOTEBOOK.sub("", place.stem if is_zip(place) else place.name)
     return place.with_name(name) if name not in ("", ".", place.name) else place.with_name(place.stem)
 
 
@@ -99,50 +138,116 @@ def _students_level(notebooks: Collection[PurePath], folders: Collection[PurePat
         level = PurePosixPath(inside[0])
 
 
-def _packed_notebook(path: Path) -> ZipInfo | None:
-    """Returns the only notebook at the top of a student's zip, where the button *Hand in* puts it."""
-    try:
-        notebooks = [entry for entry in archives.entries(path)
-                     if _is_notebook(place := archives.place_of(entry)) and len(place.parts) == 1]
-    except HandInError:
-        return None
-    return notebooks[0] if len(notebooks) == 1 and not path.is_symlink() else None
+def _candidates(files: Mapping[PurePath, Found]) -> dict[PurePath, _Candidate]:
+    beside = code_beside(sorted(filter(_is_notebook, files)), files)
+    return {place: _Candidate(files[place], code, files) for place, code in beside.items()}
 
 
-def _home(place: PurePath, level: PurePath) -> str:
-    """Returns the student's folder of a file, with a final slash. Where students share a folder, its name counts."""
-    if upload := split_upload(place.name)[0]:
-        return _PLUGIN.sub("", f"{place.parent}/{upload}") + "/"
-    return _PLUGIN.sub("", str(place.parent if level in place.parent.parents else without_ending(place))) + "/"
+def _zips(places: Iterable[PurePath]) -> list[PurePath]:
+    return sorted(place for place in places if is_zip(place) and not place.name.startswith("._"))
 
 
-def _collected(root: Path, files: Iterable[PurePath], folders: Collection[PurePath],
-               on_unread: Callable[[Path], object]) -> list[tuple[str, PurePath, str]]:
-    """Name, place and problem of each hand-in below a folder, and of each student's folder without one.
+def _distinct(candidates: Mapping[PurePath, _Candidate], owner: Mapping[PurePath, Owner]) -> list[PurePath]:
+    """Leaves out each notebook whose cells and code are all in another one of the same student."""
+    work = cache(lambda place: candidates[place].work())
+    below: dict[Owner, list[PurePath]] = defaultdict(list)
+    for place in candidates:
+        for end in range(1, len(owner[place]) + 1) or [0]:
+            below[owner[place][:end]].append(place)
+    kept = set(candidates)
+    for place in sorted(candidates, key=lambda place: (is_zip(place), len(str(place)), place), reverse=True):
+        others = [other for other in below[owner[place]][:HAND_IN_NOTEBOOKS] if other != place and other in kept]
+        if others and (own := work(place)) and any(map(own.is_part_of, filter(None, map(work, others)))):
+            kept.remove(place)
+    return sorted(kept)
+
+
+def _packed_files(path: Path) -> dict[PurePath, Found]:
+    """Lists the files in a student's zip, and in the zips in it. Raises HandInError."""
+    if os.path.islink(path):  # noqa: PTH114 - never raises
+        raise HandInError(f"this is a link, not a file: {_ADVICE}")
+    files: dict[PurePath, Found] = {}
+    zips, sizes = [path], list[int]()
+    for archive in zips:  # the list grows
+        try:
+            listed = {archives.place_of(entry): entry for entry in archives.entries(archive)}
+        except HandInError:
+            if archive == path:
+                raise
+            continue
+        entries = {archive.relative_to(path) / place: entry for place, entry in listed.items()
+                   if not place.is_absolute() and not any(map(_is_left_behind, place.parts[:-1]))}
+        files |= {place: Found("", archive, entry=entry) for place, entry in entries.items()}
+        zips += [path / place for place in _zips(entries)]
+        sizes += [entry.file_size for place, entry in entries.items() if _is_notebook(place) or is_zip(place)]
+        notebooks = sum(map(_is_notebook, files))
+        if len(zips) > HAND_IN_ZIPS or notebooks > HAND_IN_NOTEBOOKS or sum(sizes) > HAND_IN_BYTES:
+            if notebooks != 1:
+                raise HandInError(_TOO_MUCH)
+            break  # the other zips are taken for data
+    return files
+
+
+def _relevance(found: Found, search: _Search) -> int:
+    """Ranks a notebook: 2 for the assignment, 1 for another one of the course, and 0 for any other."""
+    if without_ending(found.place).name == search.assignment:
+        return 2
+    with suppress(HandInError):
+        data = found.read()
+        if any(f'"{exercise}-exercise"'.encode() in data for exercise in search.exercises):
+            return 2
+        return int(b'"dslab"' in data)
+    return 0
+
+
+def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
+    """Finds the notebook in a student's zip. No name in the zip says whose it is. Raises HandInError."""
+    candidates = _candidates(_packed_files(Path(upload.place)))
+    if not candidates:
+        raise HandInError(f"there is no .ipynb file in it: {_ADVICE}")
+    if len(candidates) > 1:
+        rank = {place: _relevance(candidate.found, search) for place, candidate in candidates.items()}
+        candidates = {place: candidates[place] for place in rank if rank[place] == max(rank.values())}
+    places = _distinct(candidates, dict.fromkeys(candidates, ()))
+    if len(places) > 1:
+        names = some(_UNSEEN.sub("?", visible(place.as_posix(), 80)) for place in places)
+        raise HandInError(f"it holds notebooks that differ ({names}): unpack it, and keep the one that counts")
+    chosen = candidates[places[0]]
+    return chosen._replace(found=replace(chosen.found, upload=upload))
+
+
+def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path], search: _Search) -> list[Found]:
+    """Each hand-in below a folder, and each student's folder or zip without one.
 
     Args:
-        files: places relative to the folder, without those in folders that were left behind.
-        folders: likewise.
+        files: by their places relative to the folder, without those in folders that were left behind.
+        folders: likewise, each with the path that its `Found` gets.
     """
-    files = sorted(files)
-    notebooks = [place for place in files if _is_notebook(place)]
-    zips = [place for place in files if is_zip(place)]
-    top = _students_level(notebooks, folders)
-    taken = {_home(place, top) for place in notebooks}
-    for place, home in ((place, _home(place, top)) for place in zips if _packed_notebook(root / place)):
-        if any(home.startswith(other) or other.startswith(home) for other in taken):
-            on_unread(root / place)
-        else:
-            notebooks.append(place)
-    found = [(name, place, "") for name, place in zip(_named(notebooks), notebooks)]
+    candidates, problems = _candidates(files), {}
+    for place in _zips(files):
+        try:
+            candidates[place] = _packed_notebook(files[place], search)
+        except HandInError as error:
+            problems[place] = f"the zip file cannot be used, because {error}"
+    owner = owners(candidates, search.assignment)
+    notebooks = _distinct(candidates, owner)
+    names = _named(notebooks)
+    count, found = Counter(names), []
+    for name, place in zip(names, notebooks):
+        name = f"{name}/zip" if count[name] > 1 and is_zip(place) else name  # "anna-2" could be somebody else
+        found.append(replace(candidates[place].found, name=name, owner=owner[place]))
     level = _students_level(notebooks, folders)
-    students = {_PLUGIN.sub("", place.relative_to(level).parts[0]) for place in notebooks if level in place.parents}
+    students = {_PLUGIN.sub("", place.relative_to(level).parts[0]) for place in candidates if level in place.parents}
     for folder in sorted(folder for folder in folders if folder.parent == level):
         if (student := _PLUGIN.sub("", folder.name)) not in students:
             students.add(student)
-            only_zip = any(folder in place.parents for place in zips)
-            found.append((folder.as_posix(), folder, _ONLY_ZIP if only_zip else _EMPTY))
-    found += [(at.with_suffix("").as_posix(), at, _ZIP) for at in zips if at.parent == level and at not in notebooks]
+            first = next((place for place in problems if folder in place.parents), folder)
+            found.append(Found(folder.as_posix(), folders[folder], problems.pop(first, _EMPTY)))
+    for place, problem in problems.items():
+        if place.parent == level or split_upload(place.name)[0]:
+            found.append(replace(files[place], name=place.with_suffix("").as_posix(), problem=problem))
+        else:
+            search.on_unread(Path(files[place].place))
     return found
 
 
@@ -157,7 +262,7 @@ def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],
     return [place for place in files if place in kept], [place for place in folders if place in kept]
 
 
-def _in_folder(root: Path, on_unread: Callable[[Path], object]) -> list[Found]:
+def _in_folder(root: Path, search: _Search) -> list[Found]:
     files: list[PurePath] = []
     folders: list[PurePath] = []
     closed: list[Found] = []
@@ -176,21 +281,22 @@ def _in_folder(root: Path, on_unread: Callable[[Path], object]) -> list[Found]:
             outputs[below] = written
         inside[:] = sorted(name for name in inside if not _is_left_behind(name))
         files += [below / name for name in names]
-        files += [below / name for name in inside if _is_notebook(PurePosixPath(name))]
-        inside[:] = [name for name in inside if not _is_notebook(PurePosixPath(name))]
+        misnamed = [name for name in inside if _is_notebook(below / name) and not any(Path(here, name).glob("*.ipynb"))]
+        files += [below / name for name in misnamed]
+        inside[:] = [name for name in inside if name not in misnamed]
         folders += [below / name for name in inside]
     if outputs:
         files, folders = _without_outputs(files, folders, outputs)
-    return closed + [Found(name, root / at, why) for name, at, why in _collected(root, files, folders, on_unread)]
+    return closed + _collected({at: Found("", root / at) for at in files}, {at: root / at for at in folders}, search)
 
 
-def _in_zip(path: Path, on_unread: Callable[[Path], object]) -> list[Found]:
+def _in_zip(path: Path, search: _Search) -> list[Found]:
     try:
         entries = archives.entries(path)
     except HandInError as error:
         return [Found(path.stem, path, str(error))]
     found: list[Found] = []
-    inside: dict[PurePath, ZipInfo] = {}
+    inside: dict[PurePath, Found] = {}
     for entry in entries:
         place = archives.place_of(entry)
         if any(map(_is_left_behind, set(place.parts[:-1]) - {".."})):
@@ -201,10 +307,9 @@ def _in_zip(path: Path, on_unread: Callable[[Path], object]) -> list[Found]:
         elif place in inside and _is_notebook(place):
             found.append(Found(place.with_suffix("").as_posix(), path, _TWICE))
         else:
-            inside[place] = entry
+            inside[place] = Found("", path, entry=entry)
     folders = {folder for place in inside for folder in place.parents if folder.parts}
-    collected = _collected(path, inside, folders, on_unread)
-    return found + [Found(name, path, problem, inside.get(at)) for name, at, problem in collected]
+    return found + _collected(inside, dict.fromkeys(folders, path), search)
 
 
 def _single(paths: Sequence[Path]) -> list[Found]:
@@ -218,13 +323,19 @@ def _single(paths: Sequence[Path]) -> list[Found]:
     return [Found(name, path) for name, path in zip(named, paths, strict=True)]
 
 
-def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = str) -> list[Found]:
+def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = str, *, assignment: str = "",
+                  exercises: Collection[str] = ()) -> list[Found]:
     """Every hand-in among files, folders and zip files, with a name of its own, sorted by it.
 
     A file's own name is used where files are given; below a folder or in a zip it is the path, without the
     file's name where each student has a folder. Signs that nobody sees are replaced in names.
-    A student's zip counts only if that student has no notebook outside it; otherwise `on_unread` gets its path.
+    What a student has handed in twice is listed once, and what differs is listed twice.
+
+    Args:
+        on_unread: gets the path of each zip that can't be used and that no `problem` tells of.
+        assignment, exercises: tell the wanted notebook from others in a student's zip.
     """
+    search = _Search(on_unread, assignment, exercises)
     found: list[Found] = []
     files = [path for path in paths if not os.path.isdir(path) and not is_zip(path)]  # noqa: PTH112 - never raises
     if files:
@@ -235,14 +346,12 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
         if _is_notebook(path):
             found.append(Found(without_ending(path).name, path))
         elif os.path.isdir(path):  # noqa: PTH112 - never raises
-            found += _in_folder(path, on_unread)
+            found += _in_folder(path, search)
         else:
-            found += _in_zip(path, on_unread)
+            found += _in_zip(path, search)
     taken: set[str] = set()
     unique = []
     for one in sorted(found, key=lambda one: (one.name, one.problem)):  # what can be graded has the plain name
-        if is_zip(one.place) and not one.problem:
-            one = replace(one, path=Path(one.place), entry=_packed_notebook(Path(one.place)), upload=one)
         plain = _UNSEEN.sub("\N{REPLACEMENT CHARACTER}", one.name)
         name, number = plain, 2
         while name in taken:
@@ -250,6 +359,14 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
         taken.add(name)
         unique.append(replace(one, name=name))
     return sorted(unique, key=lambda one: one.name)
+
+
+def versions(hand_ins: Iterable[Found]) -> list[list[str]]:
+    """Returns the names of the hand-ins of each student who is known to have several."""
+    names = defaultdict(list)
+    for found in hand_ins:
+        names[found.owner].append(found.name)
+    return [theirs for owner, theirs in names.items() if owner and len(theirs) > 1]
 
 
 keep_names(__name__, {"dslab.marks.file_names": "file_names"})

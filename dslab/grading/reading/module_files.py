@@ -114,7 +114,7 @@ class ClassFiles:
         """Returns the hand-ins that may be another student's. All in a folder that a platform has made is one's."""
         if split_upload(found.name.rpartition("/")[0])[0]:
             return []
-        return [other for other in self._hand_ins if other is not found and not other.problem]
+        return [other for other in self._hand_ins if found.may_be_anothers(other)]
 
     def _has_own_folder(self, found: Found) -> bool:
         """Other notebooks may lie in a folder that alone gives the student's name."""

@@ -35,7 +35,7 @@ def _read(found: Found, everybody: Sequence[Found], place: PurePosixPath) -> Sou
     if found.single:
         raise MachineError(f"its answer is the folder {place}: give the folder that holds the hand-ins, not its file")
     home = found.place.parent
-    if any(home in other.place.parents for other in everybody if other is not found and not other.problem):
+    if any(home in other.place.parents for other in everybody if found.may_be_anothers(other)):
         raise BuildError(f"The folder {place} is not read, because other hand-ins lie beside this notebook. "
                          "Hand in one folder that holds your notebook and your program.")
     if found.entry:
