@@ -1,4 +1,4 @@
-"""Build 1: judges a Raft of any design. The answer is all that runs; its commands are those of `protocols/kv_store/`.
+"""Judges a Raft of any design. The answer is all that runs; its commands are those of `protocols/kv_store/`.
 
     cluster      the system, and the five named attributes in the form that properties and views read
     properties   what must hold after every event

@@ -339,6 +339,6 @@ print("The test passes.")
 # %% [markdown] name="stuck-reading" tags=["reading"]
 # ### Reading
 #
-# - The manual's page on [debugging](../../dslab/docs/debugging.md) also covers exceptions, breakpoints and the tools'
+# - The manual's page `dslab/docs/debugging.md` also covers exceptions, breakpoints and the tools'
 #   limits.
 # - Ko and Myers, "Designing the Whyline" (2004). Their debugger answers why something did not happen.

@@ -947,7 +947,8 @@ Lab(quorum.steps.restarting(Restarting, 3, clients=4), seed=storm.seed, schedule
 # </details>
 #
 # The workshop [real-processes](real-processes.ipynb) runs such a store as real processes, and kills one of them in the
-# middle of a write. In [Build 2](whole-quorum.ipynb), you write a whole store yourself, as a class or in any language.
+# middle of a write. In [whole-quorum](whole-quorum.ipynb), you write a whole store yourself, as a class or in
+# any language.
 
 # %% [markdown] name="restart-reading" tags=["reading"]
 # ### Reading

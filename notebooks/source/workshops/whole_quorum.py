@@ -1,5 +1,5 @@
 # %% [markdown] name="whole-quorum-title"
-# # Build 2: a whole quorum store
+# # A whole quorum store
 #
 # In this workshop you will write a linearizable store from an empty cell. You choose its design, its messages and its
 # language. It has to keep every acknowledged write through partitions and power failures.
@@ -78,7 +78,7 @@ from dslab.programs import folder  # noqa: F401
 # You may write ordinary Python, with helper functions, classes and dataclasses. Messages and durable attributes hold
 # data, such as numbers, text, tuples, lists, dicts, sets and dataclasses. Keep all state in `self`, and use `self.now`,
 # `self.random` and `self.set_timer` for time and chance. After a restart, `self.random` draws other numbers.
-# The [reference](../../dslab/docs/reference.md) describes `Node`.
+# The manual's page `dslab/docs/reference.md` describes `Node`.
 #
 # ### A class in files
 #
@@ -94,7 +94,7 @@ from dslab.programs import folder  # noqa: F401
 #
 # ### Requests to a program
 #
-# A program speaks the workload `lin-kv` of [the protocol](../../dslab/docs/testing-programs.md), without `cas` and
+# A program speaks the workload `lin-kv` of the protocol in `dslab/docs/testing-programs.md`, without `cas` and
 # without the services. It gets `init` at each start. Keys are whole numbers up to a million, and labs write 3 as `k3`.
 #
 # | the request's body | the reply's body |
@@ -107,7 +107,7 @@ from dslab.programs import folder  # noqa: F401
 # gone, or empty if its folder had an `fsync`. A power failure never undoes a rename or a removal. A real disk ensures
 # that only after an `fsync` of the folder. The grader keeps no file outside the working folder.
 #
-# [Other ways to save](../../dslab/docs/testing-programs.md#disks), such as `fdatasync` or a write with `O_SYNC`, count
+# See "Disks" in `dslab/docs/testing-programs.md` for other ways to save, such as `fdatasync` or `O_SYNC`. They count
 # as an `fsync`. The power can fail before any of them ends, and also between a message and a later rename.
 #
 # | language | how to force a file to the disk |
@@ -121,7 +121,7 @@ from dslab.programs import folder  # noqa: F401
 # | C, C++ | `fflush(file)`, and then `fsync(fileno(file))` |
 #
 # Take random numbers from a generator that the operating system seeds, such as Java's `SecureRandom`. Java's
-# `new Random()` starts from the clock, and in this build all clocks start equal. So servers that start together draw
+# `new Random()` starts from the clock, and here all clocks start equal. So servers that start together draw
 # the same numbers. A program does not get your own environment variables, such as `CLASSPATH` or `NODE_PATH`.
 #
 # For a start, run `starter("go", "Store")` in a new cell, or name `"python"`, `"javascript"`, `"java"` or `"rust"`. It

@@ -1,7 +1,7 @@
 # %% [markdown] name="whole-raft-title"
-# # Build 1: a whole Raft
+# # A whole Raft
 #
-# In this build you will write a replicated key-value store on a bare `Node`. You choose the messages, the timers and
+# In this workshop you will write a replicated key-value store on a bare `Node`. You choose the messages, the timers and
 # the data structures. The checks attack your servers, and judge what the clients are told.
 #
 # Finish the two stages first: [Build your own Raft](build-raft.ipynb), and the first part of

@@ -426,8 +426,8 @@ HistoryChart(recorded, initial="0", title="What the clients saw")
 #    `check_trace(running.trace())`.
 # 5. Begin with small bounds. Plant a bug, and make sure that your tests find it.
 #
-# The [reference](../../dslab/docs/reference.md) describes each name of the library, with an example. If this link does
-# not open, use Python's `help`, as in `help(explore)`.
+# The manual's page `dslab/docs/reference.md` describes each name of the library, with an example. If you do not
+# have it, use Python's `help`, as in `help(explore)`.
 #
 # ### Reading
 #

@@ -887,4 +887,4 @@ print(dslab.lessons.raft.stores.SHARDS.kill_each(ShardedStore))
 # - Corbett and others, "Spanner: Google's Globally-Distributed Database" (2012), §2.2. Spanner moves data between Paxos
 #   groups while clients use it.
 # - The lab "Sharded Key/Value Service" of MIT's course 6.5840 is a larger version of this part.
-# - In [Build 1](whole-raft.ipynb), you write Raft and the service together, without a skeleton.
+# - In [A whole Raft](whole-raft.ipynb), you write Raft and the service together, without a skeleton.

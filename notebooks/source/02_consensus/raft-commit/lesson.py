@@ -654,6 +654,6 @@ dslab.show_without(raft.theory.PROOF, "R17")
 #   Your prediction is its Figure 8, with other numbers. Our proof follows §5.4.3.
 # - In the workshop [build-raft](workshops/build-raft.ipynb), you write the rest of Raft. Then
 #   [your-store](workshops/your-store.ipynb) builds a service on it. Both lead to
-#   [Build 1](workshops/whole-raft.ipynb), a whole Raft of your own design.
+#   [whole-raft](workshops/whole-raft.ipynb), a whole Raft of your own design.
 # - The workshop [raft-in-practice](workshops/raft-in-practice.ipynb) shows mistakes that real systems have made.
 # - The workshop [real-processes](workshops/real-processes.ipynb) measures how long a cluster has no leader.

@@ -613,6 +613,6 @@ show_without(quorum.theory.PROOF, "M2")
 # - Terry and others, "Session Guarantees for Weakly Consistent Replicated Data" (1994), §3.
 # - van Steen and Tanenbaum, "Distributed Systems", 4th edition, §7.3 and §7.5.
 # - In the workshop [quorum-store](workshops/quorum-store.ipynb), you build the whole store, with its write-back.
-#   It leads to [Build 2](workshops/whole-quorum.ipynb), a store of your own design in any language.
+#   It leads to [whole-quorum](workshops/whole-quorum.ipynb), a store of your own design in any language.
 # - In [how-stale](workshops/how-stale.ipynb) you see how stale a read can be. In
 #   [real-processes](workshops/real-processes.ipynb) the replicas have real disks.
