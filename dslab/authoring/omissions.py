@@ -20,6 +20,7 @@ _LINK = re.compile(r'(?<!!)\[([^\[\]]*)\]\(([^\s()]+)(?:\s+"[^"]*")?\)')
 _CELL_WITH_NEEDS = re.compile(r"^# %%.* needs=(\[.*?\]).*\n(?:(?!# %%).*\n)*", re.MULTILINE)
 _FILE = re.compile(r'(?:\]\(|\bsrc=")([\w./-]{1,200})')
 _MENTION = re.compile(r"\b[Pp]arts?(?:(?:[\s#>,]|and|or|to)+\d+\.\d+)+")
+_LINK_OR_MENTION = re.compile(f"{_LINK.pattern}|{_MENTION.pattern}")
 
 
 def omitted_parts(course: Course) -> list[PartFolder]:
@@ -49,15 +50,22 @@ def _omitted_name(address: str, source: Path, targets: dict[str, str]) -> str | 
 
 
 def without_dead_links(source: Source, course: Course) -> Source:
-    """Replace each link to something omitted with its words and a remark."""
+    """Replace each link to something omitted with its words and a remark, which "part 3.5" gets too."""
     targets = _omitted_targets(course)
     if not targets or source.name in map(notebook_name, course.omitted):
         return source
 
-    def unlink(link: re.Match[str]) -> str:
-        return f"{link[1]} (not in your course)" if _omitted_name(link[2], source.path, targets) else link[0]
+    numbers = {part.number for part in omitted_parts(course)}
 
-    cells = [replace(cell, text=_LINK.sub(unlink, cell.text)) if cell.kind == "markdown" else cell
+    def remark(number: re.Match[str]) -> str:
+        return f"{number[0]} (not in your course)" if number[0] in numbers else number[0]
+
+    def unlink(found: re.Match[str]) -> str:
+        if not found[2]:
+            return re.sub(r"\d+\.\d+", remark, found[0])
+        return f"{found[1]} (not in your course)" if _omitted_name(found[2], source.path, targets) else found[0]
+
+    cells = [replace(cell, text=_LINK_OR_MENTION.sub(unlink, cell.text)) if cell.kind == "markdown" else cell
              for cell in source.cells]
     return replace(source, cells=tuple(cells))
 

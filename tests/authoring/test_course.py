@@ -11,6 +11,7 @@ from dslab.authoring.generated import record_numbers, renew_files
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.parts import parts_of
 from dslab.authoring.source import read_source
+from dslab.commands.course.front_page import front_page
 from dslab.contents import read_contents, why_outdated
 
 LIST = '"oak", "elm", "ash"'
@@ -169,3 +170,39 @@ def test_a_picture_among_the_sources_gets_a_warning(folder):
     assert warning.startswith("01_trees/oak/lesson.py, line 4: students do not get leaf.svg")
     (folder / "leaf.svg").touch()
     assert warnings_of(read_course(folder)) == []
+
+
+def test_the_number_of_an_omitted_part_gets_one_remark(folder):
+    write(folder, "01_trees/oak/lesson.py", lesson("oak", "Parts 1.2 and 1.3 use TLS 1.3, says [part 1.3](#ash)."))
+    edit(folder, "course.toml", ', "ash"', "")
+    text = read_source(folder / "source/01_trees").cells[1].text
+    assert "Parts 1.2 and 1.3 (not in your course) use TLS 1.3, says part 1.3 (not in your course)." in text
+
+
+@pytest.mark.parametrize("space", ["\u00a0", "\u202f", "\u3000", "\u200b", "\ufeff", "\u200e"])
+def test_pasted_spaces_between_values_change_nothing(folder, space):
+    renew_files(folder)
+    for file in ("course.toml", "01_trees/ash/part.toml"):
+        edit(folder, file, " ", space)
+        edit(folder, file, "\n", f"{space}\n{space}")
+    assert why_outdated(folder) is None and renew_files(folder) == []
+
+
+@pytest.mark.parametrize(("old", "new", "place"), [
+    ('"elm"', "\u201celm\u201d", "line 4, column 17 has U+201C"),
+    ('"elm"', '"elm\u201d', "line 4, column 21 has U+201D"),
+    ('"elm"', '"elm\u00a0"', "line 4, column 21 has U+00A0 (no-break space)"),
+    ('"elm"', '"e\u200blm"', "line 4, column 19 has U+200B"),
+    ("01-", "01\u2011", "line 3, column 11 has U+2011"),
+])
+def test_another_pasted_character_is_named_with_its_place(folder, old, new, place):
+    edit(folder, "course.toml", old, new)
+    with pytest.raises(BuildError, match=re.escape(place)):
+        read_course(folder)
+
+
+@pytest.mark.parametrize("quote", ['"', "'", '"""', "'''"])
+def test_the_lecturers_words_reach_the_front_page_as_they_are(folder, quote):
+    edit(folder, "course.toml", "[[", f"title =\u00a0'<DS>' # it's\nwelcome = {quote}*Room*\u00a0#2{quote}\u00a0\n[[")
+    renew_files(folder)
+    assert front_page(read_contents(folder), {}, True).startswith("# \\<DS\\>\n\n*Room*\u00a0#2\n\n## Start")
