@@ -7,10 +7,12 @@ from pathlib import Path
 
 import pytest
 
+from dslab.authoring import cli as build
 from dslab.authoring.cells import BuildError
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.generated import renew_files
+from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.schedule import Schedule, schedule_warnings
 from dslab.authoring.tables import teaching_page_of
@@ -148,3 +150,15 @@ def test_a_new_semester_needs_a_built_course_but_no_sources(notebooks, capsys):
     for folder in re.findall(r'(?m)^reports = "(.*)"', text):
         assert Path(folder).is_dir()
     assert main(["--out", "OUT"]) == 0
+
+
+def test_a_build_begins_with_changed_weights_and_keeps_naming_a_lost_build(notebooks, capsys, monkeypatch):
+    monkeypatch.setattr(build, "_do", lambda *_: True)  # runs no notebook
+    choose(notebooks, SMALL)
+    renew_files(notebooks)
+    assert "of 2.4 are no longer marked" in mark_warnings(choose(notebooks, SMALL.replace(', "raft-commit"', "")))[0]
+    choose(notebooks, SMALL.replace('["build-raft", "your-store"]', "[]"))
+    for first in ("exercises from 20 % to 40 %, builds from 50 % to 0 %, midterm from 30 % to 60 %", "gets no mark"):
+        assert build.main(["--changed", "--notebooks", str(notebooks)]) == 0
+        assert first in capsys.readouterr().err.splitlines()[0]
+    assert mark_warnings(read_course()) == []

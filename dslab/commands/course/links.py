@@ -33,7 +33,7 @@ def _unlink(text: str, page: str, files: Files, omitted: set[str], root: Path) -
     def replacement(link: re.Match[str]) -> str:
         path, _, anchor = unquote(link[2] or "").partition("#")
         target = posixpath.normpath(posixpath.join(page, "..", path))
-        if not path or target == ".":
+        if not path or target.partition("/")[0] in ("", ".", ".."):
             return link[0]
         if target in omitted:
             return f"{link[1]} (not in your course)"
