@@ -15,6 +15,7 @@ from typing import Any, NoReturn
 from tqdm import tqdm
 
 from dslab.arguments import Parser, whole
+from dslab.disk_space import why_no_room
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins, versions
@@ -244,7 +245,8 @@ def _class(options: argparse.Namespace) -> int:
     except OwnAnswersError as error:
         print(f"{error} (mend that in {options.assignment}, or give --grade-anyway)", file=sys.stderr)
     except OSError as error:
-        print(f"{options.out}: no reports can be written there ({error.strerror or error})", file=sys.stderr)
+        why = f"{options.out}: no reports can be written there ({error.strerror or error})"
+        print(why_no_room(error) or why, file=sys.stderr)
     return 2
 
 

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from dslab.arguments import Parser
+from dslab.disk_space import why_no_room
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
@@ -259,6 +260,6 @@ def main(argv: Sequence[str] | None = None) -> int:
             print(f"{path}: {error}", file=sys.stderr)
             good = False
         except (OutputError, OSError) as error:
-            print(error, file=sys.stderr)
+            print(why_no_room(error) or error, file=sys.stderr)
             return 2
     return 0 if good else 1

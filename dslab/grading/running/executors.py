@@ -6,9 +6,11 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
+from dslab.disk_space import why_no_room, why_no_scratch
 from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running import worker
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
+from dslab.limits import GRADER_FILE_BYTES
 from dslab.marks.results import Result
 from dslab.sandbox import confinement
 from dslab.services import confined
@@ -39,6 +41,8 @@ def grade_in(processes: Processes, task: worker.Task, beside: Beside) -> Answer:
         result, problem = None, DIED
     except (CallError, OSError) as error:
         result, problem = None, f"grading stopped with {error}; grade this one again by itself"
+    if why := why_no_scratch(largest=GRADER_FILE_BYTES) or why_no_room(problem, "Temporary files"):
+        return Answer(None, why, 0.0, is_machine=True)
     if result and "machine" in result:
         return Answer(None, result["machine"], 0.0, is_machine=True)
     return Answer(result, problem, time.monotonic() - start)

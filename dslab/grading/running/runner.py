@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules
+from dslab.disk_space import why_no_scratch
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.grading.reading.program_answers import Folders
 from dslab.grading.reading.support_files import Beside, write_beside
@@ -160,6 +161,8 @@ def run_answers(
             notebook = merged_notebook(assignment, kept, seconds=seconds, only=wanted, own=own, folders=folders,
                                        modules=modules)
             found, report = bench.run(notebook, work, limit)
+            if why := why_no_scratch(bench.folder):  # a check that could not note its result would count as failed
+                raise MachineError(why)
             junit = junit or report
             for cell, outcome in found.items():
                 if outcomes.get(cell, Outcome("not run")).what == "not run":
