@@ -64,7 +64,7 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
     """
     rules = Rules([("the marks", rows_in(csv_text.encode("utf-8", "replace"), "the marks"))])
     marked = Settled(results, Roster([["name"]], 0), rules).hand_ins
-    return [{name: value for name, value in marked[one["name"]].items() if name != "participants"} for one in results]
+    return [dict(marked[hand_in["name"]]) for hand_in in results]
 
 
 def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:

@@ -94,7 +94,7 @@ class Export:
         texts = [one[part] for one in tables for part in ("name", "source", "copy")]
         texts += [one[part] for one in last["students"] for part in _KNOWN_BY]
         _ = "".join([last["column"], *self.rules.strike, *texts, self.rules.options(), *map(_shown, last["students"])])
-        for time in filter(None, [self.rules.due, *last["times"].values()]):
+        for time in filter(None, [self.rules.due, *last["times"].values(), *last.get("granted", {}).values()]):
             datetime.fromisoformat(time)
         if last["schema"] > SCHEMA:
             raise ValueError
@@ -180,10 +180,12 @@ class Export:
         deadline = Deadline(datetime.fromisoformat(rules.due), rules.late_penalty, extensions,
                             timedelta(minutes=rules.grace_minutes)) if rules.due else None
         times = {name: datetime.fromisoformat(time) for name, time in self.last.get("times", {}).items()}
+        granted = {name: datetime.fromisoformat(time) if time else None
+                   for name, time in self.last.get("granted", {}).items()}
         strict = {table["name"] for table in (*rules.marks, *rules.extensions) if "read" in table}
         accepted = [name for name, _ in (*marks, *extensions) if name not in strict]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
-                     (assignment, column), rules.rows_for, times, accepted)
+                     (assignment, column), rules.rows_for, times, accepted, granted)
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""
@@ -208,6 +210,7 @@ class Export:
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,
             "column": column, "gradebook": gradebook, "rules": asdict(self.rules), "students": _students(settled),
             "times": {name: time.isoformat(" ") for name, time in settled.times.items()},
+            "granted": {name: time and time.isoformat(" ") for name, time in settled.granted.items()},
         }, indent=1, ensure_ascii=False) + "\n")
 
 

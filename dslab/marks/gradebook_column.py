@@ -7,12 +7,13 @@ ends of lines stay as they are.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from dslab.marks.gradebook_rows import Rules, Settled
-from dslab.marks.platforms.columns import column_of, doubts, new_column
-from dslab.marks.platforms.headings import cell_of, column_name, is_excused
+from dslab.marks.platforms.columns import column_of, doubts, is_calculated, new_column
+from dslab.marks.platforms.headings import cell_of, column_name, is_excused, key, kind_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, no_formula, table_of
 from dslab.marks.text import points_text, some, visible
@@ -70,7 +71,40 @@ class Book:
     def doubts(self, place: int, column: str, points: Mapping[int, float], most: float | None) -> list[str]:
         """Sentences on why a column may not be the one for these points, which are given by row."""
         below = {row - self.heading: one for row, one in points.items()}
-        return doubts(self.rows[self.heading:], place, column, below, most)
+        notes = doubts(self.rows[self.heading:], place, column, below, most, self.roster.worksheet.most)
+        return notes + (self.ignored(place) or self._skipped(place, points))
+
+    def ignored(self, place: int) -> list[str]:
+        """A sentence if the platform's import takes nothing from a column."""
+        headings, grade = self.rows[self.heading], self.roster.worksheet.grade
+        if grade is not None and place != grade:
+            return [f"Moodle takes no grades from the column {column_name(headings, place)} of a worksheet; fill "
+                    f"{column_name(headings, grade)}, or an export of the course's gradebook."]
+        if is_calculated(self.rows[self.heading:], place):
+            return [f"the platform ignores the column {column_name(headings, place)} in an import, as one that it "
+                    "calculates itself; fill a column with another name."]
+        return []
+
+    def _skipped(self, place: int, points: Mapping[int, float]) -> list[str]:
+        """Names every row whose points the platform will not take as they are."""
+        limit = re.search(r"maxpoints:(\d+(\.\d+)?)", key(self.rows[self.heading][place]))
+        students = defaultdict(list)
+        for row, given in sorted(points.items()):
+            reason = self.roster.worksheet.refusal(row, given)
+            if cell_of(self.rows[row], place) == "N/A" and "section" in self.roster.headings:
+                reason = "Canvas will skip these rows, since the work is not assigned to them; assign it there"
+            elif limit and given > float(limit[1]):
+                reason = f'Brightspace will cut these points to {limit[1]}, unless you set the item to "Can Exceed"'
+            if reason:
+                students[reason].append(f"{visible(self.roster.called(row), 120)} ({points_text(given)})")
+        return [f"{', '.join(names)}: {reason}." for reason, names in students.items()]
+
+    def unread_decisions(self) -> list[str]:
+        """Sentences on columns of extensions or excuses that somebody has added to the gradebook."""
+        headings, options = self.rows[self.heading], {"until": "extensions", "days": "extensions", "excused": "marks"}
+        return [f"the gradebook's column {column_name(headings, at)} changes no mark; if it should, give it in a table "
+                f"of --{options[kind]}." for at, kind in enumerate(map(kind_of, headings))
+                if kind in options and any(cell_of(self.rows[row], at) for row in self.roster.students)]
 
     def put_points(self, place: int, points: Mapping[int, float]) -> None:
         """Writes points by row, with the gradebook's own decimal sign.
@@ -98,16 +132,23 @@ def filled(csv_text: str, results: Sequence[dict[str, Any]], column: str, rules:
         raise GradebookError("the column has no name: give the one that the learning platform uses")
     book = Book(csv_text, name)
     place, roster = book.place_of(column), book.roster
+    worksheet = roster.worksheet
+    if place is None:
+        place = worksheet.grade
     settled = Settled(results, roster, rules, excused := book.excused(place))
-    more = {at: "time" for at in [roster.time_column()] if at is not None and rules.deadline}
-    settled.lines[:0] = roster.how_read(name, more | ({} if place is None else {place: "filled"}))
+    read = {worksheet.status: "status", worksheet.limit: "most", worksheet.changeable: "lock", place: "filled"}
+    if rules.deadline:
+        read |= {roster.time_column(): "time", worksheet.due: "due"}
+    settled.lines[:0] = roster.how_read(name, {at: kind for at, kind in read.items() if at is not None})
+    settled.notes += book.unread_decisions()
+    points = _capped(settled, worksheet.most) if place == worksheet.grade else settled.points
     if place is None:
         place, said = book.add_column(column)
-        settled.notes.append(said)
+        settled.notes += [said, *Book(book.table.text, name).ignored(place)]
     else:
-        settled.notes += book.doubts(place, column, settled.points, settled.most)
+        settled.notes += book.doubts(place, column, points, settled.most)
     entered = sorted(settled.excused - set(excused))
-    book.put_points(place, dict.fromkeys(entered, 0) | settled.points)
+    book.put_points(place, dict.fromkeys(entered, 0) | points)
     for row in entered:
         book.table.put(row, place, "" if roster.participants else "EX")
     if entered:
@@ -115,6 +156,17 @@ def filled(csv_text: str, results: Sequence[dict[str, Any]], column: str, rules:
                if roster.participants else "the cell says EX, which Canvas takes; on other platforms, enter it there")
         settled.notes.append(f"{some(visible(roster.called(row), 120) for row in entered)}: excused; {how}.")
     return book.table.text, settled
+
+
+def _capped(settled: Settled, most: float | None) -> dict[int, int | float]:
+    """Cuts a bonus off at Moodle's maximum. A maximum below the assignment's is a wrong setting, and cuts nothing."""
+    points = settled.points
+    if most and settled.most and most >= settled.most:
+        for row in sorted(row for row in points if points[row] > most):
+            settled.notes.append(f"{visible(settled.roster.called(row), 120)}: Moodle skips a grade above its maximum, "
+                                 f"so the cell has {most:g}; the feedback and the final marks keep {points[row]:g}.")
+            points[row] = most
+    return points
 
 
 def _decimal_comma(rows: Rows) -> bool:

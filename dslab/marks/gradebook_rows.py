@@ -26,7 +26,7 @@ from dslab.marks.overrides import (
     with_mark,
     with_strikes,
 )
-from dslab.marks.platforms.headings import key
+from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.lists import Scope, Target
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
@@ -48,6 +48,7 @@ class Rules:
         average: these get the share that a student has in the rest, not all their points.
         names, rows_for, accepted: as `Scope` takes them.
         times: by hand-in, when it came, as far as an earlier gradebook has told.
+        granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -59,6 +60,7 @@ class Rules:
     rows_for: str = ""
     times: Mapping[str, datetime] = field(default_factory=dict)
     accepted: Sequence[str] = ()
+    granted: Mapping[str, datetime | None] = field(default_factory=dict)
 
 
 class Settled:
@@ -72,10 +74,11 @@ class Settled:
         counted: by row, the hand-in that counts, with the student's own marks. One without a name stands for none.
         excused: rows.
         times: by hand-in, when it came.
+        granted: as in `Rules`, with what this gradebook says.
         lines: how each table was read, and each change of points.
         routine: those of the lines that only give a written answer its mark.
         notes: a sentence for each thing that the instructor should look at.
-        on_rules: those of the notes that are about the tables and the struck-out questions.
+        on_rules: those of the notes that are about the tables, the struck-out questions and the worksheet.
         extended: by hand-in, its own deadline.
 
     Raises:
@@ -96,7 +99,7 @@ class Settled:
             for row in match.rows if match.clear else ():
                 self._claims[row].append(name)
         self.counted: dict[int, Data] = {}
-        self.times = dict(rules.times)
+        self.times, self.granted = dict(rules.times), dict(rules.granted)
         self.lines: list[str] = []
         self.routine: set[str] = set()
         self.notes: list[str] = []
@@ -125,7 +128,7 @@ class Settled:
             self._give_own(row, marks, on_time)
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
         self._note_excused(excused)
-        self._name_members()
+        self._note_submissions()
         self._note_the_rest()
 
     @property
@@ -323,10 +326,28 @@ class Settled:
             self.notes.append(f"{called}: the hand-in was late, but nothing is taken off a new total.")
         return late
 
+    def _read_granted(self, due: datetime) -> None:
+        """Adds the extensions and overrides of Moodle's worksheet to the instructor's. The latest time counts."""
+        usual = None
+        for name, match in self.matches.items():
+            worksheet, rows = self.roster.in_worksheet(name, match)
+            usual = usual or worksheet.usual_due
+            if times := [time for row in rows for time in worksheet.deadlines(row)]:
+                self.granted[name] = max(filter(None, times), key=datetime.timestamp) if all(times) else None
+            elif rows and worksheet.status is not None:
+                self.granted.pop(name, None)
+            if (until := self.granted.get(name)) and days_late(until, self.extended.get(name, due)):
+                self.extended[name] = until
+                self.lines.append(f"{self._called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
+        if usual and days_late(usual, due):
+            self._note_on_rules(f"in Moodle, nobody's work is due before {usual:%Y-%m-%d %H:%M}, but lateness counts "
+                                f"from {due:%Y-%m-%d %H:%M}; make sure that --due is right.")
+
     def _take_off(self, deadline: Deadline) -> None:
         (own, lines, notes), listed, unknown = extended(deadline, self._scope), self.roster.times(), []
         self.lines += lines
         self.extended, lateness = own, []
+        self._read_granted(deadline.due)
         for name, one in self.hand_ins.items():
             origin, match = self.origins[name], self.matches[name]
             time = origin.time or next((listed[row] for row in match.rows if match.clear and row in listed),
@@ -335,6 +356,10 @@ class Settled:
             # Canvas tells only that a hand-in is late, so the least is taken off.
             days = (days_late(time, own.get(name, deadline.due), deadline.grace) if time
                     else int(origin.late and name not in own))
+            if days and name in self.granted and not self.granted[name] and name not in own:
+                days = 0
+                notes.append(f"{self._called(name)}: Moodle has an extension or an override without a clear date, so "
+                             "nothing was taken off for lateness; give the date in a table of --extensions.")
             lateness += [days] if time else []
             self.hand_ins[name] = one = self._late(self._called(name), one, days, deadline)
             if "late" in one:
@@ -344,6 +369,10 @@ class Settled:
             elif not time and origin.platform != "canvas" and not one.get("problem") and match.rows:
                 unknown.append(name)
         self._note_on_rules(*notes, *deadline_slips(deadline, lateness, list(self.times.values())))
+        penalised = {self.origins[name].platform for name, hand_in in self.hand_ins.items() if "late" in hand_in}
+        if penalised - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
+            self._note_on_rules("extensions that were granted on the platform are not read from its download; if there "
+                                "are any, give them in a table of --extensions.")
         if unknown:
             todo = ("the worksheet has no clear time for it, so download it again and do not save it in a spreadsheet"
                     if self.roster.participants else "from Moodle, give the grading worksheet as the gradebook")
@@ -369,19 +398,24 @@ class Settled:
                 which = "last" if not best and len({self.origins[name].time for name in names}) > 1 else "best"
                 self.notes.append(f"{visible(counted, 120)}: it counts as the {which} of {len(names)} hand-ins.")
 
-    def _name_members(self) -> None:
-        """Moodle takes feedback by the numbers of participants, which the name of a group's hand-in does not have."""
-        without = []
-        for name, match in self.matches.items():
-            origin, rows = self.origins[name], match.rows if match.clear else []
-            if origin.platform == "moodle":
-                own = [origin.number] if match.rows and not self.roster.group(origin) else []
-                members = [self.roster.participants[row] for row in rows] if self.roster.participants else own
-                self.hand_ins[name] = self.hand_ins[name] | {"participants": members}
-                without += [name] * (not members)
-        if without:
-            self.notes.append(f"{_some(without)}: no feedback is in the zip, because it is not clear who gets it; for"
-                              " groups, give Moodle's grading worksheet as the gradebook.")
+    def _note_submissions(self) -> None:
+        """Names the hand-ins that count although they were not submitted, or perhaps not for the right students."""
+        for name in dict.fromkeys(hand_in["name"] for hand_in in self.counted.values() if hand_in["name"]):
+            origin, match, shown = self.origins[name], self.matches[name], visible(name, 120)
+            worksheet, rows = self.roster.in_worksheet(name, match)
+            if any(map(worksheet.is_draft, rows)):
+                self._note_on_rules(f"{self._called(name)}: Moodle has this as a draft that was not submitted, and it "
+                                    'counts; if it should not, give a "new total" of 0.')
+            if origin.platform == "moodle" and not origin.number:
+                members = ", ".join(visible(self.roster.called(row), 120) for row in match.rows)
+                self._note_on_rules(f"{shown}: Moodle's default group pools the students without a team, so this "
+                                    f'counts for {members}; give a "new total" to whoever had no part in it. Send its '
+                                    "feedback page yourself, since no zip reaches that group.")
+            if origin.platform == "canvas" and (written := plain(origin.names[0])):
+                words = plain(self.roster.person(match.rows[0])[3]).split()
+                if words and not any(word in written for word in words):
+                    self.notes.append(f"{shown}: this seems to be a group's, but Canvas names only one member, "
+                                      f'{self._called(name)}; give the others a "new total".')
 
     def _note_the_rest(self) -> None:
         def is_unread(one: Data) -> bool:

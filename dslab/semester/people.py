@@ -15,6 +15,7 @@ from dslab.marks.platforms.lists import Listing, Scope, Target
 from dslab.marks.platforms.origins import Origin
 from dslab.marks.platforms.roster import WAYS, Match, Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, read_rows
+from dslab.marks.platforms.worksheet import Worksheet
 from dslab.marks.text import some
 from dslab.semester.plan import Section, quoted
 
@@ -34,7 +35,7 @@ def told_at(section: Section) -> Iterator[None]:
 
 def in_our_words(text: str) -> str:
     """A message of `gradebook`, with keys in place of its options."""
-    for name in ("strike", "due", "rows-for", "drop"):
+    for name in ("strike", "due", "rows-for", "drop", "extensions"):
         text = text.replace(f"--{name}", f"`{name.replace('-', '_')}`")
     return text
 
@@ -69,7 +70,8 @@ class People(Roster):
                     found[row] = len(rows)
                     rows.append([*book.person(row)[:4], ""])
         self._listed = set(self._books[0][1].values()) if own else set()
-        self._places: list[tuple[int, list[int], list[int]]] = []  # a book, rows of it, and the students
+        self._rows_in = [{student: row for row, student in found.items()} for _, found in self._books]
+        self._places: dict[str, tuple[int, list[int], list[int]]] = {}  # by hand-in: a book, its rows, the students
         self.owners: dict[str, list[int]] = {}
         super().__init__(rows, 0)
 
@@ -104,16 +106,16 @@ class People(Roster):
     def _by_number(self, hand_in: Mapping[str, Any], origin: Origin) -> Match | None:
         """Moodle's numbers hold for one assignment, so a row must have both the number and the name."""
         for at, (book, found) in enumerate(self._books):
-            rows, is_own = [], self._own and not at
+            rows, is_clear, is_own = [], False, self._own and not at
             if origin.platform == "canvas":
                 rows = book.find([origin.number], ["canvas"])
             elif origin.platform == "moodle" and book.participants and (is_own or not book.group(origin)):
-                rows = book.match(hand_in, origin).rows
+                rows, _, is_clear = book.match(hand_in, origin)
             if rows := [row for row in rows if row in found]:
                 ours = self.group(origin) if origin.platform == "moodle" else []
                 ours = ours or [found[row] for row in rows]
-                self._places.append((at, rows, ours))
-                return Match(ours, origin.student, len(rows) == 1 or bool(book.group(origin)))
+                self._places[hand_in["name"]] = at, rows, ours
+                return Match(ours, origin.student, len(rows) == 1 or is_clear)
         return None
 
     def _by_name(self, hand_in: Mapping[str, Any], origin: Origin) -> Match:
@@ -123,10 +125,18 @@ class People(Roster):
             return Match([], origin.student, False)  # the worksheet has this name with another number
         return match
 
+    def in_worksheet(self, name: str, match: Match) -> tuple[Worksheet, list[int]]:
+        """As a roster's, also with the members that only `teams` or `owners` name."""
+        if not match.clear or not (self._own or name in self._places):
+            return self.worksheet, []
+        at, rows, _ = self._places.get(name, (0, [], []))
+        members = [self._rows_in[at][student] for student in match.rows if student in self._rows_in[at]]
+        return self._books[at][0].in_worksheet(name, match._replace(rows=sorted({*rows, *members})))
+
     def times(self) -> dict[int, datetime]:
         """By row, when Moodle got the hand-ins that were matched."""
-        listed = {at: self._books[at][0].times() for at in {at for at, _, _ in self._places}}
-        return {student: listed[at][row] for at, rows, students in self._places
+        listed = {at: self._books[at][0].times() for at in {at for at, _, _ in self._places.values()}}
+        return {student: listed[at][row] for at, rows, students in self._places.values()
                 for row in reversed(rows) if row in listed[at] for student in students}
 
     def one(self, name: str, section: Section) -> int:

@@ -45,7 +45,8 @@ DOUBTS = {
     "problem": ("Your hand-in could not be graded, and your instructor has not decided on it yet.",
                 "the hand-in could not be graded; get another file, or give an adjustment of 0 points or a new_total"),
     "whose": ("It is not clear yet which hand-in is yours, if any.",
-              "a hand-in without a clear owner may be theirs; give Moodle's `worksheet`, or its `owners`"),
+              "a hand-in without a clear owner may be theirs; give Moodle's `worksheet` with the students' names, or "
+              "its `owners`"),
     "paper": ("No answers of yours have been entered yet.",
               "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
               "new_total = 0 to whoever did not come, or for a resit name its `students`"),
@@ -263,6 +264,9 @@ class _Reports:
             if not (book := roster_in(read_rows(path, fit_of_headings))):
                 raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet again")
             excused |= self.course.excused(book, None) if book.participants else set()
+        if book and book.is_blind:
+            self.notes.append("the worksheet hides the students' names; reveal their identities in Moodle, download it "
+                              "again, and name that file under `worksheet`.")
         return book, excused
 
     def _chosen(self, results: Sequence[Data]) -> set[str]:

@@ -86,6 +86,8 @@ def _filled(plan: Plan, course: Class, marks: Marks, text: str, name: str) -> tu
     final = {at: marks[row] for at, row in found.items() if marks[row].is_final}
     totals = {at: float(mark.total or 0) for at, mark in final.items()}
     notes += book.doubts(place, column, totals, 100)
+    if for_grades is not None:
+        notes += book.ignored(for_grades)
     book.put_points(place, totals)
     for at, mark in final.items():
         if for_grades is not None:

@@ -150,8 +150,8 @@ def test_file_names_keep_their_letters():
 
 
 @pytest.mark.parametrize(("platform", "hand_ins", "names"), [
-    ("moodle", [{"name": "Team 1_9_assignsubmission_file", "participants": ["7", "8"]}],
-     ["Team-1_7_assignsubmission_file_feedback.html", "Team-1_8_assignsubmission_file_feedback.html"]),
+    ("moodle", [{"name": "Team 1_9_assignsubmission_file"}, {"name": "Default group_assignsubmission_file"}],
+     ["Team-1_9_assignsubmission_file_feedback.html"]),
     ("canvas", [{"name": "liben_LATE_72_900_hw"}, {"name": "liben_LATE_72_901_x", "problem": "no answer"}],
      ["liben_LATE_72_900_feedback.ipynb"]),
     ("brightspace", [{"name": "1-9 - Anna Ek - Dec 9, 2025 1000 PM/hw"}],
@@ -167,3 +167,15 @@ def test_the_feedback_zip_has_the_names_that_its_platform_reads(tmp_path, platfo
     if platform == "canvas":
         nbformat.validate(json.loads(data))
     assert data == b"page" or json.loads(data)["cells"][0]["source"] == "<b>text"
+
+
+@pytest.mark.parametrize(("book", "name", "heading", "says"), [
+    ("Student,ID,Section,Lab (5)\nWei Li,1,A,N/A\n", "liwei_1_2_hw", "Lab", "Wei Li (7): Canvas will skip"),
+    ("Student,ID,Section\nWei Li,1,A\n", "liwei_1_2_hw", "Final Grade", "ignores the column"),
+    ("Student,ID,Section,Lab (5)\nWei Li,1,A,\n", "owls_1_2_hw", "Lab", "Canvas names only one member"),
+    ("Username,Lab Points Grade <Numeric MaxPoints:5>,End-of-Line Indicator\n#li,,#\n", "li", "Lab", "Can Exceed"),
+    ("Username,Lab Weighted Grade,End-of-Line Indicator\n#li,,#\n", "li", "Lab Weighted Grade", "ignores the column"),
+    ("Username,Quiz [Total Pts: 9 Score] |5\nli,\n", "li", "Lab", "imports a new column as text"),
+    ("Username,Extension,Lab\nli,2 days,\n", "li", "Lab", '"Extension" changes no mark')])
+def test_what_a_platform_or_we_would_ignore_is_named(book, name, heading, says):
+    assert says in " ".join(fill_gradebook(book, [{"name": name, "points": 7}], heading)[1])

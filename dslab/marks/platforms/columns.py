@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
-from dslab.marks.platforms.headings import key
+from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.text import some, visible
 
@@ -18,6 +18,9 @@ _ADDED = re.compile(
 )
 # Moodle's word for a column of points, where it also exports percentages or letters.
 _POINTS = ("(real)", "(punkte)", "(brut)", "(brutes)", "(reale)", "(echt)")
+# The columns that a platform calculates, and ignores in an import. Canvas goes by these words, also in a new column.
+_CANVAS_SUMS = re.compile(r"(Current|Final) (Score|Points|Grade)")
+_BRIGHTSPACE_SUMS = re.compile(r"weighted grade|scheme symbol|subtotal (numerator|denominator)|calculated final grade")
 
 
 def column_of(headings: Sequence[str], column: str) -> int | None:
@@ -49,31 +52,46 @@ def new_column(headings: Sequence[str], width: int, column: str) -> tuple[int, s
             f'"{visible(headings[bare.index(closest)], 120)}".')
     if _END_OF_LINE in whole:
         return whole.index(_END_OF_LINE), f"{column} Points Grade", said
+    if any(re.search(r"\] ?\|\d+$", heading) for heading in whole):
+        said += " Blackboard imports a new column as text, which counts in no total, so create it there first."
     return width, column, said
+
+
+def is_calculated(rows: Rows, place: int) -> bool:
+    """Whether Canvas or Brightspace ignores a column in an import. The rows begin with the headings."""
+    whole, heading = [key(cell) for cell in rows[0]], rows[0][place]
+    if _END_OF_LINE in whole:
+        return bool(_BRIGHTSPACE_SUMS.search(key(heading)))
+    is_read_only = any(cell_of(row, place) == "(read only)" for row in rows[1:3])
+    return is_read_only or ({"id", "section"} <= {*whole} and bool(_CANVAS_SUMS.search(heading)))
 
 
 def _number(text: str) -> float | None:
     return float(text.replace(",", ".")) if re.fullmatch(r"\d+([.,]\d+)?", text) else None
 
 
-def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], most: float | None) -> list[str]:
+def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], most: float | None,
+           theirs: float | None = None) -> list[str]:
     """Sentences on why a column may not be the one that was meant.
 
     Args:
         rows: of the gradebook, from its headings on.
         points: that go into the column, by their place in `rows`.
         most: the assignment's points.
+        theirs: the platform's maximum, if another column states it.
     """
     rows = [row + [""] * (len(rows[0]) - len(row)) for row in rows]
     heading, notes = key(rows[0][place]), []
     named = f'the column "{visible(rows[0][place], 120)}"'
     if heading != key(column) and re.search(r"\((?!\d+\))[^()]*\)$", heading) and not heading.endswith(_POINTS):
         notes.append(f"{named} was filled; make sure that it is the one for these points.")
+    if ":" in heading and heading.endswith(_POINTS):
+        notes.append(f"{named} is from Moodle's gradebook, where an import overrides the grades, so that no worksheet "
+                     "can change them later; fill the assignment's grading worksheet instead.")
     stated = re.findall(r"(?:pts: |maxpoints:)([\d.,]+)", heading)
     stated += [row[place] for row in rows[1:3] if key(row[0]) == "points possible"]
-    if key(" ".join(rows[0][place : place + 2])) == "grade maximum grade":
-        stated += [row[place + 1] for row in rows[1:2]]
-    if most and (theirs := _number(stated[0]) if stated else None) not in (None, most):
+    theirs = _number(stated[0]) if stated else theirs
+    if most and theirs not in (None, most):
         notes.append(f"{named} goes up to {theirs:g} and the assignment to {most:g}; nothing was scaled, so change "
                      "the maximum on the platform.")
     if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):

@@ -28,7 +28,7 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
     """Writes PLATFORM-feedback.zip for the platform that the hand-ins come from, and removes those of others.
 
     Args:
-        hand_ins: as in results.json; "participants", if it is there, has Moodle's numbers of those who get the page.
+        hand_ins: as in results.json.
         page, text: give a hand-in's feedback as HTML, and as plain text.
     """
     found, written = origins(hand_ins), []
@@ -37,7 +37,9 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
     with reports_folder(out, assignment) as folder:
         for platform in PLATFORMS:
             name = f"{platform}-feedback.zip"
-            theirs = [one for one in sent if found[one["name"]].platform == platform and one.get("participants") != []]
+            theirs = [one for one in sent if found[one["name"]].platform == platform]
+            if platform == "moodle":  # its default group has no number, and takes no files from a zip
+                theirs = [hand_in for hand_in in theirs if found[hand_in["name"]].number]
             if not theirs:
                 folder.remove(name)
                 continue
@@ -53,7 +55,7 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
 
 
 def moodle_name(student: str, participant: str, file: str) -> str:
-    """The name in a zip under which Moodle gives a file to one participant.
+    """The name in a zip under which Moodle gives a file to one participant or group.
 
     It splits a name at "_" into full name, number, two words for the plugin, and the name that the student sees
     (mod/assign/feedback/file/importziplib.php).
@@ -66,8 +68,8 @@ def _files(assignment: str, hand_in: Entry, origin: Origin, page: Callable[[Entr
            text: Callable[[Entry], str]) -> Iterator[tuple[str, str, bytes]]:
     """The name in the zip, its ending and the content of each file."""
     if origin.platform == "moodle":
-        for number in filter(None, hand_in.get("participants", [origin.number])):
-            yield moodle_name(origin.names[0], number, "feedback"), ".html", page(hand_in)
+        # A team's number is the group's or a member's, depending on Moodle's version. Only the download knows which.
+        yield moodle_name(origin.names[0], origin.number, "feedback"), ".html", page(hand_in)
     elif origin.platform == "canvas":
         # It reads the numbers of the user and of the file, and gives ours the name of the student's own
         # (infer_comment_context_from_filename). So this has to be a notebook.

@@ -71,7 +71,7 @@ TAKEN_FOR = {
     "remark": "a remark", "question": "the question", "version": "the answer's version", "assignment": "the assignment",
     "due": "the new deadline", "until": "the new deadline", "days": "extra days", "hours": "extra hours",
     "minutes": "extra minutes", "time": "the time of handing in", "filled": "the place for the points",
-    "clock": "the deadline's time of day", "most": "the maximum",
+    "clock": "the deadline's time of day", "most": "the maximum", "status": "drafts and extensions", "lock": "a lock",
 }
 YES = ("yes", "y", "x", "true", "1", "ja", "wahr", "oui", "si", "sim")
 NO = ("no", "n", "false", "0", "nein", "falsch", "non")

@@ -14,6 +14,7 @@ from dslab.marks.platforms.headings import WHO, cell_of, how_read, is_sum, key, 
 from dslab.marks.platforms.origins import Origin
 from dslab.marks.platforms.tables import Rows
 from dslab.marks.platforms.times import time_of
+from dslab.marks.platforms.worksheet import Worksheet
 
 __all__ = ["MAIL", "TITLE_ROWS", "WAYS", "Match", "Roster", "fit_of_headings", "heading_row", "key"]
 
@@ -26,6 +27,8 @@ _SUFFIX = re.compile(r"(?i:jr|sr|jun|sen|ph\.?d)\.?|II|III|IV")
 _FAMILY_FIRST = re.compile("[\u3040-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese and Korean
 _OF_GRADING = re.compile(r"\((grade|bewertung|note|calificación|valutazione|nota|cijfer|оценка)\)")
 _GROUP = re.compile(r"gr[ou]+[pe]|team|équipe|ryhmä|skupin|групп|グループ|小组")  # how that heading begins
+# Moodle escapes a group's name for HTML and then drops some signs, so "R&D 3/1" becomes "Ramp;D 31".
+_NOT_IN_FOLDERS = re.compile(r"""(amp|lt|gt|quot|#0?39);|[&<>"`|':\\/]""")
 # The ways to find a row. In a name's "words" their order does not count; "other" is a column with an unknown heading.
 WAYS = ("id", "login", "mail", "name", "words", "other", "mailbox")
 
@@ -43,12 +46,17 @@ class Match(NamedTuple):
     clear: bool
 
 
+def _as_folder(name: str) -> str:
+    """What a name has in common with the folder that Moodle names after it."""
+    return key(_NOT_IN_FOLDERS.sub("", name).replace("_", " "))
+
+
 def _spoken(name: str) -> str:
     """A name without the signs that platforms take out of the names of files. In many scripts, vowels are marks."""
     def instead(sign: re.Match[str]) -> str:
         return sign[0] if unicodedata.category(sign[0])[0] == "M" else " " * (sign[0] in ",_")
 
-    return " ".join(re.sub(r"[^\w\s]|_", instead, key(name)).split())
+    return " ".join(re.sub(r"[^\w\s]|_", instead, _as_folder(name)).split())
 
 
 def _first_name_first(name: str) -> str:
@@ -105,6 +113,7 @@ class Roster:
         left_out: the other filled rows, such as titles, sums and the row of most points.
         columns: by kind, the places of those that say who somebody is.
         participants: by row, the numbers of Moodle's grading worksheet.
+        worksheet: what else it says.
     """
 
     def __init__(self, rows: Rows, heading: int) -> None:
@@ -121,6 +130,8 @@ class Roster:
             self._enter(number)
         self.left_out = {number: row for number, row in enumerate(rows)
                          if any(row) and number != heading and number not in self._known}
+        personal = {self._numbered, *(at for way in (*WHO, "group") for at in self.columns[way])}
+        self.worksheet = Worksheet(self.headings, {row: rows[row] for row in self.participants}, personal)
 
     def _participants(self, rows: Mapping[int, list[str]]) -> tuple[int, dict[int, str]]:
         """The column in which most rows have the same word before a number, and these numbers."""
@@ -199,6 +210,9 @@ class Roster:
         for way, texts in known.items():
             for text in dict.fromkeys(_form(way, text) for text in texts):
                 self._index[way][text].append(number)
+        if self.participants:  # Moodle spells a group alike in each row, so "Team 1.1" is not "Team 11"
+            for folder in set(map(_as_folder, filter(None, known["group"]))):
+                self._index["folder"][folder].append(number)
 
     def how_read(self, name: str, more: Mapping[int, str] | None = None) -> list[str]:
         """Lines on the columns and rows; `more` are the other columns that were read, as `how_read` takes them."""
@@ -206,8 +220,15 @@ class Roster:
         numbered = {self._numbered: "id"} if self.participants else {}
         return how_read(name, self.written, taken | numbered, (self.rows[row] for row in self.students), self.left_out)
 
+    @property
+    def is_blind(self) -> bool:
+        """Whether this is a grading worksheet that hides who its participants are."""
+        return bool(self.participants) and not any(self.columns[way] for way in WHO if way != "id")
+
     def label(self, row: int) -> str:
         """Who is in a row, for a person to read."""
+        if self.is_blind:
+            return cell_of(self.rows[row], self._numbered)
         names = sorted([*self.columns["first"], *self.columns["last"]])
         return ", ".join(cell_of(self.rows[row], at) for at in names or range(min(2, len(self.rows[row]))))
 
@@ -227,6 +248,8 @@ class Roster:
         """The rows of the first name that any row has."""
         for name in names:
             for way in ways:
+                if way == "group" and (members := self._index["folder"].get(_as_folder(name))):
+                    return members
                 text = _form(way, name)
                 if text and text in self._index[way]:
                     return self._index[way][text]
@@ -264,7 +287,9 @@ class Roster:
     def _from_moodle(self, origin: Origin) -> Match:
         """The number is a participant's or a group's, so where the table has numbers, the name must agree too."""
         if members := self.group(origin):
-            return Match(members, origin.student, True)
+            groups = {name for row in members for name in self._known[row]["group"]
+                      if _spoken(name) == _spoken(origin.names[0])}
+            return Match(members, origin.student, len(groups) < 2 or not self.participants)
         rows = self.find(origin.names, ["words"] if self.participants else ["name", "words"])
         if self.participants:
             called = {re.sub(r"\W|_", "", key(f"{name}{origin.number}")) for name in origin.names}  # if marked blind
@@ -279,6 +304,10 @@ class Roster:
         found = [(place, rows) for place, part in zip(places, parts, strict=True) if (rows := self.find([part]))]
         rows = sorted({row for _, rows in found for row in rows})
         return Match(rows, found[0][0] if found else name, len(rows) == 1)
+
+    def in_worksheet(self, name: str, match: Match) -> tuple[Worksheet, list[int]]:
+        """The worksheet that lists the hand-in with this name, and the rows of its students there."""
+        return self.worksheet, [row for row in match.rows if match.clear and row in self.participants]
 
     def time_column(self) -> int | None:
         """Moodle's "Last modified (submission)": the first column of times with brackets in its heading."""

@@ -1,0 +1,244 @@
+"""Marks and feedback arrive, by the downloads of a real Moodle 4.5.6 and a model of its two importers.
+
+The usual run gives the hand-ins the points that grading gave them. The thorough run grades each zip, once.
+"""
+
+import csv
+import json
+import shutil
+import zipfile
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
+from dslab.grading import cli as grade
+from dslab.marks import cli as gradebook
+from dslab.marks.file_names import file_names
+from dslab.marks.journal import FOLDER, Journal
+from dslab.marks.platforms.class_list import read_class
+from dslab.marks.reports import write_reports
+from dslab.marks.results import result_for
+from dslab.semester import cli as semester
+from tests.marks.test_marks_and_lateness import ASSIGNMENT
+from tests.thorough import only_thorough
+
+INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"
+SOURCES = Path(__file__).parents[2] / "notebooks" / "source"
+DOWNLOADS = {  # the notebook, its points, and those of the zip's folders in alphabetical order
+    "solo-slim": ("02_consensus", 34, [9, 10, 14, 14, 34, 14, 14, 14]),
+    "team": ("workshops/whole_quorum.py", 45, [30, 0, 0]),
+    "blindteam": ("00_start_here.py", 1, [0, 0, 1, 0]),
+    "blind": ("00_start_here.py", 1, [1, 0, 1, 0]),
+    "tutor": ("00_start_here.py", 1, [1, 0, 0, 1]),
+}
+DUE = ("--due", "2026-12-15 23:59", "--late-penalty", "10")
+SOLO = {42: 34, 43: 7.2, 40: 10, 37: 9, 39: 14, 38: 14, 44: 14, 45: 14}
+EXTENSION = "Extension granted until: Sunday, 20 December 2026, 11:59 PM"
+
+
+def report(folder, points, most):
+    journal = Journal(folder / FOLDER, ASSIGNMENT, ())
+    results = []
+    for name, file in file_names(sorted(points)).items():
+        entry = {"name": name, "points": points[name], "max_points": most, "checks": [], "flags": []}
+        results.append(journal.keep(file, "key", result_for(entry), 1).result)
+    journal.close()
+    write_reports(ASSIGNMENT, results, folder, isolation="full")
+
+
+@pytest.fixture(scope="module", params=["recorded", only_thorough("graded")])
+def download(request, tmp_path_factory):
+    """Puts fresh reports on one of the zips into R."""
+    @cache
+    def reports(name):
+        folder, (source, most, points) = tmp_path_factory.mktemp(name), DOWNLOADS[name]
+        if request.param == "graded":
+            source = read_source(SOURCES / source)
+            notebook = folder / f"{source.name}.ipynb"
+            notebook.write_text(json.dumps(instructor_notebook(source)), "utf-8")
+            grade.main([str(INPUTS / f"{name}.zip"), "--assignment", str(notebook), "--out", str(folder / "R")])
+        else:
+            with zipfile.ZipFile(INPUTS / f"{name}.zip") as archive:
+                names = sorted({path.partition("/")[0] for path in archive.namelist() if "_file/" in path})
+            report(folder / "R", dict(zip(names, points, strict=True)), most)
+        return folder / "R"
+
+    return lambda name: shutil.copytree(reports(name), "R")
+
+
+@pytest.fixture
+def fill(tmp_path, monkeypatch, capsys):
+    """Runs `gradebook` on the text of a worksheet, and returns its notes."""
+    def run(text, *options, column="Grade"):
+        Path("sheet.csv").write_text(text, "utf-8")
+        capsys.readouterr()
+        assert gradebook.main(["R", "sheet.csv", "--column", column, "--out", "F.csv", *map(str, options)]) == 0
+        return capsys.readouterr().err
+
+    monkeypatch.chdir(tmp_path)
+    return run
+
+
+def sheet(name):
+    return (INPUTS / f"{name}.csv").read_text("utf-8-sig")
+
+
+def rows(path="F.csv"):
+    with Path(path).open(encoding="utf-8-sig", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def imported():
+    """By participant, the grades that Moodle takes: numbers within its range, in rows that are not locked."""
+    return {int(row["Identifier"].split()[1]): float(row["Grade"]) for row in rows()
+            if row["Grade"] and row["Grade can be changed"] == "Yes"
+            and 0 <= float(row["Grade"]) <= float(row["Maximum grade"])}
+
+
+def delivered():
+    """Each page with the number by which Moodle delivers it. The name before that number does not count."""
+    with zipfile.ZipFile("R/moodle-feedback.zip") as archive:
+        return sorted((int(name.split("_")[1]), archive.read(name)) for name in archive.namelist()
+                      if name.split("_")[2:4] == ["assignsubmission", "file"])
+
+
+def final_marks(more=""):
+    shutil.copy(INPUTS / "gradebook.csv", "class.csv")
+    Path("semester.toml").write_text(f'class = "class.csv"\n[[work]]\nname = "W"\nreports = "R"\nweight = 100\n{more}')
+    assert semester.main(["--out", "OUT"]) == 0
+    return {row["email"][:2]: row["W (%)"] for row in rows("OUT/marks.csv")}
+
+
+@pytest.mark.parametrize("name", ["team", "blindteam"])
+def test_a_teams_page_reaches_that_team_alone(download, fill, name):
+    download(name)
+    fill(sheet(f"{name}-worksheet"))
+    pages = [next(Path("R/students").glob(f"{team}*")).read_bytes() for team in ("Team-A", "Team-B", "*bung")]
+    assert len(set(pages)) == 3 and delivered() == list(enumerate(pages, start=1))
+
+
+def test_an_older_download_keeps_the_numbers_of_its_members(fill):
+    names = ["Team A-Jürgen Müßig_3_assignsubmission_file_", "Team B  Co-Alex Sample_2_assignsubmission_file_"]
+    report(Path("R"), dict.fromkeys(names, 7), 45)
+    fill(sheet("team-worksheet"))
+    assert [number for number, _ in delivered()] == [2, 3] and imported()[2] == imported()[3] == 7
+
+
+def test_all_teams_get_marks_and_the_default_group_a_note(download, fill):
+    download("blindteam")
+    (note,) = fill(sheet("blindteam-worksheet")).splitlines()
+    assert imported() == dict.fromkeys(range(15, 24), 0) | {18: 1, 19: 1}
+    assert "default group" in note and "Participant 23, Participant 21" in note
+
+
+@pytest.mark.parametrize(("group", "folder", "other", "grades"), [
+    ("R&D <3", "Ramp;D lt;3", "RD 4", {1: 5}), ("Team 1.1", "Team 1.1", "Team 11", {1: 5}),
+    ("C++", "C++", "C#", {1: 5}), ("🦉", "🦉", "🦊", {1: 5}), ("Lab 3/1", "Lab 31", "Lab 31", {})])
+def test_a_group_is_found_as_moodle_spells_it_and_never_guessed(fill, group, folder, other, grades):
+    report(Path("R"), {f"{folder}_2_assignsubmission_file": 5}, 9)
+    fill("Identifier,Group,Grade,Maximum grade,Grade can be changed\n"
+         f"Participant 1,{group},,9,Yes\nParticipant 2,{other},,9,Yes\n")
+    assert imported() == grades
+
+
+@pytest.mark.parametrize("column", ["Grade", "Assignment 2"])
+def test_extensions_and_overrides_count_until_they_are_withdrawn(download, fill, column):
+    download("solo-slim")
+    fill(sheet("solo-worksheet"), *DUE, column=column)
+    assert imported() == SOLO and "Assignment 2" not in rows()[0]
+    fill(sheet("solo-worksheet").replace(EXTENSION, ""))
+    assert imported() == SOLO | {39: 3.8}
+
+
+def test_extensions_count_in_the_final_marks_and_outlast_an_export_without_them(download, fill):
+    download("solo-slim")
+    shutil.copy(INPUTS / "solo-worksheet.csv", "w.csv")
+    marks = final_marks('worksheet = "w.csv"\ndue = "2026-12-15 23:59"\nlate_penalty = 10')
+    assert marks["s5"] == marks["s6"] == marks["s7"] != marks["s2"]
+    fill(sheet("solo-worksheet"), *DUE)
+    assert final_marks() == marks
+    assert "an import overrides the grades" in fill(sheet("gradebook"), column="Assignment 2")
+    later = final_marks()
+    assert all(later[student] == marks[student] for student in ("s2", "s5", "s6"))
+
+
+def test_a_members_extension_counts_for_the_team(download, fill):
+    download("blindteam")
+    status = '18","Submitted for grading'
+    fill(sheet("blindteam-worksheet").replace(status, f"{status} - {EXTENSION.replace('Sunday, 20', '29')}"), *DUE)
+    assert imported()[18] == imported()[19] == 0.9
+
+
+@pytest.mark.parametrize(("headings", "extension"), [
+    ("ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,Bewertung,"
+     "Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback",
+     "Erweiterung der Abgabe möglich bis: Sonntag, 20. Dezember 2026, 23:59"),
+    ("a,b,c,d,e,f,Fecha límite,h,i,j,k (x),k (y),l", "Plazo ampliado hasta: domingo, 20 de diciembre de 2026, 23:59"),
+], ids=["german", "by position"])
+@pytest.mark.parametrize("ending", [" -  - ", ""])
+def test_a_translated_worksheet_gives_the_same_grades(download, fill, headings, extension, ending):
+    download("solo-slim")
+    body = sheet("solo-worksheet").partition("\n")[2].replace(EXTENSION, extension).replace(" -  - ", ending)
+    notes = fill(f"{headings}\n" + body.replace("34.00,Yes", '"34,00",Nein', 1).replace("34.00", '"34,00"'), *DUE)
+    assert [float(row[headings.split(",")[7]]) for row in rows()[:-1]] == list(SOLO.values())
+    assert "s1 (34): Moodle will skip" in notes and "clear date" not in notes
+
+
+def test_a_date_that_is_not_clear_is_named_and_costs_nothing(download, fill):
+    download("solo-slim")
+    text = sheet("solo-worksheet").replace("Sunday, 20 December 2026", "1/2/2027")
+    assert [note[:2] for note in fill(text, *DUE).splitlines() if "without a clear date" in note] == ["s5", "s6"]
+    assert imported() == SOLO
+    Path("until.csv").write_text("student,extra days\ns5,2\n")
+    fill(text, "--extensions", "until.csv")
+    assert imported() == SOLO | {39: 10.6}
+
+
+def test_a_bonus_does_not_cost_the_grade(download, fill):
+    download("solo-slim")
+    assert "s1: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
+    assert imported()[42] == 34
+
+
+@pytest.mark.parametrize(("name", "most"), [("solo-worksheet-after-import", "34.00"), ("solo-worksheet", "10.00")])
+def test_exactly_the_rows_that_moodle_skips_are_named(download, fill, name, most):
+    download("solo-slim")
+    notes = fill(sheet(name).replace("34.00", most), "--marks", INPUTS / "appeal.csv")
+    skipped = [f"{row['Email address'][:2]} ({row['Grade']})" for row in rows()
+               if row["Grade"] and int(row["Identifier"].split()[1]) not in imported()]
+    assert "s2 (17)" in skipped and f"\n{', '.join(skipped)}: Moodle will skip" in notes
+
+
+def test_a_scale_and_a_column_that_moodle_ignores_are_named(download, fill):
+    download("tutor")
+    text = sheet("tutor-worksheet")
+    assert "expects a scale" in fill(text.replace("Maximum grade", "Scale").replace("1.00", '"Fail\nPass"'))
+    assert "Moodle takes no grades from" in fill(text, column="Online text")
+
+
+def test_blind_marking_names_a_draft_and_asks_for_the_revealed_worksheet(download, fill, capsys):
+    download("blind")
+    notes = fill(sheet("blind-worksheet"))
+    assert "Participant 5: Moodle has this as a draft" in notes and "Participant 3: there is no hand-in" in notes
+    assert imported() == {6: 0, 1: 1, 2: 0, 5: 1}
+    assert final_marks()["s5"] == "not graded yet" and "reveal their identities" in capsys.readouterr().err
+    shutil.copy(INPUTS / "blind-worksheet-revealed.csv", "w.csv")
+    assert float(final_marks('worksheet = "w.csv"')["s5"]) == 100 and "as a draft" in capsys.readouterr().err
+
+
+def test_an_ordinary_worksheet_raises_no_alarm(download, fill):
+    download("tutor")
+    assert all("there is no hand-in" in note for note in fill(sheet("tutor-worksheet")).splitlines())
+    assert imported() == {10: 0, 12: 1, 13: 0, 14: 1} and [number for number, _ in delivered()] == [10, 12, 13, 14]
+
+
+def test_a_table_with_numbered_ids_is_no_worksheet():
+    book = "ID,Grade,Max,Quiz (5)\nstud1,2,2,7.50\nstud2,1,2,-\n"
+    assert "stud1,2,2,7.50,9" in gradebook.fill_gradebook(book, [{"name": "stud1", "points": 9}], "Lab")[0]
+
+
+def test_exams_are_not_for_an_assignment_with_groups():
+    assert any("wrong students" in line for line in read_class(INPUTS / "team-worksheet.csv")[1])
