@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import shlex
 import signal
 import sys
 import threading
@@ -180,7 +181,17 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         archives = write_reports(assignment, results, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting)
-    return _said(graded, options.out, len(found), bool(options.again), archives)
+    status = _said(graded, options.out, len(found), bool(options.again), archives)
+    _advise_newer_python(graded, options.arguments)
+    return status
+
+
+def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
+    checks = [check for result in graded.results for check in result["json"]["checks"]]
+    if version := max((check.get("needs_python", "") for check in checks), default=""):
+        print(f"Some marks wait for a newer Python; integrity.csv names the answers. Install Python {version}, delete "
+              f"the course's folder .venv, and run:\n    python{version} -m dslab grade {shlex.join(arguments)}\n"
+              "Or give their points by hand, with `gradebook --marks`.")
 
 
 def _progress(total: int) -> tqdm[Any]:
@@ -294,7 +305,8 @@ def main(argv: Sequence[str] | None = None) -> int:
         0; 1 if an own notebook cannot be read or a machine fails; 2 if it cannot begin; 130 after Ctrl-C.
     """
     arguments = list(sys.argv[1:] if argv is None else argv)
-    options = _parser().parse_args(arguments[1:] if arguments[:1] == ["grade"] else arguments)
+    arguments = arguments[1:] if arguments[:1] == ["grade"] else arguments
+    options = _parser().parse_args(arguments, argparse.Namespace(arguments=arguments))
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
         print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)
         return 2

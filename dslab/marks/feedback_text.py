@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from dslab.marks.assignment import AUTOMATIC_ID
-from dslab.marks.results import Check, Entry, by_hand, is_unmarked_row, partly, unmarked
+from dslab.marks.results import Check, Entry, by_hand, is_unmarked_row, partly, unmarked, waiting_for_python
 from dslab.marks.text import points_text, visible
 
 Data = dict[str, Any]
@@ -69,6 +69,9 @@ def shown(check: Check) -> Data:
         sign, words, bad, todo = _PARTLY
     if check.get("elective") and check["status"] in ("missing", "not run"):  # nobody owes it
         return {**check, "sign": "–", "words": words, "bad": False, "todo": "", "told": True}
+    if "needs_python" in check:  # its error is none that the student could see
+        keep = {name: check[name] for name in ("id", "exercise", "title", "points", "max_points", "hidden")}
+        return keep | {"sign": "–", "words": "needs a newer Python", "bad": False, "todo": "", "told": True}
     if check["hidden"]:
         passed = check["status"] == "passed"
         keep = {name: check[name] for name in ("id", "exercise", "title", "points", "max_points")}
@@ -98,6 +101,12 @@ def _without_steps(message: str, steps: Sequence[str]) -> str:
 
 def first_thing(result: Entry) -> Data:
     """What to do first: a heading, a sentence, and the check to go to, if any."""
+    if waiting_for_python(result):
+        text = f"These points are not final, because {result['problem']}. You need not do anything."
+        return {"heading": "Not graded yet", "text": text, "check": ""}
+    if any("needs_python" in check for check in result.get("checks", ())):
+        text = "The grader's Python was too old for an answer, so your lecturer has decided on its points."
+        return {"heading": "Marked by hand", "text": text, "check": ""}
     if result.get("problem"):
         return {"heading": "This could not be graded", "text": f"{result['problem']}.", "check": ""}
     failed = [check for check in result["checks"] if shown(check)["bad"] and not check.get("elective")]
@@ -144,7 +153,7 @@ def exercise_title(exercise: str, checks: Sequence[Check]) -> str:
 
 def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
     """What came of grading an exercise on right answers to the ones before it; "" if that was not needed."""
-    again = [check for check in checks if "builds_on" in check]
+    again = [check for check in checks if "builds_on" in check and "needs_python" not in check]
     if not again:
         return ""
     earlier = " and ".join(f'"{exercise_title(one, everything)}"' for one in again[0]["builds_on"])

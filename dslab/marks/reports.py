@@ -19,7 +19,7 @@ from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, csv_text, no_formula, read_rows
 from dslab.marks.report_pages import exercises, marking_page, student_page, summary_page, with_points
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.results import Check, Entry, Result, by_hand, result_for
+from dslab.marks.results import Check, Entry, Result, by_hand, result_for, waiting_for_python
 from dslab.marks.text import LONGEST, LONGEST_PAGE, points_text, visible
 from dslab.outputs import Output, replace_file
 
@@ -97,6 +97,8 @@ def grades_csv(assignment: Assignment, results: Sequence[Result]) -> str:
 def grades_table(assignment: str, hand_ins: Sequence[Entry], apart: Sequence[Data] = ()) -> str:
     """grades.csv: a row for each hand-in that counts, and one for each of the students in `Settled.apart`."""
     def row(one: Mapping[str, Any], **who: str) -> Data:
+        if waiting_for_python(one) and "excused" not in one:
+            return {"assignment": assignment, "max_score": one["max_points"], **who}
         penalty = one.get("late", {}).get("penalty", 0)
         return {"assignment": assignment, "late_submission_penalty": penalty, "max_score": one.get("max_points", ""),
                 "raw_score": total([one["points"], penalty]), "score": "EX" if "excused" in one else one["points"],

@@ -49,6 +49,7 @@ class Check(_Check, total=False):
     run: bool                   # `Result` has a page that plays it
     builds_on: list[str]        # it was graded again on the instructor's answers to these exercises
     carried_forward: bool       # and got more points then
+    needs_python: str           # it has failed in an older Python than this one, so its mark waits
     elective: bool              # it counts in no mark, so both of its points are 0
     version: str                # of an answer that is marked by hand
     page: str                   # of a row of a rubric: the title of the written page
@@ -111,7 +112,6 @@ class Entry(_Entry, Submission, total=False):
     late: dict[str, float]
     excused: bool
     members_differ: bool
-    participants: list[str]
     replaced_by: str
 
 
@@ -154,10 +154,18 @@ def is_unmarked_row(check: Check) -> bool:
     return "page" in check and by_hand(check) and "remark" not in check
 
 
+def waiting_for_python(hand_in: Mapping[str, Any]) -> list[str]:
+    """The ids of the checks that need a newer Python, and on which no person has decided."""
+    decided = {*hand_in.get("struck_points", ()), *hand_in.get("entered", ())}
+    return [check["id"] for check in hand_in.get("checks", ()) if "needs_python" in check
+            and check["id"] not in decided and not hand_in.get("total_by_hand")]
+
+
 def unmarked(hand_in: Mapping[str, Any]) -> list[str]:
     """The ids of the checks that wait for a person's mark. A struck-out one does not, nor any after a new total."""
-    return [check["id"] for check in hand_in.get("checks", ()) if by_hand(check) and "remark" not in check
-            and check["id"] not in hand_in.get("struck_points", ()) and not hand_in.get("total_by_hand")]
+    written = [check["id"] for check in hand_in.get("checks", ()) if by_hand(check) and "remark" not in check
+               and check["id"] not in hand_in.get("struck_points", ()) and not hand_in.get("total_by_hand")]
+    return written + waiting_for_python(hand_in)
 
 
 def partly(check: Check) -> bool:

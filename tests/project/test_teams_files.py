@@ -58,7 +58,7 @@ def test_a_download_is_read_as_it_comes(tmp_path, files, names, is_packed):
 
 @pytest.mark.parametrize(("files", "said"), [
     ({"t.zip": b"broken"}, "no zip file, or a broken one"), ({"t.rar": b""}, "no zip file, unpack it"),
-    ({"t/1.zip": PROJECT, "t/2.zip": PROJECT}, "remove one"),
+    ({"t/1.zip": PROJECT, "t/2.zip": zipped(FILES | {"more.py": b""})}, "remove one"),
     ({f"t/{number}.zip": zipped({}) for number in range(5)}, "more than 4 zip files"),
     ({"t.zip": zipped(FILES | {"service.py": b" " * 1_000_000})}, "more than 200 kB"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nseed = " + b"9" * 5000})}, "too many digits"),

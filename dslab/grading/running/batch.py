@@ -22,7 +22,7 @@ from dslab.grading.scoring.regrade import joined, part_for
 from dslab.marks.assignment import Assignment
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Finished, Journal, kept_result
-from dslab.marks.results import Result
+from dslab.marks.results import Result, waiting_for_python
 from dslab.outputs import Output
 from dslab.services import confined
 
@@ -156,7 +156,7 @@ class _Class:
             self._unmarked(name, answer.problem)
         elif answer.result is None:
             self.add(unreadable(self.assignment, name, answer.problem), answer.seconds)
-        elif before and "problem" in answer.result["json"]:
+        elif before and "problem" in answer.result["json"] and not waiting_for_python(answer.result["json"]):
             self.add(unreadable(self.assignment, name, answer.result["json"]["problem"]), answer.seconds)
         else:
             result = joined(self.assignment, before.result, answer.result) if before else answer.result

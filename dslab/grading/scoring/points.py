@@ -31,6 +31,7 @@ from dslab.grading.running.outcome import culprit as culprit  # released under t
 from dslab.grading.running.outcome import read_feedback as read_feedback
 from dslab.grading.running.runner import run_answers
 from dslab.grading.scoring.answer_listing import whole_answer
+from dslab.grading.scoring.newer_python import hold_for_newer_python
 from dslab.grading.scoring.partial_credit import credit
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.marks.assignment import Assignment, Cell, Points, total
@@ -332,8 +333,10 @@ def grade_notebook(
         if "run" in checks[-1]:
             pages[check.id] = runs[check.id]
     flags = [*merged.flags, *_refused(assignment, ran), *_odd_credit(assignment, ran)]
-    flags += _solution_flags(assignment, ran, verdicts)
-    return _result(assignment, name, checks, flags) | {"answers": to_read, "runs": pages, "junit": ran.junit}
+    result = _result(assignment, name, checks, flags + _solution_flags(assignment, ran, verdicts))
+    if not assignment.trusted:
+        hold_for_newer_python(result["json"], assignment, hand_in, merged, modules, ran)
+    return result | {"answers": to_read, "runs": pages, "junit": ran.junit}
 
 
 def _to_read(assignment: Assignment, merged: Merged, folders: Folders, modules: Modules) -> dict[str, str]:
