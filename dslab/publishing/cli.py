@@ -14,6 +14,7 @@ from dslab.authoring.folders import NOTEBOOKS, all_sources_in, is_workshop, note
 from dslab.authoring.omissions import omitted_parts
 from dslab.authoring.parts import Part, parts_in
 from dslab.authoring.pictures import picture
+from dslab.commands.course.files import SOURCES, CourseError
 from dslab.commands.environment import say
 from dslab.contents import why_outdated
 from dslab.outputs import Output, OutputError
@@ -99,11 +100,16 @@ def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab:
         choices(part)
         for name in plan.named("picture"):
             picture(plan.picture(name))
-    with Output(folder, "notes and slides", inputs=[notebooks, notebooks / "source"]) as out:
+    with (Output(folder, "notes and slides", inputs=[notebooks, notebooks / "source"]) as out,
+          packages.selecting(notebooks) as selection):
+        if not lab:
+            selection.check(below=SOURCES)
         out.check(["index.html", "cluster.html", "notes.pdf", *["lab/index.html", "playground.html"] * lab])
         given, tools = given_out(notebooks) if lab else {}, installed()
         if lab:
             packages.installed()
+            for line in selection.report():
+                say(line)
         _fetch_systems(parts)
         files: Files = {".nojekyll": b""}   # or else GitHub Pages leaves out some files, and rewrites others
         for at, (part, plan) in enumerate(zip(parts, plans), start=1):
@@ -116,6 +122,7 @@ def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab:
         files |= decks(course) | pages(course) | {"notes.pdf": book(course)}
         with_slides = {part.number for part, plan in zip(parts, plans) if plan.slides}
         files |= front_pages(title, lecturer, parts, with_slides, lab, notebooks)
+        selection.check_made({name: data for name, data in files.items() if name.endswith(".html")})
         if lab:
             chosen = {(part.path, cell.name) for part in parts for cell in (*part.opening, *part.cells)}
             recordings = record_notebooks(given, None if len(parts) == len(parts_in(notebooks)) else chosen, notebooks)
@@ -142,7 +149,7 @@ def main(argv: Sequence[str] | None = None) -> int:
             parser.error("this course has no part with notes or slides: leave out --no-lab to publish its notebooks")
         publish(options.folder, parts, options.course or "Distributed Systems", options.lecturer, options.lab,
                 notebooks)
-    except (BuildError, OutputError, ToolError) as error:
+    except (BuildError, CourseError, OutputError, ToolError) as error:
         say(str(error))
         return 2
     return 0

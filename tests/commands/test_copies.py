@@ -83,7 +83,7 @@ def test_the_source_archive_has_no_solutions(tmp_path):
     python(ROOT, "-m", "hatchling", "build", "-t", "sdist", "-d", tmp_path).check_returncode()
     with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as archive:
         names = {name.partition("/")[2] for name in archive.getnames()}
-    assert {name for name in names if name.startswith("notebooks/") and "/." not in name} == BUILT
+    assert {name for name in names if name.startswith("notebooks/") and "/." not in name} == NOTEBOOKS
 
 
 def test_a_release_has_what_binder_needs(released):
@@ -120,7 +120,7 @@ def test_a_wheel_brings_the_notebooks_to_an_empty_folder(tmp_path, monkeypatch):
     python(ROOT, "-m", "hatchling", "build", "-t", "wheel", "-d", tmp_path).check_returncode()
     with zipfile.ZipFile(next(tmp_path.glob("*.whl"))) as wheel:
         wheel.extractall(site)
-    assert set(names_below(site / "dslab", "notebooks")) == BUILT
+    assert set(names_below(site / "dslab", "notebooks")) == NOTEBOOKS
     assert {*names_below(ROOT, "dslab/docs"), "dslab/authoring/new_part.txt"} <= set(names_below(site))
     assert_no_secrets(site)
     mine = work / "notebooks" / "data" / "chord.csv"

@@ -37,7 +37,9 @@ def test_sources_and_hidden_files_stay_at_home_and_an_answer_is_refused(tmp_path
     assert sorted(given_out(tmp_path)) == [FIRST, "glossary.md"]
     answered = (tmp_path / FIRST).read_text("utf-8").replace("raise NotImplementedError", "return command  #")
     (tmp_path / "mine.ipynb").write_text(answered, "utf-8")
-    with pytest.raises(CourseError, match=r"mine\.ipynb has an answer"):
+    assert "mine.ipynb" not in given_out(tmp_path)
+    (tmp_path / FIRST).write_text(answered, "utf-8")
+    with pytest.raises(CourseError, match="build 00-start-here"):
         given_out(tmp_path)
 
 

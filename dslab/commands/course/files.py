@@ -21,6 +21,7 @@ RELEASED = ".given.json"  # the fingerprints of a release
 STATE = ".dslab"
 BACKUPS = "before-update"
 DRAFT = ".dslab-draft"
+_GENERATED = b"<!-- Generated from course.toml. -->"  # in a README that describes the notebooks
 
 _FOR_LAPTOPS = ("dslab", "binder", ".devcontainer", ".readme", "README.md", "pyproject.toml", "requirements.txt")
 _FOR_ALL = ("notebooks", "LICENSE", ".gitattributes", ".gitignore", RELEASED)
@@ -59,9 +60,14 @@ def names_below(folder: Path, part: str = "") -> Iterator[str]:
         yield from (path.relative_to(folder).as_posix() for path in paths if path.is_file())
 
 
+def parts_for_students(package: bool) -> tuple[str, ...]:
+    """The files and folders at the top of a course from which students receive something."""
+    return _FOR_ALL + (_FOR_LAPTOPS if package else ())
+
+
 def is_for_students(name: str, package: bool) -> bool:
     """True if students receive this file. With `package` they also get all that `lab` needs to set up."""
-    return name.split("/")[0] in _FOR_ALL + (_FOR_LAPTOPS if package else ()) and not name.startswith(SOURCES)
+    return name.split("/")[0] in parts_for_students(package) and not name.startswith(SOURCES)
 
 
 def omitted_in(files: Files) -> set[str]:
@@ -76,6 +82,8 @@ def for_students(files: Files, package: bool) -> Files:
     """The files that students receive. Notebooks that travel alone say which version of the package they need."""
     omitted = omitted_in(files)
     chosen = {name: data for name, data in files.items() if is_for_students(name, package) and name not in omitted}
+    if _GENERATED in files.get("README.md", b""):
+        chosen["README.md"] = files["README.md"]
     version = version_in(files.get)
     return chosen | ({VERSION: f"{version}\n".encode()} if version and not package else {})
 
@@ -93,10 +101,14 @@ def draft(path: Path, data: bytes) -> Path:
     path.parent.mkdir(parents=True, exist_ok=True)
     hidden = path.with_name(f".{path.name}{DRAFT}")
     hidden.unlink(missing_ok=True)
-    with hidden.open("xb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
+    try:
+        with hidden.open("xb") as file:
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+    except OSError:
+        hidden.unlink(missing_ok=True)  # or a full disk would stay full
+        raise
     if path.exists():
         shutil.copymode(path, hidden)
     elif data.startswith(b"#!"):

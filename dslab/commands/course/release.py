@@ -3,63 +3,56 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.commands.course.binder import launch_link, link_in, starting_at, with_link
-from dslab.commands.course.cells import is_answered, key, parse
 from dslab.commands.course.files import (
     RELEASED,
     CourseError,
     Files,
     for_students,
-    is_for_students,
     is_notebook,
     names_below,
     omitted_in,
+    parts_for_students,
     read,
     remove,
     write,
 )
+from dslab.commands.course.front_page import front_page_report, with_front_page
 from dslab.commands.course.git import ask
 from dslab.commands.course.given import file_hash, from_json, given_in, given_until, to_json
+from dslab.commands.course.selection.decision import Selection, notebook_fault, select, why_held
 from dslab.commands.course.solutions import Solutions
 from dslab.commands.environment import ROOT, Environment
 from dslab.contents import read_outline, why_outdated
+from dslab.disk_space import why_no_room
 from dslab.grading.reading import regions
 from dslab.outputs import Output, OutputError
 
 
 def refuse_solutions(files: Files) -> None:
-    """Raises CourseError if one of a course's files has an answer or a hidden check."""
+    """Raises CourseError if a notebook or script has an answer. It is kept for older programs: `select` does more."""
     for name, data in files.items():
-        if name.endswith(".ipynb"):
-            notebook = parse(data)
-            if notebook is None or key(notebook, "kind") != "student":
-                raise CourseError(f"{name} is not a notebook that `build` made for students: move it elsewhere")
-            if any(map(is_answered, notebook["cells"])):
-                raise CourseError(f"{name} has an answer in it: run `python -m dslab build` first")
-        elif name.startswith("notebooks/") and name.endswith(".py") and regions.has_mark(data.decode(errors="replace")):
+        if name.endswith(".ipynb") and (fault := notebook_fault(name, data)):
+            raise CourseError(fault)
+        if name.startswith("notebooks/") and name.endswith(".py") and regions.has_mark(data.decode(errors="replace")):
             raise CourseError(f"{name} has a solution or a hidden test in it: move it to notebooks/source")
-        elif name.startswith("notebooks/") and Path(name).name in ("part.toml", "answers.md"):
-            raise CourseError(f"{name} belongs to the source of a part: move it to notebooks/source, or rename it")
 
 
 def refuse_stale(notebooks: Path) -> None:
-    """Raises CourseError if a notebook in this folder is older than its source or than course.toml."""
+    """Raises CourseError if a notebook in this folder is not what its source and course.toml give."""
     from dslab.authoring.source import BuildError
-    from dslab.authoring.stale import stale_in
+    from dslab.authoring.stale import why_stale
 
     try:
-        names = stale_in(notebooks)
+        stale = why_stale(notebooks)
     except BuildError as error:
         raise CourseError(f"Nothing was released: {error}") from None
-    if why := why_outdated(notebooks):
+    if why := why_outdated(notebooks) or stale:
         raise CourseError(why)
-    if names:
-        raise CourseError(f"{', '.join(names)}: the notebook is older than its source; run "
-                          f"`python -m dslab build {' '.join(names)}` first")
 
 
 def release_course(root: Path, folder: Path, package: bool, solutions: Solutions | None = None,
@@ -73,15 +66,28 @@ def release_course(root: Path, folder: Path, package: bool, solutions: Solutions
     Raises:
         CourseError: another solution would be given out, or somebody's file would be overwritten.
     """
-    names = [name for name in names_below(root) if is_for_students(name, package=True) and name != RELEASED]
-    names = [name for name in names if "/." not in name]  # such as an editor's swap file, which may hold a solution
-    files = for_students({name: (root / name).read_bytes() for name in names}, package)
-    refuse_solutions(files)
+    return _release(_selected(root, package), root, folder, package, solutions, binder)
+
+
+def _selected(root: Path, package: bool) -> Selection:
+    """The package is read even if it stays here, because a handout may quote it."""
+    selection = select(root, [part for part in parts_for_students(package=True) if part != RELEASED])
+    selection.keep_to(parts_for_students(package))
+    selection.files = for_students(selection.files, package)
+    return selection.check()
+
+
+def _release(selection: Selection, root: Path, folder: Path, package: bool, solutions: Solutions | None,
+             binder: str | None) -> Files:
+    files = dict(selection.files)
     if any(folder.resolve().is_relative_to(root / part) for part in ("notebooks", "dslab")) or folder.resolve() == root:
         raise CourseError(f"{folder} is a part of the course itself: name a folder outside it")
     try:
         with Output(folder, "course"):  # for its lock; a release has its own record, which `update` reads
             files |= _model_answers(solutions or Solutions.asked(root), folder)
+            files = with_front_page(files, root, folder, package)
+            selection.check_made({"README.md": files.get("README.md", b"")})
+            _refuse_changed_leaks(selection, files, folder)
             link = link_in(read(folder / "README.md") or b"") if binder is None else binder
             if link and package:
                 places = (f"notebooks/{notebook.place}" for notebook in read_outline(root / "notebooks"))
@@ -110,6 +116,27 @@ def _model_answers(solutions: Solutions, folder: Path) -> Files:
 
 def _answered_in(model_answers: bytes) -> set[str]:
     return set(re.findall(r"---- model answer: (\S+) ----", model_answers.decode("utf-8", "replace")))
+
+
+def _refuse_changed_leaks(selection: Selection, files: Files, folder: Path) -> None:
+    """`_put` removes what an earlier release should not have had, but never a file that somebody has changed."""
+    earlier = from_json(read(folder / RELEASED))
+    for name in sorted(dict(earlier).keys() & set(names_below(folder)) - files.keys()):
+        data = (folder / name).read_bytes()
+        if (name, file_hash(data)) not in earlier and (why := selection.why(name) or why_held(data, selection.secrets)):
+            raise CourseError(f"{folder / name} was changed after its release, and is not for students ({why}): "
+                              f"move it out of {folder}")
+
+
+def _report_folder(selection: Selection, files: Files, folder: Path, before: set[str]) -> Iterator[str]:
+    """Name the leaks that have left a release's folder, and those that somebody has put there by hand."""
+    present = set(names_below(folder))
+    if leaked := sorted(filter(selection.why, before - present)):
+        yield "Warning: an earlier release had these files. They are removed, but students and Git may still have them:"
+        yield from (f"  {name}" for name in leaked)
+    for name in sorted(present - files.keys()):
+        if why := why_held((folder / name).read_bytes(), selection.secrets):
+            yield f"Warning: move {folder / name} away before students get the folder. It was not released: {why}"
 
 
 def _put(files: Files, root: Path, folder: Path) -> None:
@@ -154,15 +181,16 @@ def main(argv: Sequence[str]) -> int:
     try:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw)
-        files = release_course(ROOT, options.course, not options.notebooks_only, solutions, link)
+        selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
+        files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link)
+        warnings = list(_report_folder(selection, files, options.course, before))
     except OSError as error:
-        raise CourseError(
-            f"The release stopped at {error.filename or options.course} ({error.strerror or error}):"
-            " put that right, and run the same command again"
-        ) from None
+        place = error.filename or options.course
+        raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}):"
+                          " put that right, and run the same command again") from None
     print(f"{options.course}: released {'without' if options.notebooks_only else 'with'} the package and its pins")
-    print("\n".join(f"  {name}" for name in files if name.startswith("notebooks/")))
-    for line in solutions.report(files):
+    print("\n".join(f"  {name}" for name in files if name.startswith("notebooks/") and name not in selection.own))
+    for line in (front_page_report(files), *selection.report(), *warnings, *solutions.report(files)):
         print(line)
     if link := link_in(files.get("README.md", b"")):
         print(f"Push {options.course}, not your repository with its solutions. Then this link launches it:\n  {link}")

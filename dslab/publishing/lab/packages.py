@@ -6,11 +6,15 @@ import hashlib
 import io
 import json
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from pathlib import Path
 from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from dslab.commands.course.files import Files, names_below
+from dslab.commands.course.files import Files
+from dslab.commands.course.selection.decision import Selection, select
 from dslab.lite.elsewhere import MODULES
 from dslab.places import ROOT
 from dslab.publishing import tools
@@ -27,6 +31,7 @@ AT_START = ("anywidget", "comm", "dslab", "ipykernel", "ipython", "ipywidgets", 
 STARTUP = "dslab_startup.py"
 LOADER = Path(__file__).with_name("loader.js")     # it says why the modules get another ending
 _RUNTIME = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip")
+_SELECTION: ContextVar[Selection] = ContextVar("selection")
 
 
 def installed() -> Path:
@@ -73,12 +78,27 @@ def python(folder: Path, beside_notebooks: Files) -> tuple[Files, dict[str, Any]
     return files, {"pyodideUrl": f"./pyodide/{PYODIDE}/loader.js", "loadPyodideOptions": options}
 
 
+def selected(notebooks: Path | None = None) -> Selection:
+    """What students get of the package and the notebooks; within `selecting`, what that has decided."""
+    return _SELECTION.get(None) or select(ROOT, ("dslab", "notebooks"), notebooks)
+
+
+@contextmanager
+def selecting(notebooks: Path) -> Iterator[Selection]:
+    """Decides once for a whole site, which has files of the package in its lab, its extension and its front page."""
+    token = _SELECTION.set(selected(notebooks))
+    try:
+        yield _SELECTION.get()
+    finally:
+        _SELECTION.reset(token)
+
+
 def package_files() -> Files:
     """The files of the package that a browser may get."""
-    names = [name for name in names_below(ROOT, "dslab") if "/." not in name]   # a swap file may hold anything
+    files = {name: data for name, data in selected().files.items() if name.startswith("dslab/")}
     unused = re.compile(r"dslab/(docs|notebooks|publishing|semester|widgets/labextensions)/|dslab/authoring/new_part"
                         r"|.*(README|reference)\.md")
-    return {name: (ROOT / name).read_bytes() for name in names if not unused.match(name)} | {
+    return {name: data for name, data in files.items() if not unused.match(name)} | {
         STARTUP: b'__import__("importlib").import_module("dslab.lite.kernel").start()\n'}
 
 

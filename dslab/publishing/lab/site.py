@@ -18,10 +18,9 @@ from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
 from dslab.commands.course.cells import Notebook, to_bytes
 from dslab.commands.course.files import Files, names_below
-from dslab.commands.course.release import refuse_solutions, refuse_stale
+from dslab.commands.course.release import refuse_stale
 from dslab.commands.environment import say
 from dslab.lite.update import STAMP, stamp_for
-from dslab.places import PACKAGE
 from dslab.publishing.lab import packages
 from dslab.publishing.lab.runs import Recordings, cells_to_run
 from dslab.publishing.tools import ToolError
@@ -40,14 +39,16 @@ def given_out(folder: Path = NOTEBOOKS) -> Files:
     """What students receive of a folder of notebooks.
 
     Raises:
-        CourseError: a notebook holds an answer, or is older than its source.
+        CourseError: a notebook holds an answer, or is not what its source gives.
     """
     refuse_stale(folder)
     omitted = {notebook_place(source).as_posix() for source in read_course(folder).omitted}
-    files = {name: (folder / name).read_bytes() for name in names_below(folder)
-             if name not in omitted and not name.startswith("source/") and "/." not in f"/{name}"}
-    refuse_solutions({f"notebooks/{name}": data for name, data in files.items()})
-    return files
+    files = _below("notebooks/", packages.selected(folder).check().files)
+    return {name: data for name, data in files.items() if name not in omitted}
+
+
+def _below(folder: str, files: Files) -> Files:
+    return {name.removeprefix(folder): data for name, data in files.items() if name.startswith(folder)}
 
 
 def record_notebooks(given: Files, cells: Collection[tuple[Path, str]] | None, folder: Path = NOTEBOOKS) -> Recordings:
@@ -98,10 +99,10 @@ def _for_the_browser(notebook: Notebook) -> bytes:
 
 def _extension() -> Files:
     """The course's extension of JupyterLab, in a folder whose name changes with its content."""
-    folder = PACKAGE / "widgets" / "labextensions" / "dslab"
-    scripts = {name: (folder / name).read_bytes() for name in names_below(folder) if name.endswith(".js")}
+    files = _below("dslab/widgets/labextensions/dslab/", packages.selected().files)
+    scripts = {name: data for name, data in files.items() if name.endswith(".js")}
     below = packages.named_by_content("{}", b"".join(scripts.values()))
-    about = json.loads((folder / "package.json").read_bytes())
+    about = json.loads(files["package.json"])
     about["jupyterlab"]["_build"]["load"] = f"{below}/entry.js"
     return {"course/package.json": json.dumps(about).encode()} | {f"course/{below}/{name}": data
                                                                   for name, data in scripts.items()}

@@ -1,0 +1,56 @@
+"""Tells hatchling which files a wheel or a source archive has. pyproject.toml names this file."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+from typing import Any
+
+from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+
+_EXTENSIONS = "dslab/widgets/labextensions"
+_SHARED = "share/jupyter/labextensions"  # so that any JupyterLab beside the package, as on a hub, shows saved labs
+
+
+class SelectionHook(BuildHookInterface):
+    """Adds the files that students get."""
+
+    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        """Fill in hatchling's tables of files. An editable install gives nothing out, so nothing is searched."""
+        if version == "editable":
+            build_data["shared_data"][_EXTENSIONS] = _SHARED
+            return
+        sys.path.insert(0, self.root)
+        try:
+            names = self._selected(Path(self.root))
+        finally:
+            sys.path.remove(self.root)
+        for name in names:
+            path = str(Path(self.root, name))
+            if self.target_name == "sdist":
+                build_data["force_include"][path] = name
+            elif "/" in name and path not in self.build_config.force_include:
+                build_data["force_include"][path] = f"dslab/{name.removeprefix('dslab/')}"
+                if name.startswith(f"{_EXTENSIONS}/"):
+                    build_data["shared_data"][path] = _SHARED + name.removeprefix(_EXTENSIONS)
+
+    def _selected(self, root: Path) -> list[str]:
+        from dslab.commands.course.files import RELEASED, SOURCES, names_below, read
+        from dslab.commands.course.given import file_hash, from_json
+        from dslab.commands.course.selection.decision import select
+
+        selection = select(root, ("dslab", "notebooks", "README.md", "requirements.txt"))
+        names = set(selection.files)
+        if (root / SOURCES).is_dir():
+            if selection.faults:
+                sys.exit("\n".join(selection.faults.values()))
+        else:  # a release or a source archive: what was let into it stays, and a student's answers stop no install
+            released = from_json(read(root / RELEASED))
+            for name in {*names_below(root, "dslab"), *names_below(root, "notebooks")} - names:
+                if (root / "PKG-INFO").exists() or (name, file_hash((root / name).read_bytes())) in released:
+                    names.add(name)
+            selection.held |= dict.fromkeys(selection.faults, "somebody has worked in it")
+            selection.held = {name: reason for name, reason in selection.held.items() if name not in names}
+        for line in selection.report():
+            self.app.display_warning(line)
+        return sorted(names)

@@ -1,0 +1,259 @@
+"""Sorts a course's files into those that students get and those that are held back, each with its reason."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from dslab.commands.course.cells import has_name, is_answered, key, parse
+from dslab.commands.course.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
+from dslab.commands.course.selection import signatures
+from dslab.commands.course.selection.secret_text import Secrets
+from dslab.commands.course.selection.unpacking import UnreadableError, members_of
+from dslab.outputs import record_of
+
+PUBLIC = "source/public.txt"  # the lecturer's list of files that only look secret
+_SEE = 'see "What students get" in dslab/docs/giving-out.md'
+
+# These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
+_EXAMPLES = re.compile(
+    r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks)\.md|authoring/new_part\.txt"
+    r"|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))")
+_COURSE_FILES = re.compile(
+    r"[^/]+|binder/(postBuild|(apt|runtime|requirements)\.txt)|\.devcontainer/(Dockerfile|devcontainer\.json)"
+    r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
+    r"|data/(cells|course|notes|outline)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
+    r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
+    r"|workshops/questions/your_own_protocol\.py)")
+_COURSE_FOLDERS = re.compile(
+    r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)")
+_PACKAGE_FILES = re.compile(
+    r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder"
+    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif")
+_PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
+_WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
+
+
+@dataclass
+class Selection:
+    """What students get, by the paths in a release.
+
+    Attributes:
+        public: the paths that the lecturer has listed in PUBLIC.
+        own: those of `files` that the lecturer has added.
+        held: why each other file or folder stays behind. The sources and hidden files are not listed.
+        faults: for each file that the course needs and that can't go out, a sentence with the remedy.
+    """
+
+    secrets: Secrets
+    public: set[str]
+    files: Files = field(default_factory=dict)
+    own: list[str] = field(default_factory=list)
+    held: dict[str, str] = field(default_factory=dict)
+    faults: dict[str, str] = field(default_factory=dict)
+
+    def check(self, below: str = "") -> Selection:
+        """Return the selection, or raise CourseError if it has faults in that folder."""
+        if faults := [fault for name, fault in self.faults.items() if name.startswith(below)]:
+            raise CourseError("\n".join(faults))
+        return self
+
+    def check_made(self, pages: Files) -> None:
+        """Raise CourseError if one of these pages, which were made from the sources, quotes a secret."""
+        for name, data in pages.items():
+            if name not in self.public and (reason := self.secrets.quoted(self.secrets.shingles_in(data))):
+                raise CourseError(f"{name}: {reason}. Take that text out of its source. If it is no secret, {_SEE}")
+
+    def keep_to(self, parts: Collection[str]) -> None:
+        """Neither report nor refuse what lies outside these folders."""
+        self.own = [name for name in self.own if name.split("/")[0] in parts]
+        self.held = {name: why for name, why in self.held.items() if name.split("/")[0] in parts}
+        self.faults = {name: why for name, why in self.faults.items() if name.split("/")[0] in parts}
+
+    def why(self, name: str) -> str:
+        """Say why a file or a folder above it is held back, or return ""."""
+        places = (name, *(f"{folder.as_posix()}/" for folder in Path(name).parents))
+        return next((self.held[place] for place in places if place in self.held), "")
+
+    def report(self) -> Iterator[str]:
+        """Yield the lines that name the lecturer's own files, and what was held back."""
+        if self.own:
+            yield "Your own files, which students get too:"
+            yield from (f"  {_printable(name)}" for name in sorted(self.own))
+        if self.held:
+            yield "Held back, and left where they are:"
+            yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self.held.items()))
+            yield f"If one of these is meant for students, {_SEE}."
+
+
+def _printable(text: str) -> str:
+    return "".join(sign if sign.isprintable() else "?" for sign in text)
+
+
+def select(root: Path, parts: Collection[str], notebooks: Path | None = None) -> Selection:
+    """Decide on these files and folders of `root`. `notebooks` stands for its folder of that name."""
+    selector = _Selector(notebooks or root / "notebooks")
+    for part in parts:
+        selector.collect(part, selector.notebooks if part == "notebooks" else root / part)
+    return selector.decide()
+
+
+def why_held(data: bytes, secrets: Secrets, *, is_public: bool = False) -> str:
+    """Say why students must not get this content, or return "". `is_public` overrules all that is in doubt."""
+    try:
+        for name, text in members_of(data):
+            reason = signatures.kind_of_output(text)
+            if not reason and not is_public:
+                found = secrets.shingles_in(text)
+                by_name = next(filter(None, map(signatures.kind_by_name, name.split("/"))), "")
+                reason = by_name or signatures.likely_kind(text) or secrets.quoted(found) or secrets.copied(found)
+            if reason:
+                return f"{reason} ({name} in it)" if name else reason
+    except UnreadableError as error:
+        return "" if is_public else str(error)
+    return ""
+
+
+def _is_module(name: str, data: bytes) -> bool:
+    """Tell the package's code, which may do what an exercise asks for, from a stray script."""
+    if not re.fullmatch(r"dslab/[\w/]+\.py", name):
+        return False
+    return data.startswith((b'"""', b'r"""')) or name.startswith(("dslab/protocols/", "dslab/lessons/"))
+
+
+class _Selector:
+    """Collects files by their places and names, and then decides by their content."""
+
+    def __init__(self, notebooks: Path) -> None:
+        from dslab.authoring.folders import all_sources_in, notebook_place
+
+        self.notebooks = notebooks
+        self.built = {f"notebooks/{notebook_place(source).as_posix()}" for source in all_sources_in(notebooks)}
+        self.omitted = omitted_in({COURSE_FILE: read(notebooks / "data/course.json") or b""})
+        _, listed = next(members_of(read(notebooks / PUBLIC) or b""))
+        self.public = {line.strip().replace("\\", "/") for line in listed.decode(errors="replace").splitlines()}
+        self.selection = Selection(Secrets(notebooks), self.public)
+        self.candidates: Files = {}
+        self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
+
+    def collect(self, name: str, path: Path, reason: str = "") -> None:
+        """Take a file or all below a folder, unless there is a reason against it and the lecturer has not listed it."""
+        if name in self.omitted or f"{name}/" in (SOURCES, "dslab/notebooks/"):  # the second is a wheel's copy
+            return
+        if "/" in name and path.is_symlink():
+            reason = reason or self._why_not_followed(path)
+        if path.is_dir():
+            self._collect_folder(name, path, reason)
+        elif reason and name not in self.public:
+            self.selection.held[name] = reason
+        elif path.is_file():
+            self.candidates[name] = path.read_bytes()
+
+    def _collect_folder(self, name: str, folder: Path, reason: str) -> None:
+        entries = {path.name for path in folder.iterdir()}
+        kind = self._note_outputs(folder) or signatures.kind_of_folder(entries)
+        if not _COURSE_FOLDERS.fullmatch(name) and "__init__.py" not in entries:
+            reason = reason or kind
+        if reason and not any(listed.startswith(f"{name}/") for listed in self.public):
+            self.selection.held[f"{name}/"] = reason
+            return
+        for entry in sorted(entries):
+            if not entry.startswith(".") and not is_local(entry):
+                self.collect(f"{name}/{entry}", folder / entry, reason or signatures.kind_by_name(entry, entries))
+
+    def _note_outputs(self, folder: Path) -> str:
+        """Remember what dslab wrote into a folder, to know its copies. Return what the folder is for, or ""."""
+        for receipt in filter(Path.is_file, folder.glob(".?*.dslab")):
+            self.written |= dict.fromkeys(receipt.read_text("ascii", "replace").split(), signatures.MARKS)
+        record = record_of(folder)
+        if not record or not any((folder / name).exists() for name in record.files):
+            return ""
+        kind = f"{record.kind} that dslab wrote"
+        for name, digests in record.files.items():
+            if record.kind not in _WITH_COPIES:
+                self.written |= dict.fromkeys(digests, kind)
+            elif name in ("notes.pdf", "index.html", "cluster.html", "playground.html"):
+                self.written |= dict.fromkeys(digests, signatures.SITE)
+        return kind
+
+    def _why_not_followed(self, link: Path) -> str:
+        target = Path(os.path.realpath(link))
+        if not target.is_file():
+            return "a link to a folder or to nothing"
+        if target.is_relative_to((self.notebooks / "source").resolve()):
+            return "a link to a source"
+        self._note_outputs(target.parent)
+        return signatures.kind_by_name(target.name)
+
+    def decide(self) -> Selection:
+        """Judge all that was collected. The package's code comes first, since a handout may quote it."""
+        selection, secrets = self.selection, self.selection.secrets
+        for name, data in sorted(self.candidates.items(), key=lambda file: not _is_module(*file)):
+            if _EXAMPLES.fullmatch(name):
+                continue
+            if self._is_built(name, data) or _COURSE_FILES.fullmatch(name):
+                self._check_course_file(name, data)
+            elif _is_module(name, data) and not (signatures.kind_of_output(data) or signatures.likely_kind(data)):
+                secrets.in_package |= (found := secrets.shingles_in(data))
+                self._refuse(name, secrets.copied(found, solutions=False))
+            elif reason := why_held(data, secrets, is_public=name in self.public) or self._as_written(data):
+                selection.held[name] = reason
+                if reason == signatures.HAND_IN:
+                    self._hold_modules_of(name, data)
+            elif not _PACKAGE_FILES.fullmatch(name):
+                selection.own.append(name)
+        for name, reason in secrets.repeated.items():
+            self._refuse(name, reason)
+        left_out = selection.held.keys() | selection.faults.keys()
+        selection.files = {name: data for name, data in self.candidates.items() if name not in left_out}
+        selection.own = [name for name in selection.own if name not in left_out]
+        return selection
+
+    def _as_written(self, data: bytes) -> str:
+        return self.written.get(hashlib.sha256(data).hexdigest(), "") if data else ""
+
+    def _is_built(self, name: str, data: bytes) -> bool:
+        if self.built:
+            return name in self.built
+        place = re.fullmatch(r"notebooks/(?:workshops/)?([^/]+)\.ipynb", name)
+        return bool(place and (notebook := parse(data)) and key(notebook, "name") == place[1])
+
+    def _check_course_file(self, name: str, data: bytes) -> None:
+        if name.endswith(".ipynb") and (fault := notebook_fault(name, data)):
+            self.selection.faults[name] = fault
+        else:
+            secrets = self.selection.secrets
+            text = b"\n".join(text for _, text in members_of(data))
+            self._refuse(name, secrets.quoted(secrets.shingles_in(_PICTURE.sub(b"", text))))
+
+    def _refuse(self, name: str, reason: str) -> None:
+        if reason and name not in self.public:
+            remedy = "Take that text out"
+            if name in self.built:
+                remedy = f"Run `python -m dslab build {Path(name).stem}`, and see that no cell shows that text"
+            self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is no secret, {_SEE}"
+
+    def _hold_modules_of(self, hand_in: str, data: bytes) -> None:
+        folder = hand_in.rpartition("/")[0]
+        if _COURSE_FOLDERS.fullmatch(folder) or f"{folder}/__init__.py" in self.candidates:
+            return
+        for module in re.findall(r"(?:from|import) +(\w+)", data.decode(errors="replace")):
+            if (name := f"{folder}/{module}.py") in self.candidates and name not in self.public:
+                self.selection.held[name] = "a module of a hand-in"
+
+
+def notebook_fault(name: str, data: bytes) -> str:
+    """Say why one of the course's notebooks can't go out and what to do, or return ""."""
+    notebook, build = parse(data), f"`python -m dslab build {Path(name).stem}`"
+    if notebook is None or key(notebook, "kind") != "student":
+        return f"{name} is not a notebook that `build` made for students: move it elsewhere, and run {build}"
+    remedy = f"run {build} first, which keeps your version in a copy that students don't get"
+    if any(map(is_answered, notebook["cells"])):
+        return f"{name} has an answer in it: {remedy}"
+    if any(cell["source"].strip() and not has_name(cell) for cell in notebook["cells"]):
+        return f"{name} has a cell that is not from its source: {remedy}"
+    return ""

@@ -1,0 +1,123 @@
+"""Recognises backups and hand-ins by their names, and what dslab writes by its content."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection
+
+from dslab.commands.course.cells import is_answered, key, parse
+from dslab.commands.course.selection.unpacking import readings_of
+
+BACKUP, HAND_IN, SOURCE = "a backup", "a hand-in, or a notebook with answers", "a copy of a source"
+EXAM, REPORT, MARKS = "an exam or its key", "a report on students' work", "students' marks"
+PROJECT, RELEASE, SITE = "a team's project", "a part of an earlier release", "a part of a published site"
+
+_NAMES = {
+    r"\.(kept|bak|backup|orig|old|rej|save|sw[op]|tmp)[-\d]*(\.|$)|~$|^~\$|^#.*#$|^backups?$|^\.git$": BACKUP,
+    r"-copy\d+|( - (copy|kopie|copie|copia)|-checkpoint)( \(\d+\))?(\.|$)|conflicted copy|\.sync-conflict": BACKUP,
+    r"_assignsubmission_|_attempt_\d{4}-|^(hand[-_ ]?ins|submissions)(\.zip)?$": HAND_IN,
+    r"_assignfeedback_": REPORT,
+    r"^(part\.toml|course\.toml|answers\.md)$": SOURCE,
+    r"\.py[co]$": "compiled code",
+}
+_COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\))"
+                   r"(?=\.|$)")
+_FOLDERS = {(".given.json",): RELEASE, ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT,
+            ("keys", "print.html"): EXAM, ("results.json", "grades.csv"): REPORT, ("notes.pdf", ".nojekyll"): SITE}
+_JSON_KEYS = {  # the first of each is a key of the outermost object
+    "entries schema kind seed": EXAM, "questions schema code minutes": EXAM, "hand_ins assignment": REPORT,
+    "result checks max_points": REPORT, "checks max_points flags": REPORT, "stdout_visibility tests": REPORT,
+    "results_sha256": MARKS, "format dslab-marks": MARKS, "student mark work": MARKS,
+}
+_HEADINGS = {  # as words, so that a table is still known after a spreadsheet has saved it
+    b"student code part a right answer": EXAM, b"question title taught in points": EXAM,
+    b"student name code q1": EXAM, b"student name code version": EXAM,
+    b"assignment duedate timestamp student_id": MARKS, b"question student points max_points": MARKS,
+    b"student name id login email total": MARKS, b"student name total so far": MARKS,
+    b"student_id kind cell text": REPORT, b"question row title out of mean": REPORT,
+    b"question marker answers out of": REPORT, b"template students share of points": REPORT,
+}
+_PAGES = {
+    rb'class="dslab-exam(?: paper| sheet|" data-mode="(?:exam|print|review))': EXAM,
+    rb"/Title ?\((?:Exams to print|Answer sheets|.{0,100}examiner's copy)": EXAM,
+    rb"default-src \S{1,6}none\S{1,6}; base-uri \S{1,6}none\S{1,6}; form-action": REPORT,
+    rb'<testcase classname="[^"]{0,200}ipynb': REPORT,
+    rb'href="data:,">\s*<link rel="stylesheet" href="(?:notes|reveal/reveal)\.css"': SITE,
+}
+_LINES = {  # each pattern begins a line of the file
+    (rb'[# \t]*%%.{0,200}name="', rb"[# \t]*%%.{0,200}tags=\["): SOURCE,
+    (rb"[#/= \t]*BEGIN[ _-]*(?:SOLUTION|HIDDEN TESTS|MARK SCHEME)",): "a text with a solution or a hidden test",
+    (rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$", rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)"): "an exam's problems",
+    (rb"\[\[work\]\]", rb"class *="): "a semester's file",
+    (rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
+    (rb"## Needs and faults", rb"## The protocol"): PROJECT,
+}
+_ANSWER_CELL = re.compile(rb"---- (?:exercise: [a-z0-9-]+ \W?\(write your|model answer: [a-z0-9-]+ -)")
+_PERSON = re.compile(rb"\b(student(_id)?|e ?mail|username|login|surname|last name|full name|matrikelnummer)\b")
+_MARK = re.compile(rb"\b(grade|marks?|points|score|bewertung|punkte|id number|sis|student id|end of line)\b")
+
+
+def kind_by_name(name: str, beside: Collection[str] = ()) -> str:
+    """Say what a file or folder with this name is, or "". "zero-copy.pdf" is a copy only beside "zero.pdf"."""
+    original = _COPY.sub("", name)
+    if original != name and original in beside:
+        return BACKUP
+    return next((kind for pattern, kind in _NAMES.items() if re.search(pattern, name.lower())), "")
+
+
+def kind_of_folder(names: Collection[str]) -> str:
+    """Say what a folder with these entries holds, or ""."""
+    return next((kind for needed, kind in _FOLDERS.items() if all(name in names for name in needed)), "")
+
+
+def kind_of_output(text: bytes) -> str:
+    """Say which of dslab's confidential files this is, or "". These signs leave no doubt."""
+    start = text[:200].lstrip()
+    if start.startswith((b"{", b"[")):
+        if b'"cells"' in text and (notebook := parse(text)):
+            if key(notebook, "exam"):
+                return EXAM
+            if key(notebook, "kind") in ("instructor", "solutions"):
+                return "a notebook with the solutions"
+            return HAND_IN if any(map(is_answered, notebook["cells"])) else ""
+        for names, kind in _JSON_KEYS.items():
+            if all(f'"{name}"'.encode() in text for name in names.split()) and _has_key(text, names.split()[0]):
+                return kind
+    if start.startswith((b"<", b"%PDF")):
+        for pattern, kind in _PAGES.items():
+            if re.search(pattern, text):
+                return kind
+    head = b" ".join(readings_of(text[:20_000] if start.startswith(b"<") else start)[0].split()[:30])
+    return next((kind for heading, kind in _HEADINGS.items() if heading in head), "")
+
+
+def _has_key(text: bytes, name: str) -> bool:
+    try:
+        data = json.loads(text)
+    except (ValueError, RecursionError):
+        return text.lstrip().startswith(b"{")  # a file that was cut short tells as much
+    first = data[0] if isinstance(data, list) else data
+    return isinstance(first, dict) and name in first
+
+
+def likely_kind(text: bytes) -> str:
+    """Say what a file seems to be that students should not get, or "". A lecturer may know better."""
+    if _ANSWER_CELL.search(text):
+        return "a copy or export of a notebook, whose cells may hold answers"
+    if b'"nbformat"' in text and parse(text):
+        return "a notebook that `build` did not make for this place"
+    lines = b"\n" + text
+    for patterns, kind in _LINES.items():
+        if all(re.search(rb"(?m)\n(?i:%b)" % pattern, lines) for pattern in patterns):
+            return kind
+    return "a class list or gradebook" if _is_gradebook(text[:4000]) else ""
+
+
+def _is_gradebook(start: bytes) -> bool:
+    if b"spreadsheetml" in start:
+        columns = re.findall(rb"<t\b[^<>]*>([^<]*)", start)[:12]
+    else:
+        columns = re.split(rb"[,;](?! )|\t", start.partition(b"\n")[0])
+    heading = b" ".join(readings_of(b" ".join(columns))[0].split())
+    return len(columns) > 1 and bool(_PERSON.search(heading) and _MARK.search(heading))
