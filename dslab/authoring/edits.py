@@ -34,23 +34,31 @@ class Edit(NamedTuple):
 def _typed_in(cell: Any) -> list[Any]:
     """Return what a person can write in a cell, without what running and saving it changes."""
     metadata = cell.get("metadata", {})
-    return [cell["cell_type"], "".join(cell["source"]).replace("\r\n", "\n").rstrip(), cell.get("attachments") or {},
-            sorted(set(metadata.get("tags", ())) - {"nbval-ignore-output"}),
-            float(metadata.get("nbgrader", {}).get("points", 0))]
+    return [
+        cell["cell_type"],
+        "".join(cell["source"]).replace("\r\n", "\n").rstrip(),
+        cell.get("attachments") or {},
+        sorted(set(metadata.get("tags", ())) - {"nbval-ignore-output"}),
+        float(metadata.get("nbgrader", {}).get("points", 0)),
+    ]
 
 
 def _pieces(path: Path, data: bytes) -> list[tuple[str, str]]:
     """Return the id and digest of each cell that is not empty, of each generated table, or else of the whole text."""
     pieces: list[tuple[str, Any]]
     if path.suffix == ".ipynb":
-        pieces = [(str(cell.get("id")), _typed_in(cell)) for cell in json.loads(data)["cells"]
-                  if "".join(cell["source"]).strip() or cell.get("attachments")]
+        pieces = [
+            (str(cell.get("id")), _typed_in(cell))
+            for cell in json.loads(data)["cells"]
+            if "".join(cell["source"]).strip() or cell.get("attachments")
+        ]
     else:
         text = data.decode("utf-8-sig", "replace")
         tables = _TABLE.findall(text) if path.name == "README.md" else []
         pieces = [("", piece.split()) for piece in tables or [text] if piece.strip()]
-    return [(name, hashlib.sha256(json.dumps(piece, sort_keys=True).encode()).hexdigest()[:8])
-            for name, piece in pieces]
+    return [
+        (name, hashlib.sha256(json.dumps(piece, sort_keys=True).encode()).hexdigest()[:8]) for name, piece in pieces
+    ]
 
 
 def digests_of(path: Path, data: bytes) -> list[str]:
@@ -128,5 +136,7 @@ def write_built(path: Path, data: bytes) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         replace_file(path, data)
     except OSError as error:
-        raise OutputError(f"{path} cannot be written ({error.strerror or error}), and is left as it was: "
-                          "put that right, and run the same command again") from None
+        raise OutputError(
+            f"{path} cannot be written ({error.strerror or error}), and is left as it was: "
+            "put that right, and run the same command again"
+        ) from None

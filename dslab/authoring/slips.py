@@ -16,7 +16,8 @@ _SECRET_TAGS = ("solution", "mutant", "hidden", OFF)
 _SWITCH_OFF = f'To switch a cell off, keep its header and add "{OFF}" to its tags, as in tags=["hidden", "{OFF}"]'
 
 _SECRET_TAG = rf"""(?:\[|,)\s*+["'“”„‘’]({"|".join(_SECRET_TAGS)})["'“”‘’]"""
-_NEAR_HEADER = re.compile(rf"""
+_NEAR_HEADER = re.compile(
+    rf"""
       ^[^\w%]*+ % \W*+ (?: (?:markdown|md|raw) \] | (?:name|tags) \s*= )   # other signs around the percent signs
     | ^\s*+ \# [#\s]*+ % \s*+ % \s*+ $                                     # only those signs
     | \[markdown\] \s*+ (?:name|tags) \s*=                                 # attributes without them
@@ -24,9 +25,15 @@ _NEAR_HEADER = re.compile(rf"""
     | ^\#[#\s]*+ name="\w++-[\w-]++" \s*+ $
     | ^(?:\s*+\#[#%\s]*+)? (?:\w++=(?:"[^"]*+"|[\d.]++)\s++)*+ tags= [^\]]*? {_SECRET_TAG}   # a header's second line
     | ^[#\s]*+ % .*? \btags\b [^\]]{{0,80}}? {_SECRET_TAG}
-""", re.VERBOSE | re.IGNORECASE)
-_OPENING_MARKS = [words for subject in ("solution", "hiddentests", "markscheme") for verb in ("begin", "start")
-                  for words in (verb + subject, subject + verb)]
+""",
+    re.VERBOSE | re.IGNORECASE,
+)
+_OPENING_MARKS = [
+    words
+    for subject in ("solution", "hiddentests", "markscheme")
+    for verb in ("begin", "start")
+    for words in (verb + subject, subject + verb)
+]
 _RESERVED_PROBLEM = re.compile(r"(?m)^\*\*Problem \d+ \(\d+ marks?\):")
 
 
@@ -45,11 +52,19 @@ def refuse_near_headers(path: Path, text: str) -> None:
             continue
         for sign in re.sub(r'"[^"]*"', "", line).rstrip():
             if _plain(sign) in ("", " ") and sign != " ":
-                raise BuildError(path, at, f"this header has an invisible {unicodedata.name(sign).lower()}: "
-                                 "type the line again, with ordinary spaces")
+                raise BuildError(
+                    path,
+                    at,
+                    f"this header has an invisible {unicodedata.name(sign).lower()}: "
+                    "type the line again, with ordinary spaces",
+                )
         if not is_header:
-            raise BuildError(path, at, "this line is nearly a cell's header, so students might get what follows it: "
-                             f'write a header on one line that begins with exactly "# %% ". {_SWITCH_OFF}')
+            raise BuildError(
+                path,
+                at,
+                "this line is nearly a cell's header, so students might get what follows it: "
+                f'write a header on one line that begins with exactly "# %% ". {_SWITCH_OFF}',
+            )
 
 
 def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -> None:
@@ -61,11 +76,19 @@ def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -
             lists = re.sub(r"\b(?:done|needs|needs_any)=\[[^\]]*\]?", "", line)
             lost = [tag for tag in re.findall(_SECRET_TAG, lists) if tag not in tags.get(at, ())]
             if at not in tags and (lost or above in ('"""', "'''")):
-                raise BuildError(path, at, "this header begins no cell, so students might get what follows it: "
-                                 f"close or remove the triple quotes or the ``` above it. {_SWITCH_OFF}")
+                raise BuildError(
+                    path,
+                    at,
+                    "this header begins no cell, so students might get what follows it: "
+                    f"close or remove the triple quotes or the ``` above it. {_SWITCH_OFF}",
+                )
             if lost:
-                raise BuildError(path, at, f'the tag "{lost[0]}" has no effect here, so students would get the cell: '
-                                 f'write all tags in one list, as in tags=["{lost[0]}"]')
+                raise BuildError(
+                    path,
+                    at,
+                    f'the tag "{lost[0]}" has no effect here, so students would get the cell: '
+                    f'write all tags in one list, as in tags=["{lost[0]}"]',
+                )
         above = line.rstrip() or above
 
 
@@ -94,9 +117,21 @@ def exposed_secrets(source: Source) -> Iterator[Mistake]:
                     yield cell, f"{words}, which has the key `{key}`: tag it {tag}, or remove that key", 0
         for at, line in enumerate(cell.text.split("\n"), start=1):
             if _is_stray_mark(line, cell.kind) or re.match(r"[#/=\s]*BEGIN (HIDDEN TESTS|MARK SCHEME)", line):
-                yield cell, (f'{words} with what follows {line.strip()!r}: write "{regions.BEGIN}" in an exercise, '
-                             'or move the secret to a cell tagged "hidden" or "solution"'), at
+                yield (
+                    cell,
+                    (
+                        f'{words} with what follows {line.strip()!r}: write "{regions.BEGIN}" in an exercise, '
+                        'or move the secret to a cell tagged "hidden" or "solution"'
+                    ),
+                    at,
+                )
         reserved = _RESERVED_PROBLEM.search(cell.text)
-        if reserved and "</details>" in (before := cell.text[:reserved.start()]):
-            yield cell, (f"{words} with this further problem: give it a header of its own, with "
-                         'tags=["problem", "solution"] if it is reserved for exams'), before.count("\n") + 1
+        if reserved and "</details>" in (before := cell.text[: reserved.start()]):
+            yield (
+                cell,
+                (
+                    f"{words} with this further problem: give it a header of its own, with "
+                    'tags=["problem", "solution"] if it is reserved for exams'
+                ),
+                before.count("\n") + 1,
+            )

@@ -13,15 +13,60 @@ from dslab.exams.written_sources import ProblemError, read_problems
 PATH = Path("01_small_sum.py")
 KEYS = 'name="sum-secret" tags=["solution"]'
 CODE, PROSE = '\n# %% name="sum-code" tags=["play"]\nx = 1\n\n', '\n# %% [markdown] name="sum-prose"\n# Text.\n\n'
-STARTS = ["# # %% ", "# # # %% ", "## %% ", "    # %% ", "\t# %% ", "#%% ", "#  %% ", "# %%", "# %%[markdown] ",
-          "# % % ", "# % ", "# %%% ", "%% ", "#\xa0%% ", "# %%\xa0", "\ufeff# %% ", "# %\u200b% ", "# ％％ ", "# ", "",
-          "# [markdown] ", "# && ", "# <!-- %% ", "// # %% ", "y = 2# %% ", "# OFF %% "]
-HEADERS = [*(start + KEYS for start in STARTS), '# tags=["solution"]', 'tags=["problem", "solution"]',
-           '# # %% title="T" tags=["hidden"] name="x"', "# # %%", "# ### BEGIN HIDDEN TESTS", "# ### BEGIN SOLUTON",
-           "# ### START SOLUTION", "# ### BEGIN\xa0SOLUTION", "# === BEGIN MARK SCHEME ===",
-           *(f'# %% name="sum-secret" {rest}' for rest in (
-               'tag=["solution"]', 'tags=["Solution"]', 'tags["solution"]', "tags=[“solution”]",
-               'tags=["solution"', 'tags="solution"', "solution", "points=2", 'property="Order"'))]
+STARTS = [
+    "# # %% ",
+    "# # # %% ",
+    "## %% ",
+    "    # %% ",
+    "\t# %% ",
+    "#%% ",
+    "#  %% ",
+    "# %%",
+    "# %%[markdown] ",
+    "# % % ",
+    "# % ",
+    "# %%% ",
+    "%% ",
+    "#\xa0%% ",
+    "# %%\xa0",
+    "\ufeff# %% ",
+    "# %\u200b% ",
+    "# ％％ ",
+    "# ",
+    "",
+    "# [markdown] ",
+    "# && ",
+    "# <!-- %% ",
+    "// # %% ",
+    "y = 2# %% ",
+    "# OFF %% ",
+]
+HEADERS = [
+    *(start + KEYS for start in STARTS),
+    '# tags=["solution"]',
+    'tags=["problem", "solution"]',
+    '# # %% title="T" tags=["hidden"] name="x"',
+    "# # %%",
+    "# ### BEGIN HIDDEN TESTS",
+    "# ### BEGIN SOLUTON",
+    "# ### START SOLUTION",
+    "# ### BEGIN\xa0SOLUTION",
+    "# === BEGIN MARK SCHEME ===",
+    *(
+        f'# %% name="sum-secret" {rest}'
+        for rest in (
+            'tag=["solution"]',
+            'tags=["Solution"]',
+            'tags["solution"]',
+            "tags=[“solution”]",
+            'tags=["solution"',
+            'tags="solution"',
+            "solution",
+            "points=2",
+            'property="Order"',
+        )
+    ),
+]
 
 
 @pytest.mark.parametrize("header", HEADERS)
@@ -38,12 +83,24 @@ def test_a_wrapped_cell_is_refused(text, above, mark):
         parse_source(PATH, f"{text}{above}{mark}\n# %% {KEYS}\n# SECRET\n{mark}\n")
 
 
-@pytest.mark.parametrize("more", [
-    '\n# %% name="sum-magic"\n# %%time\nx = 1', CODE + "# %matplotlib inline", CODE + "# %%%%%%%%%%",
-    CODE + 'dict(name="a-b", tags=["hidden"])', CODE + 'dict(\n    name="a-b",\n    tags=["hidden"],\n)',
-    CODE + 'tags = ["solution"]', CODE + "# send solution", PROSE + f"# `# %% {KEYS}` begins a cell.",
-    PROSE + "# ### A smart solution", PROSE + '# <a name="a-b" title="T">', PROSE + "# | % | % |",
-    PROSE + "# ```mermaid\n# %% a remark\n#     %% another\n# ```", '\n# %% name="sum-x" title="5\xa0ms"\nx = 1'])
+@pytest.mark.parametrize(
+    "more",
+    [
+        '\n# %% name="sum-magic"\n# %%time\nx = 1',
+        CODE + "# %matplotlib inline",
+        CODE + "# %%%%%%%%%%",
+        CODE + 'dict(name="a-b", tags=["hidden"])',
+        CODE + 'dict(\n    name="a-b",\n    tags=["hidden"],\n)',
+        CODE + 'tags = ["solution"]',
+        CODE + "# send solution",
+        PROSE + f"# `# %% {KEYS}` begins a cell.",
+        PROSE + "# ### A smart solution",
+        PROSE + '# <a name="a-b" title="T">',
+        PROSE + "# | % | % |",
+        PROSE + "# ```mermaid\n# %% a remark\n#     %% another\n# ```",
+        '\n# %% name="sum-x" title="5\xa0ms"\nx = 1',
+    ],
+)
 def test_honest_text_builds(text, more):
     parse_source(PATH, f"{text}{more}\n")
 
