@@ -156,9 +156,10 @@ class _Selector:
     def _collect_folder(self, name: str, folder: Path, reason: str) -> None:
         entries = {path.name for path in folder.iterdir()}
         kind = self._note_outputs(folder) or signatures.kind_of_folder(entries)
-        if not _COURSE_FOLDERS.fullmatch(name) and "__init__.py" not in entries:
+        is_package = name.startswith("dslab/") and "__init__.py" in entries
+        if not is_package and not _COURSE_FOLDERS.fullmatch(name):
             reason = reason or kind
-        if reason and not any(listed.startswith(f"{name}/") for listed in self.public):
+        if reason and (folder.is_symlink() or not any(listed.startswith(f"{name}/") for listed in self.public)):
             self.selection.held[f"{name}/"] = reason
             return
         for entry in sorted(entries):

@@ -23,8 +23,11 @@ _NAMES = {
 }
 _COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\))"
                    r"(?=\.|$)")
-_FOLDERS = {(".given.json",): RELEASE, ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT,
-            ("keys", "print.html"): EXAM, ("results.json", "grades.csv"): REPORT, ("notes.pdf", ".nojekyll"): SITE}
+_FOLDERS = {
+    (".given.json",): RELEASE, ("dslab", "notebooks"): RELEASE, ("notes.pdf", "index.html", "slides"): SITE,
+    ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT, ("keys", "print.html"): EXAM,
+    ("results.json", "grades.csv", "students"): REPORT,
+}
 _JSON_KEYS = {  # the first of each is a key of the outermost object
     "entries schema kind seed": EXAM, "questions schema code minutes": EXAM, "hand_ins assignment": REPORT,
     "result checks max_points": REPORT, "checks max_points flags": REPORT, "stdout_visibility tests": REPORT,
@@ -45,15 +48,15 @@ _PAGES = {
     rb'<testcase classname="[^"]{0,200}ipynb': REPORT,
     rb'href="data:,">\s*<link rel="stylesheet" href="(?:notes|reveal/reveal)\.css"': SITE,
 }
-_LINES = {  # each pattern begins a line of the file
+_LINES = {  # each pattern begins a line of the file, in lower case
     (rb'[# \t]*%%.{0,200}name="', rb"[# \t]*%%.{0,200}tags=\["): SOURCE,
-    (rb"[#/= \t]*BEGIN[ _-]*(?:SOLUTION|HIDDEN TESTS|MARK SCHEME)",): "a text with a solution or a hidden test",
+    (rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)",): "a text with a solution or a hidden test",
     (rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$", rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)"): "an exam's problems",
     (rb"\[\[work\]\]", rb"class *="): "a semester's file",
     (rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
-    (rb"## Needs and faults", rb"## The protocol"): PROJECT,
+    (rb"## needs and faults", rb"## the protocol"): PROJECT,
 }
-_ANSWER_CELL = re.compile(rb"---- (?:exercise: [a-z0-9-]+ \W?\(write your|model answer: [a-z0-9-]+ -)")
+_ANSWER_CELL = re.compile(rb"-- +(?:exercise: +[a-z0-9-]+ +\\?\(write +your|model +answer: +[a-z0-9-]+ +-)")
 _PERSON = re.compile(rb"\b(student(_id)?|e ?mail|username|login|surname|last name|full name|matrikelnummer)\b")
 _MARK = re.compile(rb"\b(grade|marks?|points|score|bewertung|punkte|id number|sis|student id|end of line)\b")
 
@@ -103,13 +106,13 @@ def _has_key(text: bytes, name: str) -> bool:
 
 def likely_kind(text: bytes) -> str:
     """Say what a file seems to be that students should not get, or "". A lecturer may know better."""
-    if _ANSWER_CELL.search(text):
+    if _ANSWER_CELL.search(text.replace(b"{-}", b"-").replace(b"\\PYZhy{}", b"-")):  # LaTeX's hyphens
         return "a copy or export of a notebook, whose cells may hold answers"
     if b'"nbformat"' in text and parse(text):
         return "a notebook that `build` did not make for this place"
-    lines = b"\n" + text
+    lines = b"\n" + text.lower()
     for patterns, kind in _LINES.items():
-        if all(re.search(rb"(?m)\n(?i:%b)" % pattern, lines) for pattern in patterns):
+        if all(re.search(rb"(?m)\n" + pattern, lines) for pattern in patterns):
             return kind
     return "a class list or gradebook" if _is_gradebook(text[:4000]) else ""
 

@@ -9,10 +9,10 @@ import io
 import re
 import tarfile
 import zipfile
-import zlib
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import IO
+
+from dslab.commands.course.selection.pdf_text import pdf_text
 
 MOST_BYTES, MOST_MEMBERS, DEEPEST = 200_000_000, 20_000, 6  # of all that is packed in one file
 
@@ -24,7 +24,6 @@ _ASCII_ESCAPE = re.compile(rb"\\u00([2-7][0-9a-fA-F])")
 _ENTITY = re.compile(rb"&(?:amp;)*(#?\w{1,8};)")
 _WORD_RUN = re.compile(rb"</?w:(?!p\b|br\b|tab\b)[^<>]*>")  # Word may begin a new run within a word
 _TAG = re.compile(rb"<[/?!]?[a-zA-Z][^<>]*>")
-_PDF_STRING = re.compile(rb"\(((?:\\.|[^\\()]){0,2000})\)(\s*-?\d{1,2}(?:\.\d+)?\s*(?=\())?")
 _LETTERS = bytes(code if re.match(rb"\w", bytes([code])) else 32 for code in range(256)).lower()
 
 
@@ -80,26 +79,10 @@ def _decoded(data: bytes) -> bytes:
     if _MEDIA.match(data):
         return b""
     if data.startswith(b"%PDF"):
-        data = _pdf_text(data)
+        data = pdf_text(data)
     elif data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         data = data.decode("utf-16", "replace").encode()
     return data.removeprefix(codecs.BOM_UTF8).replace(b"\0", b"")
-
-
-def _pdf_text(data: bytes) -> bytes:
-    """Return a PDF's title and the text that it stores as letters. Text stored as glyph numbers is not read."""
-    pieces, room = [b"%PDF"], MOST_BYTES
-    for section in data.split(b"endstream"):
-        head, _, stream = section.partition(b"stream")
-        pieces += re.findall(rb"/Title ?\(.{0,200}", head)
-        if room <= 0 or re.search(rb"/Subtype ?/Image|/Length1", head[-400:]):  # a picture or a font
-            continue
-        with suppress(zlib.error):
-            stream = zlib.decompressobj().decompress(stream.lstrip(), room)
-        room -= len(stream)
-        text = b"".join(letters if kerning else letters + b" " for letters, kerning in _PDF_STRING.findall(stream))
-        pieces.append(re.sub(rb"\\[0-7]{3}", b" ", text))
-    return b"\n".join(pieces)
 
 
 def words_in(text: bytes) -> bytes:
