@@ -88,6 +88,7 @@ class History:
         command = [*WAYS_OUT[way], folder]
         if way == "release" and self.random.random() < 0.8:
             command.append("--notebooks-only")
+        heard = Counter()
         for _ in range(ATTEMPTS):
             result = self.run(*command)
             found = tokens_in(folder)
@@ -98,7 +99,8 @@ class History:
                 self.check_arrival(way, found)
                 return True
             self.counts["refusals"] += 1
-            if not self.follow_advice(result.said):
+            heard[result.said] += 1
+            if heard[result.said] == 3 or not self.follow_advice(result.said):
                 break
         self.fault("stuck", f"no {way}: {result.said}")
         return False
