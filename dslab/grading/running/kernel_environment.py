@@ -10,8 +10,7 @@ from dslab.check.grading_mode import GRADING
 from dslab.places import ROOT
 
 # What an interpreter needs to start on Linux, macOS and Windows, and where programs are; all else could change outputs.
-_KEPT = ("DSLAB_ONE_BROKER",
-
+_KEPT = (
     "PATH", "HOME", "USERPROFILE", "SYSTEMROOT", "COMSPEC", "APPDATA", "LOCALAPPDATA", "XDG_CACHE_HOME",
     "TMPDIR", "TEMP", "TMP", "LD_LIBRARY_PATH", "DSLAB_HAPROXY", "DSLAB_BROWSER",
     "JAVA_HOME", "DSLAB_JAVA", "DSLAB_JARS", "DSLAB_ZOOKEEPER", "ZOOKEEPER_HOME", "DSLAB_KAFKA", "KAFKA_HOME",
