@@ -98,6 +98,13 @@ def test_an_output_among_the_notebooks_is_known_by_its_record_under_another_name
     assert decide(tmp_path, {"binder/x": "s1 50", "notebooks/mine.md": "mine"}).own == ["notebooks/mine.md"]
 
 
+def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
+    tables = {"a": "login,Sums", "b": "name;login;email;Sheet", "c": "Identifier,Status,Grade,Maximum grade",
+              "d": "server,score,points", "e": "order,email,total"}
+    selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
+    assert selection.own == ["notebooks/d", "notebooks/e"]
+
+
 def test_the_lecturer_overrules_a_doubt_but_not_marks(tmp_path):
     files = {"notebooks/a.py": SOLUTION, "notebooks/b.csv": MARKS}
     selection = decide(tmp_path, files | {"notebooks/source/public.txt": "\ufeff" + "\r\n".join(files)})

@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection
 
 from dslab.commands.course.cells import is_answered, key, parse
-from dslab.commands.course.selection.unpacking import readings_of
+from dslab.commands.course.selection.unpacking import readings_of, words_in
 
 BACKUP, HAND_IN, SOURCE = "a backup", "a hand-in, or a notebook with answers", "a copy of a source"
 EXAM, REPORT, MARKS = "an exam or its key", "a report on students' work", "students' marks"
@@ -26,7 +26,7 @@ _COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak
 _FOLDERS = {
     (".given.json",): RELEASE, ("dslab", "notebooks"): RELEASE, ("notes.pdf", "index.html", "slides"): SITE,
     ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT, ("keys", "print.html"): EXAM,
-    ("results.json", "grades.csv", "students"): REPORT,
+    ("results.json", "grades.csv", "students"): REPORT, ("marks.csv", "last-run.json", "students"): MARKS,
 }
 _JSON_KEYS = {  # the first of each is a key of the outermost object
     "entries schema kind seed": EXAM, "questions schema code minutes": EXAM, "hand_ins assignment": REPORT,
@@ -57,8 +57,10 @@ _LINES = {  # each pattern begins a line of the file, in lower case
     (rb"## needs and faults", rb"## the protocol"): PROJECT,
 }
 _ANSWER_CELL = re.compile(rb"-- +(?:exercise: +[a-z0-9-]+ +\\?\(write +your|model +answer: +[a-z0-9-]+ +-)")
-_PERSON = re.compile(rb"\b(student(_id)?|e ?mail|username|login|surname|last name|full name|matrikelnummer)\b")
-_MARK = re.compile(rb"\b(grade|marks?|points|score|bewertung|punkte|id number|sis|student id|end of line)\b")
+_RECORD = re.compile(rb'{"kind": "[^"]*", "of": "[^"]*", "key": "')
+_STUDENT = re.compile(rb"student([ _]?(id|number|name))?|matrikel\w*|id number|maximum grade|semester total")
+_PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|login|(sur|last |full |nach)name")
+_MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
 
 
 def kind_by_name(name: str, beside: Collection[str] = ()) -> str:
@@ -77,6 +79,8 @@ def kind_of_folder(names: Collection[str]) -> str:
 def kind_of_output(text: bytes) -> str:
     """Say which of dslab's confidential files this is, or "". These signs leave no doubt."""
     start = text[:200].lstrip()
+    if _RECORD.match(start):
+        return "dslab's record of a folder of outputs"
     if start.startswith((b"{", b"[")):
         if b'"cells"' in text and (notebook := parse(text)):
             if key(notebook, "exam"):
@@ -114,13 +118,22 @@ def likely_kind(text: bytes) -> str:
     for patterns, kind in _LINES.items():
         if all(re.search(rb"(?m)\n" + pattern, lines) for pattern in patterns):
             return kind
-    return "a class list or gradebook" if _is_gradebook(text[:4000]) else ""
+    return "a class list or gradebook" if _is_gradebook(text) else ""
 
 
-def _is_gradebook(start: bytes) -> bool:
-    if b"spreadsheetml" in start:
-        columns = re.findall(rb"<t\b[^<>]*>([^<]*)", start)[:12]
+def _is_gradebook(text: bytes) -> bool:
+    """Judge a table by its headings. A column of marks may have any name, so the columns about people decide too."""
+    start = text[:50_000]
+    if b"spreadsheetml" in start or b"<office:spreadsheet" in start:
+        columns = re.findall(rb"<(?:t|text:p)\b[^<>]*>([^<]*)", start)[:12]
+    elif start.startswith((b"{", b"[", b"<")):
+        return False
     else:
         columns = re.split(rb"[,;](?! )|\t", start.partition(b"\n")[0])
-    heading = b" ".join(readings_of(b" ".join(columns))[0].split())
-    return len(columns) > 1 and bool(_PERSON.search(heading) and _MARK.search(heading))
+    headings = [b" ".join(words_in(column).split()) for column in columns]
+    if len(headings) < 2:
+        return False
+    if any(map(_STUDENT.fullmatch, headings)) or _PERSON.fullmatch(headings[0]):
+        return True
+    personal = list(filter(_PERSON.fullmatch, headings))
+    return len(personal) > 1 or (bool(personal) and any(map(_MARK.search, headings)))
