@@ -11,7 +11,8 @@ from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import visible
 
 FORMAT, SCHEMA = "dslab-marks", 1
-_MOST_BRACKETS = MARKS_FILE_BYTES // 40  # the page saves fewer; parsed, each takes a hundred bytes or more
+# Parsed values take many times their text. The page writes each on an indented line, so its files have fewer.
+_MOST_BRACKETS, _MOST_COMMAS = MARKS_FILE_BYTES // 50, MARKS_FILE_BYTES // 10
 
 
 class Decision(NamedTuple):
@@ -59,7 +60,7 @@ class Decisions:
             raise GradebookError(f"{file}: it is larger than {MARKS_FILE_BYTES // MB} MB; give a file that was saved "
                                  "on the marking page")
         try:
-            if text.count("{") + text.count("[") > _MOST_BRACKETS:
+            if text.count("{") + text.count("[") > _MOST_BRACKETS or text.count(",") > _MOST_COMMAS:
                 raise ValueError(file)
             saved = json.loads(text)
             if saved["format"] != FORMAT or not (marker := saved["marker"].strip()):
