@@ -139,7 +139,7 @@ def test_a_bad_schedule_is_one_line_and_loses_nothing(here, tmp_path, text, says
     trace.write_text("earlier", "utf-8")
     assert says in one_line(here("run", "raft", "--schedule", schedule, "--json", trace))
     assert trace.read_text("utf-8") == "earlier"
-    assert sorted(file.name for file in tmp_path.iterdir()) == [".trace.json.dslab", "schedule.json", "trace.json"]
+    assert sorted(file.name for file in tmp_path.iterdir()) == ["schedule.json", "trace.json"]
 
 
 @pytest.mark.slow

@@ -26,6 +26,8 @@ from dslab.marks.assignment import Assignment
 from dslab.services.confined import MachineError
 
 if TYPE_CHECKING:
+    from nbformat import NotebookNode
+
     from dslab.grading.running.nbval_plugin import Bench
 
 LONGEST_PLACE = 50  # bytes; "/dslab-" and a kernel's sockets need another 50
@@ -122,6 +124,14 @@ def _cell_limit(seconds: float, on_cluster: bool, has_programs: bool) -> float:
     return CELL_FACTOR * seconds + CELL_EXTRA + CLUSTER_EXTRA * on_cluster + PROGRAM_EXTRA * has_programs
 
 
+def _run_with_room(bench: Bench, notebook: NotebookNode, work: Path, limit: float) -> tuple[dict[str, Outcome], str]:
+    """Raises MachineError if the disk has filled up: a check that could not note its result would count as failed."""
+    ran = bench.run(notebook, work, limit)
+    if why := why_no_scratch(bench.folder):
+        raise MachineError(why)
+    return ran
+
+
 def run_answers(
     assignment: Assignment, answers: Mapping[str, str], *, seconds: float, layers: tuple[str, ...],
     only: Collection[str] | None = None,
@@ -160,9 +170,7 @@ def run_answers(
                 shutil.copytree(bench.folder / name, work, dirs_exist_ok=True)
             notebook = merged_notebook(assignment, kept, seconds=seconds, only=wanted, own=own, folders=folders,
                                        modules=modules)
-            found, report = bench.run(notebook, work, limit)
-            if why := why_no_scratch(bench.folder):  # a check that could not note its result would count as failed
-                raise MachineError(why)
+            found, report = _run_with_room(bench, notebook, work, limit)
             junit = junit or report
             for cell, outcome in found.items():
                 if outcomes.get(cell, Outcome("not run")).what == "not run":
