@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from dslab.arguments import Parser
+from dslab.disk_space import why_no_room
 from dslab.marks.file_names import file_names
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import some, visible
@@ -115,7 +116,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         print(error, file=sys.stderr)
         return 2
     except OSError as error:
-        print(f"{visible(str(error.filename), 200)}: it cannot be read ({error.strerror}); correct {options.file}",
-              file=sys.stderr)
+        unread = f"{visible(str(error.filename), 200)}: it cannot be read ({error.strerror}); correct {options.file}"
+        print(why_no_room(error) or unread, file=sys.stderr)
         return 2
     return 0

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tomllib
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -17,6 +16,7 @@ from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.platforms.times import time_of
 from dslab.marks.text import some, visible
+from dslab.pasted import parse_toml, pasted_hint
 
 _LATE = ("due", "late_penalty", "grace")
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
@@ -238,11 +238,13 @@ class Plan:
 
 def read_plan(path: Path) -> Plan:
     """The plan in a file."""
+    text = text_in(read_bytes(path), str(path))[0].lstrip("\ufeff")
     try:
-        values = tomllib.loads(text_in(read_bytes(path), str(path))[0].lstrip("\ufeff"), parse_float=Decimal)
+        values = parse_toml(text, parse_float=Decimal)
     except (ValueError, ArithmeticError, RecursionError) as error:
         raise GradebookError(f"{path}: this is no valid TOML ({visible(str(error), 200)}); put texts into straight "
-                             'quotes, and write paths with "/" and numbers with a decimal point') from None
+                             'quotes, and write paths with "/" and numbers with a decimal point'
+                             + pasted_hint(text, error)) from None
     top = Section(values, "", str(path), path.parent)
     top.need("class", '"class.csv"')
     groups = _groups(top)

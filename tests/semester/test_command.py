@@ -150,3 +150,10 @@ def test_the_manual_has_every_key_and_its_examples_run():
     shutil.copytree("a", "reports/midterm")
     write("class.csv", "Login,Email\nanna,anna.ek@uni.example\nben,\ncleo,\n")
     assert totals("".join(re.findall("(?s)```toml\n(.*?)```", manual)).partition("\n")[2]) == [50, None, 20]
+
+
+def test_a_pasted_space_is_accepted_and_a_curly_quote_is_named(capsys):
+    reports("A", hand_in("anna", 5))
+    assert status("pass\u00a0= 50\n" + work("A", 100)) == 0
+    assert status("title = \u201cWinter\u201d\n" + work("A", 100)) == 2
+    assert "line 2, column 9 has U+201C" in capsys.readouterr().err
