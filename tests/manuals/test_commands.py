@@ -207,6 +207,26 @@ def test_an_exam_with_a_written_half():
 
 @pytest.mark.slow
 @needs_sandbox
+def test_the_route_through_moodle():
+    from tests.grading.test_autograder import notebook
+
+    write("INSTRUCTOR/02-consensus.ipynb", notebook())
+    write("INSTRUCTOR/case.txt", "4711")
+    write("download/Zoë OExample-Test_39_assignsubmission_file/02-consensus.ipynb", notebook())
+    shutil.make_archive("SUBMISSIONS", "zip", "download")
+    lines = (ROOT / "tests/inputs/moodle/solo-worksheet.csv").read_text("utf-8").splitlines(keepends=True)
+    write("WORKSHEET.csv", lines[0] + lines[5])  # she has an extension
+    dslab("grade SUBMISSIONS.zip --assignment INSTRUCTOR/02-consensus.ipynb --out REPORTS")
+    most = json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"][0]["max_points"]
+    dslab("gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --due '2026-12-15 23:59' --late-penalty 10")
+    assert filled("Grade") == [most]
+    write("APPEAL.csv", "student,bonus\ns5@example.org,1\n")
+    dslab("gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --marks APPEAL.csv")
+    assert filled("Grade") == [most + 1] and Path("REPORTS/moodle-feedback.zip").is_file()
+
+
+@pytest.mark.slow
+@needs_sandbox
 def test_the_zip_for_gradescope():
     from tests.grading.test_autograder import notebook
 
