@@ -23,6 +23,7 @@ from dslab.marks.overrides import (
     lacks_short_answers,
     strike_notes,
     sum_text,
+    was_run,
     with_mark,
     with_strikes,
 )
@@ -31,7 +32,7 @@ from dslab.marks.platforms.lists import Scope, Target
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Rows, saved_marks
-from dslab.marks.results import ANOTHERS_EXAM, Entry, by_hand, unmarked
+from dslab.marks.results import ANOTHERS_EXAM, Entry, by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
@@ -114,6 +115,7 @@ class Settled:
             self.hand_ins[name], sums = with_strikes(one, rules.strike, rules.average)
             self.lines += [f"{self._called(name)}: {said}" for said in sums]
         own = self._give_marks(marks, written=False)
+        waiting = self._waiting_rows()
         self.notes += [f"{self._called(name)}: {visible(flag['text'], 300)}" for name, hand_in in self.hand_ins.items()
                        for flag in hand_in.get("flags", ()) if flag["kind"] == "other-version"]
         self.on_rules = list(self.notes)
@@ -123,7 +125,8 @@ class Settled:
         if rules.deadline:
             self._take_off(rules.deadline)
         for row, names in self._claims.items():
-            self._count(row, [name for name in names if has_points(self.hand_ins[name])], rules.best)
+            if row not in waiting:
+                self._count(row, [name for name in names if has_points(self.hand_ins[name])], rules.best)
         for row, marks in own.items():
             self._give_own(row, marks, on_time)
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
@@ -243,6 +246,16 @@ class Settled:
                     self.hand_ins[name] = self._marked(name, self.hand_ins[name], table, mark, about)
         return own
 
+    def _waiting_rows(self) -> set[int]:
+        """Returns the rows that wait for a newer Python. A hand-in that marks have settled loses its "problem"."""
+        rows: set[int] = set()
+        for name, hand_in in self.hand_ins.items():
+            if waiting_for_python(hand_in):
+                rows.update(() if "excused" in hand_in else self.matches[name].rows)
+            elif "problem" in hand_in and was_run(hand_in):
+                self.hand_ins[name] = {part: value for part, value in hand_in.items() if part != "problem"}
+        return rows
+
     def _note_on_rules(self, *notes: str) -> None:
         self.notes += notes
         self.on_rules += notes
@@ -302,6 +315,8 @@ class Settled:
             if not has_points(one) and "on_paper" in one:
                 self.notes.append(f"{shown}: there is no hand-in and no mark for an answer on paper, and the cell is "
                                   "as it was.")
+            elif not has_points(one) and waiting_for_python(one):
+                self.notes.append(f"{shown}: no points were filled in ({visible(one['problem'], 400)}).")
             elif not has_points(one):
                 instead = "another file of this student counts" if student in graded else "no points were filled in"
                 self.notes.append(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
@@ -419,7 +434,8 @@ class Settled:
 
     def _note_the_rest(self) -> None:
         def is_unread(one: Data) -> bool:
-            return ("exam" not in one or has_points(one)) and "excused" not in one and bool(unmarked(one))
+            written = {*unmarked(one)} - {*waiting_for_python(one)}
+            return ("exam" not in one or has_points(one)) and "excused" not in one and bool(written)
 
         counted = [one for one in self.hand_ins.values() if "replaced_by" not in one]
         concerns: dict[str, Callable[[Data], object]] = {
@@ -456,4 +472,4 @@ def _some(names: Sequence[str]) -> str:
 def _meant(mark: Mark, hand_ins: Mapping[str, Data]) -> Sequence[str]:
     """Of a student's files, a mark is for those that could be graded, if there are any."""
     return [name for name in mark.target.hand_ins
-            if not hand_ins[name].get("problem") or "on_paper" in hand_ins[name]] or mark.target.hand_ins
+            if was_run(hand_ins[name]) or "on_paper" in hand_ins[name]] or mark.target.hand_ins

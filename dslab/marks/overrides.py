@@ -11,7 +11,7 @@ from dslab.marks.assignment import number, total
 from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError
-from dslab.marks.results import by_hand, unmarked
+from dslab.marks.results import by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
@@ -89,7 +89,7 @@ def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Da
 
     Nobody gets less than they had.
     """
-    chosen = {(check["id"], part): check for name in ([] if hand_in.get("problem") else names)
+    chosen = {(check["id"], part): check for name in (names if was_run(hand_in) else [])
               for check, part in _struck_in(hand_in, name)}
     pieces = [(check, part, *(check["parts"][ord(part) - ord("a")] if part else (check["points"], check["max_points"])))
               for (name, part), check in sorted(chosen.items()) if not part or (name, "") not in chosen]
@@ -111,8 +111,15 @@ def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Da
     return hand_in | {"points": points, "struck": struck, "struck_points": now}, said
 
 
+def was_run(hand_in: Data) -> bool:
+    """Whether its checks have results, apart from those that need a newer Python."""
+    return not hand_in.get("problem") or any("needs_python" in check for check in hand_in.get("checks", ()))
+
+
 def has_points(hand_in: Data) -> bool:
     """Whether it was graded, or a person has decided on it."""
+    if waiting_for_python(hand_in):
+        return "excused" in hand_in
     is_marked = any("remark" in check for check in hand_in.get("checks", ()))  # a project's written half
     is_marked &= "typed" not in hand_in  # half an exam would pass for the whole
     return not hand_in.get("problem") or is_marked or "added" in hand_in or "excused" in hand_in

@@ -23,7 +23,7 @@ from dslab.marks.platforms.lists import Listing, Target
 from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.reports import read_results
-from dslab.marks.results import MACHINE, Entry, unmarked
+from dslab.marks.results import MACHINE, Entry, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
@@ -38,6 +38,8 @@ _WAITS = {
                 "grading failed or was stopped before this hand-in had a result; grade again"),
     "unread": ("A written answer has not been marked yet.",
                "a written answer has no mark, or its markers differ; name the file with its mark under `marks`"),
+    "python": ("Your hand-in has not been graded yet.",
+               "an answer needs a newer Python; grade again with one, or give its points under `marks`"),
     "typed": ("Your answers have not been entered yet.", "the answers are not typed yet; type them, and grade again"),
     "cell": ("No points have been entered yet.", "the table has no points; enter them, 0, or EX for excused"),
 }
@@ -332,6 +334,7 @@ class _Reports:
             # Single marks decide nothing for a student without a hand-in, or whose answers are not typed.
             is_decided = bool(one and (one.get("total_by_hand") or one["name"] and not {"typed", "problem"} <= {*one}))
             found.took_part = is_decided or any("on_paper" not in their for their in theirs)
+            needs_python = not is_decided and any(map(waiting_for_python, theirs))
             waits = {
                 "machine": any(problem.startswith(MACHINE) for problem in problems) and not (
                     one and one.get("total_by_hand")),
@@ -343,7 +346,7 @@ class _Reports:
                 "paper": not one and not names and row in may_be_on_paper,
                 "lost": one and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
             }
-            found.waits += tuple(why for why, holds in waits.items() if holds)
+            found.waits += ("python",) if needs_python else tuple(why for why, holds in waits.items() if holds)
             points[row] = Points(EXCUSED, most=most) if row in settled.excused else found
             if found.waits and row not in settled.excused:
                 found.state = OPEN

@@ -15,6 +15,7 @@ from tests.semester.made_up import (
     page,
     reports,
     run,
+    table,
     totals,
     work,
     worksheet,
@@ -228,3 +229,13 @@ def test_work_that_was_marked_elsewhere():
     assert [row["Talk (%)"] for row in run(text).values()] == ["87.50", "not graded yet", "not graded yet", "excused"]
     write("talk.csv", "student,team,Lab,Exam\nli1,,1,5\n,owls,2,10\nben,,3,0\n")
     assert totals(text + 'column = "exam"\nteams = { owls = ["anna", "li1"] }') == [50, 0, 25, None]
+
+
+def test_an_answer_that_needs_a_newer_python_holds_back_other_attempts_until_it_is_marked():
+    last = hand_in("Lab_anna_attempt_2026-10-17-10-00-00", 10, 0, problem="it needs Python 3.12")
+    last["checks"][1]["needs_python"] = "3.12"
+    reports("A", hand_in("Lab_anna_attempt_2026-10-15-10-00-00", 1, 1), last)
+    export("A", "class.csv", "--due", DUE, "--late-penalty", "10")
+    assert table("A-filled.csv")[0]["Grade"] == "" and totals(work("A", 100))[0] is None
+    write("marks.csv", "student,question,points\nanna,e2,10\n")
+    assert totals(work("A", 100, 'marks = "marks.csv"'))[0] == totals(work("A", 100, 'strike = "e2"'))[0] == 90
