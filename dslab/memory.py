@@ -8,11 +8,16 @@ import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path, PurePosixPath
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    import psutil
 
 UNLIMITED = 1 << 62
 
 _OWN_CGROUPS = Path("/proc/self/cgroup")
 _CGROUP_ROOT = Path("/sys/fs/cgroup")
+_SET_BY_JUPYTER = {"JPY_PARENT_PID", "JUPYTER_SERVER_ROOT"}  # in a kernel, and in a terminal
 _UNITS = {"": 1, "K": 1 << 10, "M": 1 << 20, "G": 1 << 30, "T": 1 << 40}
 
 
@@ -24,7 +29,12 @@ def free_bytes() -> int:
     """
     if sys.platform == "emscripten":  # a browser does not tell, and stops a cell that imports psutil
         return UNLIMITED
-    return max(0, min(_free_on_machine(), _free_on_hub(), *_free_in_cgroups()))
+    return min(_free_on_machine(), free_within_limits())
+
+
+def free_within_limits() -> int:
+    """Return what the cgroups and MEM_LIMIT leave, or UNLIMITED. A full machine may swap, but a limit kills."""
+    return max(0, min([_free_on_hub(), *_free_in_cgroups()]))
 
 
 def why_no_room(what: str, needed: int) -> str:
@@ -50,17 +60,27 @@ def _free_on_hub() -> int:
     return int(float(limit[1]) * _UNITS[limit[2]]) - _used_by_server()
 
 
+def server_processes() -> list[psutil.Process]:
+    """Return the Jupyter server in whose kernel or terminal this runs, or else this process, with its descendants."""
+    import psutil
+
+    server = psutil.Process()
+    with suppress(psutil.Error, OSError):
+        for parent in server.parents():
+            if _SET_BY_JUPYTER.isdisjoint(server.environ()) or parent.username() != server.username():
+                break
+            server = parent
+    return [server, *server.children(recursive=True)]
+
+
 def _used_by_server() -> int:
-    """Add up the memory of this kernel's Jupyter server, or else of this process, and of all that it has started."""
     try:
         import psutil
     except (ImportError, OSError):
         return 0
     used = 0
     with suppress(psutil.Error, OSError):
-        own = psutil.Process()
-        server = next((parent for parent in own.parents() if str(parent.pid) == os.environ.get("JPY_PARENT_PID")), own)
-        for process in (server, *server.children(recursive=True)):
+        for process in server_processes():
             with suppress(psutil.Error):  # it has ended meanwhile
                 memory = process.memory_info()
                 used += memory.rss - getattr(memory, "shared", 0)

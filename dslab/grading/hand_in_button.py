@@ -97,4 +97,5 @@ def check(name: str, *endless: str) -> None:
         with TemporaryDirectory(ignore_cleanup_errors=True) as folder, chdir(folder):
             write_beside(notebook.beside.files, Path(folder))
             checks = notebook.score(partial(_run_here, notebook, endless))
-    _tell(rows=notebook.rows(checks), summary=notebook.summary(checks) + ("" if CAN_FORK else _NO_LIMITS))
+    summary = notebook.summary(checks) + ("" if CAN_FORK else _NO_LIMITS)
+    _tell(rows=notebook.rows(checks), summary=summary, remark=notebook.memory_note())

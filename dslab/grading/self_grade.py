@@ -13,6 +13,7 @@ from typing import Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules, read_file, top_level, written_files
 from dslab.contents import CELLS, course_folder, read_data, read_outline
+from dslab.grading.memory_budget import ADVICE, NO_ROOM, MemoryBudget
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError, read_notebook
@@ -29,6 +30,7 @@ from dslab.marks.assignment import Assignment, total
 from dslab.marks.results import Check
 from dslab.sandbox import confinement
 from dslab.services.confined import MachineError
+from dslab.services.idle import describe_stopped
 
 _SENTENCES = 2
 _NO_VIRTUAL_TIME = re.compile("the program can't run in virtual time: .*")  # as `dslab.programs.program` says it
@@ -112,6 +114,7 @@ class OwnNotebook:
         self.beside, self.modules = _files(self.assignment, self.notebook, path)
         self.folders = _folders(self.assignment, path)
         self.not_run: dict[str, str] = {}  # by exercise, why this machine can't judge it
+        self.stopped: set[str] = set()  # the notebooks' services that made room for the checks
 
     def files(self) -> list[str]:
         """Returns the paths of the files that must be handed in with the notebook."""
@@ -121,11 +124,31 @@ class OwnNotebook:
         return sorted({*self.modules.files, *programs} - written.keys())
 
     def grade(self, timeout: float = ANSWER_SECONDS, on_cell: Callable[[str], object] = str) -> list[Check]:
-        """Runs the visible checks in the grader's processes."""
+        """Runs the visible checks in the grader's processes, as far as they fit into the server's memory."""
         layers = tuple(layer.name for layer in confinement.probe() if layer.works)
         worker.place(self.beside, layers)
         self.not_run |= {exercise: f"{title} is not installed" for exercise, title in lacking(self.assignment).items()}
-        return self.score(partial(worker.run_answers, folders=self.folders, on_cell=on_cell), timeout, layers)
+        unused = {*self.not_run, *merge(self.assignment, self.notebook).untouched}
+        services = {cell.exercise: cell.service for cell in self.assignment.answers if cell.exercise not in unused}
+        budget = MemoryBudget(set(services.values()))
+        self.not_run |= {exercise: NO_ROOM for exercise, service in services.items() if service in budget.too_large}
+
+        def begin(cell: str) -> None:
+            budget.begun.append(cell)
+            on_cell(cell)
+
+        with budget.enforced():
+            checks = self.score(partial(worker.run_answers, folders=self.folders, on_cell=begin), timeout, layers)
+        self.stopped = budget.stopped
+        self.not_run |= {check["exercise"]: NO_ROOM for check in checks if budget.is_to_blame(check)}
+        return [check for check in checks if not budget.is_to_blame(check)]
+
+    def memory_note(self) -> str:
+        """Says what was stopped or left out for lack of memory; empty if nothing was."""
+        sentences = [describe_stopped(self.stopped)] if self.stopped else []
+        if NO_ROOM in self.not_run.values():
+            sentences.append(f"Checks that had no room here still count when your work is graded. {ADVICE}.")
+        return " ".join(sentences)
 
     def score(self, run: Callable[..., worker.Ran], timeout: float = 0, layers: tuple[str, ...] = ()) -> list[Check]:
         """Scores the checks that this machine can judge, with `run` in the place of `run_answers`."""
@@ -205,6 +228,8 @@ def standing(path: Path, timeout: float = ANSWER_SECONDS) -> list[str]:
     passed = sum(check["status"] == "passed" for check in counted)
     count = len(counted) + len(_lost_checks(own.assignment))
     lines.append((f"visible checks: {passed} of {count} passed. " if count else "") + own.summary(checks))
+    if note := own.memory_note():
+        lines.append(note)
     if waiting := sorted({check["exercise"] for check in counted if check["status"] == "missing"}):
         lines.append(f"not answered yet: {', '.join(waiting)}; write the answer into the cell with that name")
     return [*lines, f"hand in together with the notebook: {', '.join(own.files())}"] if own.files() else lines

@@ -12,7 +12,7 @@ from contextlib import ExitStack, contextmanager, suppress
 
 from dslab.lessons.clusters.installed import why_missing
 from dslab.memory import free_bytes
-from dslab.services import confined
+from dslab.services import confined, idle
 from dslab.services.kafka import Brokers, Mock, ServiceError, kafka, standin
 from dslab.services.kafka.brokers import require_client
 from dslab.services.kafka.memory import BROKER_BYTES
@@ -65,7 +65,7 @@ def shared_cluster() -> Iterator[Brokers | Mock]:
     if not count and confined.required():
         raise confined.MachineError(why)
     require_client()
-    if not _in_use.acquire(blocking=False):
+    if not _in_use.acquire(timeout=idle.STOP_SECONDS):
         raise DslabError("another lab is using Kafka: begin this one after the end of its `with` block")
     try:
         with ExitStack() as stack:
@@ -97,4 +97,5 @@ def _started(count: int) -> Brokers:
     global _running
     stop()
     _running = _stack.enter_context(kafka(count))
+    idle.offer_to_stop("kafka", stop, _in_use, _stack)
     return _running

@@ -11,7 +11,7 @@ from kazoo.exceptions import ZookeeperError
 
 from dslab.lessons.clusters.installed import CLUSTER_BYTES, why_missing
 from dslab.memory import why_no_room
-from dslab.services import confined
+from dslab.services import confined, idle
 from dslab.services.zookeeper import Ensemble, ServiceError, standin, zookeeper
 from dslab.services.zookeeper.inspector import Inspector
 from dslab.sim import DslabError
@@ -54,7 +54,7 @@ def new_ensemble() -> Iterator[Ensemble]:
 @contextmanager
 def shared_ensemble() -> Iterator[Ensemble]:
     """The shared one, with all members up and without a node."""
-    if not _in_use.acquire(blocking=False):
+    if not _in_use.acquire(timeout=idle.STOP_SECONDS):
         raise DslabError("another lab is using ZooKeeper: begin this one after the end of its `with` block")
     try:
         yield _as_good_as_new() or _started()
@@ -83,4 +83,7 @@ def _started() -> Ensemble:
     _stack.close()
     confined.after_hand_in.callback(_stack.close)
     _stack.callback(_running.clear)
-    return _running.setdefault(confined.required(), _stack.enter_context(new_ensemble()))
+    ensemble = _running[confined.required()] = _stack.enter_context(new_ensemble())
+    if ensemble.version:
+        idle.offer_to_stop("zookeeper", _stack.close, _in_use, _stack)
+    return ensemble

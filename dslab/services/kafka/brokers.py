@@ -10,12 +10,13 @@ from typing import Any, NamedTuple
 from dslab import extras
 from dslab.live.keeper import ServiceError
 from dslab.services.cluster import START_SECONDS, Cluster, member_names
+from dslab.services.idle import require_room
 from dslab.services.java import jars
 from dslab.services.java.installed import GET_EXTRA
 from dslab.services.java.processes import ready_to_start
 
 from .disk import Entry, read_log
-from .memory import room_for_brokers
+from .memory import BROKER_BYTES, room_for_brokers
 from .processes import Processes
 
 _ANSWER_SECONDS = 1
@@ -223,10 +224,11 @@ def kafka(brokers: int | None = None, *, progress: jars.Progress = jars.bar_in_t
         progress: shows that download.
 
     Raises:
-        ServiceError: Java, Kafka or its client is missing, or the brokers do not start.
+        ServiceError: Java, Kafka or its client is missing, or the brokers do not fit into memory or do not start.
     """
     names = member_names("b", room_for_brokers() if brokers is None else brokers, most=5)
     require_client()
     installed = ready_to_start("kafka", progress)
+    require_room("This Kafka cluster", len(names) * BROKER_BYTES * 2 // 3)
     with ExitStack() as stack:
         yield Brokers(Processes(stack, installed, names), installed.version)

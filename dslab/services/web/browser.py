@@ -24,7 +24,7 @@ from dslab import extras
 from dslab.certificates import Authority
 from dslab.children import connect_module, start_module
 from dslab.memory import why_no_room
-from dslab.services import confined
+from dslab.services import confined, idle
 from dslab.services.confined import MachineError
 
 from .messages import Reply, Request, location
@@ -186,11 +186,13 @@ class Browser:
 
 
 _drivers: dict[tuple[str, bool], Driver | None] = {}  # None: it did not start, so a notebook does not wait for it again
+_offer, _in_use = ExitStack(), threading.RLock()
 
 
 @atexit.register
 def close_browsers() -> None:
     """Ends the browsers that `real_browser` has kept."""
+    _offer.close()
     while _drivers:
         if driver := _drivers.popitem()[1]:
             driver.close()
@@ -220,6 +222,7 @@ def _driver() -> Driver | None:
         try:
             _drivers[key] = Driver(path, private=grading)
             confined.after_hand_in.callback(close_browsers)
+            idle.offer_to_stop("browser", close_browsers, _in_use, _offer)
         except MachineError:
             if grading:
                 raise
@@ -236,12 +239,13 @@ def real_browser() -> Iterator[Browser | None]:
     Raises:
         MachineError: in place of None, while grading.
     """
-    if (driver := _driver()) is None:
-        yield None
-        return
-    with closing(Proxy(driver.tls)) as proxy:
-        try:
-            yield Browser(driver, proxy)
-        finally:
-            with suppress(MachineError):  # the next block gets a new one
-                driver.ask("close_all")
+    with _in_use:
+        if (driver := _driver()) is None:
+            yield None
+            return
+        with closing(Proxy(driver.tls)) as proxy:
+            try:
+                yield Browser(driver, proxy)
+            finally:
+                with suppress(MachineError):  # the next block gets a new one
+                    driver.ask("close_all")

@@ -9,6 +9,7 @@ from contextlib import ExitStack, closing, contextmanager
 from dslab.live.keeper import ServiceError
 from dslab.services.background import Background
 from dslab.services.cluster import START_SECONDS, Cluster, member_names
+from dslab.services.idle import require_room
 from dslab.services.java import jars
 from dslab.services.java.processes import ready_to_start
 
@@ -17,6 +18,7 @@ from .model.servers import NOTICE, StandIn
 from .processes import Processes
 
 LONGEST_DELAY = SILENCE_SECONDS - 2
+_MEMBER_BYTES = 60_000_000
 
 
 class Ensemble(Cluster):
@@ -78,10 +80,11 @@ def zookeeper(nodes: int = 3, *, progress: jars.Progress = jars.bar_in_terminal)
         progress: shows that download.
 
     Raises:
-        ServiceError: Java or ZooKeeper is missing, or does not start.
+        ServiceError: Java or ZooKeeper is missing, does not fit into memory, or does not start.
     """
     names, administrator = member_names("z", nodes, most=9), f"course:{secrets.token_hex()}"
     installed = ready_to_start("zookeeper", progress)
+    require_room("This ZooKeeper ensemble", len(names) * _MEMBER_BYTES)
     with ExitStack() as stack:
         yield Ensemble(Processes(stack, installed, names, administrator), installed.version, administrator)
 

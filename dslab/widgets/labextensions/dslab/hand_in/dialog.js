@@ -88,8 +88,8 @@ export function openDialog(title) {
       if (hadFocus) footer.lastChild.focus();
     },
     /** @param {string} summary @param {Row[]} rows */
-    finish(summary, rows = []) {
-      status.replaceChildren(element("strong", {}, summary));
+    finish(summary, rows = [], remark = "") {
+      status.replaceChildren(element("strong", {}, summary), remark && ` ${remark}`);
       bar.remove();
       skip.remove();
       cancel.textContent = "Close";

@@ -24,13 +24,13 @@ async function handInAnswers({ lab, panel, view, folder, name, cells, notebook, 
   };
   view.offer(alone, "So far, the download is only the notebook. If an answer uses files of your own, hand those in too.", onDownload);
   requireSaved();
-  const { rows, summary } = await checkNotebook(lab, panel, view, (names) => { packed ??= pack(names); });
+  const { rows, summary, remark } = await checkNotebook(lab, panel, view, (names) => { packed ??= pack(names); });
   await packed;
   score = { points: sum(rows, "points"), of: sum(rows, "of") };
   if (isDownloaded) note(score);
   const cellOf = (exercise) => answerOf(cells, exercise)
     ?? cells.find((cell) => cell.id === exercise || cell.getMetadata("dslab")?.exercise === exercise);
-  view.finish(summary, rows.map((row) => ({ ...row, go: row.exercise && goTo(cellOf(row.exercise)) })));
+  view.finish(summary, rows.map((row) => ({ ...row, go: row.exercise && goTo(cellOf(row.exercise)) })), remark);
 }
 
 function handInExam({ view, name, cells, notebook, goTo, note }) {
