@@ -82,9 +82,16 @@ def _used_by_server() -> int:
     with suppress(psutil.Error, OSError):
         for process in server_processes():
             with suppress(psutil.Error):  # it has ended meanwhile
-                memory = process.memory_info()
-                used += memory.rss - getattr(memory, "shared", 0)
+                used += _used_by(process)
     return used
+
+
+def _used_by(process: psutil.Process) -> int:
+    """Pages that forked processes share count only once, where Linux tells each one's share."""
+    if shares := re.findall(r"Pss_(?:Anon|Shmem): +(\d+) kB", _read(Path(f"/proc/{process.pid}/smaps_rollup"))):
+        return 1024 * sum(map(int, shares))
+    memory = process.memory_info()
+    return int(memory.rss - getattr(memory, "shared", 0))
 
 
 def _free_in_cgroups() -> Iterator[int]:

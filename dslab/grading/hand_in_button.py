@@ -98,4 +98,4 @@ def check(name: str, *endless: str) -> None:
             write_beside(notebook.beside.files, Path(folder))
             checks = notebook.score(partial(_run_here, notebook, endless))
     summary = notebook.summary(checks) + ("" if CAN_FORK else _NO_LIMITS)
-    _tell(rows=notebook.rows(checks), summary=summary, remark=notebook.memory_note())
+    _tell(rows=notebook.rows(checks), summary=summary, remark=notebook.remark())

@@ -15,7 +15,7 @@ NO_ROOM = "your server has too little free memory"
 
 _GRADER_BYTES = 150 * MB  # its kernel, and the processes of the answers
 _SERVICE_BYTES = {"kafka": 600 * MB, "zookeeper": 250 * MB, "browser": 400 * MB}
-_RESERVE_BYTES, _POLL_SECONDS = 40 * MB, 0.1
+_RESERVE_BYTES, _POLL_SECONDS = 40 * MB, 0.25
 
 
 class MemoryBudget:

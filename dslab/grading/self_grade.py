@@ -23,6 +23,7 @@ from dslab.grading.reading.required_programs import lacking
 from dslab.grading.reading.support_files import Beside, read_beside
 from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
+from dslab.grading.scoring.newer_python import python_warning
 from dslab.grading.scoring.points import grade_notebook
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.limits import ANSWER_SECONDS
@@ -143,12 +144,14 @@ class OwnNotebook:
         self.not_run |= {check["exercise"]: NO_ROOM for check in checks if budget.is_to_blame(check)}
         return [check for check in checks if not budget.is_to_blame(check)]
 
-    def memory_note(self) -> str:
-        """Says what was stopped or left out for lack of memory; empty if nothing was."""
-        sentences = [describe_stopped(self.stopped)] if self.stopped else []
+    def remark(self) -> str:
+        """Warns of code that needs a newer Python, and says what was stopped or left out for lack of memory."""
+        sentences = [python_warning(self.assignment, merge(self.assignment, self.notebook), self.modules)]
+        if self.stopped:
+            sentences.append(describe_stopped(self.stopped))
         if NO_ROOM in self.not_run.values():
             sentences.append(f"Checks that had no room here still count when your work is graded. {ADVICE}.")
-        return " ".join(sentences)
+        return " ".join(filter(None, sentences))
 
     def score(self, run: Callable[..., worker.Ran], timeout: float = 0, layers: tuple[str, ...] = ()) -> list[Check]:
         """Scores the checks that this machine can judge, with `run` in the place of `run_answers`."""
@@ -228,7 +231,7 @@ def standing(path: Path, timeout: float = ANSWER_SECONDS) -> list[str]:
     passed = sum(check["status"] == "passed" for check in counted)
     count = len(counted) + len(_lost_checks(own.assignment))
     lines.append((f"visible checks: {passed} of {count} passed. " if count else "") + own.summary(checks))
-    if note := own.memory_note():
+    if note := own.remark():
         lines.append(note)
     if waiting := sorted({check["exercise"] for check in counted if check["status"] == "missing"}):
         lines.append(f"not answered yet: {', '.join(waiting)}; write the answer into the cell with that name")

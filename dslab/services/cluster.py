@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections.abc import Callable
 from typing import Protocol, TypeVar
 
+from dslab import memory
 from dslab.live.keeper import ServiceError
 
+from . import confined
+from .idle import describe_stopped, make_room
 from .ports import HOST
 
 T = TypeVar("T")
@@ -124,6 +128,16 @@ class Cluster:
     def __repr__(self) -> str:
         members = ", ".join(f"{name} {fault or 'up'}" for name, fault in self._faults.items())
         return f"<{self.title}: {members}>"
+
+
+def require_room(what: str, needed: int) -> None:
+    """Make room for a new cluster, or raise ServiceError. Grading ignores memory."""
+    if confined.required():
+        return
+    if stopped := make_room(needed):
+        print(describe_stopped(stopped), file=sys.stderr)
+    if memory.free_within_limits() < needed and (why := memory.why_no_room(what, needed)):
+        raise ServiceError(why)
 
 
 def member_names(letter: str, count: int, most: int) -> list[str]:

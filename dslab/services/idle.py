@@ -15,7 +15,6 @@ from collections.abc import Callable
 from contextlib import ExitStack, suppress
 
 from dslab import memory
-from dslab.live.keeper import ServiceError
 
 from . import confined
 
@@ -73,16 +72,6 @@ def describe_stopped(titles: set[str]) -> str:
         f"To free memory, dslab stopped {' and '.join(sorted(titles))} in your notebooks. "
         "Nothing is lost, and each cell starts what it needs again."
     )
-
-
-def require_room(what: str, needed: int) -> None:
-    """Make room for a new cluster, or raise ServiceError. Grading ignores memory."""
-    if confined.required():
-        return
-    if stopped := make_room(needed):
-        print(describe_stopped(stopped), file=sys.stderr)
-    if memory.free_within_limits() < needed and (why := memory.why_no_room(what, needed)):
-        raise ServiceError(why)
 
 
 def _address(service: str, pid: int) -> str:

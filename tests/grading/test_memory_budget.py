@@ -17,7 +17,8 @@ from dslab.grading.self_grade import OwnNotebook
 from dslab.lessons.zookeeper import current
 from dslab.limits import MB
 from dslab.live.keeper import ServiceError
-from dslab.services import idle
+from dslab.places import ROOT
+from dslab.services import cluster, idle
 from dslab.services.web import browser
 from tests.grading.test_hand_in_button import needs_sandbox, start_here
 
@@ -59,7 +60,7 @@ def test_nothing_starts_on_a_full_server(hub, capsys):
     with hub.in_use, pytest.raises(HandInError, match="Shut Down All Kernels"):
         MemoryBudget(set())
     with pytest.raises(ServiceError, match=r"needs 0\.6 GB"):
-        idle.require_room("This cluster", 600 * MB)
+        cluster.require_room("This cluster", 600 * MB)
     assert "stopped Kafka" in capsys.readouterr().err
 
 
@@ -87,6 +88,16 @@ def test_a_command_in_a_kernel_or_a_terminal_counts_its_server_and_nothing_above
 
 
 @pytest.mark.slow
+def test_memory_that_forks_share_counts_once():
+    code = "import os; from dslab import memory; held = b'x' * 10**8\n"
+    code += "print(memory.free_within_limits()) if os.fork() else os.read(0, 1)"
+    environment = {"MEM_LIMIT": str(300 * MB), "PYTHONPATH": str(ROOT)}
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen([sys.executable, "-c", code], env=environment, **pipes) as parent:
+        assert 100 * MB < int(parent.stdout.readline()) < 200 * MB
+
+
+@pytest.mark.slow
 def test_a_check_that_fills_the_server_is_ended_and_not_called_wrong(hub, tmp_path):
     (path := tmp_path / "own.ipynb").write_text(start_here("import time\ndef echo_back(command):\n    time.sleep(600)"))
     notebook = OwnNotebook(path)
@@ -99,4 +110,4 @@ def test_a_check_that_fills_the_server_is_ended_and_not_called_wrong(hub, tmp_pa
     finally:
         worker.close()
     assert notebook.rows(checks)[0]["text"] == "not run, because your server has too little free memory"
-    assert "stopped Kafka" in notebook.memory_note() and "still count" in notebook.memory_note()
+    assert "stopped Kafka" in notebook.remark() and "still count" in notebook.remark()

@@ -9,8 +9,7 @@ from typing import Any, NamedTuple
 
 from dslab import extras
 from dslab.live.keeper import ServiceError
-from dslab.services.cluster import START_SECONDS, Cluster, member_names
-from dslab.services.idle import require_room
+from dslab.services.cluster import START_SECONDS, Cluster, member_names, require_room
 from dslab.services.java import jars
 from dslab.services.java.installed import GET_EXTRA
 from dslab.services.java.processes import ready_to_start

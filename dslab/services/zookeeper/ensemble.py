@@ -8,8 +8,7 @@ from contextlib import ExitStack, closing, contextmanager
 
 from dslab.live.keeper import ServiceError
 from dslab.services.background import Background
-from dslab.services.cluster import START_SECONDS, Cluster, member_names
-from dslab.services.idle import require_room
+from dslab.services.cluster import START_SECONDS, Cluster, member_names, require_room
 from dslab.services.java import jars
 from dslab.services.java.processes import ready_to_start
 
