@@ -21,6 +21,7 @@ from dslab.commands.course.links import without_omitted
 from dslab.commands.course.release import release_course
 from tests.manuals.pages import anchors, links
 from tests.places import ROOT
+from tests.thorough import sampled
 
 COURSES = [NOTEBOOKS / "source/course.toml", *sorted(NOTEBOOKS.glob("source/courses/*.toml"))]
 
@@ -77,7 +78,7 @@ def adopt(choice, root):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("choice", COURSES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("choice", sampled(COURSES, "six-weeks", name=lambda path: path.stem))
 def test_a_shipped_course_is_released_and_all_its_links_lead_somewhere(choice, tmp_path):
     root = ROOT if choice == COURSES[0] else adopt(choice, tmp_path / "repository")
     stated = tomllib.loads(choice.read_text("utf-8"))
