@@ -11,6 +11,7 @@ from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
 from dslab.grading.scoring.newer_python import python_warning
 from dslab.marks import cli as gradebook
+from dslab.semester import cli as semester
 from tests.thorough import only_thorough
 
 pytestmark = pytest.mark.slow
@@ -98,8 +99,12 @@ def test_the_mark_waits_until_the_lecturer_gives_it(course, tmp_path, monkeypatc
     assert f"python3.14 -m dslab grade {arguments}" in capsys.readouterr().out
     (tmp_path / "book.csv").write_text("login,Sums\nanna,\n")
     (tmp_path / "marks.csv").write_text("student,question,points\nanna,add,3\n")
+    (tmp_path / "class.csv").write_text("login\nanna\n")
+    (tmp_path / "plan.toml").write_text('class = "class.csv"\n[[work]]\nname = "Sums"\nreports = "R"\nweight = 1\n')
     for marks, points, heading in (("", "", "Not graded yet"), ("--marks marks.csv", "9", "Marked by hand")):
         gradebook.main(f"R book.csv --column Sums --out filled{points}.csv {marks}".split())
         assert (tmp_path / f"filled{points}.csv").read_text().split()[1] == f"anna,{points}"
         assert (tmp_path / "R/grades.csv").read_text().split(",")[-2] == points
+        semester.main(["plan.toml", "--out", "M"])
+        assert ("final" if points else "provisional") in (tmp_path / "M/marks.csv").read_text("utf-8")
         assert heading in (tmp_path / "R/students/anna.html").read_text("utf-8")

@@ -186,8 +186,7 @@ def run_answers(
                 raise MachineError(f"the check {check.id} took more than {limit:g} s, so the machine may be too busy")
         fatal = culprit(assignment, found)
         left = [one for one in assignment.checks if one.exercise in wanted - {fatal} and not one.by_hand]
-        done = all(outcomes.get(one.id, Outcome("not run")).what != "not run" for one in left)
-        if done or fatal not in kept:
+        if fatal not in kept or all(outcomes.get(one.id, Outcome("not run")).what != "not run" for one in left):
             return Ran(outcomes, feedback, runs, junit)
         wanted.discard(fatal)
         del kept[fatal]  # its stub stands there in the next turn: each turn has one answer less, so this ends
