@@ -19,12 +19,16 @@ parser = argparse.ArgumentParser(prog="python -m tests.commands.careless", descr
 parser.add_argument("--histories", type=int, default=200, metavar="N")
 parser.add_argument("--first", type=int, default=0, metavar="SEED")
 parser.add_argument("--checkout", type=Path, default=Path(), metavar="PATH", help="whose dslab is tried")
+parser.add_argument("--whole-package", action="store_true", help="give out the subpackages too, which is slow")
 parser.add_argument("--log", action="store_true", help="print each step, and what the commands said")
 
 
 def main(options):
     counts, faulty = Counter(), Counter(dict.fromkeys(FAULTS, 0))
-    with tempfile.TemporaryDirectory() as work, small_course(options.checkout, Path(work)) as course:
+    with (
+        tempfile.TemporaryDirectory() as work,
+        small_course(options.checkout, Path(work), options.whole_package) as course,
+    ):
         for seed in range(options.first, options.first + options.histories):
             history = History(course, seed).play()
             counts.update(history.counts)

@@ -169,13 +169,25 @@ def teach_a_semester(course):
     graded = course.run("grade", outputs / "class.zip", *grading, "--out", outputs / "reports")
     assert (outputs / "reports/grades.csv").exists(), graded.said
     course.must_run("semester", course.work / "semester.toml", "--out", outputs / "final-marks")
+    course.must_run("gradebook", outputs / "reports", students, "--column", "Sheet", "--out", outputs / "filled.csv")
     exam = ["--students", students, "--seed", f"a long phrase with {token('exam')}", "--course", token("exam", 1)]
     questions = ["--notebooks", course.checkout / "notebooks", "--topics", "framing"]
     course.must_run("exam", "midterm", *exam, *questions, "--out", outputs / "midterm")
 
 
+def link_subpackages(course):
+    """Replaces the package's folders by links, which Python follows and a release does not.
+
+    No history changes their 2,000 files, and searching them would take most of its time.
+    """
+    (course.work / "dslab/widgets").mkdir(parents=True)
+    for path in [*course.root.glob("dslab/*"), *course.root.glob("dslab/widgets/*")]:
+        if path.is_dir() and path.name not in ("widgets", "labextensions"):  # a site needs the extension
+            path.symlink_to(path.rename(course.work / path.relative_to(course.root)))
+
+
 @contextmanager
-def small_course(checkout, work):
+def small_course(checkout, work, whole_package=False):
     """Yields a built course in the empty folder `work`. Its commands run the code of `checkout`."""
     course = Course(checkout.resolve(), work.resolve())
     for path in course.checkout.iterdir():
@@ -190,5 +202,7 @@ def small_course(checkout, work):
     with subprocess.Popen(command, cwd=course.root, env=course.environment, **pipes) as course.terminal:
         course.must_run("build", "--changed")
         teach_a_semester(course)
+        if not whole_package:
+            link_subpackages(course)
         course.save()
         yield course

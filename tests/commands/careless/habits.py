@@ -161,7 +161,7 @@ def comment_out(history):
 
 
 def bring_an_output(history):
-    source = history.random.choice(sorted(history.course.outputs.iterdir()))
+    source = history.random.choice(sorted(history.course.outputs.glob("[!.]*")))
     target = another_name(history, source)
     copy(source, target)
     history.made(target, "copies", source)

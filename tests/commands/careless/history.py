@@ -71,7 +71,8 @@ class History:
         """Runs a command, and looks for all that was typed."""
         result = self.course.run(*arguments)
         self.counts["commands"] += 1
-        self.note(f"$ {' '.join(map(str, arguments))}\n{result.said}[status {result.status}]")
+        said = re.sub(r"  dslab/\S+/: a link .*\n", "", result.said)
+        self.note(f"$ {' '.join(map(str, arguments))}\n{said}[status {result.status}]")
         if "Traceback (most recent call last)" in result.said:
             self.fault("crash", result.said.splitlines()[-1])
         places = [path for path in self.course.changeable() if path != self.course.desk]
@@ -86,7 +87,7 @@ class History:
         """Returns whether the lecturer has got a release, site or wheel."""
         folder = self.course.desk / way
         command = [*WAYS_OUT[way], folder]
-        if way == "release" and self.random.random() < 0.8:
+        if way == "release" and self.random.random() < 0.5:
             command.append("--notebooks-only")
         heard = Counter()
         for _ in range(ATTEMPTS):
