@@ -6,14 +6,16 @@ import json
 import re
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
 from dslab.marks.file_names import file_names
-from dslab.marks.platforms.tables import GradebookError
+from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import some, visible
 from dslab.outputs import Output, OutputError, write_file
+from dslab.pasted import name_hint
 from dslab.semester import pages, tables
 from dslab.semester.new_file import MODULE, new_file
 from dslab.semester.people import Class
@@ -102,6 +104,16 @@ def _run(file: Path, folder: Path) -> None:
     print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to look at)" * bool(notes))
 
 
+def _with_pasted_hint(message: str, file: Path) -> str:
+    """If the message quotes a name or path of the file that has an unseen character, add that character's place."""
+    with suppress(OSError, GradebookError):
+        text = text_in(read_bytes(file), str(file))[0]
+        for _, name in re.findall(r"""(["'])(.{1,200}?)\1""", text):
+            if not name.isprintable() and (name in message or visible(name) in message):
+                return message + name_hint(text, name)
+    return message
+
+
 def main(argv: Sequence[str] | None = None) -> int:
     """Returns 0, also if marks are provisional; or 2 if a file cannot be used."""
     options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
@@ -113,10 +125,10 @@ def main(argv: Sequence[str] | None = None) -> int:
         else:
             _run(options.file, options.out)
     except (GradebookError, OutputError) as error:
-        print(error, file=sys.stderr)
+        print(_with_pasted_hint(str(error), options.file), file=sys.stderr)
         return 2
     except OSError as error:
         unread = f"{visible(str(error.filename), 200)}: it cannot be read ({error.strerror}); correct {options.file}"
-        print(why_no_room(error) or unread, file=sys.stderr)
+        print(why_no_room(error) or _with_pasted_hint(unread, options.file), file=sys.stderr)
         return 2
     return 0
