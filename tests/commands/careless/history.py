@@ -22,6 +22,7 @@ FAULTS = ("leak", "loss", "withheld", "stuck", "crash")
 WAYS_OUT = {"release": ["release", "--course"], "site": ["publish"], "wheel": ["wheel"]}
 STEPS = 12
 ATTEMPTS = 30
+PATIENCE = 5  # with one refusal: it comes again while the lecturer mends what stops the advised build
 
 
 class History:
@@ -101,7 +102,7 @@ class History:
                 return True
             self.counts["refusals"] += 1
             heard[result.said] += 1
-            if heard[result.said] == 3 or not self.follow_advice(result.said):
+            if heard[result.said] == PATIENCE or not self.follow_advice(result.said):
                 break
         self.fault("stuck", f"no {way}: {result.said}")
         return False
