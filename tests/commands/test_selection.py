@@ -86,7 +86,8 @@ def test_secrets_are_held_back_in_a_form_in_which_a_handout_goes_out(tmp_path, d
 
 
 def test_backups_are_told_from_files_with_such_words_in_their_names(tmp_path):
-    honest = ["a.md", "zero-copy.pdf", "primary-backup.md", "old-leader.csv", "paper (1).pdf", "copy.py"]
+    honest = ["a.md", "zero-copy.pdf", "primary-backup.md", "old-leader.csv", "paper (1).pdf", "copy.py",
+              "flink-checkpoint.pdf"]
     backups = ["a.md~", "a.md.kept-2", "b.BAK", "b.py.orig", "b-Copy1.py", "a copy 2.md", "source copy/a.svg"]
     selection = decide(tmp_path, {f"notebooks/{name}": "text" for name in honest + backups})
     assert selection.files.keys() == {f"notebooks/{name}" for name in honest}
@@ -103,6 +104,28 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
               "d": "server,score,points", "e": "order,email,total"}
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
     assert selection.own == ["notebooks/d", "notebooks/e"]
+
+
+def test_the_files_of_an_unpacked_hand_in_stay_with_it_and_a_handout_beside_it_does_not(tmp_path):
+    def notebook(source, **about):
+        cell = {"cell_type": "code", "id": "half", "source": source, "metadata": {"dslab": about}}
+        return json.dumps({"cells": [cell], "metadata": {"dslab": {"kind": "student"}}})
+
+    hand_in = notebook("import given, mine\nopen('run 1.csv')", role="answer", exercise="half")
+    places = ["late.ipynb", "class/s1/a.ipynb", "class/s2/b.ipynb", "12-own (1)/12-own.ipynb", "c/s3_17_801_a.ipynb"]
+    theirs = ["run 1.csv", "deep/log.py", "class/s1/essay.md", "12-own (1)/essay.md", "c/s3_17_802_essay.md"]
+    honest = ["given.py", "reading.md", "c/trace_17_802_a.csv"]
+    files = dict.fromkeys(places, hand_in) | dict.fromkeys(theirs + honest, "text") | {
+        "mine.py": "from deep.log import Log", "source/13_more.py": "", "13-more.ipynb": notebook("import given")}
+    selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in files.items()})
+    assert set(selection.own) == {f"notebooks/{name}" for name in honest}
+
+
+def test_a_second_decision_sees_what_has_changed(tmp_path):
+    handout = {"notebooks/a.md": RESERVED.replace("once", "twice")}
+    assert decide(tmp_path, handout).own
+    assert not decide(tmp_path, {"notebooks/a.md": RESERVED}).own
+    assert not decide(tmp_path, handout | {SOURCE: LESSON.replace("once", "twice")}).own
 
 
 def test_the_lecturer_overrules_a_doubt_but_not_marks(tmp_path):
@@ -139,6 +162,7 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
     root = put(tmp_path / "root", {name: (ROOT / name).read_bytes() for name in needed} | {
         SOURCE: LESSON, "notebooks/leak": CHECK, "dslab/widgets/labextensions/leak.js": MARKS,
         "dslab/widgets/labextensions/a.js": "", "notebooks/a.old": "", "notebooks/source/public.txt": "notebooks/a.old",
+        ".gitignore": "private/\n*.old\n", "notebooks/private/leak.md": "mine",
     })
 
     def wheel_of(folder, version="standard"):

@@ -40,7 +40,10 @@ class SelectionHook(BuildHookInterface):
         from dslab.commands.course.selection.decision import select
 
         selection = select(root, ("dslab", "notebooks", "README.md", "requirements.txt"))
-        names = set(selection.files)
+        ignored = set(filter(self.build_config.path_is_excluded, selection.files.keys() - selection.public))
+        selection.held |= dict.fromkeys(ignored, ".gitignore or pyproject.toml excludes it")
+        selection.own = [name for name in selection.own if name not in ignored]
+        names = selection.files.keys() - ignored
         if (root / SOURCES).is_dir():
             if selection.faults:
                 sys.exit("\n".join(selection.faults.values()))

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from dslab.commands.course.cells import has_name, is_answered, key, parse
 from dslab.commands.course.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
-from dslab.commands.course.selection import signatures
-from dslab.commands.course.selection.secret_text import Secrets
+from dslab.commands.course.selection import hand_ins, signatures
+from dslab.commands.course.selection.secret_text import Secrets, secrets_in
 from dslab.commands.course.selection.unpacking import UnreadableError, members_of
 from dslab.outputs import record_of
 
@@ -87,7 +87,7 @@ class Selection:
         if self.held:
             yield "Held back, and left where they are:"
             yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self.held.items()))
-            yield f"If one of these is meant for students, {_SEE}."
+            yield f"If one of these is meant for students, list it in notebooks/{PUBLIC}: {_SEE}."
 
 
 def _printable(text: str) -> str:
@@ -136,7 +136,7 @@ class _Selector:
         self.omitted = omitted_in({COURSE_FILE: read(notebooks / "data/course.json") or b""})
         _, listed = next(members_of(read(notebooks / PUBLIC) or b""))
         self.public = {line.strip().replace("\\", "/") for line in listed.decode(errors="replace").splitlines()}
-        self.selection = Selection(Secrets(notebooks), self.public)
+        self.selection = Selection(secrets_in(notebooks), self.public)
         self.candidates: Files = {}
         self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
 
@@ -203,10 +203,9 @@ class _Selector:
                 self._refuse(name, secrets.copied(found, solutions=False))
             elif reason := why_held(data, secrets, is_public=name in self.public) or self._as_written(data):
                 selection.held[name] = reason
-                if reason == signatures.HAND_IN:
-                    self._hold_modules_of(name, data)
             elif not _PACKAGE_FILES.fullmatch(name):
                 selection.own.append(name)
+        self._hold_files_of_hand_ins()
         for name, reason in secrets.repeated.items():
             self._refuse(name, reason)
         left_out = selection.held.keys() | selection.faults.keys()
@@ -238,13 +237,15 @@ class _Selector:
                 remedy = f"Run `python -m dslab build {Path(name).stem}`, and see that no cell shows that text"
             self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is no secret, {_SEE}"
 
-    def _hold_modules_of(self, hand_in: str, data: bytes) -> None:
-        folder = hand_in.rpartition("/")[0]
-        if _COURSE_FOLDERS.fullmatch(folder) or f"{folder}/__init__.py" in self.candidates:
-            return
-        for module in re.findall(r"(?:from|import) +(\w+)", data.decode(errors="replace")):
-            if (name := f"{folder}/{module}.py") in self.candidates and name not in self.public:
-                self.selection.held[name] = "a module of a hand-in"
+    def _hold_files_of_hand_ins(self) -> None:
+        """Hold back what came with a hand-in, unless one of the course's notebooks uses it."""
+        held, files = self.selection.held, self.candidates
+        notebooks = {name: files[name] for name in files if held.get(name) == signatures.HAND_IN}
+        others = {name: files[name] for name in self.selection.own if name not in self.public}
+        if found := hand_ins.files_of(notebooks, others):
+            for name in self.built & files.keys():
+                found -= hand_ins.used_by(name, files[name], found, all_cells=True)
+            held |= dict.fromkeys(found, "it belongs to a hand-in, or to a notebook with answers")
 
 
 def notebook_fault(name: str, data: bytes) -> str:

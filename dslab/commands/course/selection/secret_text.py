@@ -6,8 +6,11 @@ Texts are compared by their shingles, the runs of six words (Broder, "On the res
 
 from __future__ import annotations
 
+import copy
+import hashlib
 import re
 from collections.abc import Iterator
+from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -76,22 +79,21 @@ class Secrets:
         repeated: by the source that has it, a sentence on a visible cell that repeats a secret sign for sign.
     """
 
-    def __init__(self, notebooks: Path) -> None:
+    def __init__(self, sources: tuple[tuple[str, bytes], ...]) -> None:
+        self._found: dict[bytes, Shingles] = {}  # by the digest of the text that was searched
         self._secrets: list[Secret] = []
         self.in_package: Shingles = set()
         self.repeated: dict[str, str] = {}
         shown = {}
-        for name in names_below(notebooks, "source"):
-            if name.startswith("source/kept/") or any(map(kind_by_name, name.split("/")[:-1])):
-                continue
-            for kind, line, text in _passages(name, (notebooks / name).read_bytes()):
+        for name, source in sources:
+            for kind, line, text in _passages(name, source):
                 if kind:
                     shingles = {words for words in _shingles(words_in(text)) if not b"".join(words).isdigit()}
                     self._secrets.append(Secret(kind, f"notebooks/{name}:{line}", text, shingles))
                 else:
                     shown[f"notebooks/{name}", line] = text
         self._all: Shingles = set().union(*(secret.shingles for secret in self._secrets))
-        self._all -= self.shingles_in(b"\n".join(shown.values()))
+        self._all -= self._search(b"\n".join(shown.values()))
         for secret in self._secrets:
             if secret.shingles and secret.shingles.isdisjoint(self._all):
                 self._find_repeats(secret, shown)
@@ -105,10 +107,18 @@ class Secrets:
 
     def shingles_in(self, text: bytes) -> Shingles:
         """Return the secret shingles that a text has."""
+        digest = hashlib.sha256(text).digest()
+        if digest not in self._found:
+            self._found[digest] = self._search(text)
+        return self._found[digest]
+
+    def _search(self, text: bytes) -> Shingles:
         found: Shingles = set()
         for words in readings_of(text) if self._all else ():
             for start in range(0, len(words), _CHUNK):
-                found |= self._all.intersection(_shingles(words[start:start + _CHUNK + 1000]))
+                chunk = words[start:start + _CHUNK + 1000]
+                if chunk.strip(b" 0123456789"):  # numbers alone are no secret, and large tables have little else
+                    found |= self._all.intersection(_shingles(chunk))
         return found
 
     def quoted(self, found: Shingles) -> str:
@@ -125,6 +135,18 @@ class Secrets:
             if len(secret.shingles) > 1 and secret.shingles <= found and (solutions or secret.kind != SOLUTION):
                 return _reason(secret, secret.shingles)
         return ""
+
+
+_last_secrets = lru_cache(maxsize=1)(Secrets)
+
+
+def secrets_in(notebooks: Path) -> Secrets:
+    """Read the secrets of a folder of notebooks. While its sources stay the same, no text is searched twice."""
+    names = [name for name in names_below(notebooks, "source") if not name.startswith("source/kept/")]
+    names = [name for name in names if not any(map(kind_by_name, name.split("/")[:-1]))]
+    secrets = copy.copy(_last_secrets(tuple((name, (notebooks / name).read_bytes()) for name in names)))
+    secrets.in_package = set()
+    return secrets
 
 
 def _reason(secret: Secret, common: Shingles) -> str:

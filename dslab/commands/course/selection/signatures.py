@@ -15,14 +15,14 @@ PROJECT, RELEASE, SITE = "a team's project", "a part of an earlier release", "a 
 
 _NAMES = {
     r"\.(kept|bak|backup|orig|old|rej|save|sw[op]|tmp)[-\d]*(\.|$)|~$|^~\$|^#.*#$|^backups?$|^\.git$": BACKUP,
-    r"-copy\d+|( - (copy|kopie|copie|copia)|-checkpoint)( \(\d+\))?(\.|$)|conflicted copy|\.sync-conflict": BACKUP,
+    r"-copy\d+| - (copy|kopie|copie|copia)( \(\d+\))?(\.|$)|conflicted copy|\.sync-conflict": BACKUP,
     r"_assignsubmission_|_attempt_\d{4}-|^(hand[-_ ]?ins|submissions)(\.zip)?$": HAND_IN,
     r"_assignfeedback_": REPORT,
     r"^(part\.toml|course\.toml|answers\.md)$": SOURCE,
     r"\.py[co]$": "compiled code",
 }
-_COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\))"
-                   r"(?=\.|$)")
+_COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\)"
+                   r"|-checkpoint)(?=\.|$)")
 _FOLDERS = {
     (".given.json",): RELEASE, ("dslab", "notebooks"): RELEASE, ("notes.pdf", "index.html", "slides"): SITE,
     ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT, ("keys", "print.html"): EXAM,
@@ -48,13 +48,15 @@ _PAGES = {
     rb'<testcase classname="[^"]{0,200}ipynb': REPORT,
     rb'href="data:,">\s*<link rel="stylesheet" href="(?:notes|reveal/reveal)\.css"': SITE,
 }
-_LINES = {  # each pattern begins a line of the file, in lower case
-    (rb'[# \t]*%%.{0,200}name="', rb"[# \t]*%%.{0,200}tags=\["): SOURCE,
-    (rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)",): "a text with a solution or a hidden test",
-    (rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$", rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)"): "an exam's problems",
-    (rb"\[\[work\]\]", rb"class *="): "a semester's file",
-    (rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
-    (rb"## needs and faults", rb"## the protocol"): PROJECT,
+_LINES = {  # in lower case: a word that is quick to look for, and patterns that each begin a line of the file
+    (b"%%", rb'[# \t]*%%.{0,200}name="', rb"[# \t]*%%.{0,200}tags=\["): SOURCE,
+    (b"begin", rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)"):
+        "a text with a solution or a hidden test",
+    (b"scheme", rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$", rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)"):
+        "an exam's problems",
+    (b"[[work]]", rb"\[\[work\]\]", rb"class *="): "a semester's file",
+    (b"platform", rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
+    (b"needs and faults", rb"## needs and faults", rb"## the protocol"): PROJECT,
 }
 _ANSWER_CELL = re.compile(rb"-- +(?:exercise: +[a-z0-9-]+ +\\?\(write +your|model +answer: +[a-z0-9-]+ +-)")
 _RECORD = re.compile(rb'{"kind": "[^"]*", "of": "[^"]*", "key": "')
@@ -115,8 +117,8 @@ def likely_kind(text: bytes) -> str:
     if b'"nbformat"' in text and parse(text):
         return "a notebook that `build` did not make for this place"
     lines = b"\n" + text.lower()
-    for patterns, kind in _LINES.items():
-        if all(re.search(rb"(?m)\n" + pattern, lines) for pattern in patterns):
+    for (word, *patterns), kind in _LINES.items():
+        if word in lines and all(re.search(rb"(?m)\n" + pattern, lines) for pattern in patterns):
             return kind
     return "a class list or gradebook" if _is_gradebook(text) else ""
 
