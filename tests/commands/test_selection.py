@@ -101,9 +101,9 @@ def test_an_output_among_the_notebooks_is_known_by_its_record_under_another_name
 
 def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
     tables = {"a": "login,Sums", "b": "name;login;email;Sheet", "c": "Identifier,Status,Grade,Maximum grade",
-              "d": "server,score,points", "e": "order,email,total"}
+              "d": "server,score,points", "e": "order,email,total", "f": "username,op" + "\nu1,get\nu2,put" * 3}
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
-    assert selection.own == ["notebooks/d", "notebooks/e"]
+    assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f"]
 
 
 def test_the_files_of_an_unpacked_hand_in_stay_with_it_and_a_handout_beside_it_does_not(tmp_path):

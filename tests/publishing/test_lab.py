@@ -14,7 +14,7 @@ from dslab.commands.course.files import CourseError
 from dslab.lite.recorded import file_of
 from dslab.publishing.lab import packages
 from dslab.publishing.lab.runs import Recordings, key_of
-from dslab.publishing.lab.site import FIRST, given_out
+from dslab.publishing.lab.site import FIRST, given_out, site
 from dslab.widgets.saved import SVG
 from tests.places import ROOT
 
@@ -70,3 +70,15 @@ def test_a_recording_asks_first_and_there_is_none_of_a_students_own_code(tmp_pat
     assert recordings.pages[key_of("plain", lab[SVG])] == recordings.pages[key_of("plain", "<svg/>")]
     assert "Is 1 &lt; 2?" in shown["asks"][0]["data"]["text/html"] and SVG in shown["asks"][1]["data"]
     assert key_of("asks", "<svg />") not in recordings.pages
+
+
+def test_a_lecturers_own_notebook_without_cell_ids_is_published_as_it_is(monkeypatch):
+    pages = {"index.html": b"", "lab/index.html": b""}
+    monkeypatch.setattr(packages, "installed", lambda: None)
+    monkeypatch.setattr(packages, "python", lambda *_: ({}, {}))
+    monkeypatch.setattr("dslab.publishing.lab.site._extension", dict)
+    monkeypatch.setattr("dslab.publishing.lab.site._built", lambda tools, files, config: files | pages)
+    cells = [{"cell_type": "markdown", "metadata": {}, "source": "A tour of Python"}]
+    own = json.dumps({"cells": cells, "metadata": {}, "nbformat": 4, "nbformat_minor": 0}).encode()
+    made = site({"tour.ipynb": own, FIRST: (NOTEBOOKS / FIRST).read_bytes()}, Recordings(), "Systems")
+    assert made["lab/files/tour.ipynb"] == own and b'"edition"' in made[f"lab/files/{FIRST}"]

@@ -16,7 +16,7 @@ import nbformat
 from dslab.authoring.course import read_course, sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
-from dslab.commands.course.cells import Notebook, to_bytes
+from dslab.commands.course.cells import Notebook, key, parse, to_bytes
 from dslab.commands.course.files import Files, names_below
 from dslab.commands.course.release import refuse_stale
 from dslab.commands.environment import say
@@ -72,7 +72,7 @@ def site(given: Files, recordings: Recordings, title: str, first: str = FIRST) -
         SetupError, ToolError: JupyterLite can't be fetched, or has failed.
     """
     tools = packages.installed()
-    notebooks = {name: _notebook(data) for name, data in given.items() if name.endswith(".ipynb")}
+    notebooks = {name: _notebook(data) for name, data in given.items() if _is_built(name, data)}
     python, kernel = packages.python(tools, {name: data for name, data in given.items()
                                              if not name.endswith((".ipynb", ".md", "data/cells.json"))})
     editions = {name: stamp_for(notebook)["edition"] for name, notebook in notebooks.items()}
@@ -83,6 +83,12 @@ def site(given: Files, recordings: Recordings, title: str, first: str = FIRST) -
     for name in ("index.html", "lab/index.html"):
         files[name] = files[name].replace(b"<head>", b"<head>\n" + _HEAD.read_bytes(), 1)
     return {f"lab/{name}": data for name, data in (files | python | recordings.files).items()}
+
+
+def _is_built(name: str, data: bytes) -> bool:
+    """False for a lecturer's own notebook, which goes out as it is: its cells may lack the ids that a stamp needs."""
+    notebook = parse(data) if name.endswith(".ipynb") else None
+    return bool(notebook and key(notebook, "kind"))
 
 
 def _notebook(data: bytes) -> Notebook:

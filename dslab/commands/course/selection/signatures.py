@@ -135,7 +135,10 @@ def _is_gradebook(text: bytes) -> bool:
     headings = [b" ".join(words_in(column).split()) for column in columns]
     if len(headings) < 2:
         return False
-    if any(map(_STUDENT.fullmatch, headings)) or _PERSON.fullmatch(headings[0]):
+    if any(map(_STUDENT.fullmatch, headings)):
+        return True
+    people = re.findall(rb"\n([^,;\t\r\n]+)", start)
+    if _PERSON.fullmatch(headings[0]) and 2 * len(set(people)) >= len(people):  # a trace has its users again and again
         return True
     personal = list(filter(_PERSON.fullmatch, headings))
     return len(personal) > 1 or (bool(personal) and any(map(_MARK.search, headings)))
