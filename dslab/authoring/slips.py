@@ -6,6 +6,7 @@ import difflib
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from pathlib import Path
 
 from dslab.authoring.cells import BuildError, Mistake, Source, SourceCell
@@ -35,6 +36,10 @@ _OPENING_MARKS = [
     for words in (verb + subject, subject + verb)
 ]
 _RESERVED_PROBLEM = re.compile(r"(?m)^\*\*Problem \d+ \(\d+ marks?\):")
+_DEFINITION = re.compile(r"(?:class|def|async def) [A-Za-z]\w*(?=\(|:$)")
+_ASSIGNMENT = re.compile(r"[a-z]\w+ = [\[{\"]")
+_QUOTES = re.compile("`{3}|'{3}|\"{3}")
+_IMPORT = re.compile(r"import \w[\w.]*(?: as \w+|, .+)?$|from [\w.]+ import .+")
 
 
 def _plain(line: str) -> str:
@@ -90,6 +95,37 @@ def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -
                     f'write all tags in one list, as in tags=["{lost[0]}"]',
                 )
         above = line.rstrip() or above
+
+
+def _start_of_another_cell(cell: SourceCell, lines: Sequence[str]) -> tuple[int, str] | None:
+    """Find code that cannot belong to this cell. Return its line below the header, and what to do if it does belong."""
+    seen: set[str] = set()
+    is_quoted = False
+    for at, (above, line) in enumerate(pairwise(["", *lines]), start=1):
+        is_quoted ^= len(_QUOTES.findall(above)) % 2 == 1
+        if is_quoted or above.startswith("@"):
+            continue
+        definition, imported = _DEFINITION.match(line), _IMPORT.match(line)
+        if cell.kind == "markdown" and (definition or imported or _ASSIGNMENT.match(line)):
+            return at, 'begin each line with "# "'
+        found = imported if "check" in cell.tags else definition
+        if found and {"check", "exercise"} & set(cell.tags):
+            if found[0] in seen:
+                return at, f'write "{found[0]}" only once'
+            seen.add(found[0])
+    return None
+
+
+def refuse_deleted_header(path: Path, cell: SourceCell, lines: Sequence[str]) -> None:
+    """Raise BuildError if a cell for students, with these lines in its file, seems to have swallowed the next one."""
+    if set(_SECRET_TAGS).isdisjoint(cell.tags) and (found := _start_of_another_cell(cell, lines)):
+        at, remedy = found
+        raise BuildError(
+            path,
+            cell.line + at,
+            f'a header seems to be missing here, so students would get this code with the cell "{cell.name}": '
+            f"put the header back, or delete the code too. If it is meant for students, {remedy}",
+        )
 
 
 def _is_stray_mark(line: str, kind: str) -> bool:

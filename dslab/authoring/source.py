@@ -19,7 +19,7 @@ from dslab.authoring.rules import check_header, first_mistake
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
 from dslab.authoring.signposts import resolve_signposts
-from dslab.authoring.slips import OFF, refuse_ignored_headers, refuse_near_headers
+from dslab.authoring.slips import OFF, refuse_deleted_header, refuse_ignored_headers, refuse_near_headers
 
 _SECTION = re.compile(r"\d\d(?:_[a-z0-9]+)+\.py")
 _WORKSHOP = re.compile(r"[a-z][a-z0-9]*(?:_[a-z0-9]+)*\.py")
@@ -98,6 +98,8 @@ def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
     cells = [_cell(path, raw, line) for raw, line in zip(notebook.cells, lines, strict=True)]
     refuse_ignored_headers(path, text, cells)
     rows, ends = text.split("\n"), [*(line - 1 for line in lines[1:]), len(text)]
+    for cell, end in zip(cells, ends):
+        refuse_deleted_header(path, cell, rows[cell.line:end])
     return tuple(_with_program(path, cell, rows, end) for cell, end in zip(cells, ends) if OFF not in cell.tags)
 
 

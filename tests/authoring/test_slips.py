@@ -97,6 +97,9 @@ def test_a_wrapped_cell_is_refused(text, above, mark):
         PROSE + "# ### A smart solution",
         PROSE + '# <a name="a-b" title="T">',
         PROSE + "# | % | % |",
+        PROSE + "# ```python\nimport os\n# ```",
+        PROSE + "class notes: see above",
+        CODE + "def f(): ...\ndef f(): ...",
         PROSE + "# ```mermaid\n# %% a remark\n#     %% another\n# ```",
         '\n# %% name="sum-x" title="5\xa0ms"\nx = 1',
     ],
@@ -137,3 +140,12 @@ def test_a_misspelt_solution_is_no_part_of_an_exams_task(tmp_path):
             read(label)
     for label in ("Solution B:", "Resolution:", "Isolation:", "Your solution:", "Situation:"):
         assert "Four" in read(label)[0]["html"]
+
+
+@pytest.mark.parametrize(("name", "above"), [("mutant-minus", ""), ("mutant-minus", PROSE), ("hidden", "")])
+def test_a_secret_cell_without_its_header_is_refused(text, name, above):
+    text = text.replace("assert add(1001", "import builtins\nassert add(1001").replace(" points=5", "")
+    before, _, rest = text.partition(f'# %% name="sum-add-{name}"')
+    line = (before + above).count("\n") + 1
+    with pytest.raises(BuildError, match=f"line {line}: a header seems to be missing"):
+        parse_source(PATH, before + above + rest.partition("\n")[2])
