@@ -5,15 +5,24 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import re
 import tempfile
 
-from dslab.limits import SCRATCH_BYTES
+from dslab.limits import MB, SCRATCH_BYTES
 
 _CAUSES = {
     errno.ENOSPC: "the disk is full: free some space there",
     errno.EDQUOT: "your disk quota is used up: delete some files or ask for more",
     errno.EFBIG: "the size of files is limited: raise the limit (`ulimit -f`) or use another disk",
 }
+
+
+def _errno_in(message: str) -> int:
+    """Return the number of the error that a message reports, or 0. A stated number counts more than any words."""
+    if stated := re.search(r"\[Errno (\d{1,5})\]", message):
+        return int(stated[1])
+    message = message.replace("Unknown error", "")  # all that Windows says for EDQUOT
+    return next((number for number in _CAUSES if os.strerror(number) in message), 0)
 
 
 def why_no_room(error: BaseException | str, place: object = None) -> str:
@@ -23,11 +32,11 @@ def why_no_room(error: BaseException | str, place: object = None) -> str:
         error: an exception, or the message of a process that runs no student's code.
         place: what was being written, if the caller knows it better than the error.
     """
-    for number, cause in _CAUSES.items():
-        if getattr(error, "errno", None) == number or os.strerror(number) in str(error):
-            place = place or getattr(error, "filename", None) or "A file"
-            return f"{place} cannot be written, because {cause}, and run the same command again"
-    return ""
+    number = getattr(error, "errno", None) or _errno_in(str(error))
+    if number not in _CAUSES:
+        return ""
+    place = place or getattr(error, "filename", None) or "A file"
+    return f"{place} cannot be written, because {_CAUSES[number]}, and run the same command again"
 
 
 def why_no_scratch(folder: os.PathLike[str] | None = None, largest: int = SCRATCH_BYTES) -> str:
@@ -43,5 +52,6 @@ def why_no_scratch(folder: os.PathLike[str] | None = None, largest: int = SCRATC
             file.write(bytes(SCRATCH_BYTES))
             file.truncate(largest)
     except OSError as error:
-        return why_no_room(error, f"Temporary files in {place}")
+        size = f" of {largest // MB} MB" if error.errno == errno.EFBIG else ""
+        return why_no_room(error, f"Temporary files{size} in {place}")
     return ""

@@ -64,3 +64,9 @@ def test_a_hand_in_has_no_result_if_room_ran_out_meanwhile(monkeypatch, number):
     finished = grade_in(SimpleNamespace(call=lambda *_: {"json": {"points": 0}}), None, NOTHING)
     for answer in (stopped, finished):
         assert answer.is_machine and answer.result is None and WORDS[number] in answer.problem
+
+
+@pytest.mark.parametrize("start", ["KeyError", f"OSError: {failure(errno.ENAMETOOLONG)}"])
+def test_words_quoted_from_a_hand_in_are_no_full_disk(start):
+    error = CallError(f"{start}: '{failure(errno.ENOSPC)}'")
+    assert not grade_in(SimpleNamespace(call=raising(error)), None, NOTHING).is_machine

@@ -41,7 +41,11 @@ def grade_in(processes: Processes, task: worker.Task, beside: Beside) -> Answer:
         result, problem = None, DIED
     except (CallError, OSError) as error:
         result, problem = None, f"grading stopped with {error}; grade this one again by itself"
-    if why := why_no_scratch(largest=GRADER_FILE_BYTES) or why_no_room(problem, "Temporary files"):
+        # Any other exception may quote the hand-in. "Error" is shutil's.
+        is_from_system = isinstance(error, OSError) or str(error).startswith(("OSError:", "Error:"))
+        if is_from_system and (why := why_no_room(error, "Temporary files")):
+            return Answer(None, why, 0.0, is_machine=True)
+    if why := why_no_scratch(largest=GRADER_FILE_BYTES):
         return Answer(None, why, 0.0, is_machine=True)
     if result and "machine" in result:
         return Answer(None, result["machine"], 0.0, is_machine=True)
