@@ -14,12 +14,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.authoring.cells import Source
+from dslab.disk_space import why_no_room
 from dslab.outputs import OutputError, replace_file
 
 BUILT = Path("source/built.txt")
 KEPT = Path("source/kept")  # students get nothing below source/
 
 _HEAD = "# `python -m dslab build` writes these digests, by which it notices edits to built files.\n"
+_MERGED = "was merged by Git, so an edit in it cannot be ruled out"
 _RECORD_LINE = re.compile(r"(?m)^(\S+):((?: [0-9a-f]{8})*)$")
 _TABLE = re.compile(r"(?ms)^[^\S\n]*<!-- generated: \S+ -->(.*?)^[^\S\n]*<!-- end -->[^\S\n]*$")
 
@@ -91,14 +93,17 @@ def find_edit(path: Path, fresh: bytes, built: list[list[str]], source: Source |
     if not data.strip():
         return None
     whole = str(source.path) if source else ""
+    has_conflict = re.search(rb"(?m)^<{7} ", data)
     try:
         stored = _pieces(path, data)
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
-        return Edit("cannot be read as a notebook", whole)
+        return Edit(_MERGED if has_conflict else "cannot be read as a notebook", whole)
     versions = [digests_of(path, fresh), *built]
     known = {digest for version in versions for digest in version}
     if any(digest not in known for _, digest in stored):
         what = "was edited after its last build" if built else "differs from its source, and may have been edited"
+        if has_conflict or (source is None and len(built) > 1):  # a merged text has the digest of neither side
+            what = _MERGED
         return Edit(what, _sources_of(stored, known, source) if source else "")
     common = known.intersection(*versions)
     orders = [[digest for digest in version if digest in common] for version in versions]
@@ -137,6 +142,7 @@ def write_built(path: Path, data: bytes) -> None:
         replace_file(path, data)
     except OSError as error:
         raise OutputError(
-            f"{path} cannot be written ({error.strerror or error}), and is left as it was: "
+            why_no_room(error, path)
+            or f"{path} cannot be written ({error.strerror or error}), and is left as it was: "
             "put that right, and run the same command again"
         ) from None

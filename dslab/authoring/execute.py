@@ -12,7 +12,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernel
 from nbformat import NotebookNode
 from nbval.kernel import CURRENT_ENV_KERNEL_NAME, NbvalKernelspecManager
 
-from dslab.authoring.notebooks import SKIP_TAG
+from dslab.authoring.notebooks import SKIP_TAG, is_locked, is_prediction
 from dslab.grading.reading.required_programs import provide_for_cells
 from dslab.grading.running.kernel_environment import clean_environment, kernel_transport
 
@@ -48,9 +48,9 @@ def _strip(notebook: NotebookNode) -> None:
 def _withhold_answers(notebook: NotebookNode) -> None:
     """Removes the outputs of `predict` cells, which answer the question; a lab that waits for a prediction does not."""
     for cell in notebook.cells:
-        if "predict" not in cell.metadata.get("tags", ()) or cell.metadata.get("dslab", {}).get("role") != "demo":
+        if not is_prediction(cell):
             continue
-        locked = [one for one in cell.outputs if one.get("metadata", {}).get("image/svg+xml", {}).get("locked")]
+        locked = [one for one in cell.outputs if is_locked(one)]
         if locked != cell.outputs:
             cell.outputs = locked
             cell.metadata.tags.append(IGNORE_TAG)

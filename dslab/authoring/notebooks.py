@@ -24,6 +24,17 @@ SKIP_TAG = "nbval-skip"
 FOLDED = "jp-MarkdownHeadingCollapsed"  # JupyterLab hides the cells under such a heading
 
 
+def is_prediction(cell: dict[str, Any]) -> bool:
+    """Whether a notebook's cell has code whose result students must predict."""
+    metadata = cell["metadata"]
+    return "predict" in metadata.get("tags", ()) and metadata.get("dslab", {}).get("role") == "demo"
+
+
+def is_locked(output: dict[str, Any]) -> bool:
+    """Whether an output is a lab that waits for a prediction, and so gives nothing away."""
+    return bool(output.get("metadata", {}).get("image/svg+xml", {}).get("locked"))
+
+
 def _role(cell: SourceCell) -> str:
     if "exercise" in cell.tags:
         return "answer"

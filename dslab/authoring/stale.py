@@ -10,7 +10,7 @@ from dslab.authoring.cells import Source
 from dslab.authoring.course import read_course
 from dslab.authoring.edits import find_edit, last_built
 from dslab.authoring.folders import notebook_place
-from dslab.authoring.notebooks import student_notebook
+from dslab.authoring.notebooks import is_locked, is_prediction, student_notebook
 from dslab.authoring.source import read_source
 
 
@@ -32,6 +32,8 @@ def _reason(folder: Path, source: Source) -> str | None:
         return f"{edit.what} (the build keeps a copy; a change for students belongs in {edit.sources})"
     try:
         stored = json.loads((folder / place).read_bytes())
+        if not all(is_locked(output) for cell in stored["cells"] if is_prediction(cell) for output in cell["outputs"]):
+            return "was run and saved, so it shows results that students should predict"
         if _from_source(stored) == _from_source(fresh):
             return None
         stored["cells"] = [cell for cell in stored["cells"] if "".join(cell["source"]).strip()]

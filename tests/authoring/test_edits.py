@@ -3,6 +3,7 @@
 import errno
 import json
 import os
+import subprocess
 
 import pytest
 
@@ -118,7 +119,7 @@ def test_a_notebook_stays_if_its_copy_does_not_fit(course, monkeypatch, capsys):
     monkeypatch.setattr(edits, "replace_file", full)
     assert cli.main(["--notebooks", str(course)]) == 2 and (course / NAME).read_bytes() == saved
     (sentence,) = capsys.readouterr().err.splitlines()
-    assert os.strerror(errno.ENOSPC) in sentence
+    assert "the disk is full" in sentence
 
 
 def test_the_committed_record_is_that_of_the_committed_files():
@@ -126,3 +127,48 @@ def test_the_committed_record_is_that_of_the_committed_files():
         if (NOTEBOOKS / place).is_file():
             digests = edits.digests_of(place, (NOTEBOOKS / place).read_bytes())
             assert digests in edits.last_built(NOTEBOOKS, place), f"{place}: build it, and commit {edits.BUILT}"
+
+
+@pytest.mark.parametrize("had_record", [True, False])
+@pytest.mark.parametrize("corrected", ["**Goal**", "Two numbers"])
+def test_merging_an_edition_is_not_called_an_edit(course, had_record, corrected, capsys):
+    def git(*words):
+        command = ["git", "-c", "user.name=Lecturer", "-c", "user.email=lecturer@example.org", *words]
+        subprocess.run(command, cwd=course, capture_output=True, check=words[0] != "merge")
+
+    def commit(text, with_record):
+        source.write_text(text, "utf-8")
+        build(course)
+        if not with_record:
+            (course / edits.BUILT).unlink()
+        git("add", "-A")
+        git("commit", "-m", "Build")
+
+    source = course / "source/01_small_sum.py"
+    first = source.read_text("utf-8")
+    adapted = first.replace("# # Sums", "# # Our sums") + '\n# %% [markdown] name="sum-own"\n# Ours.\n'
+    git("init", "-b", "own")
+    commit(first, had_record)
+    git("checkout", "-b", "edition")
+    commit(first.replace(corrected, corrected + " now"), True)
+    git("checkout", "own")
+    commit(adapted, had_record)
+    git("merge", "--no-edit", "edition")
+    source.write_text(adapted.replace(corrected, corrected + " now"), "utf-8")
+    capsys.readouterr()
+    build(course)
+    said = capsys.readouterr().out
+    assert "was edited" not in said and (f"{NAME} was merged" in said) == (corrected == "Two numbers")
+    assert why_stale(course) is None and "<<<" not in (course / edits.BUILT).read_text("utf-8")
+
+
+def test_a_saved_answer_to_a_prediction_needs_a_build_but_no_copy(course, text):
+    (course / "source/01_small_sum.py").write_text(text.replace('["play"]', '["predict"]'), "utf-8")
+    build(course)
+    outputs = [{"output_type": "stream", "name": "stdout", "text": "7"}]
+    save(course / NAME, lambda cells: cells[1].update(outputs=outputs))
+    assert why_stale(course) is None
+    save(course / NAME, lambda cells: cells[2].update(outputs=outputs))
+    assert "should predict" in why_stale(course)
+    build(course, "--changed")
+    assert why_stale(course) is None and not copies(course)
