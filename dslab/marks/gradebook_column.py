@@ -99,6 +99,14 @@ class Book:
                 students[reason].append(f"{visible(self.roster.called(row), 120)} ({points_text(given)})")
         return [f"{', '.join(names)}: {reason}." for reason, names in students.items()]
 
+    def spreadsheet_damage(self) -> list[str]:
+        """A sentence if a worksheet has lost Moodle's commas, or letters of its names."""
+        has_lost_letters = any("?" in self.roster.label(row) for row in self.roster.participants)
+        if self.roster.worksheet.grade is not None and (self.table.delimiter != "," or has_lost_letters):
+            return [f"{self.name}: a spreadsheet program seems to have changed its commas or letters, so names may not "
+                    "match, and Moodle may refuse it; download the worksheet again, and use it as it is."]
+        return []
+
     def unread_decisions(self) -> list[str]:
         """Sentences on columns of extensions or excuses that somebody has added to the gradebook."""
         headings, options = self.rows[self.heading], {"until": "extensions", "days": "extensions", "excused": "marks"}
@@ -140,7 +148,7 @@ def filled(csv_text: str, results: Sequence[dict[str, Any]], column: str, rules:
     if rules.deadline:
         read |= {roster.time_column(): "time", worksheet.due: "due"}
     settled.lines[:0] = roster.how_read(name, {at: kind for at, kind in read.items() if at is not None})
-    settled.notes += book.unread_decisions()
+    settled.notes += book.spreadsheet_damage() + book.unread_decisions()
     points = _capped(settled, worksheet.most) if place == worksheet.grade else settled.points
     if place is None:
         place, said = book.add_column(column)

@@ -354,7 +354,10 @@ class Settled:
             if (until := self.granted.get(name)) and days_late(until, self.extended.get(name, due)):
                 self.extended[name] = until
                 self.lines.append(f"{self._called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
-        if usual and days_late(usual, due):
+        if due.tzinfo and due.utcoffset() != due.astimezone().utcoffset() and self.roster.times():
+            self._note_on_rules("the worksheet's times name no time zone, and were read in this machine's, but --due "
+                                "is in another; write --due as Moodle shows it to you, without a zone.")
+        elif usual and days_late(usual, due):
             self._note_on_rules(f"in Moodle, nobody's work is due before {usual:%Y-%m-%d %H:%M}, but lateness counts "
                                 f"from {due:%Y-%m-%d %H:%M}; make sure that --due is right.")
 
@@ -367,6 +370,9 @@ class Settled:
             origin, match = self.origins[name], self.matches[name]
             time = origin.time or next((listed[row] for row in match.rows if match.clear and row in listed),
                                        self.times.get(name))
+            if time and (before := self.times.get(name)) and days_late(time, before):
+                notes.append(f"{self._called(name)}: the submission's time was {before:%Y-%m-%d %H:%M} at the last "
+                             f"export, and is {time:%Y-%m-%d %H:%M} now; make sure that the newer file was graded.")
             self.times |= {name: time} if time else {}
             # Canvas tells only that a hand-in is late, so the least is taken off.
             days = (days_late(time, own.get(name, deadline.due), deadline.grace) if time
@@ -461,8 +467,13 @@ class Settled:
         if self.roster.participants:  # the hand-ins of another assignment's worksheet have their own note
             told |= {row for name, match in self.matches.items() if not match.rows
                      for row in self.roster.find(self.origins[name].names, ["words"])}
-        self.notes += [f"row {row + 1}, {visible(self.roster.label(row), 120)}: there is no hand-in, and"
-                       " the cell is as it was." for row in self.roster.students if row not in told]
+        self.notes += [self._no_hand_in(row) for row in self.roster.students if row not in told]
+
+    def _no_hand_in(self, row: int) -> str:
+        note = f"row {row + 1}, {visible(self.roster.label(row), 120)}: there is no hand-in, and the cell is as it was."
+        if self.roster.worksheet.has_submission(row):
+            note += " Moodle lists a submission; if it came after your download, download and grade again."
+        return note
 
 
 def _some(names: Sequence[str]) -> str:

@@ -197,6 +197,31 @@ def test_a_date_that_is_not_clear_is_named_and_costs_nothing(download, fill):
     assert imported() == SOLO | {39: 10.6}
 
 
+def test_an_override_counts_in_a_worksheet_of_its_group_alone(download, fill):
+    download("solo-slim")
+    lines = sheet("solo-worksheet").splitlines(keepends=True)
+    fill(lines[0] + lines[6], *DUE)
+    assert imported() == {38: 14}
+
+
+def test_what_happened_after_the_download_is_named_and_reopening_costs_nothing(download, fill):
+    download("solo-slim")
+    assert "lists a submission" not in fill(sheet("solo-worksheet"), *DUE)
+    later = sheet("solo-worksheet").replace("Tuesday, 15 December 2026, 8:00", "Wednesday, 30 December 2026, 8:00")
+    assert "newer file" not in fill(later.replace("Submitted for grading", "Reopened", 1))
+    assert imported() == SOLO
+    notes = fill(later.replace("Yes,-,", 'Yes,"Wednesday, 30 December 2026, 9:00 PM",'))
+    assert "s1: the submission's time was 2026-12-15 20:00" in notes and notes.count("lists a submission") == 1
+
+
+def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
+    download("solo-slim")
+    text = sheet("solo-worksheet")
+    assert "without a zone" in fill(text, "--due", "2026-12-15 23:59+09:10")
+    assert "spreadsheet program" in fill(text.encode("cp1252", "replace").decode("cp1252"))
+    assert "spreadsheet program" in fill("\n".join(";".join(row) for row in csv.reader(text.splitlines())))
+
+
 def test_a_bonus_does_not_cost_the_grade(download, fill):
     download("solo-slim")
     assert "s1: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")

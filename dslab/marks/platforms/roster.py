@@ -320,4 +320,5 @@ class Roster:
         """By row, when Moodle got the hand-in."""
         if (at := self.time_column()) is None:
             return {}
-        return {row: time for row in self.students if (time := time_of(cell_of(self.rows[row], at)))}
+        return {row: time for row in self.students
+                if not self.worksheet.is_reopened(row) and (time := time_of(cell_of(self.rows[row], at)))}

@@ -20,6 +20,7 @@ from dslab.marks.text import points_text
 _STATUS = ("status", "statut", "estado", "estatus", "stato")
 _YES = {*YES, *plain("tak ano da evet kyllä igen bai taip ya да так ναι はい 是 예 نعم بله כן").split()}
 _NO = {*NO, *plain("nee nej nei não nie ne hayır ei nem ez нет ні いいえ 否").split()}
+_REOPENED = re.compile(r"(?i)reopened|geöffnet|ré?ouvert|reabi?ert|riapert|heropend")
 _DATED = re.compile(r"\d:\d\d|\d{4}")
 _CLOCK = re.compile(r"\d:\d\d|\d{4}\D+\d\d?[.h]\d\d$")
 
@@ -43,6 +44,7 @@ class Worksheet:
         self._cells = {at: [cell_of(row, at) for row in rows.values()] for at in free}
         modified = next((at for at in free if "(" in headings[at] and not any(map(number_of, self._cells[at]))
                          and any(cell == "-" or _CLOCK.search(cell) for cell in self._cells[at])), len(headings))
+        self._modified = modified
         self.grade = self._grade_column(modified)
         between = [at for at in free if self.grade is not None and self.grade < at < modified]
         self.limit = between[0] if between else None
@@ -83,11 +85,25 @@ class Worksheet:
         """Whether the status is "Draft (not submitted)", the only one with brackets in the translations we read."""
         return bool(re.search("[(（]", _parts(self._cell(row, self.status))[0]))
 
+    def is_reopened(self, row: int) -> bool:
+        """Whether another attempt was allowed. The row then has the time of that decision, not of the hand-in."""
+        return bool(_REOPENED.search(_parts(self._cell(row, self.status))[0]))
+
+    def has_submission(self, row: int) -> bool:
+        """Whether the row has a time at which its student uploaded something."""
+        return bool(_CLOCK.search(self._cell(row, self._modified))) and not self.is_reopened(row)
+
     @cached_property
     def usual_due(self) -> datetime | None:
-        """The earliest due date, if most students have one. Moodle lists these only if somebody has an override."""
+        """The earliest due date, if most students have one.
+
+        Moodle lists due dates only if somebody has an override. So one date in all rows may be a group's override,
+        in a worksheet of that group alone, and is not taken for the usual one.
+        """
+        if len({self._cell(row, self.due) for row in self._rows}) < 2:
+            return None
         times = [time for row in self._rows if (time := time_of(self._cell(row, self.due)))]
-        return min(times, key=datetime.timestamp) if times and 2 * len(times) >= len(self._rows) else None
+        return min(times, key=datetime.timestamp) if 2 * len(times) >= len(self._rows) else None
 
     def deadlines(self, row: int) -> list[datetime | None]:
         """Returns a student's extension and override. None stands for one whose date can't be read or was removed."""
@@ -95,7 +111,8 @@ class Worksheet:
         if extension := " ".join(filter(_DATED.search, _parts(self._cell(row, self.status)))):
             found.append(time_of(re.split(r"(?<!\d)[:：]", extension, maxsplit=1)[-1]))
         due = self._cell(row, self.due)
-        if time_of(due) != self.usual_due or (due and not self.usual_due):
+        is_override = time_of(due) != self.usual_due if self.usual_due else bool(due)
+        if is_override:
             found.append(time_of(due))
         return found
 
