@@ -26,7 +26,7 @@ from dslab.exams.templates import templates_of, topics
 from dslab.exams.variants import TemplateError, variant
 from dslab.exams.written_sources import Problem, ProblemError
 from dslab.exams.written_tasks import lacks_points
-from dslab.marks.platforms.class_list import Student, read_class
+from dslab.marks.platforms.class_list import Student, is_group_worksheet, read_class
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import SPELLING, some, visible
 from dslab.outputs import OutputError, marked, write_file
@@ -151,6 +151,10 @@ def _write(options: argparse.Namespace) -> int:
         _wishes(options, syllabus)  # a mistake leaves no new folder behind
     if options.students:
         students, how_read = read_class(options.students)
+        if students[0].participant and is_group_worksheet(options.students):
+            students = [student._replace(participant="") for student in students]
+            print(f"{options.students}: in an assignment for groups, Moodle would give exams to the wrong students; "
+                  "for moodle-exams.zip, use the worksheet of an assignment without groups.", file=sys.stderr)
         print(*how_read, sep="\n")
     inputs = [*filter(None, [options.students]), *options.midterm, *written.files_among(options.problems)]
     with exams_folder(options.out, inputs) as out:

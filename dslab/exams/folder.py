@@ -210,6 +210,8 @@ class Folder:
             entry = known or (self._assign(student, next(free)) if self.versions else
                               self._add(out, student, next(free), taken, midterms.seen_by(student), topics, usual))
             entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
+            if student.participant:  # Moodle numbers the students anew in each assignment
+                entry["student"] = entry["student"]._replace(participant=student.participant)
             entry["minutes"] = minutes or entry["minutes"]
             asked.add(entry["file"])
             on_written()

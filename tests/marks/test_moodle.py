@@ -14,11 +14,11 @@ import pytest
 
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
+from dslab.exams import cli as exam
 from dslab.grading import cli as grade
 from dslab.marks import cli as gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
-from dslab.marks.platforms.class_list import read_class
 from dslab.marks.reports import write_reports
 from dslab.marks.results import result_for
 from dslab.semester import cli as semester
@@ -265,5 +265,16 @@ def test_a_table_with_numbered_ids_is_no_worksheet():
     assert "stud1,2,2,7.50,9" in gradebook.fill_gradebook(book, [{"name": "stud1", "points": 9}], "Lab")[0]
 
 
-def test_exams_are_not_for_an_assignment_with_groups():
-    assert any("wrong students" in line for line in read_class(INPUTS / "team-worksheet.csv")[1])
+def test_exams_have_the_numbers_of_the_last_worksheet_and_never_those_of_one_with_groups(tmp_path, capsys):
+    def write(name):
+        (tmp_path / "class.csv").write_text("\n".join(sheet(name).splitlines()[:2]), "utf-8")
+        assert exam.main(["midterm", "--students", str(tmp_path / "class.csv"), "--seed", "1", "--out", str(out)]) == 0
+        return [page.read_bytes() for page in (out / "pages").iterdir()]
+
+    out = tmp_path / "exams"
+    pages = write("team-worksheet")
+    assert "wrong students" in capsys.readouterr().err and not (out / "moodle-exams.zip").exists()
+    for name, number in (("tutor-worksheet", "10"), ("solo-worksheet", "42")):
+        assert write(name) == pages
+        with zipfile.ZipFile(out / "moodle-exams.zip") as archive:
+            assert {file.split("_")[1] for file in archive.namelist()} == {number}

@@ -111,7 +111,7 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
     if len(roster.students) > MOST:
         raise GradebookError(f"{path}: it has more than {MOST:,} students; give the list of one class")
     students: dict[str, Student] = {}
-    notes = []
+    nameless = []
     for row in roster.students:
         student = Student(*(visible(text, _LONGEST, keep=f"{SPELLING}\xad\u200b") for text in roster.person(row)))
         if _is_canvas_dummy(roster, student):
@@ -120,15 +120,19 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
             raise GradebookError(f'{path}: row {row + 1} does not tell "{student.called}" from the others; '
                                  "remove it, or add a column of logins")
         elif student.known_as == [student.name] and any(roster.columns[way] for way in ("id", "login", "mail")):
-            notes.append(f"{path.name}: row {row + 1} has only a name, and {student.name} gets an exam under it.")
+            nameless.append(f"{path.name}: row {row + 1} has only a name, and {student.name} gets an exam under it.")
     if not students:
         raise GradebookError(f"{path}: there is no student in it; export the class again")
-    if roster.participants and roster.columns["group"]:
-        notes.append(f"{path.name}: if groups submit together in this assignment, Moodle would give an exam to the "
-                        "wrong students; use the worksheet of an assignment without groups.")
     listed = (one.called if one.name in ("", one.called) else f"{one.name} ({one.called})" for one in students.values())
     count = f"{len(students)} student{'s' * (len(students) > 1)}"
-    return list(students.values()), [*roster.how_read(path.name), *notes, f"{count}: {some(listed, _NAMED)}"]
+    return list(students.values()), [*roster.how_read(path.name), *nameless, f"{count}: {some(listed, _NAMED)}"]
+
+
+def is_group_worksheet(path: Path) -> bool:
+    """Whether a class list is Moodle's grading worksheet of an assignment in which groups submit together."""
+    roster = _roster(path, _rows(path))
+    grade = roster.worksheet.grade
+    return grade is not None and any(at < grade for at in roster.columns["group"])
 
 
 def read_students(path: Path) -> list[Student]:
