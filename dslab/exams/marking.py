@@ -27,7 +27,7 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
-from dslab.grading.reading.discovery import Found, find_hand_ins
+from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_versions
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.submission_metadata import described
@@ -270,6 +270,8 @@ def main(argv: Sequence[str]) -> int:
                 raise ExamError(f"{path}: there is no such file or folder; check the path")
         others = [path for path in options.hand_ins if not is_table(path)]
         found, folder = find_hand_ins(others), Folder(options.assignment)
+        for note in notes_on_versions(found):
+            print(note, file=sys.stderr)
         if not found and not folder.written and others == options.hand_ins:
             raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder or a table")
         hand_ins = grade_exams(folder, found, options.out, options.hand_ins)

@@ -19,7 +19,7 @@ from dslab.arguments import Parser, whole
 from dslab.disk_space import why_no_room
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
-from dslab.grading.reading.discovery import Found, find_hand_ins, versions
+from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_versions
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
@@ -244,8 +244,8 @@ def _class(options: argparse.Namespace) -> int:
         found = find_hand_ins(options.hand_ins, lambda path: print(repr(path.as_posix()), advice, file=sys.stderr),
                               assignment=name, exercises=exercises)
         found = for_assignment(found, name, exercises)
-        for names in versions(found):
-            print(f"{' and '.join(names)} seem to be one student's but differ, so each is graded", file=sys.stderr)
+        for note in notes_on_versions(found):
+            print(note, file=sys.stderr)
         if not found:
             raise UsageError("there is no .ipynb file in what was given: name the hand-ins' folder")
         return _graded(options, found)

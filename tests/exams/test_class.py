@@ -21,6 +21,7 @@ from dslab.exams.variants import texts_of
 from dslab.marks.platforms.class_list import read_students
 from tests.exams.answers import CASES
 from tests.exams.many_exams import beliefs, sat
+from tests.grading.test_repacked import zipped
 
 SEED = "a phrase that nobody guesses"
 WORKSHEET = ("Identifier,Full name,Email address,Grade,Last modified (submission)\n"
@@ -212,3 +213,17 @@ def test_a_slip_costs_neither_keys_nor_reports(written, tmp_path, capsys):
     (out / "keys" / "class.json").unlink()
     assert run("exam", "midterm", "--students", tmp_path / "more.csv", "--out", out) == 2
     assert "missing or damaged" in capsys.readouterr().err and not (tmp_path / "out").exists()
+
+
+def test_an_exam_counts_however_it_is_packed(written, exams, tmp_path, capsys):
+    anna, ben, cleo = (json.dumps(sat(exams[who])) for who in ("anna", "ben", "cleo"))
+    blank = json.dumps(notebook.notebook_of(exams["cleo"]))
+    uploads = {"anna.zip": {"exam/inner.zip": zipped({"a/midterm.ipynb": anna}), "Untitled.ipynb": "{}"},
+               "ben.zip": {"midterm.ipynb": ben, "midterm (1).ipynb": ben},
+               "cleo.zip": {"midterm.ipynb": cleo, "blank/midterm.ipynb": blank}}
+    (tmp_path / "in").mkdir()
+    for name, files in uploads.items():
+        (tmp_path / "in" / name).write_bytes(zipped(files))
+    results = grade(written, tmp_path, {"ben.ipynb": ben})
+    assert [result["points"] / result["max_points"] for result in results.values()] == [1, 1, 1]
+    assert "not blank/midterm.ipynb" in capsys.readouterr().err

@@ -8,7 +8,7 @@ import zipfile
 import pytest
 
 from dslab.grading.reading.course_folders import for_assignment
-from dslab.grading.reading.discovery import find_hand_ins
+from dslab.grading.reading.discovery import find_hand_ins, notes_on_versions
 from dslab.grading.reading.module_files import ClassFiles
 from dslab.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.project.files import ProjectError, find_teams, project_in
@@ -93,9 +93,29 @@ def test_students_with_equal_work_stay_apart(course, tmp_path, folder):
 
 def test_versions_that_differ_are_both_graded_or_named(course, tmp_path):
     old, new = work(course, "old"), work(course, "new")
-    files = below("anna/", new | {"01-sums.zip": zipped(old)}) | {"ben.zip": zipped(new | below("old/", old))}
+    files = below("anna/", new | {"01-sums.zip": zipped(old)})
+    files["ben.zip"] = zipped(below("new/", new) | below("old/", old))
     found = discover(course, files, tmp_path / "in")
     assert "differ" in found.pop("ben") and sorted(found.values()) == ["# new", "# old"]
+
+
+@pytest.mark.parametrize("name", ["01-sums.ipynb", "mine.ipynb"])
+def test_the_only_notebook_at_the_top_of_a_zip_counts(course, tmp_path, name):
+    old = work(course, "old")
+    top = {name: old["01-sums.ipynb"].replace("-exercise", "-cell"), "rule.py": "# new"}
+    beside = {"anna": below("backup/", old), "ben": {"old.zip": zipped(old)},
+              "cleo": {f"venv/{number}.ipynb": "" for number in range(HAND_IN_NOTEBOOKS)}}
+    files = {f"{who}.zip": zipped(top | more) for who, more in beside.items()}
+    assert discover(course, files, tmp_path / "in") == dict.fromkeys(beside, "# new")
+    anna, ben = notes_on_versions(find_hand_ins([tmp_path / "in.zip"]))
+    assert "not backup/01-sums.ipynb" in anna and "not old.zip/01-sums.ipynb" in ben
+
+
+def test_a_copy_in_a_package_does_not_take_the_notebooks_place(course, tmp_path):
+    notebook = work(course, "anna")["01-sums.ipynb"]
+    anna = zipped({"a.ipynb": notebook, "rule/a.ipynb": notebook, "rule/__init__.py": ""})
+    (tmp_path / "in.zip").write_bytes(zipped({"anna.zip": anna}))
+    assert [found.entry.filename for found in find_hand_ins([tmp_path / "in.zip"])] == ["a.ipynb"]
 
 
 def test_too_many_zips_or_notebooks_are_refused(course, tmp_path):

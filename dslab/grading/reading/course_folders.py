@@ -11,6 +11,7 @@ from pathlib import PurePosixPath
 
 from dslab.grading.reading.archives import place_of
 from dslab.grading.reading.discovery import Found, without_ending
+from dslab.grading.reading.duplicates import uses_folder
 from dslab.grading.reading.hand_in_file import HandInError
 
 _SECTION = re.compile(r"\d\d(?:-[a-z0-9]+)+")
@@ -25,10 +26,8 @@ def is_program_folder(found: Found, everything: Sequence[Found]) -> bool:
     """True for a folder without a notebook that a notebook beside it names, as in `folder("node")` or an import."""
     if not found.problem:
         return False
-    name = re.escape(found.path.name.encode(errors="replace"))
-    named = re.compile(rb"""folder\((?:\\"|')(?:\./)?%b|import %b\b|from %b(?:\.\S+)? import""" % (name, name, name))
     with suppress(HandInError):
-        return any(named.search(one.read()) for one in everything
+        return any(uses_folder(one.read(), found.path.name) for one in everything
                    if not one.problem and one.path.parent == found.path.parent)
     return False
 

@@ -6,7 +6,7 @@ import os
 import re
 import zlib
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
@@ -15,7 +15,7 @@ from typing import NamedTuple
 from zipfile import ZipInfo
 
 from dslab.grading.reading import archives
-from dslab.grading.reading.duplicates import Owner, Work, cells_digest, code_beside, owners
+from dslab.grading.reading.duplicates import Owner, Work, cells_digest, code_beside, owners, uses_folder
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.limits import HAND_IN_BYTES, HAND_IN_NOTEBOOKS, HAND_IN_ZIPS, MB
 from dslab.marks.platforms.origins import split_upload
@@ -51,6 +51,7 @@ class Found:
     single: bool = False
     upload: Found | None = None  # the student's own zip, beside which a platform says who handed in, and when
     owner: Owner = ()  # the same for hand-ins that are known to be one student's
+    ignored: tuple[str, ...] = ()  # other versions in the student's zip
 
     @property
     def place(self) -> PurePath:
@@ -162,6 +163,12 @@ def _distinct(candidates: Mapping[PurePath, _Candidate], owner: Mapping[PurePath
     return sorted(kept)
 
 
+def _top_notebook(places: Iterable[PurePath]) -> PurePath | None:
+    """Returns the only notebook at the top of a student's zip, where the button *Hand in* puts it."""
+    notebooks = [place for place in places if len(place.parts) == 1 and _is_notebook(place)]
+    return notebooks[0] if len(notebooks) == 1 else None
+
+
 def _packed_files(path: Path) -> dict[PurePath, Found]:
     """Lists the files in a student's zip, and in the zips in it. Raises HandInError."""
     if os.path.islink(path):  # noqa: PTH114 - never raises
@@ -182,22 +189,38 @@ def _packed_files(path: Path) -> dict[PurePath, Found]:
         sizes += [entry.file_size for place, entry in entries.items() if _is_notebook(place) or is_zip(place)]
         notebooks = sum(map(_is_notebook, files))
         if len(zips) > HAND_IN_ZIPS or notebooks > HAND_IN_NOTEBOOKS or sum(sizes) > HAND_IN_BYTES:
+            if top := _top_notebook(files):
+                return {top: files[top]}
             if notebooks != 1:
                 raise HandInError(_TOO_MUCH)
             break  # the other zips are taken for data
     return files
 
 
-def _relevance(found: Found, search: _Search) -> int:
+def _content(found: Found) -> bytes:
+    with suppress(HandInError):
+        return found.read()
+    return b""
+
+
+def _relevance(found: Found, search: _Search, is_top: bool) -> int:
     """Ranks a notebook: 2 for the assignment, 1 for another one of the course, and 0 for any other."""
     if without_ending(found.place).name == search.assignment:
         return 2
-    with suppress(HandInError):
-        data = found.read()
-        if any(f'"{exercise}-exercise"'.encode() in data for exercise in search.exercises):
-            return 2
-        return int(b'"dslab"' in data)
-    return 0
+    data = _content(found)
+    signs = [exercise if is_top else f'"{exercise}-exercise"' for exercise in search.exercises]  # editors drop ids
+    return 2 if any(sign.encode() in data for sign in signs) else int(b'"dslab"' in data)
+
+
+def _fullest_copy(top: PurePath, candidates: Mapping[PurePath, _Candidate], distinct: Sequence[PurePath]) -> PurePath:
+    """Returns the notebook at the top, unless its code came only with a copy of it."""
+    if top in distinct or not (own := candidates[top].work()):
+        return top
+    data = _content(candidates[top].found)
+    for place in distinct:
+        if not uses_folder(data, place.parts[0]) and (work := candidates[place].work()) and own.is_part_of(work):
+            return place
+    return top
 
 
 def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
@@ -205,15 +228,21 @@ def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
     candidates = _candidates(_packed_files(Path(upload.place)))
     if not candidates:
         raise HandInError(f"there is no .ipynb file in it: {_ADVICE}")
+    top = _top_notebook(candidates)
     if len(candidates) > 1:
-        rank = {place: _relevance(candidate.found, search) for place, candidate in candidates.items()}
+        rank = {place: _relevance(candidate.found, search, place == top) for place, candidate in candidates.items()}
         candidates = {place: candidates[place] for place in rank if rank[place] == max(rank.values())}
     places = _distinct(candidates, dict.fromkeys(candidates, ()))
-    if len(places) > 1:
-        names = some(_UNSEEN.sub("?", visible(place.as_posix(), 80)) for place in places)
-        raise HandInError(f"it holds notebooks that differ ({names}): unpack it, and keep the one that counts")
-    chosen = candidates[places[0]]
-    return chosen._replace(found=replace(chosen.found, upload=upload))
+    names = {place: _UNSEEN.sub("?", visible(place.as_posix(), 80)) for place in places}
+    if top and top in candidates:
+        chosen = _fullest_copy(top, candidates, places)
+    elif len(places) == 1:
+        chosen = places[0]
+    else:
+        raise HandInError(f"it holds notebooks that differ ({some(names.values())}): unpack it, and keep the one "
+                          "that counts")
+    ignored = tuple(names[place] for place in places if place != chosen)
+    return candidates[chosen]._replace(found=replace(candidates[chosen].found, upload=upload, ignored=ignored))
 
 
 def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path], search: _Search) -> list[Found]:
@@ -361,12 +390,17 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
     return sorted(unique, key=lambda one: one.name)
 
 
-def versions(hand_ins: Iterable[Found]) -> list[list[str]]:
-    """Returns the names of the hand-ins of each student who is known to have several."""
+def notes_on_versions(hand_ins: Iterable[Found]) -> Iterator[str]:
+    """Tells the lecturer who has handed in several versions, and which of them are graded."""
     names = defaultdict(list)
     for found in hand_ins:
         names[found.owner].append(found.name)
-    return [theirs for owner, theirs in names.items() if owner and len(theirs) > 1]
+        if found.ignored:
+            yield (f"{found.name}: the notebook at the top of the zip is graded, not {some(found.ignored)}. "
+                   "To choose another, unpack the zip.")
+    for owner, theirs in names.items():
+        if owner and len(theirs) > 1:
+            yield f"{' and '.join(theirs)} seem to be one student's but differ, so each is graded"
 
 
 keep_names(__name__, {"dslab.marks.file_names": "file_names"})

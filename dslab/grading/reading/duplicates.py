@@ -52,6 +52,13 @@ def code_beside(notebooks: Collection[PurePath], files: Iterable[PurePath]) -> d
     return {place: code[place.parent, split_upload(place.name)[0]] for place in notebooks}
 
 
+def uses_folder(notebook: bytes, folder: str) -> bool:
+    """Whether a notebook names a folder beside it, as in `folder("node")` or an import."""
+    name = re.escape(folder.encode(errors="replace"))
+    pattern = rb"""folder\((?:\\"|')(?:\./)?%b|import %b\b|from %b(?:\.\S+)? import""" % (name, name, name)
+    return bool(re.search(pattern, notebook))
+
+
 def owners(places: Collection[PurePath], assignment: str) -> dict[PurePath, Owner]:
     """Returns the parts of each path that may name a student.
 
