@@ -156,12 +156,16 @@ def gradescope_json(result: Result, preview: Result | None = None) -> str:
     tests = [{**_gradescope_test(check), "number": check["id"], "score": check["points"],
               "max_score": check["max_points"], "visibility": visibility} for check in data["checks"]]
     first = first_thing(data)
+    if waiting_for_python(data):  # Gradescope has no mark that waits, and tells nobody
+        first["text"] = f"These points are not final, because {data['problem']}. Please tell your instructor."
     output = visible(" ".join([*adjustments(data), f"{first['heading']}: {first['text']}"]))
     if is_secret:
         tests.append({"name": "Summary", "output": output, "visibility": visibility})
         output = "Your points appear when the grades are published. Hidden checks count too."
     if preview and (problem := preview["json"].get("problem")):
         output = visible(f"This could not be graded: {problem}.")
+        if waiting_for_python(preview["json"]):
+            output += " Please tell your instructor, or rewrite that answer and upload it again."
     elif preview:
         shown = [_gradescope_test(check) for check in preview["json"]["checks"]]
         tests = [test | {"name": f"Preview: {test['name']}", "visibility": "visible"} for test in shown] + tests

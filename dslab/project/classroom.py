@@ -8,6 +8,7 @@ from contextlib import closing
 
 from dslab.disk_space import why_no_room, why_no_scratch
 from dslab.grading.reading.submission_metadata import described
+from dslab.grading.scoring.newer_python import hold_project
 from dslab.live.keeper import ServiceError
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result
@@ -19,11 +20,11 @@ from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.examiner import Examiner
-from dslab.project.files import Place, project_in
+from dslab.project.files import Place, notes_on_zips, project_in
 from dslab.project.files import find_teams as find_teams
 from dslab.project.markings import NEWEST
 from dslab.project.report import MEASURES, assignment_of, not_judged, result_of
-from dslab.project.team import design_of, read_team
+from dslab.project.team import Team, design_of, read_team
 from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 
@@ -35,25 +36,40 @@ def _stop_without_room(error: Exception | None = None) -> None:
         raise OutputError(why)
 
 
+def _python_files(team: Team) -> dict[str, str]:
+    if team.program:
+        files = team.program.files
+        return {path: files[path].decode("utf-8-sig", "replace") for path in files if path.endswith(".py")}
+    return {f"{name.replace('.', '/')}.py": text for name, text in team.modules.items()}
+
+
 def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
             marking: int, briefs: Mapping[str, Brief]) -> Result:
     """What the journal has of these very files, or else a new result. Whatever goes wrong is this team's problem."""
-    design = ""
+    design, notes, code = "", list[str](), dict[str, str]()
     try:
         with bounded():
             design, _ = design_of(folder := project_in(place))
+            notes += notes_on_zips(place, folder)
             team = read_team(folder, marking, briefs)
+            team, code = team._replace(notes=(*team.notes, *notes)), _python_files(team)
             key = journal.key(name, ascii((team.brief.name, team.brief.version, *team[1:])).encode())
             if finished := journal.find(file, key):
                 return finished.result
-            result = result_of(name, examiner.judge(team))
+            result = result_of(name, judged := examiner.judge(team))
+            if failure := judged.trial.failures.get("no errors"):
+                hold_project(result["json"], code, failure.run.error)
     except (MachineError, ServiceError) as error:
         return not_judged(name, f"{MACHINE}: {error}", design, marking, seed) | {"machine": True}
     except Exception as error:
         _stop_without_room(error)
         why = str(error) if isinstance(error, DslabError) else f"judging stopped with {type(error).__name__}: {error}"
-        return not_judged(name, why, design, marking, seed)
+        result = not_judged(name, ". ".join([why, *notes]), design, marking, seed)
+        hold_project(result["json"], code, why)
+        return result
     _stop_without_room()
+    if "problem" in result["json"]:
+        return result
     alias = "team " + hashlib.sha256(ascii((seed, name)).encode()).hexdigest()[:6]
     result["json"]["alias"] = alias
     result["json"]["findings"].append(f"On the page of the class, this is {alias}.")

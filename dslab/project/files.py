@@ -8,6 +8,7 @@ import re
 import zipfile
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from functools import cached_property
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -25,7 +26,7 @@ from dslab.sim import DslabError
 FORM = "claims.toml"
 _DEEPEST = 3  # folders above a project
 _MOST_COMPARED = 1000  # files and folders of a project that was handed in twice
-_LEFT_BEHIND = ("__pycache__", "Thumbs.db", "desktop.ini")
+_LEFT_BEHIND = ("__pycache__", "Thumbs.db", "desktop.ini", "report.html", "dslab-report.html")
 _OTHER_ARCHIVE = re.compile(r"\.(7z|rar|tar|tgz|gz|bz2|xz)$", re.IGNORECASE)
 
 
@@ -35,6 +36,8 @@ class ProjectError(DslabError):
 
 class Place:
     """A file or a folder on the disk. A link is neither, unless `follow` is given."""
+
+    zip_beside: Place | None = None  # of a team's folder: the zip file of the same name
 
     def __init__(self, path: Path, follow: bool = False) -> None:
         self.path, self.name = path, path.name
@@ -133,6 +136,8 @@ def _teams_in(folder: Place, out: Path | None) -> dict[str, Place]:
             if one.is_folder and _is_for_reports(one, out):
                 continue
         if _is_zip(one) and name[:-4] in folder.inside and _may_hold_a_project(folder.inside[name[:-4]]):
+            if unpacked := teams.get(visible(name[:-4], 200)):
+                unpacked.zip_beside = one
             continue  # somebody has unpacked it
         if name[0] != "_" and (one.is_folder or _is_zip(one) or _OTHER_ARCHIVE.search(name)):
             called = visible(name[:-4] if _is_zip(one) and name[:-4] not in folder.inside else name, 200)
@@ -207,7 +212,7 @@ def _digest(project: Place) -> object:
     """Returns the same for two copies of a project. One that is too large to compare equals no other."""
     digest, room, places = hashlib.sha256(), HAND_IN_BYTES, [project]
     for place in places:  # the list grows
-        inside = {name: below for name, below in place.inside.items() if name not in _LEFT_BEHIND}
+        inside = {name: below for name, below in place.inside.items() if not (name in _LEFT_BEHIND or _is_zip(below))}
         places += inside.values()
         try:
             data = place.read(room) if place.is_file else b""
@@ -241,3 +246,15 @@ def project_in(team: Place) -> Place:
     if not found:
         raise ProjectError(f"there is no {FORM}; if the project is in an archive that is no zip file, unpack it")
     return found[0]
+
+
+def notes_on_zips(team: Place, project: Place) -> Iterator[str]:
+    """Names each zip file of a team that holds another version than its unpacked project, which counts."""
+    zips = [team.zip_beside] if team.zip_beside else []
+    if not any(_projects(team, zips)):
+        return
+    zips += filter(_is_zip, project.inside.values())
+    for archive in zips[:PROJECT_ZIPS]:
+        with suppress(ProjectError):  # it holds something else
+            if _digest(project_in(archive)) != _digest(project):
+                yield f"{visible(archive.name, 80)} seems to hold another version. The unpacked project counts."

@@ -2,16 +2,20 @@
 
 import json
 import sys
+from pathlib import Path
 
 import pytest
 
+from dslab.authoring.notebooks import instructor_notebook
 from dslab.check.exercises.modules import NO_MODULES
 from dslab.grading import cli
 from dslab.grading.running import worker
 from dslab.grading.running.merge import merge
 from dslab.grading.scoring.newer_python import python_warning
 from dslab.marks import cli as gradebook
+from dslab.marks.reports import gradescope_json
 from dslab.semester import cli as semester
+from tests.sections import section
 from tests.thorough import only_thorough
 
 pytestmark = pytest.mark.slow
@@ -38,6 +42,7 @@ WRONG = [
     "def add(a, b)\n    return a + b", 'def add(a, b): return f"{a" + b', FSTRING + " +",
     "import math\ndef add(a: int, b): return math.plus(a, b)", "def add(a: int, b):\n    c: Any = d",
     "try: from itertools import batched\nexcept ImportError: pass\ndef add(a, b): return a.walk()",
+    "import sys\nif sys.version_info >= (3, 12): from typing import override\ndef add(a, b): return None",
 ]
 
 
@@ -82,9 +87,10 @@ def test_a_wrong_answer_is_wrong(course, code):
 def test_the_saved_version_gives_no_point(course, version, waits):
     entry = graded(course, ANNOTATION, version=version)
     assert entry["points"] == 6 and ("problem" in entry) == waits and entry["flags"][0]["kind"] == "newer-python"
+    assert ("tell your instructor" in gradescope_json({"json": entry})) == waits
 
 
-@pytest.mark.parametrize("minor, code", [*RIGHT[:6], (99, WRONG[0])])
+@pytest.mark.parametrize("minor, code", [*RIGHT[:6], (99, WRONG[0]), (99, ADD + "compression = 1")])
 def test_a_student_is_warned_of_what_runs_only_in_a_newer_python(course, minor, code):
     merged = merge(course.assignment, course.hand_in({"add": code}))
     assert bool(python_warning(course.assignment, merged, NO_MODULES)) == (minor <= OURS)
@@ -108,3 +114,21 @@ def test_the_mark_waits_until_the_lecturer_gives_it(course, tmp_path, monkeypatc
         semester.main(["plan.toml", "--out", "M"])
         assert ("final" if points else "provisional") in (tmp_path / "M/marks.csv").read_text("utf-8")
         assert heading in (tmp_path / "R/students/anna.html").read_text("utf-8")
+
+
+def test_an_own_module_may_have_the_name_of_a_new_one(course):
+    assert "problem" not in graded(course, "from profiling import add", "%%writefile profiling.py\ndef add(a, b): pass")
+
+
+@pytest.mark.thorough
+def test_notebooks_that_newer_pythons_have_saved_pass_or_wait(tmp_path):
+    assignment = tmp_path / "00-start-here.ipynb"
+    assignment.write_text(json.dumps(instructor_notebook(section("00-start-here"))))
+    hand_ins = Path(__file__).parents[1] / "inputs" / "newer-python"
+    assert cli.main([str(hand_ins), f"--assignment={assignment}", f"--out={tmp_path / 'R'}", "--allow-reduced"]) == 0
+    annotation, fstring = json.loads((tmp_path / "R/results.json").read_text("utf-8"))["hand_ins"]
+    for minor, entry in ((14, annotation), (12, fstring)):
+        if minor <= OURS:
+            assert entry["points"] == 1 and "problem" not in entry
+        else:
+            assert f"needs Python 3.{minor}" in entry["problem"]

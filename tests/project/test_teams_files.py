@@ -18,6 +18,7 @@ from dslab.project.start import SKELETON
 from dslab.project.team import read_team
 from dslab.services.confined import MachineError
 from tests.project.teams import WORKED
+from tests.thorough import only_thorough
 
 FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}
 
@@ -164,3 +165,33 @@ def test_a_teams_own_report_stays(judged):
     Path("mine/report.html").write_text("ours")
     assert main(["project", "mine"]) == 1
     assert Path("mine/report.html").read_text() == "ours" and Path("mine/dslab-report.html").exists()
+
+
+@pytest.mark.slow
+def test_a_zip_that_differs_from_the_unpacked_project_is_named(judged, capsys):
+    for folder in ("a", "b/project", "c", "d"):
+        write(Path("T", folder), FILES | {"report.html": b""})
+    other = zipped(FILES | {"design.md": b"later"})
+    write(Path("T"), {"a.zip": other, "b/b.zip": other, "c/c.zip": other, "d.zip": zipped(FILES, "d/"),
+                      "d/data.zip": zipped({})})
+    assert main(["project", "T", "--teams", "--seed", "s", "--out", "R"]) == 0
+    lines = capsys.readouterr().out.splitlines()
+    assert [line.split()[0] for line in lines if "another version" in line] == ["a.zip", "b.zip", "c.zip"]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux" or sys.version_info >= (3, 14), reason="needs Linux and an older Python")
+@pytest.mark.parametrize(("code", "waits"), [
+    ("t'{Server}'", True), ("import math; math.plus", False),
+    only_thorough("def first(log: Log): ...", True), only_thorough("def first(log: 'Log' | None): ...", True),
+    only_thorough("import heapq\nclass Server(Server):\n    def on_start(self): heapq.heapify_max([])", True)])
+def test_a_project_that_needs_a_newer_python_waits_for_a_total(tmp_path, monkeypatch, capsys, code, waits):
+    monkeypatch.chdir(tmp_path)
+    write(Path("T/a"), FILES | {"service.py": FILES["service.py"] + code.encode()})
+    assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--allow-reduced"]) == 0
+    assert ("needs Python 3.14" in capsys.readouterr().out) == waits
+    assert ("Not graded yet" in Path("R/students/a.html").read_text("utf-8")) == waits
+    for mark, points in (("question,points\na,protocol,7", "" if waits else "7"), ("new total\na,80", "80")):
+        write(Path(), {"class.csv": b"name,P\na,\n", "marks.csv": f"student,{mark}\n".encode()})
+        main(["gradebook", "R", "class.csv", "--column", "P", "--out", "f.csv", "--marks", "marks.csv"])
+        assert Path("f.csv").read_text().split()[1] == f"a,{points}"

@@ -1,6 +1,7 @@
 """Finds answers that need a newer Python than the grader's, and lets their marks wait. It never gives a point.
 
 Most students have a newer Python, so their version alone means nothing: the code must use something new.
+`python -m tests.grading.new_names` makes new_names.txt from the stubs of typeshed (Apache-2.0).
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ import ast
 import builtins
 import re
 import sys
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, lru_cache
 from pathlib import Path
@@ -21,10 +22,11 @@ from dslab.grading.running.merge import Merged, asked_names
 from dslab.grading.running.outcome import Ran
 from dslab.grading.scoring.newer_syntax import parse
 from dslab.marks.assignment import Assignment
-from dslab.marks.results import Entry, by_hand, flag
+from dslab.marks.results import Check, Entry, by_hand, flag
 
 OLDEST, NEWEST = 11, 15  # minor versions of Python whose differences are known here
 NEW_NAMES = Path(__file__).with_name("new_names.txt")  # module.name, module.Class:method, and either with (argument)
+_TOO_OLD = re.compile(r"(Syntax|Import|ModuleNotFound|Name|Attribute|Type)Error")  # what new code raises
 _UNKNOWN = re.compile(r"SyntaxError|module '[\w.]+' has no attribute|cannot import name|unexpected keyword")
 
 Feature = tuple[int, str]  # the first minor version that has it, and its name
@@ -46,19 +48,23 @@ def _names(text: str) -> tuple[set[str], set[str]]:
 
 
 def _nodes(text: str) -> list[ast.AST]:
-    """Returns all nodes, each after its parent, without a `try` block that provides for an older Python."""
+    """Returns all nodes, each after its parent, without the blocks that provide for an older Python."""
     nodes: list[ast.AST] = [parse(text)[0]]
     for node in nodes:  # the list grows
         match node:
             case ast.Try(handlers=[ast.ExceptHandler(ast.Name("ImportError" | "ModuleNotFoundError"))]):
                 nodes += node.handlers
+            case ast.If(ast.Compare(ast.Attribute(attr="version_info")) | ast.Call(ast.Name("hasattr"))):
+                pass
             case _:
                 nodes += ast.iter_child_nodes(node)
     return nodes
 
 
-def _library(texts: Collection[str], setups: Collection[str], errors: str) -> Iterator[Feature]:
+def _library(texts: Collection[str], setups: Collection[str], errors: str, files: Collection[str]) -> Iterator[Feature]:
     """Yields the new names that the code uses. Only an error can tell the class of a method."""
+    own = {path.partition("/")[0].removesuffix(".py") for path in files}
+    old_modules = sys.stdlib_module_names - _new_names().keys()  # a variable may be called `compression`
     nodes = [node for text in texts for node in _nodes(text)]
     imported: dict[str, str] = {}
     used: set[str] = set()
@@ -71,7 +77,7 @@ def _library(texts: Collection[str], setups: Collection[str], errors: str) -> It
     for node in reversed(nodes):
         match node:
             case ast.Name(name):
-                dotted[node] = imported.get(name, name if name in sys.stdlib_module_names else f"builtins.{name}")
+                dotted[node] = imported.get(name, name if name in old_modules else f"builtins.{name}")
             case ast.Attribute(value, attribute):
                 dotted[node] = f"{dotted.get(value, '')[:100]}.{attribute}"
             case ast.Call(function, keywords=keywords):
@@ -88,7 +94,7 @@ def _library(texts: Collection[str], setups: Collection[str], errors: str) -> It
             is_used = f"name '{last}' is not defined" in errors
         else:
             is_used = name in used
-        if is_used:
+        if is_used and name.partition(".")[0] not in own:
             yield minor, f"`{plain.removeprefix('builtins.')}`"
 
 
@@ -124,10 +130,11 @@ def _features(assignment: Assignment, merged: Merged, modules: Modules, exercise
     """
     others = [*merged.own, *(text for name, text in merged.answers.items() if name != exercise)]
     cells = answer_cells(merged.answers[exercise], asked_names(assignment, exercise), others, _names, modules.read)
-    texts = [*cells, *find_modules(cells, modules.read).files.values()]
+    files = find_modules(cells, modules.read).files
+    texts = [*cells, *files.values()]
     setups = [cell.text for cell in assignment.cells if cell.role == "setup"]
     known = {name for text in (*setups, *texts) for name in _names(text)[0]}
-    features = [*_library(texts, setups, errors), *(form for text in texts for form in parse(text)[1])]
+    features = [*_library(texts, setups, errors, files), *(form for text in texts for form in parse(text)[1])]
     features += [found for text in texts for found in _annotations(text, known, errors, text != cells[0], theirs)]
     return sorted(features)
 
@@ -162,13 +169,34 @@ def _errors(assignment: Assignment, exercise: str, ran: Ran) -> str:
     return "\n".join(lines)
 
 
+def _failed_checks(entry: Entry) -> list[Check]:
+    return [check for check in entry["checks"] if check["points"] < check["max_points"] and not by_hand(check)]
+
+
+def hold_project(entry: Entry, files: Mapping[str, str], error: str) -> None:
+    """Lets a project's mark wait if its Python files have stopped with this error, and use something too new."""
+    if not (kind := _TOO_OLD.search(error)):
+        return
+    if place := re.search(r"\(line \d+: (.*)\)$", error):
+        error += f"\n{kind[0]} at {place[1]}"  # as `_errors` writes it
+    features = list(_library(files.values(), (), error, files))
+    for text in files.values():
+        features += [*parse(text)[1], *_annotations(text, (), error, False, NEWEST)]
+    minor, feature = max(features, default=(OLDEST, ""))
+    if minor <= sys.version_info.minor:
+        return
+    for check in _failed_checks(entry):
+        check["needs_python"] = f"3.{minor}"
+    entry["problem"] = (f"the code uses {feature}, which needs Python 3.{minor}: it waits until the lecturer judges "
+                        "again with that Python or a newer one, or gives a new total")
+
+
 def hold_for_newer_python(entry: Entry, assignment: Assignment, hand_in: HandIn, merged: Merged, modules: Modules,
                           ran: Ran) -> None:
     """Notes in a graded hand-in the failed checks that a newer Python has to judge, and makes that its "problem"."""
     ours, theirs, needed = sys.version_info.minor, _saved_version(hand_in), 0
     for answer in assignment.answers:
-        lost = [check for check in entry["checks"] if check["exercise"] == answer.exercise
-                and check["points"] < check["max_points"] and not by_hand(check)]
+        lost = [check for check in _failed_checks(entry) if check["exercise"] == answer.exercise]
         if not lost or answer.exercise not in merged.answers.keys() - merged.untouched:
             continue
         errors = _errors(assignment, answer.exercise, ran)
