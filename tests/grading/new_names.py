@@ -27,8 +27,9 @@ def names(body, minor, prefix):
                 yield from names(node.body, minor, f"{prefix}{name}:")
             case ast.FunctionDef(name, args) | ast.AsyncFunctionDef(name, args):
                 yield (function := re.sub(":__(init|new)__", "", prefix + name))
-                yield from (f"{function}({arg.arg})" for arg in args.args + args.kwonlyargs
-                            if arg.arg not in ("self", "cls"))
+                yield from (
+                    f"{function}({arg.arg})" for arg in args.args + args.kwonlyargs if arg.arg not in ("self", "cls")
+                )
             case ast.AnnAssign(ast.Name(name)) | ast.Assign([ast.Name(name)]):
                 yield prefix + name
             case ast.ImportFrom():
@@ -62,7 +63,12 @@ def exists_here(name):
 
 if __name__ == "__main__":
     since = library()
-    new = [name for name in sorted(since) if not re.search("[.:(]_", name)
-           and since[name] > since.get(re.sub(r"[.:(]?\w+\)?$", "", name), OLDEST) and not exists_here(name)]
+    new = [
+        name
+        for name in sorted(since)
+        if not re.search("[.:(]_", name)
+        and since[name] > since.get(re.sub(r"[.:(]?\w+\)?$", "", name), OLDEST)
+        and not exists_here(name)
+    ]
     lines = [f"3.{since[name]} {name}" for name in new]
     NEW_NAMES.write_text("\n".join(lines) + "\n", "utf-8")

@@ -24,7 +24,8 @@ ADD, OURS = "def add(a, b):\n    return a + b\n", sys.version_info.minor
 FSTRING = 'def add(a, b):\n    seen = {"last": a}\n    print(f"got {seen["last"]}")\n    return a + b'
 ANNOTATION = "def add(a: Any, b):\n    return a + b"
 RIGHT = [
-    (12, FSTRING), (14, ANNOTATION),
+    (12, FSTRING),
+    (14, ANNOTATION),
     (12, ADD + "f\"{'\\n'.join([])} {1 +\n 2}\""),
     (12, "type Pair[T] = tuple[T, T]\ndef add[T: (int, list[int])](a: T, b: T): return a + b"),
     (12, "import itertools as it\ndef add(a, b): return sum(next(it.batched([a, b], 2)))"),
@@ -39,8 +40,11 @@ RIGHT = [
 ]
 WRONG = [
     "def add(a: int, b: list[int]) -> int:\n    return f\"{a:#x} {'b'}\"  # def f[T](): itertools.batched",
-    "def add(a, b)\n    return a + b", 'def add(a, b): return f"{a" + b', FSTRING + " +",
-    "import math\ndef add(a: int, b): return math.plus(a, b)", "def add(a: int, b):\n    c: Any = d",
+    "def add(a, b)\n    return a + b",
+    'def add(a, b): return f"{a" + b',
+    FSTRING + " +",
+    "import math\ndef add(a: int, b): return math.plus(a, b)",
+    "def add(a: int, b):\n    c: Any = d",
     "try: from itertools import batched\nexcept ImportError: pass\ndef add(a, b): return a.walk()",
     "import sys\nif sys.version_info >= (3, 12): from typing import override\ndef add(a, b): return None",
 ]
@@ -56,6 +60,7 @@ def saved_with(version, *cells):
     def change(_, notebook):
         notebook["metadata"]["language_info"] = {"version": version}
         notebook["cells"] += [{"cell_type": "code", "source": cell} for cell in cells]
+
     return change
 
 
@@ -67,8 +72,11 @@ def graded(course, answer, *cells, version="3.15.1"):
 @pytest.mark.parametrize("case", [*RIGHT[:2], RIGHT[6], *map(only_thorough, RIGHT[2:6] + RIGHT[7:])])
 def test_a_right_answer_passes_or_waits_in_a_cell_a_helper_and_a_module(course, case):
     minor, code = case
-    for cells in ([code], ["def add(a, b): return plus(a, b)", code.replace("add", "plus")],
-                  ["from rule import add", f"%%writefile rule.py\n{code}"]):
+    for cells in (
+        [code],
+        ["def add(a, b): return plus(a, b)", code.replace("add", "plus")],
+        ["from rule import add", f"%%writefile rule.py\n{code}"],
+    ):
         entry = graded(course, *cells)
         if minor <= OURS:
             assert entry["points"] == 9 and "problem" not in entry, cells

@@ -14,9 +14,17 @@ from dslab.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.project.files import ProjectError, find_teams, project_in
 from tests.thorough import only_thorough
 
-LAYOUTS = ["{who}/", "all/{who}/", "{who}/01-sums/", "{who}_{n}_assignsubmission_file/", "export/submission_{n}/",
-           "{n}-7 - {who} - Dec 5, 2025 1000 AM/", "{who}_{n}_assignsubmission_file_", "{who}_{n}_55_",
-           "gradebook_ds_Sums_2025-12-06-10-00-00/Sums_{who}_attempt_2025-12-05-10-00-00_"]
+LAYOUTS = [
+    "{who}/",
+    "all/{who}/",
+    "{who}/01-sums/",
+    "{who}_{n}_assignsubmission_file/",
+    "export/submission_{n}/",
+    "{n}-7 - {who} - Dec 5, 2025 1000 AM/",
+    "{who}_{n}_assignsubmission_file_",
+    "{who}_{n}_55_",
+    "gradebook_ds_Sums_2025-12-06-10-00-00/Sums_{who}_attempt_2025-12-05-10-00-00_",
+]
 
 
 def zipped(files, separator="/"):
@@ -32,16 +40,23 @@ def below(prefix, files):
 
 def work(course, who, runs=0):
     """All students have the same cells, so only the module tells them apart."""
-    notebook = course.notebook({"add": "from rule import add"},
-                               lambda cells, _: cells["add-exercise"].update(execution_count=runs))
+    notebook = course.notebook(
+        {"add": "from rule import add"}, lambda cells, _: cells["add-exercise"].update(execution_count=runs)
+    )
     return {"01-sums.ipynb": json.dumps(notebook), "rule.py": f"# {who}"}
 
 
 def packed(rng, files):
     for _ in range(rng.randint(1, 3)):
         files = below(rng.choice(["", "01-sums/", "Neuer Ordner/ü/", "ben/", "ben_1_assignsubmission_file/"]), files)
-        files |= rng.choice([{}, below("__MACOSX/._", dict.fromkeys(files, "\0")), {"Untitled.ipynb": "{}"},
-                             {".ipynb_checkpoints/01-sums-checkpoint.ipynb": "{}"}])
+        files |= rng.choice(
+            [
+                {},
+                below("__MACOSX/._", dict.fromkeys(files, "\0")),
+                {"Untitled.ipynb": "{}"},
+                {".ipynb_checkpoints/01-sums-checkpoint.ipynb": "{}"},
+            ]
+        )
         files = {"01-sums.zip": zipped(files, rng.choice("/\\"))}
     return files["01-sums.zip"]
 
@@ -66,8 +81,10 @@ def discover(course, files, folder, unpack=False):
     found = find_hand_ins([folder if unpack else folder.with_suffix(".zip")], assignment="01-sums", exercises=["add"])
     found = for_assignment(found, "01-sums", ["add"])
     beside = ClassFiles(course.assignment, found, [])
-    return {hand_in.name: hand_in.problem or beside.modules(hand_in, hand_in.read()).files.get("rule.py")
-            for hand_in in found}
+    return {
+        hand_in.name: hand_in.problem or beside.modules(hand_in, hand_in.read()).files.get("rule.py")
+        for hand_in in found
+    }
 
 
 @pytest.mark.parametrize("seeds", [2, only_thorough(40)])
@@ -80,8 +97,9 @@ def test_each_student_has_one_hand_in_with_their_own_module(course, tmp_path, la
             files |= below(prefix, upload(rng, course, who, layout.endswith("/")))
         found = discover(course, files, tmp_path / str(seed), unpack=seed % 2)
         assert list(found.values()) == [f"# {who}" for who in prefixes], (seed, found, list(files))
-        assert all(f"{name}/".startswith(prefix) or name == who
-                   for name, (who, prefix) in zip(found, prefixes.items())), found
+        assert all(
+            f"{name}/".startswith(prefix) or name == who for name, (who, prefix) in zip(found, prefixes.items())
+        ), found
 
 
 @pytest.mark.parametrize("folder", ["", "all/", "ds_2026_1_sums/"])
@@ -103,8 +121,11 @@ def test_versions_that_differ_are_both_graded_or_named(course, tmp_path):
 def test_the_only_notebook_at_the_top_of_a_zip_counts(course, tmp_path, name):
     old = work(course, "old")
     top = {name: old["01-sums.ipynb"].replace("-exercise", "-cell"), "rule.py": "# new"}
-    beside = {"anna": below("backup/", old), "ben": {"old.zip": zipped(old)},
-              "cleo": {f"venv/{number}.ipynb": "" for number in range(HAND_IN_NOTEBOOKS)}}
+    beside = {
+        "anna": below("backup/", old),
+        "ben": {"old.zip": zipped(old)},
+        "cleo": {f"venv/{number}.ipynb": "" for number in range(HAND_IN_NOTEBOOKS)},
+    }
     files = {f"{who}.zip": zipped(top | more) for who, more in beside.items()}
     assert discover(course, files, tmp_path / "in") == dict.fromkeys(beside, "# new")
     anna, ben = notes_on_versions(find_hand_ins([tmp_path / "in.zip"]))
@@ -129,9 +150,16 @@ def test_too_many_zips_or_notebooks_are_refused(course, tmp_path):
 
 def test_a_project_counts_twice_only_if_its_copies_agree(tmp_path):
     project = {"claims.toml": "", "store.py": "a"}
-    (tmp_path / "all.zip").write_bytes(zipped({
-        "a/p.zip": zipped(project), "a/p (1).zip": zipped(below("p/", project | {".DS_Store": ""}), "\\"),
-        "b/p.zip": zipped(project), "b/p (1).zip": zipped(project | {"store.py": "b"})}))
+    (tmp_path / "all.zip").write_bytes(
+        zipped(
+            {
+                "a/p.zip": zipped(project),
+                "a/p (1).zip": zipped(below("p/", project | {".DS_Store": ""}), "\\"),
+                "b/p.zip": zipped(project),
+                "b/p (1).zip": zipped(project | {"store.py": "b"}),
+            }
+        )
+    )
     teams = find_teams(tmp_path / "all.zip")
     assert project_in(teams["a"]).inside["store.py"].read(9) == b"a"
     with pytest.raises(ProjectError, match="both"):

@@ -34,8 +34,9 @@ class Work(NamedTuple):
 def cells_digest(data: bytes) -> bytes:
     """Returns a digest of a notebook that outputs and empty cells do not change. Raises HandInError."""
     notebook = notebook_of(data)
-    cells = [(cell.kind, cell.source.rstrip(), sorted(cell.dslab.items())) for cell in notebook.cells
-             if cell.source.strip()]
+    cells = [
+        (cell.kind, cell.source.rstrip(), sorted(cell.dslab.items())) for cell in notebook.cells if cell.source.strip()
+    ]
     about = notebook.metadata.get("dslab")
     exam = about.get("exam") if isinstance(about, dict) else None
     return hashlib.sha256(ascii((exam, cells)).encode()).digest()
@@ -66,14 +67,14 @@ def owners(places: Collection[PurePath], assignment: str) -> dict[PurePath, Owne
     """
     nobody = re.compile(rf"({re.escape(assignment)}|archive|notebooks)([ -]\d)?", re.IGNORECASE)
     stems = {place: tuple(_ENDINGS.sub("", part) for part in place.parts) for place in places}
-    known = {parts[:end + 1] for parts in stems.values() for end in range(len(parts))}
+    known = {parts[: end + 1] for parts in stems.values() for end in range(len(parts))}
 
     def owner(parts: Owner) -> Owner:
         for at in reversed(range(len(parts))):  # the folder of the whole download may look like an upload too
             if (upload := split_upload(parts[at])[0]) and (at or upload[0] != "canvas" or len(parts) == 1):
                 return (*parts[:at], repr(upload))
             if re.fullmatch(r"submission_\d+", parts[at]):
-                return parts[:at + 1]
+                return parts[: at + 1]
         names = []
         for at, part in enumerate(parts):
             original = _COPY.sub("", part)

@@ -104,8 +104,13 @@ def _annotations(text: str, known: Collection[str], errors: str, is_helper: bool
     functions = [node for node in nodes if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)]
     annotations = [function.returns for function in functions]
     annotations += [node.annotation for node in nodes if isinstance(node, ast.arg)]
-    annotations += [field.annotation for node in nodes if isinstance(node, ast.Module | ast.ClassDef)
-                    for field in node.body if isinstance(field, ast.AnnAssign)]
+    annotations += [
+        field.annotation
+        for node in nodes
+        if isinstance(node, ast.Module | ast.ClassDef)
+        for field in node.body
+        if isinstance(field, ast.AnnAssign)
+    ]
     parts = [part for annotation in annotations if annotation for part in ast.walk(annotation)]
     if re.search(r"^from __future__ import .*annotations", text, re.MULTILINE) or parse(text)[1] and not errors:
         return
@@ -120,8 +125,9 @@ def _annotations(text: str, known: Collection[str], errors: str, is_helper: bool
         yield min(14, theirs), "an annotation that an older Python cannot evaluate"  # as `Generator[int]` before 3.13
 
 
-def _features(assignment: Assignment, merged: Merged, modules: Modules, exercise: str, errors: str = "",
-              theirs: int = NEWEST) -> list[Feature]:
+def _features(
+    assignment: Assignment, merged: Merged, modules: Modules, exercise: str, errors: str = "", theirs: int = NEWEST
+) -> list[Feature]:
     """Returns what is new in an answer, with its cells and modules, oldest first.
 
     Args:
@@ -144,8 +150,10 @@ def python_warning(assignment: Assignment, merged: Merged, modules: Modules) -> 
     for exercise in sorted(assignment.stubs.keys() & merged.answers.keys() - merged.untouched):
         minor, feature = max(_features(assignment, merged, modules, exercise), default=(OLDEST, ""))
         if OLDEST < minor <= sys.version_info.minor:
-            return (f"Your answer to {exercise} needs Python 3.{minor}, because it uses {feature}. "
-                    "If your lecturer's Python is older, your mark will have to wait.")
+            return (
+                f"Your answer to {exercise} needs Python 3.{minor}, because it uses {feature}. "
+                "If your lecturer's Python is older, your mark will have to wait."
+            )
     return ""
 
 
@@ -187,12 +195,15 @@ def hold_project(entry: Entry, files: Mapping[str, str], error: str) -> None:
         return
     for check in _failed_checks(entry):
         check["needs_python"] = f"3.{minor}"
-    entry["problem"] = (f"the code uses {feature}, which needs Python 3.{minor}: it waits until the lecturer judges "
-                        "again with that Python or a newer one, or gives a new total")
+    entry["problem"] = (
+        f"the code uses {feature}, which needs Python 3.{minor}: it waits until the lecturer judges "
+        "again with that Python or a newer one, or gives a new total"
+    )
 
 
-def hold_for_newer_python(entry: Entry, assignment: Assignment, hand_in: HandIn, merged: Merged, modules: Modules,
-                          ran: Ran) -> None:
+def hold_for_newer_python(
+    entry: Entry, assignment: Assignment, hand_in: HandIn, merged: Merged, modules: Modules, ran: Ran
+) -> None:
     """Notes in a graded hand-in the failed checks that a newer Python has to judge, and makes that its "problem"."""
     ours, theirs, needed = sys.version_info.minor, _saved_version(hand_in), 0
     for answer in assignment.answers:
@@ -213,5 +224,7 @@ def hold_for_newer_python(entry: Entry, assignment: Assignment, hand_in: HandIn,
             for check in lost:
                 check["needs_python"] = f"3.{theirs}"
     if needed:
-        entry["problem"] = (f"an answer needs Python 3.{needed}, and the grader has 3.{ours}: it waits until the "
-                            f"lecturer grades again with Python 3.{theirs} or newer, or marks it by hand")
+        entry["problem"] = (
+            f"an answer needs Python 3.{needed}, and the grader has 3.{ours}: it waits until the "
+            f"lecturer grades again with Python 3.{theirs} or newer, or marks it by hand"
+        )

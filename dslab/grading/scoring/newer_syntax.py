@@ -10,13 +10,18 @@ from dslab.check.exercises.modules import syntax_tree
 
 _QUOTES = ('"""', "'''", '"', "'")
 # A text without its end matches too: looking for the end from each quote would take quadratic time.
-_TEXT = "|".join(rf"{quote}(?:\\.|(?!{quote}).)*+(?:{quote})?" if len(quote) == 3
-                 else rf"{quote}(?:\\.|[^{quote}\n])*+{quote}?" for quote in _QUOTES)
+_TEXT = "|".join(
+    rf"{quote}(?:\\.|(?!{quote}).)*+(?:{quote})?" if len(quote) == 3 else rf"{quote}(?:\\.|[^{quote}\n])*+{quote}?"
+    for quote in _QUOTES
+)
 _IN_FIELD = r"""\s\#[^\n]{0,200}|[^{}"']|"(?:\\.|[^"\n]){0,200}+"|'(?:\\.|[^'\n]){0,200}+'"""
 _FIELD = rf"\{{(?:{_IN_FIELD}|\{{(?:{_IN_FIELD}){{0,200}}+\}}){{1,500}}+\}}"
-_LITERAL = re.compile(rf"\b(?P<prefix>r?[ft]r?)(?P<quote>{'|'.join(_QUOTES)})"
-                      rf"(?P<body>(?:\{{\{{|{_FIELD}|\\[^{{]|(?!(?P=quote))[^{{])*+)(?P<end>(?P=quote))?"
-                      rf"|\#[^\n]*|{_TEXT}", re.DOTALL | re.IGNORECASE)
+_LITERAL = re.compile(
+    rf"\b(?P<prefix>r?[ft]r?)(?P<quote>{'|'.join(_QUOTES)})"
+    rf"(?P<body>(?:\{{\{{|{_FIELD}|\\[^{{]|(?!(?P=quote))[^{{])*+)(?P<end>(?P=quote))?"
+    rf"|\#[^\n]*|{_TEXT}",
+    re.DOTALL | re.IGNORECASE,
+)
 _PARAMETERS = r"\[(?:[^\[\]]|\[(?:[^\[\]]|\[[^\[\]]*+\])*+\])++\]"
 _RULES = (  # minor version, name, pattern, and what an older Python accepts in its place
     (13, "a default of a type parameter", rf"\b((?:def|class|type) +\w+)(?=\[[^\[\]=]*=){_PARAMETERS}", r"\1[T]"),
@@ -24,8 +29,12 @@ _RULES = (  # minor version, name, pattern, and what an older Python accepts in 
     (12, "the statement `type`", rf"^([ \t]*)type +(\w+) *(?:{_PARAMETERS} *)?=", r"\1\2 ="),
     (14, "`except` without parentheses", r"^([ \t]*except\*? +)([\w.]+(?: *, *[\w.]+)+) *:", r"\1(\2):"),
     (15, "a lazy import", r"^([ \t]*)lazy +(?=import|from)", r"\1"),
-    (15, "unpacking in a comprehension",
-     r"([\[({]\s*+)\*\*?(?=(?:[\w.\s]|\([^()]*+\)|\[[^\[\]]*+\]){1,200}?\bfor\b)", r"\1"),
+    (
+        15,
+        "unpacking in a comprehension",
+        r"([\[({]\s*+)\*\*?(?=(?:[\w.\s]|\([^()]*+\)|\[[^\[\]]*+\]){1,200}?\bfor\b)",
+        r"\1",
+    ),
 )
 
 
