@@ -17,6 +17,7 @@ from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 from dslab.commands.course.files import RELEASED, for_students
 from dslab.commands.course.front_page import with_front_page
+from dslab.commands.course.given import given_in, to_json
 from dslab.commands.course.links import without_omitted
 from dslab.commands.course.release import release_course
 from tests.manuals.pages import anchors, links
@@ -89,7 +90,8 @@ def test_a_shipped_course_is_released_and_all_its_links_lead_somewhere(choice, t
         readme = for_students(files, package)["README.md"].decode()  # as `update` passes it on
         assert f"takes {len(stated['week'])} weeks" in readme and ("dslab lab" in readme) == package
         assert re.findall(r"(?m)^- \[.*\(notebooks/(.*)\.ipynb", readme) == sections
-        assert {kind.lower(): int(share) for kind, share in re.findall(r"(\w+): (\d+) %", readme)} == stated["weights"]
+        shares = re.findall(r"(\w+)(?: exam)?: (\d+) %", readme)
+        assert {kind.lower(): int(share) for kind, share in shares} == stated["weights"]
         assert all(build["name"] in readme for build in stated["build"])
         assert [name for name in files if name.endswith(".ipynb") and re.search(rb"Build \d", files[name])] == []
         pages = readme + "".join(files[f"notebooks/{page}.md"].decode() for page in ("README", "studying", "glossary"))
@@ -109,11 +111,13 @@ def test_only_the_repositorys_readme_is_replaced(tmp_path):
 def test_a_readme_that_was_added_to_released_notebooks_stays(tmp_path):
     (tmp_path / "README.md").write_bytes(b"Welcome")
     assert "README.md" not in with_front_page({}, ROOT, tmp_path, False)
-    (tmp_path / RELEASED).write_bytes(b'[["README.md", "0"]]')
+    (tmp_path / RELEASED).write_bytes(to_json(given_in({"README.md": b"The record also has the README in Git"})))
+    assert "README.md" not in with_front_page({}, ROOT, tmp_path, False)
+    (tmp_path / RELEASED).write_bytes(to_json(given_in({"README.md": b"Welcome"})))
     assert "README.md" in with_front_page({}, ROOT, tmp_path, False)
 
 
 def test_a_handout_loses_only_its_links_to_what_stays_behind():
     kept = b"`[a](source/course.toml)` [b](added-later.pdf) [c](https://a.example) [d](#top) [e](/) [f](../..) "
-    files = without_omitted({"notebooks/week.md": kept + b"[g](source/course.toml)"}, ROOT)
-    assert files == {"notebooks/week.md": kept + b"g"}
+    files = without_omitted({"notebooks/week.md": kept + b'[g](source/course.toml) [h](source "Sources")'}, ROOT)
+    assert files == {"notebooks/week.md": kept + b"g h"}

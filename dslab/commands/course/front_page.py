@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from dslab.commands.course.files import RELEASED, Files, read
-from dslab.commands.course.given import from_json
+from dslab.commands.course.given import file_hash, from_json
 from dslab.commands.course.links import without_omitted
 from dslab.contents import Contents, contents_in
 
@@ -17,7 +17,7 @@ GENERATED = "<!-- Generated from course.toml. -->"
 # A README with one of these is the repository's, even under another title.
 _SIGNS_OF_OURS = (b"| section | you break | you build |", b"dslab release --course", GENERATED.encode())
 
-_ON_A_LAPTOP = """You need Python 3.11 or newer. Give this command in the folder that holds this README:
+_ON_A_LAPTOP = """You need Python 3.11 or newer. Open a terminal in the folder that holds this README, and run:
 
     python3 -m dslab lab
 
@@ -31,10 +31,11 @@ Press *Hand in* in a notebook's toolbar, and download the file. **Then upload it
 
 ## Get corrections
 
-Save your notebooks, and give one of these commands. Both keep your answers.
+Save your notebooks, and run one of these commands in a terminal in this folder. Both keep your answers.
 
     python3 -m dslab update         # in a Git clone, instead of `git pull`
-    python3 -m dslab update FROM    # from your lecturer's folder, zip file or Git address"""
+    python3 -m dslab update FROM    # FROM is your lecturer's folder, zip file or Git address"""
+_EXAMS = ("midterm", "final")
 _PAGES = {"notebooks/README.md": "The plan of the course", "notebooks/studying.md": "Help with studying",
           "notebooks/glossary.md": "The glossary", "dslab/docs/README.md": "The manual", "LICENSE": "The licence"}
 
@@ -42,13 +43,14 @@ _PAGES = {"notebooks/README.md": "The plan of the course", "notebooks/studying.m
 def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Files:
     """Return the files for a release of `root` into `folder`, with pages that speak only of what is among them.
 
-    A README that the lecturer wrote, in either place, is not replaced.
+    No README is made if the lecturer's own is among the files or, without `package`, lies in `folder`.
     """
     if not (contents := contents_in(root / "notebooks")):
         return files
     own = README in files and not any(sign in files[README] for sign in _SIGNS_OF_OURS)
-    added_by_hand = (folder / README).exists() and README not in dict(from_json(read(folder / RELEASED)))
-    if not own and (package or not added_by_hand):
+    present = read(folder / README)
+    written_there = present is not None and (README, file_hash(present)) not in from_json(read(folder / RELEASED))
+    if not own and (package or not written_there):
         files = files | {README: front_page(contents, files, package).encode()}
     return without_omitted(files, root)
 
@@ -56,7 +58,8 @@ def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Fi
 def front_page_report(files: Files) -> str:
     """Tell the lecturer which README students get."""
     if GENERATED.encode() in files.get(README, b""):
-        return "Students get a README.md that is made from course.toml. For your own words, set `title` and `welcome`."
+        return ("Students get a README.md that is made from course.toml, not the one in your repository. "
+                "For your own words, set `title` and `welcome` at the top of course.toml.")
     return "No README.md was generated: check that yours describes this course."
 
 
@@ -78,25 +81,24 @@ def _notebooks(contents: Contents) -> Iterator[str]:
         if not notebook.is_workshop:
             yield f"- {_link(contents, notebook.name)}"
     if any(notebook.is_workshop for notebook in contents.notebooks):
-        yield "- [Workshops](notebooks/workshops), which are optional unless they are marked"
+        yield "- [Workshops](notebooks/workshops), which are optional unless they are listed as marked work"
 
 
 def _marked_work(contents: Contents) -> Iterator[str]:
     for kind, weight in contents.schedule["weights"].items():
         pieces = [work for work in contents.schedule["work"] if work["kind"] == kind]
-        share = f"- **{kind.capitalize()}: {weight:g} %** of your mark"
-        if kind not in ("exercises", "builds"):
-            yield share + _when(pieces[0]["week"])
+        if kind in _EXAMS:
+            yield f"- **{kind.capitalize()} exam: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
             continue
-        yield share
+        yield f"- **{kind.capitalize()}: {weight:g} %** of your mark{', in equal shares' if len(pieces) > 1 else ''}"
         for work in pieces:
             name = f"{_escape(work['name'])}: " if kind == "builds" else ""
             links = ", ".join(_link(contents, notebook) for notebook in work["notebooks"])
-            yield f"  - {name}{links}{_when(work['week'])}"
+            yield f"  - {name}{links}{_when('due at the end of', work['week'])}"
 
 
-def _when(week: int | None) -> str:
-    return f", at the end of week {week}" if week else ""
+def _when(words: str, week: int | None) -> str:
+    return f", {words} week {week}" if week else ""
 
 
 def _link(contents: Contents, name: str) -> str:
