@@ -10,7 +10,7 @@ from typing import Any
 
 # A comment, a string of one of the four kinds, or a character outside them that TOML does not allow there.
 _TOKEN = re.compile(r'''\#[^\n]* | """(?:\\.|[^"]|"(?!""))*+"* | "(?:\\.|[^"\n])*+"?'''
-                    r"""| '''(?:[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\x00-\x7f])""", re.VERBOSE | re.DOTALL)
+                    r"""| '''(?:[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""", re.VERBOSE | re.DOTALL)
 
 
 def parse_toml(text: str, parse_float: Callable[[str], Any] = float) -> dict[str, Any]:
@@ -36,10 +36,10 @@ def pasted_hint(text: str, error: Exception) -> str:
     found = re.search(r"\(at line (\d+)", str(error))
     number = int(found[1]) if found else len(lines)
     for token in _TOKEN.finditer(lines[number - 1]):
-        unclosed = token[0][0] in "\"'" and token[0][-1] != token[0][0]
+        quotes = _suspect_quotes(token[0])
         for column, character in enumerate(token[0], token.start() + 1):
             stray = token[1] and with_plain_spaces(character) == character and _is_odd(character)
-            if stray or (character in "\u201c\u201d" and token[0][0] == '"') or (unclosed and character == "\u2019"):
+            if stray or character in quotes:
                 return _hint(character, number, column)
     return ""
 
@@ -53,8 +53,19 @@ def name_hint(text: str, name: str) -> str:
     return _hint(name[odd], text.count("\n", 0, at) + 1, at - text.rfind("\n", 0, at))
 
 
+def _suspect_quotes(token: str) -> str:
+    """Return the curly quotes that may have been meant to end a string. A pair inside it is ordinary text."""
+    if token[0] in "\"'" and token[-1] != token[0]:
+        return "\u201c\u201d" if token[0] == '"' else "\u2019"
+    if token[0] == '"' and len(re.findall("[\u201c\u201d\u201e]", token)) % 2:
+        return "\u201c\u201d"
+    return ""
+
+
 def _is_odd(character: str) -> bool:
-    return not character.isascii() and unicodedata.category(character)[0] not in "LMN"
+    if character.isascii():
+        return not character.isprintable()  # such as U+000B, a word processor's line break
+    return unicodedata.category(character)[0] not in "LMN"
 
 
 def _hint(character: str, line: int, column: int) -> str:

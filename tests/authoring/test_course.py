@@ -193,6 +193,8 @@ def test_pasted_spaces_between_values_change_nothing(folder, space):
     ('"elm"', '"elm\u201d', "line 4, column 21 has U+201D"),
     ('"elm"', '"elm\u00a0"', "line 4, column 21 has U+00A0 (no-break space)"),
     ('"elm"', '"e\u200blm"', "line 4, column 19 has U+200B"),
+    ('"elm"', '\v"elm"', "line 4, column 17 has U+000B"),
+    ('"elm"', '"\u201ce\u201d"\uff0c', "line 4, column 22 has U+FF0C"),
     ("01-", "01\u2011", "line 3, column 11 has U+2011"),
 ])
 def test_another_pasted_character_is_named_with_its_place(folder, old, new, place):
