@@ -9,8 +9,11 @@ from collections.abc import Callable
 from typing import Any
 
 # A comment, a string of one of the four kinds, or a character outside them that TOML does not allow there.
-_TOKEN = re.compile(r'''\#[^\n]* | """(?:\\.|[^"]|"(?!""))*+"* | "(?:\\.|[^"\n])*+"?'''
-                    r"""| '''(?:[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""", re.VERBOSE | re.DOTALL)
+_TOKEN = re.compile(
+    r'''\#[^\n]* | """(?:\\.|[^"]|"(?!""))*+"* | "(?:\\.|[^"\n])*+"?'''
+    r"""| '''(?:[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""",
+    re.VERBOSE | re.DOTALL,
+)
 
 
 def parse_toml(text: str, parse_float: Callable[[str], Any] = float) -> dict[str, Any]:
@@ -24,6 +27,7 @@ def parse_toml(text: str, parse_float: Callable[[str], Any] = float) -> dict[str
 
 def with_plain_spaces(text: str) -> str:
     """Return TOML as `parse_toml` reads it, on the same lines. Valid TOML stays as it is."""
+
     def plain(token: re.Match[str]) -> str:
         return {"Zs": " ", "Cf": ""}.get(unicodedata.category(token[1]), token[0]) if token[1] else token[0]
 

@@ -29,12 +29,21 @@ def _changes(before: Contents, schedule: Schedule) -> Iterator[str]:
     if figures := _differences(_shares(earlier, before.schedule["weights"]), _shares(schedule.work, schedule.weights)):
         yield f"the marked work has other weights than at the last build: {figures}"
     marked = {work.name: work for work in schedule.work if work.kind in schedule.weights}
-    dropped = [name for work in earlier if work.name in marked
-               for name in work.notebooks if name not in marked[work.name].notebooks]
+    dropped = [
+        name
+        for work in earlier
+        if work.name in marked
+        for name in work.notebooks
+        if name not in marked[work.name].notebooks
+    ]
     required = {(notebook_name(part.path), part.number) for part in schedule.required}
-    dropped += [part.number for notebook in before.notebooks if notebook.name in marked for part in notebook.parts
-                if part.number and part.exercises and not part.elective
-                and (notebook.name, part.number) not in required]
+    dropped += [
+        part.number
+        for notebook in before.notebooks
+        if notebook.name in marked
+        for part in notebook.parts
+        if part.number and part.exercises and not part.elective and (notebook.name, part.number) not in required
+    ]
     if dropped:
         yield f"the exercises of {listed(dropped)} are no longer marked, so the others in the same mark count more"
 
@@ -42,22 +51,34 @@ def _changes(before: Contents, schedule: Schedule) -> Iterator[str]:
 def _shares(pieces: list[Work], weights: dict[str, float]) -> dict[str, float]:
     """Return the per cent of each section and each build. The pieces of one kind count equally."""
     kinds = [work.kind for work in pieces]
-    return {f'"{work.name}"': round(weights.get(work.kind, 0) / kinds.count(work.kind), 2)
-            for work in pieces if work.kind in ("exercises", "builds")}
+    return {
+        f'"{work.name}"': round(weights.get(work.kind, 0) / kinds.count(work.kind), 2)
+        for work in pieces
+        if work.kind in ("exercises", "builds")
+    }
 
 
 def _differences(old: dict[str, float], new: dict[str, float]) -> str:
-    return ", ".join(f"{name} from {old.get(name, 0):g} % to {new.get(name, 0):g} %"
-                     for name in old | new if old.get(name, 0) != new.get(name, 0))
+    return ", ".join(
+        f"{name} from {old.get(name, 0):g} % to {new.get(name, 0):g} %"
+        for name in old | new
+        if old.get(name, 0) != new.get(name, 0)
+    )
 
 
 def _omitted_work(schedule: Schedule) -> Iterator[BuildError]:
     """Report marked work that course.toml both names and omits, at every build until the file agrees with itself."""
     for build in schedule.builds:
         if not build.notebooks:
-            yield build.settings.error("notebooks", f'the build "{build.name}" gets no mark, because `workshops` omits '
-                                       f"{listed(build.omitted)}: add to `workshops`, or remove this [[build]]")
+            yield build.settings.error(
+                "notebooks",
+                f'the build "{build.name}" gets no mark, because `workshops` omits '
+                f"{listed(build.omitted)}: add to `workshops`, or remove this [[build]]",
+            )
     table, stated = schedule.course.settings.table("weights"), read_weights(schedule.course)
     if lacking := [kind for kind in table.keys if stated[kind] and kind not in schedule.weights]:
-        yield table.error(lacking[0], f"the course has no {' or '.join(lacking)}, so the weights are scaled "
-                          f"({_differences(stated, schedule.weights)}): write those that you want")
+        yield table.error(
+            lacking[0],
+            f"the course has no {' or '.join(lacking)}, so the weights are scaled "
+            f"({_differences(stated, schedule.weights)}): write those that you want",
+        )

@@ -37,8 +37,9 @@ def read_page(name, data):
         texts = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown"]
         places = {f"cell-id={cell['id']}" for cell in cells}
         places |= {title.replace(" ", "-") for text in texts for title in re.findall(r"(?m)^#+ (.*)", text)}
-        shown = ["".join(output.get("data", {}).get("text/html", "")) for cell in cells
-                 for output in cell.get("outputs", ())]
+        shown = [
+            "".join(output.get("data", {}).get("text/html", "")) for cell in cells for output in cell.get("outputs", ())
+        ]
         texts += [tag for html in shown for tag in re.findall(r"<a [^>]*>", html)]
     return texts, places | {place for text in texts for place in re.findall('<a id="(.+?)"', text)}
 
@@ -61,8 +62,10 @@ def dead_links(files):
 
 def test_planted_dead_links_are_found():
     cell = {"id": "c", "cell_type": "markdown", "source": '[a](../a.md#top) [b](#gone) <img src="x.png">'}
-    files = {"a.md": b"# Top\n[a](n/b.ipynb#cell-id=c) [b](n) [c](c.md) [d](#end)",
-             "n/b.ipynb": json.dumps({"cells": [cell]}).encode()}
+    files = {
+        "a.md": b"# Top\n[a](n/b.ipynb#cell-id=c) [b](n) [c](c.md) [d](#end)",
+        "n/b.ipynb": json.dumps({"cells": [cell]}).encode(),
+    }
     assert [link for _, link in dead_links(files)] == ["c.md", "#end", "#gone", "x.png"]
 
 

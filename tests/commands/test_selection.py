@@ -27,14 +27,14 @@ from dslab.places import ROOT
 SOLUTION = "def needed(servers):\n    return servers // 2 + 1\n"
 CHECK = 'dslab.judge_calls("half", needed, [("Ten < twelve vote.", (10,), 6)])\n'
 RESERVED = "Two majorities share a server, and that server votes only once in each term.\n"
-LESSON = f'''# %% name="half-exercise" tags=["exercise"]
+LESSON = f"""# %% name="half-exercise" tags=["exercise"]
 def needed(servers):
     ### BEGIN SOLUTION
     return servers // 2 + 1
     ### END SOLUTION
 # %% name="half-hidden" tags=["hidden"]
 {CHECK}# %% [markdown] name="half-problem" tags=["problem", "solution"]
-# {RESERVED}'''
+# {RESERVED}"""
 SOURCE = "notebooks/source/12_own/half/lesson.py"
 MARKS = "student;name;id;login;email;total\r\ns1;;;;;50\r\n"
 
@@ -86,8 +86,15 @@ def test_secrets_are_held_back_in_a_form_in_which_a_handout_goes_out(tmp_path, d
 
 
 def test_backups_are_told_from_files_with_such_words_in_their_names(tmp_path):
-    honest = ["a.md", "zero-copy.pdf", "primary-backup.md", "old-leader.csv", "paper (1).pdf", "copy.py",
-              "flink-checkpoint.pdf"]
+    honest = [
+        "a.md",
+        "zero-copy.pdf",
+        "primary-backup.md",
+        "old-leader.csv",
+        "paper (1).pdf",
+        "copy.py",
+        "flink-checkpoint.pdf",
+    ]
     backups = ["a.md~", "a.md.kept-2", "b.BAK", "b.py.orig", "b-Copy1.py", "a copy 2.md", "source copy/a.svg"]
     selection = decide(tmp_path, {f"notebooks/{name}": "text" for name in honest + backups})
     assert selection.files.keys() == {f"notebooks/{name}" for name in honest}
@@ -100,8 +107,14 @@ def test_an_output_among_the_notebooks_is_known_by_its_record_under_another_name
 
 
 def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
-    tables = {"a": "login,Sums", "b": "name;login;email;Sheet", "c": "Identifier,Status,Grade,Maximum grade",
-              "d": "server,score,points", "e": "order,email,total", "f": "username,op" + "\nu1,get\nu2,put" * 3}
+    tables = {
+        "a": "login,Sums",
+        "b": "name;login;email;Sheet",
+        "c": "Identifier,Status,Grade,Maximum grade",
+        "d": "server,score,points",
+        "e": "order,email,total",
+        "f": "username,op" + "\nu1,get\nu2,put" * 3,
+    }
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
     assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f"]
 
@@ -115,8 +128,11 @@ def test_the_files_of_an_unpacked_hand_in_stay_with_it_and_a_handout_beside_it_d
     places = ["late.ipynb", "class/s1/a.ipynb", "class/s2/b.ipynb", "12-own (1)/12-own.ipynb", "c/s3_17_801_a.ipynb"]
     theirs = ["run 1.csv", "deep/log.py", "class/s1/essay.md", "12-own (1)/essay.md", "c/s3_17_802_essay.md"]
     honest = ["given.py", "reading.md", "c/trace_17_802_a.csv"]
-    files = dict.fromkeys(places, hand_in) | dict.fromkeys(theirs + honest, "text") | {
-        "mine.py": "from deep.log import Log", "source/13_more.py": "", "13-more.ipynb": notebook("import given")}
+    files = (
+        dict.fromkeys(places, hand_in)
+        | dict.fromkeys(theirs + honest, "text")
+        | {"mine.py": "from deep.log import Log", "source/13_more.py": "", "13-more.ipynb": notebook("import given")}
+    )
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in files.items()})
     assert set(selection.own) == {f"notebooks/{name}" for name in honest}
 
@@ -157,13 +173,29 @@ def test_a_leak_leaves_an_earlier_release_unless_somebody_has_changed_it(tmp_pat
 
 
 def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tmp_path):
-    needed = ["pyproject.toml", "README.md", "LICENSE", "dslab/py.typed", "dslab/commands/nbval_notice.py",
-              "dslab/widgets/nbconvert.cfg", "dslab/commands/course/selection/build_hook.py"]
-    root = put(tmp_path / "root", {name: (ROOT / name).read_bytes() for name in needed} | {
-        SOURCE: LESSON, "notebooks/leak": CHECK, "dslab/widgets/labextensions/leak.js": MARKS,
-        "dslab/widgets/labextensions/a.js": "", "notebooks/a.old": "", "notebooks/source/public.txt": "notebooks/a.old",
-        ".gitignore": "private/\n*.old\n", "notebooks/private/leak.md": "mine",
-    })
+    needed = [
+        "pyproject.toml",
+        "README.md",
+        "LICENSE",
+        "dslab/py.typed",
+        "dslab/commands/nbval_notice.py",
+        "dslab/widgets/nbconvert.cfg",
+        "dslab/commands/course/selection/build_hook.py",
+    ]
+    root = put(
+        tmp_path / "root",
+        {name: (ROOT / name).read_bytes() for name in needed}
+        | {
+            SOURCE: LESSON,
+            "notebooks/leak": CHECK,
+            "dslab/widgets/labextensions/leak.js": MARKS,
+            "dslab/widgets/labextensions/a.js": "",
+            "notebooks/a.old": "",
+            "notebooks/source/public.txt": "notebooks/a.old",
+            ".gitignore": "private/\n*.old\n",
+            "notebooks/private/leak.md": "mine",
+        },
+    )
 
     def wheel_of(folder, version="standard"):
         with zipfile.ZipFile(next(WheelBuilder(str(folder)).build(versions=[version]))) as wheel:

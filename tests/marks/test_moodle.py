@@ -52,6 +52,7 @@ def report(folder, points, most):
 @pytest.fixture(scope="module", params=["recorded", only_thorough("graded")])
 def download(request, tmp_path_factory):
     """Puts fresh reports on one of the zips into R."""
+
     @cache
     def reports(name):
         folder, (source, most, points) = tmp_path_factory.mktemp(name), DOWNLOADS[name]
@@ -72,6 +73,7 @@ def download(request, tmp_path_factory):
 @pytest.fixture
 def fill(tmp_path, monkeypatch, capsys):
     """Runs `gradebook` on the text of a worksheet, and returns its notes."""
+
     def run(text, *options, column="Grade"):
         Path("sheet.csv").write_text(text, "utf-8")
         capsys.readouterr()
@@ -93,16 +95,23 @@ def rows(path="F.csv"):
 
 def imported():
     """By participant, the grades that Moodle takes: numbers within its range, in rows that are not locked."""
-    return {int(row["Identifier"].split()[1]): float(row["Grade"]) for row in rows()
-            if row["Grade"] and row["Grade can be changed"] == "Yes"
-            and 0 <= float(row["Grade"]) <= float(row["Maximum grade"])}
+    return {
+        int(row["Identifier"].split()[1]): float(row["Grade"])
+        for row in rows()
+        if row["Grade"]
+        and row["Grade can be changed"] == "Yes"
+        and 0 <= float(row["Grade"]) <= float(row["Maximum grade"])
+    }
 
 
 def delivered():
     """Each page with the number by which Moodle delivers it. The name before that number does not count."""
     with zipfile.ZipFile("R/moodle-feedback.zip") as archive:
-        return sorted((int(name.split("_")[1]), archive.read(name)) for name in archive.namelist()
-                      if name.split("_")[2:4] == ["assignsubmission", "file"])
+        return sorted(
+            (int(name.split("_")[1]), archive.read(name))
+            for name in archive.namelist()
+            if name.split("_")[2:4] == ["assignsubmission", "file"]
+        )
 
 
 def final_marks(more=""):
@@ -134,13 +143,22 @@ def test_all_teams_get_marks_and_the_default_group_a_note(download, fill):
     assert "default group" in note and "Participant 23, Participant 21" in note
 
 
-@pytest.mark.parametrize(("group", "folder", "other", "grades"), [
-    ("R&D <3", "Ramp;D lt;3", "RD 4", {1: 5}), ("Team 1.1", "Team 1.1", "Team 11", {1: 5}),
-    ("C++", "C++", "C#", {1: 5}), ("🦉", "🦉", "🦊", {1: 5}), ("Lab 3/1", "Lab 31", "Lab 31", {})])
+@pytest.mark.parametrize(
+    ("group", "folder", "other", "grades"),
+    [
+        ("R&D <3", "Ramp;D lt;3", "RD 4", {1: 5}),
+        ("Team 1.1", "Team 1.1", "Team 11", {1: 5}),
+        ("C++", "C++", "C#", {1: 5}),
+        ("🦉", "🦉", "🦊", {1: 5}),
+        ("Lab 3/1", "Lab 31", "Lab 31", {}),
+    ],
+)
 def test_a_group_is_found_as_moodle_spells_it_and_never_guessed(fill, group, folder, other, grades):
     report(Path("R"), {f"{folder}_2_assignsubmission_file": 5}, 9)
-    fill("Identifier,Group,Grade,Maximum grade,Grade can be changed\n"
-         f"Participant 1,{group},,9,Yes\nParticipant 2,{other},,9,Yes\n")
+    fill(
+        "Identifier,Group,Grade,Maximum grade,Grade can be changed\n"
+        f"Participant 1,{group},,9,Yes\nParticipant 2,{other},,9,Yes\n"
+    )
     assert imported() == grades
 
 
@@ -172,12 +190,21 @@ def test_a_members_extension_counts_for_the_team(download, fill):
     assert imported()[18] == imported()[19] == 0.9
 
 
-@pytest.mark.parametrize(("headings", "extension"), [
-    ("ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,Bewertung,"
-     "Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback",
-     "Erweiterung der Abgabe möglich bis: Sonntag, 20. Dezember 2026, 23:59"),
-    ("a,b,c,d,e,f,Fecha límite,h,i,j,k (x),k (y),l", "Plazo ampliado hasta: domingo, 20 de diciembre de 2026, 23:59"),
-], ids=["german", "by position"])
+@pytest.mark.parametrize(
+    ("headings", "extension"),
+    [
+        (
+            "ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,Bewertung,"
+            "Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback",
+            "Erweiterung der Abgabe möglich bis: Sonntag, 20. Dezember 2026, 23:59",
+        ),
+        (
+            "a,b,c,d,e,f,Fecha límite,h,i,j,k (x),k (y),l",
+            "Plazo ampliado hasta: domingo, 20 de diciembre de 2026, 23:59",
+        ),
+    ],
+    ids=["german", "by position"],
+)
 @pytest.mark.parametrize("ending", [" -  - ", ""])
 def test_a_translated_worksheet_gives_the_same_grades(download, fill, headings, extension, ending):
     download("solo-slim")
@@ -232,8 +259,11 @@ def test_a_bonus_does_not_cost_the_grade(download, fill):
 def test_exactly_the_rows_that_moodle_skips_are_named(download, fill, name, most):
     download("solo-slim")
     notes = fill(sheet(name).replace("34.00", most), "--marks", INPUTS / "appeal.csv")
-    skipped = [f"{row['Email address'][:2]} ({row['Grade']})" for row in rows()
-               if row["Grade"] and int(row["Identifier"].split()[1]) not in imported()]
+    skipped = [
+        f"{row['Email address'][:2]} ({row['Grade']})"
+        for row in rows()
+        if row["Grade"] and int(row["Identifier"].split()[1]) not in imported()
+    ]
     assert "s2 (17)" in skipped and f"\n{', '.join(skipped)}: Moodle will skip" in notes
 
 

@@ -36,8 +36,13 @@ Save your notebooks, and run one of these commands in a terminal in this folder.
     python3 -m dslab update         # in a Git clone, instead of `git pull`
     python3 -m dslab update FROM    # FROM is your lecturer's folder, zip file or Git address"""
 _EXAMS = ("midterm", "final")
-_PAGES = {"notebooks/README.md": "The plan of the course", "notebooks/studying.md": "Help with studying",
-          "notebooks/glossary.md": "The glossary", "dslab/docs/README.md": "The manual", "LICENSE": "The licence"}
+_PAGES = {
+    "notebooks/README.md": "The plan of the course",
+    "notebooks/studying.md": "Help with studying",
+    "notebooks/glossary.md": "The glossary",
+    "dslab/docs/README.md": "The manual",
+    "LICENSE": "The licence",
+}
 
 
 def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Files:
@@ -58,8 +63,10 @@ def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Fi
 def front_page_report(files: Files) -> str:
     """Tell the lecturer which README students get."""
     if GENERATED.encode() in files.get(README, b""):
-        return ("Students get a README.md that is made from course.toml, not the one in your repository. "
-                "For your own words, set `title` and `welcome` at the top of course.toml.")
+        return (
+            "Students get a README.md that is made from course.toml, not the one in your repository. "
+            "For your own words, set `title` and `welcome` at the top of course.toml."
+        )
     return "No README.md was generated: check that yours describes this course."
 
 

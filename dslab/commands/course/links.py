@@ -57,6 +57,6 @@ def _shorten_row(line: str, files: Files) -> str:
     kept = []
     for link in links:
         notebook = files.get(f"notebooks/{link[1]}")
-        if notebook and (not link[2] or rf'<a id=\"{link[2]}\">'.encode() in notebook):
+        if notebook and (not link[2] or rf"<a id=\"{link[2]}\">".encode() in notebook):
             kept.append(link[0])
     return f"| {', '.join(kept)} | {rest}" if kept else ""

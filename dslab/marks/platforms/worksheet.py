@@ -42,8 +42,16 @@ class Worksheet:
         self._headings, self._rows = headings, rows
         free = [at for at in range(len(headings)) if rows and at not in personal]
         self._cells = {at: [cell_of(row, at) for row in rows.values()] for at in free}
-        modified = next((at for at in free if "(" in headings[at] and not any(map(number_of, self._cells[at]))
-                         and any(cell == "-" or _CLOCK.search(cell) for cell in self._cells[at])), len(headings))
+        modified = next(
+            (
+                at
+                for at in free
+                if "(" in headings[at]
+                and not any(map(number_of, self._cells[at]))
+                and any(cell == "-" or _CLOCK.search(cell) for cell in self._cells[at])
+            ),
+            len(headings),
+        )
         self._modified = modified
         self.grade = self._grade_column(modified)
         between = [at for at in free if self.grade is not None and self.grade < at < modified]
@@ -70,6 +78,7 @@ class Worksheet:
 
     def _status_column(self, places: Sequence[int]) -> int | None:
         """Finds it by its heading, by the dashes between its parts, or as the last full column before the dates."""
+
         def fit(at: int) -> tuple[bool, int, int]:
             joined = [cell for cell in self._cells[at] if " - " in cell or "\n" in cell]
             return any(map(_CLOCK.search, joined)), len(joined), at
@@ -120,8 +129,10 @@ class Worksheet:
         """Says why Moodle would skip these points, and what to do; or "" (mod/assign/feedback/offline/locallib.php)."""
         changeable = self._cell(row, self.changeable)
         if plain(changeable) in _NO:
-            return ("Moodle will skip these rows, whose grades are locked, overridden in its gradebook, or in a "
-                    "workflow state that you may not change; undo that before you upload, or enter the points there")
+            return (
+                "Moodle will skip these rows, whose grades are locked, overridden in its gradebook, or in a "
+                "workflow state that you may not change; undo that before you upload, or enter the points there"
+            )
         if self.most is not None and points > self.most:
             return f"Moodle will skip these rows, which are above its maximum of {self.most:g}; raise the maximum there"
         if self.most is None and changeable and points_text(points) not in self._cell(row, self.limit).split():

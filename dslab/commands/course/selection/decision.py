@@ -22,18 +22,22 @@ _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
 _EXAMPLES = re.compile(
     r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks)\.md|authoring/new_part\.txt"
-    r"|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))")
+    r"|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
+)
 _COURSE_FILES = re.compile(
     r"[^/]+|binder/(postBuild|(apt|runtime|requirements)\.txt)|\.devcontainer/(Dockerfile|devcontainer\.json)"
     r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
     r"|data/(cells|course|notes|outline)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
     r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
-    r"|workshops/questions/your_own_protocol\.py)")
+    r"|workshops/questions/your_own_protocol\.py)"
+)
 _COURSE_FOLDERS = re.compile(
-    r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)")
+    r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)"
+)
 _PACKAGE_FILES = re.compile(
     r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder"
-    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif")
+    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif"
+)
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
 _WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
 

@@ -9,8 +9,10 @@ from contextlib import suppress
 _MOST_BYTES = 50_000_000  # of unpacked pages, and of text
 _HEX = rb"<([0-9a-fA-F]{2,16})>\s*"
 # A string, a string in hexadecimal, or a gap: a wide step within a line, or a move to another line.
-_SHOWN = re.compile(rb"\(((?:\\.|[^\\()]){0,500})\)|<((?:[0-9a-fA-F]{2})+)>|-(?<=[)> ]-)[2-9]\d\d|ET|Tm|T\*|TJ"
-                    rb"|T(?<! 0 T)[dD]")
+_SHOWN = re.compile(
+    rb"\(((?:\\.|[^\\()]){0,500})\)|<((?:[0-9a-fA-F]{2})+)>|-(?<=[)> ]-)[2-9]\d\d|ET|Tm|T\*|TJ"
+    rb"|T(?<! 0 T)[dD]"
+)
 _ESCAPE = re.compile(rb"\\([0-3]?[0-7]{1,2}|.)")
 _CONTROLS = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"f": b"\f"}
 
@@ -29,11 +31,13 @@ def pdf_text(data: bytes) -> bytes:
         if b"begincmap" in stream:
             tables.append(stream)
         elif b"BT" in stream:
-            strings += [_ESCAPE.sub(_unescaped, plain) or bytes.fromhex(digits.decode())
-                        for plain, digits in _SHOWN.findall(stream)]
+            strings += [
+                _ESCAPE.sub(_unescaped, plain) or bytes.fromhex(digits.decode())
+                for plain, digits in _SHOWN.findall(stream)
+            ]
     letters = b"".join(string or b" " for string in strings)
     glyphs = "".join(string.decode("utf-16-be", "replace") or "\uffff" for string in strings)
-    readings = [glyphs.translate(_letters_of(table)).encode() for table in tables[:_MOST_BYTES // (len(glyphs) + 1)]]
+    readings = [glyphs.translate(_letters_of(table)).encode() for table in tables[: _MOST_BYTES // (len(glyphs) + 1)]]
     return b"\n".join([b"%PDF", *titles, letters, *readings])
 
 

@@ -116,7 +116,7 @@ class Secrets:
         found: Shingles = set()
         for words in readings_of(text) if self._all else ():
             for start in range(0, len(words), _CHUNK):
-                chunk = words[start:start + _CHUNK + 1000]
+                chunk = words[start : start + _CHUNK + 1000]
                 if chunk.strip(b" 0123456789"):  # numbers alone are no secret, and large tables have little else
                     found |= self._all.intersection(_shingles(chunk))
         return found

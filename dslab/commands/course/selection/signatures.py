@@ -21,25 +21,44 @@ _NAMES = {
     r"^(part\.toml|course\.toml|answers\.md)$": SOURCE,
     r"\.py[co]$": "compiled code",
 }
-_COPY = re.compile(r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\)"
-                   r"|-checkpoint)(?=\.|$)")
+_COPY = re.compile(
+    r"(?i)^copy of |(?:[-_ ]+\(?(?:copy|kopie|copie|copia|old|bak|backup|orig)[-_ \d]*\)?| ?\(\d+\)"
+    r"|-checkpoint)(?=\.|$)"
+)
 _FOLDERS = {
-    (".given.json",): RELEASE, ("dslab", "notebooks"): RELEASE, ("notes.pdf", "index.html", "slides"): SITE,
-    ("lesson.py", "part.toml"): SOURCE, ("claims.toml", "design.md"): PROJECT, ("keys", "print.html"): EXAM,
-    ("results.json", "grades.csv", "students"): REPORT, ("marks.csv", "last-run.json", "students"): MARKS,
+    (".given.json",): RELEASE,
+    ("dslab", "notebooks"): RELEASE,
+    ("notes.pdf", "index.html", "slides"): SITE,
+    ("lesson.py", "part.toml"): SOURCE,
+    ("claims.toml", "design.md"): PROJECT,
+    ("keys", "print.html"): EXAM,
+    ("results.json", "grades.csv", "students"): REPORT,
+    ("marks.csv", "last-run.json", "students"): MARKS,
 }
 _JSON_KEYS = {  # the first of each is a key of the outermost object
-    "entries schema kind seed": EXAM, "questions schema code minutes": EXAM, "hand_ins assignment": REPORT,
-    "result checks max_points": REPORT, "checks max_points flags": REPORT, "stdout_visibility tests": REPORT,
-    "results_sha256": MARKS, "format dslab-marks": MARKS, "student mark work": MARKS,
+    "entries schema kind seed": EXAM,
+    "questions schema code minutes": EXAM,
+    "hand_ins assignment": REPORT,
+    "result checks max_points": REPORT,
+    "checks max_points flags": REPORT,
+    "stdout_visibility tests": REPORT,
+    "results_sha256": MARKS,
+    "format dslab-marks": MARKS,
+    "student mark work": MARKS,
 }
 _HEADINGS = {  # as words, so that a table is still known after a spreadsheet has saved it
-    b"student code part a right answer": EXAM, b"question title taught in points": EXAM,
-    b"student name code q1": EXAM, b"student name code version": EXAM,
-    b"assignment duedate timestamp student_id": MARKS, b"question student points max_points": MARKS,
-    b"student name id login email total": MARKS, b"student name total so far": MARKS,
-    b"student_id kind cell text": REPORT, b"question row title out of mean": REPORT,
-    b"question marker answers out of": REPORT, b"template students share of points": REPORT,
+    b"student code part a right answer": EXAM,
+    b"question title taught in points": EXAM,
+    b"student name code q1": EXAM,
+    b"student name code version": EXAM,
+    b"assignment duedate timestamp student_id": MARKS,
+    b"question student points max_points": MARKS,
+    b"student name id login email total": MARKS,
+    b"student name total so far": MARKS,
+    b"student_id kind cell text": REPORT,
+    b"question row title out of mean": REPORT,
+    b"question marker answers out of": REPORT,
+    b"template students share of points": REPORT,
 }
 _PAGES = {
     rb'class="dslab-exam(?: paper| sheet|" data-mode="(?:exam|print|review))': EXAM,
@@ -50,10 +69,15 @@ _PAGES = {
 }
 _LINES = {  # in lower case: a word that is quick to look for, and patterns that each begin a line of the file
     (b"%%", rb'[# \t]*%%.{0,200}name="', rb"[# \t]*%%.{0,200}tags=\["): SOURCE,
-    (b"begin", rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)"):
-        "a text with a solution or a hidden test",
-    (b"scheme", rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$", rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)"):
-        "an exam's problems",
+    (
+        b"begin",
+        rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)",
+    ): "a text with a solution or a hidden test",
+    (
+        b"scheme",
+        rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$",
+        rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)",
+    ): "an exam's problems",
     (b"[[work]]", rb"\[\[work\]\]", rb"class *="): "a semester's file",
     (b"platform", rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
     (b"needs and faults", rb"## needs and faults", rb"## the protocol"): PROJECT,
