@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -74,6 +75,8 @@ class Offer:
     linearizable: bool = False      # whether the playground adds that property, which protocols/ cannot import
     idle: bool = False              # whether nothing happens without a request, so that the playground makes one
     beside: str | None = None       # a field that the lab writes beside each server
+    after_faults: tuple[Callable[..., Any], ...] = ()       # the goals that it promises once the faults have ended
+    answers: bool = False           # whether it also promises to answer every request then
 
     def values(self, nodes: int, chosen: Mapping[str, Any]) -> dict[str, int]:
         """Every setting's value, chosen or default. Raises OfferError for a wrong name or value."""
@@ -125,6 +128,25 @@ def offer(name: str) -> Offer:
     _look_up(dict.fromkeys(names()), name, "the playground has no protocol")
     found: Offer = importlib.import_module(f"dslab.protocols.{name}.offer").OFFER
     return found
+
+
+def offer_of(system: System) -> Offer | None:
+    """The offer of the protocol that a system's servers run, also as a variant or a subclass. None if there is none.
+
+    A protocol of the course that only builds on another, as Spanner does on Multi-Paxos, does not inherit its offer.
+    """
+    offered = names()
+    classes = dict.fromkeys(system.classes[server] for server in system.servers)
+    for cls in classes:
+        folders = [base.__module__.split(".")[2] for base in cls.__mro__
+                   if base.__module__.startswith("dslab.protocols.")]
+        for name in takewhile(offered.__contains__, dict.fromkeys(folders)):
+            candidate = offer(name)
+            usual = candidate.system(candidate.sizes[0])
+            roles = tuple(usual.classes[server] for server in usual.servers)
+            if all(issubclass(running, roles) for running in classes):
+                return candidate
+    return None
 
 
 def _look_up(choices: Mapping[str, Any], name: object, complaint: str) -> Any:
