@@ -1,0 +1,143 @@
+"""Writes the actions of a schedule as numbered sentences, for readers who have no lab to watch them in."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from dslab.sim import DslabError, System, Trace, simulate
+from dslab.sim.case import Case
+from dslab.sim.verbs import VERBS
+from dslab.sim.wording import count, listed
+
+LONGEST_FIELDS = 80     # characters for the fields of one message
+SENTENCES = {
+    "crash": "{node} crashes",
+    "restart": "{node} restarts",
+    "join": "{node} joins",
+    "leave": "{node} leaves",
+    "pause": "{node} is paused",
+    "resume": "{node} resumes",
+    "lose_disk": "{node} loses its disk",
+    "skew": "{node}'s clock is off by {offset:g} ms and runs at {rate:g} times the true speed",
+    "timeout": "{node}'s timer `{timer}` runs out",
+    "load_dice": "{node} will draw the outcomes {outcomes}",
+    "turn_traitor": "{node} becomes Byzantine",
+    "turn_loyal": "{node} tells the truth again",
+    "partition": "the network splits into {groups}",
+    "heal": "the network heals",
+    "cut": "the link from {source} to {target} is cut",
+    "mend": "the link from {source} to {target} works again",
+    "link": "the link from {source} to {target}",
+    "drop": "{message} is lost",
+    "hold": "{message} is held back",
+    "release": "{message} is released",
+    "delay": "{message} is delayed by {by:g} ms",
+    "duplicate": "{message} is duplicated",
+    "deliver": "{message} arrives",
+    "request": "{client} sends the request `{command}`",
+    "drop_next": "the next message from {source} to {target} will be lost",
+    "delay_next": "the next message from {source} to {target} will take {latency:g} ms",
+    "crash_after": "{node} will crash after it has sent {messages}",
+}
+
+
+def trace_of(system: System, case: Case) -> Trace:
+    """Runs a case. If a handler fails, returns the trace up to there."""
+    try:
+        return simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
+    except DslabError as error:
+        trace: Trace | None = getattr(error, "trace", None)
+        if trace is None:
+            raise
+        return trace
+
+
+def numbered_steps(schedule: Sequence[Mapping[str, Any]], trace: Trace | None = None, *,
+                   times: bool = True) -> list[str]:
+    """Returns one line for each action. The schedule's trace supplies the names of messages, timers and servers."""
+    timers: dict[tuple[int, str | None], list[str | None]] = {}
+    if trace is not None and any(action["do"] == "timeout" for action in schedule):
+        for event in trace.events:
+            if event.kind == "timeout":
+                timers.setdefault((event.time_us, event.node), []).append(event.detail.get("timer"))
+    lines = []
+    for number, action in enumerate(sorted(schedule, key=lambda action: action["at"]), 1):
+        if action["do"] == "timeout" and (fired := timers.get((round(action["at"] * 1000), action["node"]))):
+            action = {**action, "timer": fired.pop(0) or action.get("timer")}
+        when = f"At {action['at']:,.12g} ms, " if times else ""
+        lines.append(f"  {number:2}. {when}{action_text(action, trace)}.")
+    return lines
+
+
+def action_text(action: Mapping[str, Any], trace: Trace | None = None) -> str:
+    """Returns what an action does, such as "n1 crashes"."""
+    verb = action["do"]
+    given = {name: action.get(name, default) for name, (default, _) in VERBS[verb].items()}
+    if verb == "timeout" and given["timer"] is None:
+        return f"{given['node']}'s oldest timer runs out"
+    if "message" in given:
+        given["message"] = _message_text(int(given["message"]), trace)
+    elif verb == "crash_after":
+        given["messages"] = count(given["messages"], "more message")
+    elif verb == "partition":
+        given["groups"] = _groups_text(given["groups"], trace)
+    elif verb == "link":
+        given.update({end: "every node" for end in ("source", "target") if given[end] == "*"})
+    return SENTENCES[verb].format(**given) + _details(verb, given)
+
+
+def _message_text(number: int, trace: Trace | None) -> str:
+    if trace is None or number >= len(trace.messages):
+        return f"message {number}"
+    message = trace.messages[number]
+    fields = _fields_text(message.fields)
+    content = f"{message.type}({fields})" if fields else message.type
+    return f"{content} from {message.source} to {message.target}"
+
+
+def _fields_text(fields: Mapping[str, Any]) -> str:
+    text = ", ".join(f"{name}={value!r}" for name, value in fields.items())
+    return text if len(text) <= LONGEST_FIELDS else text[:LONGEST_FIELDS] + "..."
+
+
+def _groups_text(groups: Sequence[Sequence[str]], trace: Trace | None) -> str:
+    servers = trace.servers if trace is not None else []
+    rest = [server for server in servers if not any(server in group for group in groups)]
+    sides = ["{" + ", ".join(group) + "}" for group in (*groups, rest) if group]
+    return listed(sides if len(sides) > 1 else [*sides, "the rest"])
+
+
+def _details(verb: str, given: Mapping[str, Any]) -> str:
+    """Returns what the optional arguments of an action add to its sentence."""
+    if verb == "restart" and not given["disk"]:
+        return " without its disk"
+    if verb in ("request", "join") and given["to"]:
+        return f" to {given['to']}" if verb == "request" else f" through {given['to']}"
+    if verb == "partition" and given["in_flight"] == "held":
+        return ", and messages between them wait"
+    if verb == "link":
+        return " " + _link_text(given)
+    if verb == "turn_traitor":
+        receivers = listed(given["to"] or ["the others"])
+        if given["fields"]:
+            return f" and tells {receivers} {_fields_text(given['fields'])}"
+        if given["by"]:
+            return f" and delays its messages to {receivers} by {given['by']:g} ms"
+        if given["behaviour"] == "silent":
+            return f" and sends nothing to {receivers}"
+    return ""
+
+
+def _link_text(given: Mapping[str, Any]) -> str:
+    changes = []
+    if isinstance(given["latency"], (list, tuple)):
+        changes.append("takes {:g} to {:g} ms".format(*given["latency"]))
+    elif given["latency"] is not None:
+        changes.append(f"takes {given['latency']:g} ms")
+    for name, does in (("loss", "loses"), ("duplicate", "duplicates")):
+        if given[name] is not None:
+            changes.append(f"{does} {100 * given[name]:g}% of its messages" if given[name] else f"{does} nothing")
+    if given["fifo"] is not None:
+        changes.append("keeps messages in order" if given["fifo"] else "may reorder messages")
+    return listed(changes) or "stays as it is"
