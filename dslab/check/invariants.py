@@ -1,15 +1,19 @@
-"""Evaluates properties on a trace: what must always hold, after every event, and what must happen at some time."""
+"""Evaluates properties on a trace: what must always hold, what must happen once, and what must hold in the end."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from math import ceil
 from typing import Any, NamedTuple
 
 from dslab.sim import ScheduleError, Trace, Violation, World
 from dslab.sim.errors import NotRecorded
-from dslab.sim.properties import Judged, not_recorded
+from dslab.sim.properties import Judged, named_apart, not_recorded
+
+from .calm import Calm
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
+AFTER_FAULTS = "after faults"
 
 
 class Verdict(NamedTuple):
@@ -17,10 +21,10 @@ class Verdict(NamedTuple):
 
     Attributes:
         name: the function's name. title: a few words. sentence: what it demands.
-        kind: "always" or "eventually".
+        kind: "always", "eventually" or "after faults".
         status: "held", "violated", "not yet", "reached" or "not evaluable".
         event: id of the event that decided it, or None. time_us: its time.
-        violation: what was found, or None; for "not evaluable" its text says why.
+        violation: what was found, or None; for "not evaluable", and "not yet" after faults, its text says why.
     """
 
     name: str
@@ -34,15 +38,20 @@ class Verdict(NamedTuple):
 
 
 def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None,
-                eventually: Sequence[Callable[..., Any]] | None = None, *, to_first: bool = False) -> list[Verdict]:
+                eventually: Sequence[Callable[..., Any]] | None = None, *, to_first: bool = False,
+                after_faults: Sequence[Callable[..., Any]] | None = None) -> list[Verdict]:
     """Judges every property on every state of a trace.
 
     Args:
         trace: a run, perhaps one that ended with an error: `error.trace`.
         always: functions of a World that return None or a Violation (or a sentence).
-        eventually: functions of a World that return True once reached. If neither is given, the properties of the
-            system that ran are judged.
+        eventually: functions of a World that return True once reached.
         to_first: look no further than the event that violates a property first.
+        after_faults: goals that must hold once the faults have ended. One is "held" if it is true at the end, and the
+            system's `patience` has passed since the last action. It is "violated" if it has been false for the last
+            `patience` ms, all after that action. A run in which nothing can happen any more is judged at once.
+            Otherwise, and while a fault lasts, it is "not yet".
+            If none of the three lists is given, the properties of the system that ran are judged.
 
     Returns:
         One Verdict per property, in order; the first violation of each counts.
@@ -56,12 +65,22 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
         >>> verdicts[0].title, verdicts[0].status
         ('Election Safety', 'held')
     """
-    if always is None and eventually is None:
+    if always is None and eventually is None and after_faults is None:
         always, eventually = trace.always, trace.eventually
-        if not always and not eventually:
+        after_faults = trace.source.after_faults if trace.source else ()
+        if not always and not eventually and not after_faults:
             raise ScheduleError("there is nothing to judge: the system had no properties, or the trace was read from a "
                                 "file, which does not keep them; name them, as in check_trace(trace, system.always)")
-    always, eventually = always or (), eventually or ()
+    always, eventually, after_faults = named_apart(always or (), eventually or (), after_faults or ())
+    verdicts = _judge_states(trace, always, eventually, to_first)
+    if after_faults:
+        calm = Calm(trace)
+        verdicts += [_judge_recovery(trace, goal, calm) for goal in after_faults]
+    return verdicts
+
+
+def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
+                  to_first: bool) -> list[Verdict]:
     pending: list[tuple[int, Any, dict[Any, Any]]] = [(i, prop, {}) for i, prop in enumerate([*always, *eventually])]
     decided: dict[int, tuple[str, int, Violation | None]] = {}
     early: dict[int, tuple[str, int, Violation | None]] = {}
@@ -78,10 +97,10 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
                     early.pop(i, None)
                 if found is None:
                     continue
-                outcome = _outcome(prop, i < len(always), found)
+                outcome = outcome_of(prop, i < len(always), found)
             except (Exception, SystemExit) as error:   # a property may ask for what this protocol does not show
-                outcome = NOT_EVALUABLE, Violation(_why(prop, error))
-                if isinstance(error, AttributeError) and len(begun) < len(trace.servers):
+                outcome = outcome_of_error(prop, i < len(always), error)
+                if outcome and isinstance(error, AttributeError) and len(begun) < len(trace.servers):
                     early[i], outcome = (NOT_EVALUABLE, world.event, outcome[1]), None   # a server has yet to start
             if outcome is not None:
                 decided[i] = outcome[0], world.event, outcome[1]
@@ -89,6 +108,39 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
         if not pending or to_first and decided and any(status == VIOLATED for status, *_ in decided.values()):
             break
     return _verdicts(trace, always, eventually, decided | early)
+
+
+def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdict:
+    words = goal.__name__, title_of(goal), sentence_of(goal), AFTER_FAULTS
+    found: Any = None
+    holds, since_us = False, calm.from_us
+    for world in _readable(trace):
+        if world.changed is None:
+            continue
+        if holds:
+            since_us = max(since_us, world.time_us)
+        try:
+            found = goal(world)
+            holds = outcome_of(goal, False, found) is not None
+        except (Exception, SystemExit) as error:       # it counts only at the end: an empty log has no last entry
+            found, holds = error, False
+    end = (len(trace) - 1, trace.events[-1].time_us) if len(trace) else (None, None)
+    if isinstance(found, BaseException) and (outcome := outcome_of_error(goal, False, found)):
+        return Verdict(*words, NOT_EVALUABLE, *end, outcome[1])
+    if calm.obstacle:
+        return Verdict(*words, NOT_YET, violation=Violation(f"the faults have not ended: {calm.obstacle}"))
+    needed_us = calm.from_us + calm.patience_us if holds else calm.deadline_us(since_us)
+    if trace.until_us < needed_us and not calm.final:
+        return Verdict(*words, NOT_YET, violation=Violation(
+            f"the run is too short to tell; let it go on until {ceil(needed_us / 1000):,} ms or later"))
+    if holds:
+        return Verdict(*words, HELD, *end)
+    why = _as_violation(_asserted(found) if isinstance(found, AssertionError) else found, "the goal does not hold")
+    waited = f" after {(trace.until_us - since_us) // 1000:,} ms without a new fault"
+    text = why.text.rstrip(".") + (", and nothing more can happen" if calm.final else waited)
+    if calm.faulty:
+        text += f" ({calm.faulty_text}; if the system need not survive that, give it tolerates={len(calm.faulty) - 1})"
+    return Verdict(*words, VIOLATED, *end, why._replace(text=text))
 
 
 def _verdicts(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
@@ -139,17 +191,35 @@ def sentence_of(prop: Callable[..., Any]) -> str:
     return (prop.__doc__ or title_of(prop)).strip().splitlines()[0]
 
 
-def _outcome(prop: Callable[..., Any], always: bool, found: Any) -> tuple[str, Violation | None] | None:
-    """What it means that a property has returned this, or None while nothing is decided."""
-    if not always:
-        return (REACHED, None) if found else None
-    return None if found is True else (VIOLATED, _as_violation(found, prop))
+def outcome_of(prop: Callable[..., Any], always: bool, found: Any) -> tuple[str, Violation | None] | None:
+    """What it means that a safety property (`always`) or a goal has returned this, or None while nothing is decided."""
+    if always:
+        if found is None or found is True:
+            return None
+        return VIOLATED, _as_violation(found, f"{title_of(prop)}: violated")
+    # A sentence says why a goal is not reached. A single word is a value, as in `return server.leader`.
+    if not found or isinstance(found, Violation) or isinstance(found, str) and " " in found:
+        return None
+    return REACHED, None
 
 
-def _as_violation(found: Any, prop: Callable[..., Any]) -> Violation:
+def outcome_of_error(prop: Callable[..., Any], always: bool, error: BaseException) -> tuple[str, Violation] | None:
+    """What it means that a property has raised this. A failed `assert` counts as if its message had been returned."""
+    if not isinstance(error, AssertionError):
+        return NOT_EVALUABLE, Violation(_why(prop, error))
+    return (VIOLATED, _as_violation(_asserted(error), f"{title_of(prop)}: violated")) if always else None
+
+
+def _asserted(error: AssertionError) -> Violation | str | None:
+    if error.args and isinstance(error.args[0], Violation):
+        return error.args[0]
+    return str(error).partition("\n")[0] or None        # pytest adds lines of its own
+
+
+def _as_violation(found: Any, otherwise: str) -> Violation:
     """A Violation of plain texts, whatever a property returned."""
     if not isinstance(found, Violation):
-        return Violation(found if isinstance(found, str) else f"{title_of(prop)}: violated")
+        return Violation(found if isinstance(found, str) else otherwise)
     text, nodes, index, expected, seen = found
     index = index if isinstance(index, int) else None
     return Violation(str(text), tuple(str(getattr(node, "id", node)) for node in nodes), index,

@@ -5,13 +5,84 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from dslab.sim import System, Trace, Violation
+from dslab.sim import Simulation, System, Trace, Violation, World
+from dslab.sim.case import Case
 from dslab.sim.wording import listed
 
-from .invariants import VIOLATED, Verdict
+from .calm import repairs
+from .invariants import NOT_YET, VIOLATED, Verdict, check_trace
 
 TITLE = "Requests are answered"
 SENTENCE = "While enough servers are running and can reach each other, every request gets a reply."
+BENEFIT_OF_DOUBT = 3        # so many times its patience more for a system that seems stuck: it may only be slow
+
+
+def every_request_is_answered(world: World) -> bool | Violation:
+    """Every request of a client that has not crashed gets its answer.
+
+    Example:
+        >>> from dslab import at, check_trace, every_request_is_answered, raft, simulate
+        >>> system = raft.cluster(3).recovering(every_request_is_answered)
+        >>> trace = simulate(system, seed=1, schedule=[at(0, "crash", node="n1"), at(10, "request", command="x=1")])
+        >>> check_trace(trace)[-1].status
+        'held'
+    """
+    waiting = world.memory
+    for kind, client, number, command in world.recorded:
+        if kind == "invoke":
+            waiting[client, number] = command
+        else:
+            waiting.pop((client, number), None)
+    for (client, number), command in list(waiting.items()):
+        if world.nodes[client].status == "crashed":
+            del waiting[client, number]
+    for (client, _), command in waiting.items():
+        return Violation(f"{client} has no answer to `{command}`", (client,))
+    return True
+
+
+vars(every_request_is_answered)["imports"] = "from dslab import every_request_is_answered"
+
+
+def calmed(system: System, case: Case, *, stay_down: int = 0) -> Case:
+    """Returns the case with its faults ended at its `until`, and then as much calm as the system has patience.
+
+    Args:
+        stay_down: how many of the crashed servers are not restarted, as far as the system tolerates that.
+    """
+    schedule = sorted((action for action in case.schedule if action["at"] <= case.until), key=lambda a: a["at"])
+    last = {action["node"]: action["do"] for action in schedule if action["do"] in ("crash", "crash_after", "restart")}
+    down = [node for node, verb in last.items() if verb != "restart"]
+    traitors = {action["node"] for action in schedule if action["do"] == "turn_traitor"}
+    spare = max(0, min(stay_down, system.tolerates - len(traitors)))
+    kept = [node for node in down if node in system.servers][:spare]
+    ends = [*repairs(schedule, system), *({"do": "restart", "node": node} for node in down if node not in kept)]
+    schedule += [{"at": case.until, **action} for action in ends]
+    return case._replace(schedule=schedule, until=case.until + system.patience)
+
+
+def find_stall(system: System, case: Case, name: str | None = None) -> tuple[Case, Verdict] | None:
+    """Runs a case, and returns the verdict on a goal of `after_faults` that it violates, or None.
+
+    A run whose goals do not hold is prolonged first, so the case that is returned may end later.
+
+    Args:
+        name: judge only this goal.
+    """
+    goals = [goal for goal in system.after_faults if name in (None, goal.__name__)]
+    run = Simulation(system, seed=case.seed, schedule=case.schedule)
+    last_action = max((action["at"] for action in case.schedule), default=0)
+    stall = None
+    for until in (case.until, max(case.until, last_action + (1 + BENEFIT_OF_DOUBT) * system.patience)):
+        verdicts = check_trace(run.run(until).trace(), after_faults=goals)
+        broken = next((verdict for verdict in verdicts if verdict.status == VIOLATED), None)
+        if broken is None:
+            stall = None
+            if all(verdict.status != NOT_YET for verdict in verdicts) or repairs(run.schedule, system):
+                break
+        elif stall is None or stall[1].name != broken.name:
+            stall = case._replace(until=until), broken
+    return stall
 
 
 def unanswered(trace: Trace) -> Verdict | None:

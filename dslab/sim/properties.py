@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import partial, update_wrapper
 from types import SimpleNamespace
 from typing import Any, NamedTuple, TypeVar
 
-from .errors import NotRecorded
+from .errors import NotRecorded, ScheduleError
 from .lost_changes import lost_in_crashes
 from .unshown import Unshown, read_unshown
 
@@ -153,6 +154,42 @@ def enter(history: list[dict[str, Any]], record: tuple[str, str, int, Any], even
             if event is not None:
                 operation["completed"] = event
             return
+
+
+def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..., Any], ...]]:
+    """Returns groups of properties in which each has a `__name__` of its own, because verdicts are found by name.
+
+    A second `is_done` becomes `is_done_2`. A partial is named after its function, and an object after its class.
+
+    Raises:
+        ScheduleError: a group is no list of callables.
+    """
+    taken: set[str] = set()
+    found = []
+    for group in groups:
+        if isinstance(group, str) or not isinstance(group, Iterable):
+            raise ScheduleError(f"properties come in a list: write [{getattr(group, '__name__', 'one_leader')}]")
+        found.append(tuple(_named(prop, taken) for prop in group))
+    return found
+
+
+def _named(prop: Any, taken: set[str]) -> Any:
+    if not callable(prop):
+        raise ScheduleError(f"a property is a function of a World, not {prop!r}; pass the function without calling it")
+    inner = prop.func if isinstance(prop, partial) and not hasattr(prop, "__name__") else prop
+    name = stem = getattr(inner, "__name__", type(inner).__name__)
+    number = 1
+    while name in taken:
+        number += 1
+        name = f"{stem}_{number}"
+    taken.add(name)
+    if name == getattr(prop, "__name__", None):
+        return prop
+    renamed: Any = update_wrapper(lambda world: prop(world), inner)
+    renamed.__name__ = name
+    if words := getattr(prop, "title", None) or getattr(inner, "title", None):
+        renamed.title = words if number == 1 else f"{words} {number}"
+    return renamed
 
 
 F = TypeVar("F", bound=Callable[..., Any])

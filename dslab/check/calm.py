@@ -1,0 +1,120 @@
+"""Tells when the faults of a run have ended, and whether the run has gone on for long enough to judge its progress."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from dslab.sim import Network, Node, System, Trace
+from dslab.sim.network import Exponential, LogNormal, latency_range_us
+from dslab.sim.schedule import Action, to_us
+from dslab.sim.topology import covers
+from dslab.sim.wording import listed
+
+ENDED_BY = {"pause": "resume", "cut": "mend", "hold": "release", "partition": "heal"}
+LASTING = {"resume": "{node} is paused", "mend": "the link from {source} to {target} is cut",
+           "release": "message {message} is held", "heal": "the network is split", "skew": "{node}'s clock is wrong",
+           "link": "the link from {source} to {target} is worse than usual"}
+
+
+def repairs(schedule: Sequence[Action], system: System) -> list[Action]:
+    """Returns the actions, without times, that end the lasting faults of a schedule, except crashes and treason."""
+    needed: dict[tuple[Any, ...], Action] = {}
+    for action in schedule:
+        verb = action["do"]
+        place = {name: action[name] for name in ("node", "source", "target", "message") if name in action}
+        undone = {"crash": "resume", "deliver": "release", "drop": "release", "delay": "release"}.get(verb, verb)
+        needed.pop((undone, *place.values()), None)
+        if verb in ENDED_BY or verb == "skew" and (action.get("offset") or action.get("rate", 1) != 1):
+            repair = ENDED_BY.get(verb, verb)
+            needed[repair, *place.values()] = {"do": repair, **place}
+        elif verb == "heal":
+            needed = {key: kept for key, kept in needed.items() if key[0] != "mend"}
+    return [*needed.values(), *_link_repairs(schedule, system)]
+
+
+def _link_repairs(schedule: Sequence[Action], system: System) -> list[Action]:
+    worse: dict[tuple[str, str], dict[str, Any]] = {}       # for each link, the usual values of what is worse now
+    for action in schedule:
+        if action["do"] != "link":
+            continue
+        ends = action["source"], action["target"]
+        network = system.network if set(ends).isdisjoint(system.clients) else system.client_network or system.network
+        for name, usual in _link_arguments(network).items():
+            if action.get(name) is None:
+                continue
+            for link in worse if "*" in ends else worse.keys() & {ends}:
+                if link == ends or covers(ends, *link):
+                    worse[link].pop(name, None)
+            if _badness(name, action[name]) > _badness(name, usual):
+                worse.setdefault(ends, {})[name] = usual
+    return [{"do": "link", "source": source, "target": target, **usual}
+            for (source, target), usual in worse.items() if usual]
+
+
+def _link_arguments(network: Network) -> dict[str, Any]:
+    latency: Any = network.latency
+    if isinstance(latency, Exponential):        # a schedule cannot name a distribution
+        latency = [latency.minimum, latency.minimum + 2 * latency.mean]
+    elif isinstance(latency, LogNormal):
+        latency = [latency.median / 2, latency.median * 1.5]
+    elif isinstance(latency, tuple):
+        latency = list(latency)
+    return {"latency": latency, "loss": network.loss, "duplicate": network.duplicate, "fifo": network.fifo}
+
+
+def _badness(name: str, value: Any) -> float:
+    if name == "latency":
+        return sum(latency_range_us(value, "link"))
+    return float(not value if name == "fifo" else value)
+
+
+class Calm:
+    """The part of a run after its last action.
+
+    Attributes:
+        from_us: when it begins. Requests count as actions, because they need time too.
+        faulty: the servers that are down at the end, or have been traitors.
+        obstacle: the fault that has not ended, in words, or None.
+        final: whether nothing can happen any more, because no message, timer, write or action is left.
+    """
+
+    def __init__(self, trace: Trace) -> None:
+        system = trace.source or System(dict.fromkeys(trace.servers, Node), topology=trace.topology)
+        actions = [action for action in trace.schedule if to_us(action["at"]) <= trace.until_us]
+        self.patience_us = to_us(system.patience)
+        self.from_us = max((to_us(action["at"]) for action in actions), default=0)
+        down, traitors = set(), set()
+        for time_us, kind, node, _, _, detail in trace._events:
+            if kind in ("crash", "restart") and "ignored" not in (detail or ()):
+                self.from_us = max(self.from_us, time_us)       # `crash_after` strikes later than its action
+                down ^= {node}
+            elif kind == "turn_traitor":
+                traitors.add(node)
+        self.faulty = [server for server in trace.servers if server in down or server in traitors]
+        self.obstacle = next((LASTING[repair["do"]].format(**repair) for repair in repairs(actions, system)), None)
+        if len(self.faulty) > system.tolerates:
+            self.obstacle = f"{self.faulty_text}, and the system has tolerates={system.tolerates}"
+        self._under_way = list(_under_way(trace))
+        idle_us = trace.until_us - trace.events[-1].time_us if len(trace) else 0
+        saved = system.by_hand or idle_us > sum(latency_range_us(system.disk, "disk"))
+        self.final = bool(trace.source) and saved and not self._under_way and len(actions) == len(trace.schedule)
+
+    @property
+    def faulty_text(self) -> str:
+        """Names the faulty servers."""
+        return f"{listed(self.faulty)} {'stays' if len(self.faulty) == 1 else 'stay'} down or faulty"
+
+    def deadline_us(self, since_us: int) -> int:
+        """Returns until when to wait for a goal that has been false since a time; slow timers get their turn."""
+        deadline = since_us + self.patience_us
+        slow = [due for begun, due in self._under_way if begun <= deadline and 2 * (due - begun) > self.patience_us]
+        return max([deadline, *slow])
+
+
+def _under_way(trace: Trace) -> Iterator[tuple[int, int]]:
+    """Yields the start and the due time of each timer and message that is left when a run ends."""
+    timers = {(trace._events[event][2], change[0]): change[1]
+              for event, patch in trace._patches.items() for change in patch if change[0][0] == "@"}
+    yield from ((timer[0], timer[1]) for timer in timers.values() if timer)
+    yield from ((record[4], record[5]) for record in trace._messages if record[8] in ("in flight", "held"))
