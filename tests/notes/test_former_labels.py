@@ -1,4 +1,7 @@
-"""Every label that a release has had still opens its run. released_runs.json was written by that release."""
+"""Every label that a release has had still opens its run. released_runs.json was written by that release.
+
+Four runs of PBFT were recorded again, because the repair of its timer (R11) changes their traces.
+"""
 
 import hashlib
 import importlib

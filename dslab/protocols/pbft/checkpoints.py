@@ -44,11 +44,21 @@ class Checkpoints(Requests):
     execute: Callable[..., None]
     _keeps_rules = True
 
+    @property
+    def high_mark(self) -> int:
+        raise NotImplementedError
+
     def take_checkpoint(self):
         self.snapshots[self.last_executed] = {"store": dict(self.store), "replies": dict(self.replies)}
         digest = state_digest(self.store, self.replies)
         self.broadcast(Checkpoint(self.last_executed, digest))
         self.note_checkpoint(self.id, self.last_executed, digest)
+
+    def on_view_change_timeout(self) -> None:
+        """Repeats the newest checkpoint if the log is full: no view can give out a number until one is stable."""
+        if self.last_executed >= self.high_mark:
+            self.broadcast(Checkpoint(self.last_executed, state_digest(self.store, self.replies)))
+        super().on_view_change_timeout()
 
     def on_checkpoint(self, sender, m):
         if m.sequence > self.low_mark:

@@ -42,7 +42,7 @@ class Replica(Checkpoints):
 
     def on_start(self):
         self.replicas = sorted([self.id, *self.peers], key=lambda name: (len(name), name))
-        self.pending = {}                                # digest -> [client, number, command], not executed yet
+        self.pending = {}                                # digest -> [client, number, command], not done, oldest first
         self.checkpoints = {}                            # sequence -> {replica: digest of its state}
         self.early = []                                  # (sender, message) of views that have not begun here
         self.start_view_changes()
@@ -101,9 +101,11 @@ class Replica(Checkpoints):
     def on_pre_prepare(self, sender, m):
         if not self.in_view(sender, m) or not self.believes(sender, m):
             return
-        self.pending[m.digest] = [m.client, m.number, m.command]
-        self.accept(m.sequence, m.digest, [m.client, m.number, m.command])  # R7
-        self.wait_for_progress()
+        request = [m.client, m.number, m.command]
+        self.accept(m.sequence, m.digest, request)  # R7
+        if not self.is_done(request):
+            self.pending[m.digest] = list(request)
+            self.wait_for_progress()
         self.prepare(m.sequence)
 
     def believes(self, sender, m):

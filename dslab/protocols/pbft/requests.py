@@ -64,6 +64,10 @@ class Requests(ViewChanges):
             self.send(client, Reply(self.view, number, result))
         self.forget_done()
 
+    def is_done(self, request: list) -> bool:
+        """Whether this request, or a later one of its client, has run here."""
+        client, number, _ = request
+        return number <= self.replies.get(client, (0, None))[0]
+
     def forget_done(self):
-        self.pending = {digest: request for digest, request in self.pending.items()
-                        if request[1] > self.replies.get(request[0], (0, None))[0]}
+        self.pending = {digest: request for digest, request in self.pending.items() if not self.is_done(request)}

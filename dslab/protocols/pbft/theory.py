@@ -27,7 +27,7 @@ def run_first(trace: Trace) -> str:
     ran: dict[str, str] = {}
     for world in trace.states():
         if world.changed and (slot := dict(_slots(world, "executed")).get(1)):
-            ran.setdefault(world.changed.id, slot["request"][2])
+            ran.setdefault(world.changed.id, slot["request"][2] if slot["request"] else "the null request")
     return ", ".join(f"{server} runs {request}" for server, request in sorted(ran.items())) + "."
 
 

@@ -75,6 +75,7 @@ class ViewChanges(Node):
     slots: dict[int, dict]
     prepared: dict[int, Prepared]
     pending: dict[str, list]
+    awaited: str | None
     early: list[tuple]
     primary_of: Callable[..., str]
     propose: Callable[..., None]
@@ -83,6 +84,7 @@ class ViewChanges(Node):
     advance: Callable[..., None]
     truncate: Callable[..., None]
     fetch: Callable[..., None]
+    is_done: Callable[..., bool]
 
     @property
     def primary(self) -> str:
@@ -106,11 +108,12 @@ class ViewChanges(Node):
         self.wanted = {}                     # view -> {replica: its ViewChange}
         self.patience = self.view_change_timeout
         self.waits = False                   # whether the timer runs because of a request
+        self.awaited = None                  # digest of the oldest pending request, to which the timer belongs
         self.company = False                 # whether a quorum wants to leave the view before this one
         if self.changing:
             self.demand_view()
         for sequence, slot in self.slots.items():
-            if sequence > self.last_executed and slot["request"] is not None:
+            if sequence > self.last_executed and slot["request"] is not None and not self.is_done(slot["request"]):
                 self.pending[slot["digest"]] = slot["request"]
                 self.wait_for_progress()
 
@@ -118,14 +121,24 @@ class ViewChanges(Node):
 
     def wait_for_progress(self, asked_again=False):
         """A backup that waits for a request lets its timer run; the primary, too, once a client has asked again."""
+        if self.awaited is None:
+            self.awaited = next(iter(self.pending), None)
         if not self.changing and not self.waits and (self.primary != self.id or asked_again):
             self.waits = True
             self.set_timer("view_change", after=self.patience)
 
     def made_progress(self):
-        self.patience = self.view_change_timeout
-        self.cancel_timer("view_change")
-        self.waits = False
+        """Passes the timer on to the next request, if the oldest one is done (section 4.4).
+
+        Nothing else counts: a primary could fill numbers for ever with old requests, or with those of other clients.
+        """
+        if self.awaited is None or self.awaited in self.pending:
+            return
+        self.awaited = None
+        if not self.changing:                # a fetched state may arrive during a view change, which needs its timer
+            self.patience = self.view_change_timeout
+            self.cancel_timer("view_change")
+            self.waits = False
         if self.pending:
             self.wait_for_progress()
 

@@ -9,7 +9,7 @@ from dslab.protocols.pbft.messages import Commit, Prepare, PrePrepare, Relay, Re
 from dslab.protocols.pbft.view_change import NewView, Prepared, ViewChange
 from tests.notes.from_boxes.raft import run_command
 
-DIGESTS = {"liars-notes-algorithm": "8297ef7f4526", "liars-notes-algorithm-views": "d7fc19733d68"}
+DIGESTS = {"liars-notes-algorithm": "925eb8397b2b", "liars-notes-algorithm-views": "07b373b85133"}
 NULL = Request("", 0, None)
 PATIENCE_MS = 200
 
@@ -52,7 +52,7 @@ class Server(dslab.Node):
         self.early, self.wanted, self.patience, self.timer_runs = [], {}, PATIENCE_MS, False
         if self.changing:
             self.report()
-        self.pending = [r for s, r in self.requests().items() if s > self.last_executed and r != NULL]
+        self.pending = [r for s, r in self.requests().items() if s > self.last_executed and r != NULL and self.is_new(r)]
         if self.pending and self.id != self.primary:
             self.start_timer()
 
@@ -135,9 +135,10 @@ class Server(dslab.Node):
             r = Request(m.client, m.number, m.command)
             if sender == self.primary and m.digest == digest_of(*r) and m.sequence not in self.requests():  # R7
                 self.accept(m.sequence, r)
-                self.add_pending(r)
-                self.start_timer()
                 self.announce(Prepare(m.view, m.sequence, m.digest))
+                if self.is_new(r):
+                    self.add_pending(r)
+                    self.start_timer()
         elif isinstance(m, Commit) or sender != self.primary:
             self.record(sender, m)
 
@@ -163,10 +164,13 @@ class Server(dslab.Node):
         if r != NULL and self.is_new(r):
             self.replies[r.client] = (r.number, run_command(self.store, r.command))
             self.send(r.client, Reply(self.view, *self.replies[r.client]))
-        self.pending, self.patience = list(filter(self.is_new, self.pending)), PATIENCE_MS
-        self.stop_timer()
-        if self.pending and self.id != self.primary:
-            self.start_timer()
+        oldest_is_done = self.pending and not self.is_new(self.pending[0])
+        self.pending = list(filter(self.is_new, self.pending))
+        if oldest_is_done:
+            self.stop_timer()
+            self.patience = PATIENCE_MS
+            if self.pending and self.id != self.primary:
+                self.start_timer()
 
     def reporters(self, lowest):
         """The highest view of each server that has reported for this one or a higher one."""

@@ -272,6 +272,7 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # number from 1, `slots` holds this view's accepted request and messages, and `prepared` holds the latest certificate.
 # `replies` holds each client's last timestamp (0) and result. Volatile are `pending` and `early`. All collections start
 # empty. The primary of view v is server v mod n, counted from 0. Starting the timer does nothing if it already runs.
+# A request is done if its timestamp is not above its client's in `replies`. `pending` keeps the order of first arrival.
 #
 # **Messages.** A request r is `Request(client, timestamp, command)`. Servers send `Relay(r)` and
 # `Reply(view, timestamp, result)`. `PrePrepare(v, s, r)`, `Prepare(v, s, r)` and `Commit(v, s, r)` name a view and a
@@ -293,8 +294,8 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # - **R3.** If `replies` has its timestamp, repeat that reply. If so, or if it is pending, repeat every `PrePrepare`,
 #   `Prepare` and `Commit` that you sent for it in this view, unless `changing`.
-# - **R4.** Stop unless its timestamp is above that in `replies`. Add it to `pending`. A backup relays it to the
-#   primary, and starts the timer. The primary starts the timer if it was already pending.
+# - **R4.** Stop if it is done. Add it to `pending`. A backup relays it to the primary, and starts the timer.
+#   The primary starts the timer if it was already pending.
 # - **R5.** If you are the primary and not `changing`, take each pending request that no slot has accepted. Accept it
 #   under the number after your highest accepted one, and send `PrePrepare`.
 #
@@ -302,7 +303,7 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # - **R6.** Stop if v is below `view`. If v is higher, or you are `changing`, keep the message in `early` and stop.
 # - **R7.** Ignore a `PrePrepare` unless the primary sent it, its client signed r, and slot s has accepted nothing.
-#   Otherwise accept r, add it to `pending`, start the timer, and send `Prepare`.
+#   Otherwise accept r, and send `Prepare`. Unless r is done, add it to `pending`, and start the timer.
 # - **R8.** In slot s, record the first `Prepare` of each backup, and the first `Commit` of each server.
 #
 # **A slot with an accepted request changes.**
@@ -312,20 +313,21 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # - **R10.** If you are prepared in this view, and q different servers have sent `Commit` for this request, the slot is
 #   committed.
 # - **R11.** While the slot after `last_executed` is committed, add 1 to `last_executed`, and run its request. This does
-#   nothing if it is null, or its timestamp is not above that in `replies`. Otherwise apply the command, update
-#   `replies`, and send `Reply`. After each slot, keep in `pending` only timestamps above those in `replies`, and reset
-#   the timer's length `patience`. Restart the timer if a request is pending and you are a backup, or else stop it.
+#   nothing if it is null or done. Otherwise apply the command, update `replies`, send `Reply`, and remove all done
+#   requests from `pending`. Only if this removes the oldest pending request, stop the timer and reset its length
+#   `patience`. A backup then starts the timer again if a request is pending.
 #
 # **Departures.** The paper (§4.1, §4.2) has n = 3f + 1 and q = 2f + 1, and leaves out most repetitions. Paper and code
 # name requests by digests, limit the open numbers, and discard old slots (§4.3). Our code calls the timestamp `number`.
-# It checks no signatures: its runs must keep M4 themselves.
+# It checks no signatures: its runs must keep M4 themselves. The paper's timer also waits for one request (§4.4).
+# The paper does not say which request is next, or when `patience` is reset.
 
 # %% [markdown] name="liars-notes-algorithm-views" tags=["notes", "algorithm"] code=["protocols/pbft/view_change.py"]
 # #### Algorithm: PBFT's view change
 #
 # **State.** `new_view` (none) is durable. Volatile are the reports `wanted` (empty) and the timer's length `patience`
 # (a fixed initial time). After a restart, run R13 if `changing`. Accepted requests above `last_executed` are pending
-# again, unless null. A backup with any starts the timer.
+# again, unless null or done. A backup with any starts the timer.
 #
 # **Messages.** `ViewChange(w, certificates)` is a server's report for view w. It is valid if each certificate is from a
 # view below w, and has all the signed messages that R9 demands. `NewView(w, reports, proposals)` begins a view, and
@@ -359,7 +361,8 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # **Departures.** In the paper (§4.4) and the code, reports and proposals begin after the last discarded slot. Repeated
 # reports and the primary's timer are our additions, because messages may be lost. In R18, our code sends no `Prepare`
-# if `early` has already made it prepared.
+# if `early` has already made it prepared. In a new view, any request that runs for the first time satisfies the paper's
+# timer (§4.5.2). Ours still waits for the oldest.
 
 # %% [markdown] name="liars-notes-theorem" tags=["notes"]
 # #### The theorems
@@ -445,9 +448,26 @@ show_without(pbft.theory.PROOF, "R10")
 # %% [markdown] name="liars-notes-limits" tags=["notes"]
 # #### What the theorems do not say
 #
-# They do not say that any request runs. That also needs $q \le n - f$ and partial synchrony. PBFT doubles its timeout
-# with each failed view, until a correct primary has enough time. Validity does not stop a Byzantine client from signing
-# a harmful request, or a primary from choosing the order.
+# They do not say that any request runs. That also needs $q \le n - f$, partial synchrony, and a timer that the primary
+# can't put off. Suppose that every slot restarted the timer. A Byzantine primary could then give new numbers to an old
+# request for ever, and never be replaced. Counting only new requests is not enough, since it could serve one client and
+# ignore another. So the timer belongs to the oldest pending request (R11).
+#
+# Here is a sketch of why no primary can both keep its view and leave a correct client waiting for ever. Assume that
+# messages now arrive, and that correct servers no longer crash.
+#
+# - The client repeats its request $r$ to all servers (R1). If $f + 1$ correct servers have run $r$, it gets its result
+#   (R2, R3). Otherwise $r$ stays pending at $n - 2f \ge f + 1$ or more correct servers (R4).
+# - At each of these, only finitely many pending requests are older than $r$. Within a view, only the removal of one of
+#   them stops the timer (R11). So the timer ends at some time.
+# - These servers report for a higher view (R12, R13), and the other correct servers join them (R15).
+#
+# For the same reason, these servers reset `patience` only finitely often while $r$ is pending. After that, it doubles
+# with each failed view, until a correct primary has enough time. We do not prove that the servers then meet in one view
+# (see §4.5.2 of the paper).
+#
+# Validity does not stop a Byzantine client from signing a harmful request. A primary can still choose the order, and
+# delay each request until the timer has almost ended.
 #
 # The proposition is only about quorums. Pease, Shostak and Lamport proved the bound $3f + 1$ for synchronous systems
 # without signatures. Dwork, Lynch and Stockmeyer proved that under partial synchrony, every protocol for Byzantine

@@ -1,0 +1,143 @@
+"""A primary of PBFT cannot keep its view by looking busy: the timer waits for the oldest pending request."""
+
+import pytest
+
+from dslab import at, simulate
+from dslab.check.invariants import first_violation
+from dslab.protocols import pbft
+from dslab.protocols.pbft.messages import PrePrepare, digest_of
+from tests.notes.from_boxes import pbft as from_box
+
+X = at(10, "request", command="x=1", to="n1")
+Y = at(500, "request", command="y=2", to="n1", client="c2")
+BUSY = [at(10 + 100 * i, "request", command=f"x={i}") for i in range(20)]
+
+
+class AnySlotCounts(pbft.Replica):
+    """The planted bug: whatever runs restarts the timer."""
+
+    def made_progress(self):
+        self.awaited = "whatever has run"
+        super().made_progress()
+
+
+class Replays:
+    """As a primary, a liar gives the first request a new number every 100 ms, and proposes no other."""
+
+    liars = ("n1",)
+    first = None
+    given = 0
+
+    def on_request(self, sender, m):
+        if self.id not in self.liars:
+            super().on_request(sender, m)
+        elif self.first is None:
+            self.first = [m.client, m.number, m.command]
+            self.on_again_timeout()
+
+    def on_pre_prepare(self, sender, m):
+        if self.id in self.liars:
+            self.on_request(sender, m)
+        super().on_pre_prepare(sender, m)
+
+    def on_again_timeout(self):
+        if self.primary == self.id and not self.changing:
+            self.given = max(self.given, self.last_executed) + 1
+            self.broadcast(PrePrepare(self.view, self.given, digest_of(*self.first), *self.first))
+        self.set_timer("again", after=100)
+
+
+class Starves:
+    """A liar serves every client but c2."""
+
+    liars = ("n1",)
+
+    def on_request(self, sender, m):
+        if self.id not in self.liars or m.client != "c2":
+            super().on_request(sender, m)
+
+
+class Watched(pbft.Replica):
+    shows = (*pbft.Replica.shows, "patience", "pending")
+
+
+def attacked(attack, server, f=1):
+    lying = type("Server", (attack, server), {"liars": ("n1", "n2")[:f], "customers": None})
+    return pbft.cluster(3 * f + 1, server=lying, clients=2, latency=10)
+
+
+def wait_of_c2(trace):
+    (request,) = [operation for operation in trace.history if operation["client"] == "c2"]
+    return request["completed_us"] and (request["completed_us"] - request["invoked_us"]) / 1000
+
+
+@pytest.mark.parametrize(("attack", "load"), [(Replays, [X]), (Starves, BUSY)])
+@pytest.mark.parametrize(("server", "wait"), [(AnySlotCounts, None), (pbft.Replica, 510), (from_box.Server, 560)])
+def test_a_busy_primary_is_replaced_as_soon_as_a_silent_one(attack, load, server, wait):
+    """The client repeats after 300 ms, the timer takes 150 (200 from the box), and six messages take 10 each."""
+    trace = simulate(attacked(attack, server), seed=1, schedule=[*load, Y], until=1_900)
+    assert wait_of_c2(trace) == wait
+
+
+@pytest.mark.parametrize(("attack", "load"), [(Replays, [X]), (Starves, BUSY)])
+def test_the_next_primary_cannot_do_it_either_and_patience_keeps_growing(attack, load):
+    trace = simulate(attacked(attack, Watched, f=2), seed=1, schedule=[*load, Y], until=1_600)
+    steps = [(world.nodes["n7"].view, world.nodes["n7"].patience) for world in trace.states()
+             if hasattr(world.nodes["n7"], "patience")]
+    assert list(dict.fromkeys(steps)) == [(0, 150), (1, 300), (2, 600), (2, 150)]
+    assert wait_of_c2(trace)
+
+
+def test_a_replay_is_never_pending_even_after_a_restart():
+    schedule = [X, at(135, "crash", node="n3"), at(138, "restart", node="n3")]
+    trace = simulate(attacked(Replays, Watched), seed=1, schedule=schedule, until=400)
+    n3 = [world.nodes["n3"] for world in trace.states() if getattr(world.nodes["n3"], "last_executed", 0)]
+    assert n3 and not any(getattr(state, "pending", None) for state in n3)
+
+
+def test_a_null_request_does_not_reset_patience():
+    """Nobody hears of number 1, so the next view fills it. Then the prepares for number 2 are lost."""
+
+    class Server(Watched):
+        def on_pre_prepare(self, sender, m):
+            if m.sequence != 1:
+                super().on_pre_prepare(sender, m)
+
+        def on_prepare(self, sender, m):
+            if (m.view, m.sequence) != (1, 2):
+                super().on_prepare(sender, m)
+
+    system = pbft.cluster(4, server=Server, clients=2, latency=10)
+    trace = simulate(system, seed=1, schedule=[X, Y | {"at": 12}], until=300)
+    assert "n3 runs the null request" in pbft.theory.run_first(trace)
+    assert trace.state_at(len(trace) - 1)["n3"]["patience"] == 300
+
+
+def test_a_correct_primary_keeps_its_view_while_requests_are_always_pending():
+    schedule = [at(10 + 15 * c, "request", command=f"x={i}", client=f"c{c}", to="n1")
+                for c in (1, 2, 3) for i in range(10)]
+    trace = simulate(pbft.cluster(4, clients=3), seed=1, schedule=schedule, until=1_000)
+    assert all(operation["completed_us"] for operation in trace.history)
+    assert not any(m.type == "ViewChange" for m in trace.messages)
+
+
+def test_a_state_that_arrives_during_a_view_change_leaves_its_timer_running():
+    """n4 alone gives up on view 0, and then fetches the state of a checkpoint. It must go on repeating its report."""
+    schedule = [X, at(35, "partition", groups=[["n4"]]), at(250, "heal"), *BUSY[1:4]]
+    trace = simulate(pbft.cluster(4, latency=10), seed=1, schedule=schedule, until=1_000)
+    types = [m.type for m in trace.messages]
+    assert "ViewChange" in types[types.index("Snapshot"):]
+
+
+def test_lost_checkpoints_do_not_leave_the_log_full_for_ever():
+    class Server(pbft.Replica):
+        lost = 0
+
+        def on_checkpoint(self, sender, m):
+            self.lost += 1
+            if self.lost > 6:  # two checkpoints of three others
+                super().on_checkpoint(sender, m)
+
+    trace = simulate(pbft.cluster(4, server=Server), seed=1, schedule=BUSY[:9], until=3_000)
+    assert [operation["result"] for operation in trace.history] == list("012345678")
+    assert first_violation(trace, pbft.ALWAYS) is None
