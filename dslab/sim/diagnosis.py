@@ -10,6 +10,8 @@ from typing import Any, Protocol
 from .errors import DslabError, ScheduleError
 from .frames import brief, is_graded, stack_lines
 from .host import UP, Engine
+from .node import remedy_for
+from .timers import split_timer
 
 HERE = Path(__file__).parent
 ROUTINE = ("deliver", "timer", "write", "drop")
@@ -42,7 +44,8 @@ def _place(sim: Engine) -> str:
     time, _, host, source, payload, _ = sim.handling
     when = f"at {time / 1000:.3f} ms"
     if source is None:
-        return f"{host.id} in on_{payload}_timeout {when}: "
+        name, arguments = split_timer(payload)
+        return f"{host.id} in on_{name}_timeout {when}" + (f" (timer {payload}): " if arguments else ": ")
     if source.__class__ is not str:
         if source.__name__ in ("_do_join", "_do_leave"):
             return f"{host.id} in on_{source.__name__[4:]} {when}: "
@@ -144,7 +147,12 @@ def _message_cycle(sim: Engine) -> list[str]:
 
 
 def failure(error: BaseException) -> str:
-    """An exception of a node's code: its type, its text and the line of the node's own code."""
+    """An exception of a node's code: its type, its text, the line of the node's own code, and a remedy if known."""
+    remedy = remedy_for(error)
+    return f"{_with_line(error)}. {remedy}" if remedy else _with_line(error)
+
+
+def _with_line(error: BaseException) -> str:
     text = f"{type(error).__name__}: {error}".rstrip(": ")
     if getattr(error, "answer_line", None):        # raised in another process, which told the line
         number, code = error.answer_line           # type: ignore[attr-defined]

@@ -16,6 +16,7 @@ from .host import ABSENT, CRASHED, PAUSED, UP, Host
 from .node import Node
 from .schedule import VERBS, Action, to_us
 from .snapshot import keep
+from .timers import split_timer
 from .topology import covers
 from .traffic import Entry, Traffic
 from .treason import Treason
@@ -149,7 +150,9 @@ class Actions(Traffic):
         if host.status is not UP:
             return self._ignored("timeout", node, f"{node} is {host.status}")
         name = timer or next(iter(host.timers), None)
-        if name is None or name not in host.timers:
+        if name not in host.timers:         # a bare name stands for the first timer of that name with arguments
+            name = next((running for running in host.timers if split_timer(running)[0] == timer), None)
+        if name is None:
             return self._ignored("timeout", node, f"{node} has no timer {timer or ''} running".replace("  ", " "))
         self._note("timeout", node, {"timer": name})
         if self.recorder:

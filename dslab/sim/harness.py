@@ -13,10 +13,11 @@ from .errors import NodeError
 from .guard import forbidden_calls
 from .host import Host
 from .message import Message
-from .node import Node, short
+from .node import Node, remedy_for, short, timer_callback
 from .schedule import to_us
 from .simulation import Simulation
 from .system import System
+from .timers import Timer, split_timer, timer_name
 from .values import own
 from .watchdog import HandlerTimeout, watched
 
@@ -27,8 +28,8 @@ class Effects:
 
     sent: list[tuple[str, Any]]
     replies: list[Any]
-    timers: dict[str, float]
-    cancelled: list[str]
+    timers: dict[Timer, float]
+    cancelled: list[Timer]
 
 
 class Harness:
@@ -39,7 +40,7 @@ class Harness:
 
     - `sent` has a pair (receiver, message) for each message, in order.
     - `replies` has the messages to the sender of the message that was handled.
-    - `timers` has the duration in ms of each timer that was set.
+    - `timers` has the duration in ms of each timer that was set, under a key such as "beat" or ("retry", "n2").
     - `cancelled` names the timers that were stopped.
 
     Args:
@@ -106,10 +107,10 @@ class Harness:
         self._numbers[client] = max(latest, number)
         return self.deliver(client, ClientRequest(number, command))
 
-    def timeout(self, timer: str) -> Effects:
+    def timeout(self, timer: Timer) -> Effects:
         """Runs the handler of a timer, whether or not the timer was set. The clock stays as it is."""
-        handler = getattr(self.node, self.node.timer_handler(timer))
-        self._host.timers.pop(timer, None)
+        handler = timer_callback(self.node, timer_name(timer))
+        self._host.timers.pop(timer_name(timer), None)
         return self._run(handler)
 
     def restart(self) -> Effects:
@@ -137,8 +138,17 @@ class Harness:
                 handler()
         except HandlerTimeout as timeout:
             raise NodeError(f"{host.id}: {timeout}") from timeout
+        except (AttributeError, TypeError) as error:
+            if remedy := remedy_for(error):
+                error.add_note(remedy)
+            raise
         sent = [(link.host.id, m) for link, m in host.outbox]
-        timers = {name: (due_us - now_us) / 1000 for due_us, sequence, _, _, name, _ in simulation.heap
+        timers = {_as_given(name): (due_us - now_us) / 1000 for due_us, sequence, _, _, name, _ in simulation.heap
                   if host.timers.get(name) == sequence}
         return Effects(sent, [m for receiver, m in sent if receiver == sender], timers,
-                       [name for name in running if name not in host.timers])
+                       [_as_given(name) for name in running if name not in host.timers])
+
+
+def _as_given(name: str) -> Timer:
+    bare, arguments = split_timer(name)
+    return (bare, *arguments) if arguments else name

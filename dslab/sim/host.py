@@ -9,7 +9,7 @@ from typing import Any, Protocol
 from .long_lists import whole
 from .message import Message
 from .network import Link, random_word, stream
-from .node import initialise
+from .node import initialise, timer_callback
 from .recorder import Recorder
 from .runtime import timer_range_us, timer_us
 from .system import A_DAY, System
@@ -126,7 +126,7 @@ class Host:
     def set_timer(self, name: str, after: float | None, between: tuple[float, float] | None) -> None:
         sim = self.sim
         if name not in self.timer_names:
-            self.timer_names[name] = getattr(self.node, type(self.node).timer_handler(name))
+            self.timer_names[name] = timer_callback(self.node, name)
         if between is None or after is not None:
             if after.__class__ is int and between is None and 0 <= after < 10**12:
                 low = high = after_us = after * 1000
@@ -152,6 +152,9 @@ class Host:
     def cancel_timer(self, name: str) -> None:
         if self.timers.pop(name, None) is not None and self.sim.recorder:
             self.sim.recorder.timers["@" + name] = None
+
+    def is_timer_set(self, name: str) -> bool:
+        return name in self.timers
 
     def local_clock_ms(self) -> float:
         return (self.clock_start + (self.sim.now_us - self.clock_from) * self.clock_rate) / 1000

@@ -8,9 +8,11 @@ in the explorer and as an operating-system process.
 from __future__ import annotations
 
 import difflib
+import inspect
 import re
 import sys
-from functools import cached_property, lru_cache
+from collections.abc import Callable
+from functools import cached_property, lru_cache, partial
 from random import Random
 from typing import Any, ClassVar, NoReturn, Self
 
@@ -20,10 +22,12 @@ from .frames import is_own_frame
 from .message import NEVER_COPIED, Message
 from .runtime import Runtime
 from .source_texts import keep_module
+from .timers import Timer, split_timer, timer_name
 from .values import own
 
 SENDS_PER_HANDLER = 10_000
 RUNTIME_ATTRIBUTES = frozenset({"id", "peers", "random"})
+NOT_FOR_MESSAGES = re.compile(r"on_(start|join|leave|\w+_timeout)")
 WORD_START = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 
@@ -45,11 +49,13 @@ class Node:
 
     Attributes:
         durable: {attribute: value on an empty disk}; these survive a crash, every other attribute is lost.
+            That of a subclass replaces its parent's; to add to it, write `{**Parent.durable, "extra": 0}`.
         shows: attributes that traces record and views draw; None records every public attribute.
         private: those of them, and fields of messages, that another class for the same task may write in another way.
         shown_as: the kind of protocol, such as ("election", "log"); a lab chooses its views and sentences by it, and
             subclasses inherit it. `dslab.sim.shown_as.WORDS` lists the words and the attributes that each one reads.
             Without it, a lab tells of messages, timers and changed values, and draws `shows` beside the node.
+            An entry of a `log` is a pair (term, command), a dict or record with these two fields, or a command alone.
         caption: optional; what a lab writes under the node, such as "{role}, term {term}". See `dslab.view.captions`.
         id: this node's name, such as "n1".
         peers: the names of the other servers, in order, those included that are absent (see `System.absent`).
@@ -141,22 +147,28 @@ class Node:
         for peer in self.peers:
             self.send(peer, m)
 
-    def set_timer(self, name: str, *, after: float | None = None, between: tuple[float, float] | None = None) -> None:
+    def set_timer(self, name: Timer, *, after: float | None = None, between: tuple[float, float] | None = None) -> None:
         """Starts, or restarts, the timer that calls `on_<name>_timeout` once.
 
         Args:
-            name: which timer.
+            name: which timer. With arguments, as in `("retry", peer)`, there is one timer for each value, and it calls
+                `on_retry_timeout(self, peer)`. An argument is text, a number, None or a tuple of these. Traces and
+                labs call that timer `retry('n2')`.
             after: ms from now on this node's own clock, at least 0.
             between: (lowest, highest) ms; the runtime draws uniformly, and views show both ends.
 
         Raises:
             NodeError: no such handler, or neither or both of `after` and `between`.
         """
-        self._host.set_timer(name, after, between)
+        self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 
-    def cancel_timer(self, name: str) -> None:
-        """Stops a timer; nothing happens if it is not running."""
-        self._host.cancel_timer(name)
+    def cancel_timer(self, name: Timer) -> None:
+        """Stops the timer with this name and these arguments; nothing happens if it is not running."""
+        self._host.cancel_timer(name if type(name) is str else timer_name(name))
+
+    def is_timer_set(self, name: Timer) -> bool:
+        """Whether the timer with this name and these arguments is running. In its own handler, it no longer is."""
+        return self._host.is_timer_set(timer_name(name))
 
     @classmethod
     def timer_handler(cls, name: str) -> str:
@@ -168,10 +180,18 @@ class Node:
         method = f"on_{name}_timeout"
         if callable(getattr(cls, method, None)):
             return method
+        name, arguments = split_timer(name)
+        method, count = f"on_{name}_timeout", len(arguments)
+        handler = getattr(cls, method, None)
+        if callable(handler) and _takes(handler, count):
+            return method
+        parameters = ", argument" if count == 1 else "".join(f", argument{k + 1}" for k in range(count))
+        remedy = f"write `def {method}(self{parameters}):` in class {cls.__name__}"
+        if callable(handler):
+            raise NodeError(f"timer {(name, *arguments)!r} does not fit the parameters of its handler: {remedy}")
         timers = [m[3:-8] for m in dir(cls) if m.startswith("on_") and m.endswith("_timeout")]
         near = difflib.get_close_matches(str(name), timers, n=1)
-        raise NodeError(f"timer {name!r} has no handler: " + (f"did you mean {near[0]!r}?" if near else
-                        f"write `def {method}(self):` in class {cls.__name__}"))
+        raise NodeError(f"timer {name!r} has no handler: " + (f"did you mean {near[0]!r}?" if near else remedy))
 
     @classmethod
     def message_handler(cls, message_class: type, receiver: str, sender: str) -> str:
@@ -181,11 +201,60 @@ class Node:
             NodeError: the class has no such method; says what to write.
         """
         method = handler_name(message_class)
-        if callable(getattr(cls, method, None)):
+        if callable(handler := getattr(cls, method, None)):
+            if NOT_FOR_MESSAGES.fullmatch(method) and not _takes(handler, 2):
+                name = message_class.__name__
+                raise NodeError(f"{receiver} received a {name} from {sender}, but {_purpose(method)}: rename the "
+                                f"message, say to {name}Message, and write `def {method}_message(self, sender, m):`")
             return method
         retry = ". A client that gets no reply tries the next server" * (method == "on_client_request")
         raise NodeError(f"{receiver} received a {message_class.__name__} from {sender} but class {cls.__name__} has no "
                         f"handler for it: write `def {method}(self, sender, m):`{retry}")
+
+
+def timer_callback(node: Node, name: str) -> Callable[[], None]:
+    """Returns the handler of a timer, with the timer's arguments filled in."""
+    method = type(node).timer_handler(name)
+    handler = getattr(node, method)
+    return handler if method == f"on_{name}_timeout" else partial(handler, *split_timer(name)[1])
+
+
+@lru_cache(maxsize=64)
+def _takes(method: Callable[..., object], count: int) -> bool:
+    """Whether a method accepts so many arguments after `self`."""
+    try:
+        inspect.signature(method, follow_wrapped=False).bind(*range(count + 1))
+    except TypeError:
+        return False
+    return True
+
+
+def _purpose(method: str) -> str:
+    event = method.removeprefix("on_")
+    if event.endswith("_timeout"):
+        return f"`{method}` runs when the timer {event.removesuffix('_timeout')!r} runs out"
+    return f"`{method}` runs when the node {event}s"
+
+
+def remedy_for(error: BaseException) -> str | None:
+    """Returns advice if an exception comes from a replaced `durable`, or from a hook with wrong parameters."""
+    if isinstance(error, AttributeError) and isinstance(error.obj, Node):
+        return _replaced_durable(type(error.obj), error.name)
+    call = re.search(rf"\b({NOT_FOR_MESSAGES.pattern})\(\) (missing|takes) \d", str(error))
+    if not isinstance(error, TypeError) or call is None:
+        return None
+    given = "the timer's arguments, as in set_timer((name, argument), ...)"
+    given = {"on_start": "`self`", "on_leave": "`self`", "on_join": "`self` and `contact`"}.get(call[1], given)
+    return f"{_purpose(call[1])}, and gets only {given}. If a message has the same name, rename the message"
+
+
+def _replaced_durable(cls: type[Node], attribute: str | None) -> str | None:
+    owners = [base for base in cls.__mro__ if "durable" in vars(base)]
+    parent = next((base.__name__ for base in owners if attribute in vars(base)["durable"]), None)
+    if parent is None or attribute in cls.durable:
+        return None
+    return (f"{owners[0].__name__}.durable replaces {parent}.durable, which has {attribute!r}. To keep both, write "
+            f"`durable = {{**{parent}.durable, ...}}`")
 
 
 @lru_cache(maxsize=16)
@@ -226,7 +295,8 @@ def check_shows(node: Node) -> None:
     """Raises NodeError if a node that has just started lacks an attribute that its class shows."""
     for name in type(node).shows or ():
         if not hasattr(node, name):
-            raise NodeError(f"`shows` names {name!r}, which the node does not have: set self.{name} in on_start")
+            remedy = _replaced_durable(type(node), name) or f"set self.{name} in on_start"
+            raise NodeError(f"`shows` names {name!r}, which the node does not have: {remedy}")
 
 
 def short(value: Any) -> str:

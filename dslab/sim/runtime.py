@@ -45,10 +45,13 @@ class Runtime(Protocol):
         """The link to a receiver that is not in `links`; raises NodeError if there is no such node or link."""
 
     def set_timer(self, name: str, after: float | None, between: tuple[float, float] | None) -> None:
-        """Starts or restarts a timer; the arguments are those of `Node.set_timer`, unchecked."""
+        """Starts or restarts a timer; `name` comes from `timer_name`, the rest from `Node.set_timer`, unchecked."""
 
     def cancel_timer(self, name: str) -> None:
         """Stops a timer, if it runs."""
+
+    def is_timer_set(self, name: str) -> bool:
+        """Whether a timer runs."""
 
     def local_clock_ms(self) -> float:
         """The node's own clock; a runtime without time raises NodeError."""

@@ -13,6 +13,7 @@ from typing import Any
 
 from .errors import ScheduleError
 from .message import plain
+from .timers import timer_name
 from .topology import no_link
 from .treason import needs
 from .verbs import REQUIRED, VERB_TABLE, VERBS, _client, _number
@@ -49,7 +50,8 @@ def _canonical(at: float, do: str, given: Mapping[str, Any]) -> Action:
     made = {"at": at, "do": do}
     for name, (default, _) in VERBS[do].items():
         if name in given and not _same(given[name], default):
-            made[name] = plain(given[name])  # a copy, so that a list changed later does not change the schedule
+            value = timer_name(given[name]) if name == "timer" else given[name]
+            made[name] = plain(value)  # a copy, so that a list changed later does not change the schedule
     return made
 
 

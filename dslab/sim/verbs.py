@@ -10,11 +10,13 @@ from __future__ import annotations
 
 import difflib
 from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple
+from contextlib import suppress
+from typing import Any, Literal, NamedTuple
 
-from .errors import MessageError, ScheduleError
+from .errors import MessageError, NodeError, ScheduleError
 from .message import plain
 from .network import latency_range_us
+from .timers import timer_name
 from .treason import BEHAVIOURS, known_fields
 from .values import not_as_json
 
@@ -95,7 +97,10 @@ def _plain(value: Any, system: Any) -> str | None:
 
 
 def _name_or_none(value: Any, system: Any) -> str | None:
-    return None if value is None or isinstance(value, str) else "None or a timer's name"
+    with suppress(NodeError):
+        if value is None or isinstance(timer_name(value), str):
+            return None
+    return "None or a timer's name, which may have arguments as in ('retry', 'n2')"
 
 
 def _receivers(value: Any, system: Any) -> str | None:
@@ -158,6 +163,11 @@ class Verb(NamedTuple):
         return list(self.arguments)[: self.positional]
 
 
+VerbName = Literal[     # the keys of VERB_TABLE, for editors
+    "crash", "restart", "join", "leave", "pause", "resume", "lose_disk", "skew", "timeout", "load_dice", "turn_traitor",
+    "turn_loyal", "partition", "heal", "cut", "mend", "link", "drop", "hold", "release", "delay", "duplicate",
+    "deliver", "request", "drop_next", "delay_next", "crash_after",
+]
 VERB_TABLE = {
     "crash": Verb(
         "Stops a node at once; whatever it has not saved is lost.",

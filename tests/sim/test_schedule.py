@@ -1,11 +1,13 @@
 """Schedules are plain data: checked with a sentence, and the same after JSON or Python text."""
 
 import json
+from typing import get_args, get_type_hints
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+import dslab
 from dslab.protocols import raft
 from dslab.sim import ScheduleError
 from dslab.sim.schedule import VERBS, action, call, check_schedule, dumps, loads, to_python
@@ -97,3 +99,7 @@ def test_a_request_needs_a_client():
 def test_times_keep_microseconds_and_nothing_finer(at, node):
     (act,) = check_schedule([{"at": at, "do": "crash", "node": node}])
     assert abs(act["at"] - at) <= 0.0005 + 1e-9 and check_schedule([act]) == [act]
+
+
+def test_editors_know_every_verb():
+    assert get_args(get_type_hints(dslab.at)["do"]) == tuple(VERBS)

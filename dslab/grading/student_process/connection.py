@@ -73,7 +73,7 @@ class Connection:
     def __init__(self, session: Owner, channel: Channel, pid: int) -> None:
         self.session, self.channel, self.pid = session, channel, pid
         self.found: dict[tuple[str, str], int] = {}  # (cell, name) -> handle
-        self.randoms: dict[str, Any] = {}
+        self.nodes: dict[str, Any] = {}  # by name: those whose random numbers and timers it may ask for
         self.idle: defaultdict[str, Idle] = defaultdict(Idle)  # by node
         self.state: dict[str, str] = {}  # name of a value that an answer defines -> the value, described
         # (kind, handle, whether a check made it) -> proxy
@@ -190,7 +190,9 @@ class Connection:
                 self.session.note_solution(self, about[0])
                 return ["answered", None]
             if kind == "random":
-                return ["answered", self.randoms[about[0]].getstate()]
+                return ["answered", self.nodes[about[0]].random.getstate()]
+            if kind == "timer":
+                return ["answered", self.nodes[about[0]]._host.is_timer_set(about[1])]
         except StudentGone:
             raise
         except Exception as error:

@@ -10,6 +10,8 @@ from dslab.grading.student_process.idle_events import Idle
 from dslab.grading.student_process.mirror_classes import identifier
 from dslab.sim.node import RUNTIME_ATTRIBUTES, SENDS_PER_HANDLER, Node
 
+FREE_NAMES = ("is_timer_set",)  # methods of Node that the grader never calls: an answer may keep a value there
+
 
 class Lent:
     """A node of the grader's, on its way to a function of the student's: by value, with all that is plain."""
@@ -26,7 +28,7 @@ class Lent:
                     state += name, self.connection.text(value)
                 except wire_format.WireError:
                     continue
-        self.connection.randoms[node.id] = node.random
+        self.connection.nodes[node.id] = node
         about = [node.id, list(node.peers), node._host.nodes, node.id]
         return [reference(type(node)), about, node.now, "\n".join(state)]
 
@@ -44,7 +46,7 @@ def _may_change(cls: Any, name: str) -> bool:
     """Whether a handler may set this attribute of a node; methods of its metaclass, such as `number`, do not count."""
     private = name.startswith("_") and name not in cls.durable
     method = callable(getattr(cls, name, None)) and any(name in vars(one) for one in cls.__mro__)
-    return name.isidentifier() and not (private or method or name in RUNTIME_ATTRIBUTES)
+    return name in FREE_NAMES or name.isidentifier() and not (private or method or name in RUNTIME_ATTRIBUTES)
 
 
 def apply(connection: Connection, node: Any, changed: Any, timers: Any, sent: Any) -> None:
@@ -115,7 +117,7 @@ class RemoteNode(Node):
         options = {name: value for name, value in own.items() if name not in cls.durable}
         disk = {name: value for name, value in own.items() if name in cls.durable}
         node_id = self._host.id
-        connection.randoms[node_id] = self.random
+        connection.nodes[node_id] = self
         about = [node_id, list(self.peers), self._host.nodes, node_id]
         connection.idle[node_id] = Idle()
         changed, timers, sent = connection.request("boot", number_in(connection, cls), about, options, disk,
@@ -149,7 +151,7 @@ def node_class(session: Owner, connection: Connection, data: Any) -> type:
         return connection.decode(text.encode("utf-8"))
 
     for attribute, described in plain:
-        if attribute == "shown_as" or not hasattr(Node, identifier(attribute)):
+        if attribute in ("shown_as", *FREE_NAMES) or not hasattr(Node, identifier(attribute)):
             body[attribute] = read(described)
     for handler in handlers:
         if not identifier(handler).startswith("on_"):

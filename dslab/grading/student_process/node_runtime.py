@@ -71,6 +71,8 @@ class LateRandom(Random):
 class SandboxRuntime:
     """The `Runtime` of a student's node: notes timers and messages, which the grader's simulator then applies."""
 
+    ask: Callable[..., Any]  # puts a question to the grader
+
     def __init__(self, node_id: str, names: list[str], peers: Iterable[str] = ()) -> None:
         self.id, self.nodes, self.peers = node_id, names, tuple(peers)
         self.links = {name: name for name in names}
@@ -88,6 +90,13 @@ class SandboxRuntime:
 
     def cancel_timer(self, name: str) -> None:
         self.timers.append([name])
+
+    def is_timer_set(self, name: str) -> bool:
+        for change in reversed(self.timers):
+            if change[0] == name:
+                return len(change) > 1
+        self.clock_read = True  # like the time, the answer may differ when the same event comes again
+        return self.ask("timer", self.id, name)
 
     def local_clock_ms(self) -> float:
         self.clock_read = True
@@ -108,7 +117,7 @@ class Borrowed:
         self.student = student
         self.host = SandboxRuntime(node_id, names, peers)
         self.node: Any = object.__new__(cls)
-        self.host.node = self.node
+        self.host.node, self.host.ask = self.node, student.ask
         self.constants = NO_CONSTANTS
         self.random = LateRandom(lambda: student.ask("random", self.key))
         runtime: Runtime = self.host
