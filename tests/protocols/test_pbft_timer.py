@@ -4,8 +4,10 @@ import pytest
 
 from dslab import at, simulate
 from dslab.check.invariants import first_violation
+from dslab.check.progress import calmed, every_request_is_answered, find_stall
 from dslab.protocols import pbft
 from dslab.protocols.pbft.messages import PrePrepare, digest_of
+from dslab.sim.case import Case
 from tests.notes.from_boxes import pbft as from_box
 
 X = at(10, "request", command="x=1", to="n1")
@@ -86,6 +88,18 @@ def test_the_next_primary_cannot_do_it_either_and_patience_keeps_growing(attack,
              if hasattr(world.nodes["n7"], "patience")]
     assert list(dict.fromkeys(steps)) == [(0, 150), (1, 300), (2, 600), (2, 150)]
     assert wait_of_c2(trace)
+
+
+@pytest.mark.parametrize("server", [AnySlotCounts, pbft.Replica])
+def test_the_check_of_progress_tells_the_two_rules_apart(server):
+    system = attacked(Replays, server).recovering(every_request_is_answered, patience=1_000)
+    stall = find_stall(system, calmed(system, Case("replay", "", [X, Y], until=500)))
+    assert (stall is not None) == (server is AnySlotCounts)
+
+
+@pytest.mark.parametrize(("n", "faults", "spare"), [(3, None, 0), (3, 1, 0), (5, None, 1), (7, None, 2), (7, 1, 1)])
+def test_progress_is_demanded_only_while_a_quorum_is_correct(n, faults, spare):
+    assert pbft.cluster(n, faults=faults).tolerates == spare
 
 
 def test_a_replay_is_never_pending_even_after_a_restart():

@@ -5,7 +5,7 @@ from . import cases, protocol, variants
 
 OFFER = Offer(
     "PBFT", "Crash the primary n1, then write x: the backups change the view and answer.",
-    part="liars", build=protocol.cluster, sizes=(4, 4, 7), requests=(PUT, GET), idle=True,
+    part="liars", build=protocol.cluster, sizes=(4, 4, 7), requests=(PUT, GET), idle=True, answers=True,
     faults=("crash", "restart", "partition", "heal", "loss", "duplicate"),
     variants={
         "majority-quorum": Variant("A majority is a quorum", {"server": variants.MajorityQuorum}, cases.ONE_MORE_NODE),

@@ -188,5 +188,9 @@ def cluster(nodes=4, *, server=Replica, client=Client, clients=1, latency=LATENC
         options: attributes of the classes, such as faults=1 or checkpoint_every=4.
     """
     customers = tuple(f"c{i}" for i in range(1, clients + 1))
-    return System(server, nodes, clients=clients, client=client, network=Network(latency=latency), disk=disk,
-                  options={"customers": customers, **options}, always=ALWAYS, eventually=EVENTUALLY, name="pbft")
+    system = System(server, nodes, clients=clients, client=client, network=Network(latency=latency), disk=disk,
+                    options={"customers": customers, **options}, always=ALWAYS, eventually=EVENTUALLY, name="pbft")
+    n = len(system.servers)
+    faults = options.get("faults", getattr(server, "faults", None))
+    f = faults if isinstance(faults, int) else (n - 1) // 3
+    return system.recovering(tolerates=max(0, min(f, n - byzantine_quorum(n, f))))

@@ -52,7 +52,8 @@ class Server(dslab.Node):
         self.early, self.wanted, self.patience, self.timer_runs = [], {}, PATIENCE_MS, False
         if self.changing:
             self.report()
-        self.pending = [r for s, r in self.requests().items() if s > self.last_executed and r != NULL and self.is_new(r)]
+        self.pending = [r for s, r in self.requests().items() if s > self.last_executed
+                        and r != NULL and self.is_new(r)]
         if self.pending and self.id != self.primary:
             self.start_timer()
 
