@@ -8,9 +8,10 @@ from typing import Any, NamedTuple
 
 from dslab.sim import ScheduleError, Trace, Violation, World
 from dslab.sim.errors import NotRecorded
-from dslab.sim.properties import Judged, named_apart, not_recorded
+from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, set_own
 
 from .calm import Calm
+from .truth import warn_if_failed
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"
@@ -35,6 +36,14 @@ class Verdict(NamedTuple):
     event: int | None = None
     time_us: int | None = None
     violation: Violation | None = None
+
+
+class _Verdicts(list[Verdict]):
+    """A list that warns if it has a violation and is taken as a truth value."""
+
+    def __bool__(self) -> bool:
+        failed = [place for place, verdict in enumerate(self) if verdict.status in (VIOLATED, NOT_EVALUABLE)]
+        return warn_if_failed(True, "check_trace", f"[{failed[0]}].status") if failed else len(self) > 0
 
 
 def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None,
@@ -76,7 +85,7 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     if after_faults:
         calm = Calm(trace)
         verdicts += [_judge_recovery(trace, goal, calm) for goal in after_faults]
-    return verdicts
+    return _Verdicts(verdicts)
 
 
 def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
@@ -112,7 +121,7 @@ def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually
 
 def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdict:
     words = goal.__name__, title_of(goal), sentence_of(goal), AFTER_FAULTS
-    found: Any = None
+    found: Any = False
     holds, since_us = False, calm.from_us
     for world in _readable(trace):
         if world.changed is None:
@@ -127,6 +136,9 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
     end = (len(trace) - 1, trace.events[-1].time_us) if len(trace) else (None, None)
     if isinstance(found, BaseException) and (outcome := outcome_of_error(goal, False, found)):
         return Verdict(*words, NOT_EVALUABLE, *end, outcome[1])
+    if found is None:           # a safety property means yes by that, and a search for a leader means no
+        return Verdict(*words, NOT_EVALUABLE, *end, Violation(
+            f"{goal.__name__} returns None; let it return True where its goal holds, and else False or a sentence"))
     if calm.obstacle:
         return Verdict(*words, NOT_YET, violation=Violation(f"the faults have not ended: {calm.obstacle}"))
     needed_us = calm.from_us + calm.patience_us if holds else calm.deadline_us(since_us)
@@ -164,6 +176,8 @@ def _readable(trace: Trace) -> Iterator[World]:
     world = World(trace.servers, trace.clients)
     for node, unshown in trace.unshown.items():
         world.nodes[node].__class__, world.nodes[node]._unshown = Judged, unshown
+        for name in RESERVED.intersection(unshown):
+            set_own(world.nodes[node], name)
     return _marked(trace.replay(world), missing) if missing else trace.replay(world)
 
 
@@ -232,6 +246,10 @@ def _why(prop: Callable[..., Any], error: BaseException) -> str:
     if isinstance(error, AttributeError) and isinstance(error.obj, str):
         return (f"{prop.__name__} reads {error.name!r} from {error.obj!r}, which is only a name; loop over "
                 "world.servers to get the nodes themselves")
+    if isinstance(error, AttributeError) and isinstance(error.obj, World):
+        return (f"{prop.__name__} reads world.{error.name}, but a World has only the state of its `nodes`, `servers` "
+                "and `clients`, and the `history`; to judge messages, let the nodes note them in an attribute, or "
+                "read trace.messages after a run")
     if isinstance(error, AttributeError) and error.name:
         return f"{prop.__name__} needs the attribute {error.name!r}, which a node does not show"
     return f"{prop.__name__} failed: {type(error).__name__}: {error}"

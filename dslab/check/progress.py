@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import Simulation, System, Trace, Violation, World
 from dslab.sim.case import Case
+from dslab.sim.trace import status_in
 from dslab.sim.wording import listed
 
 from .calm import repairs
@@ -33,7 +34,7 @@ def every_request_is_answered(world: World) -> bool | Violation:
             waiting[client, number] = command
         else:
             waiting.pop((client, number), None)
-    for (client, number), command in list(waiting.items()):
+    for client, number in list(waiting):
         if world.nodes[client].status == "crashed":
             del waiting[client, number]
     for (client, _), command in waiting.items():
@@ -108,7 +109,7 @@ def _leaders(trace: Trace) -> str:
     states = trace.state_at(len(trace) - 1)
     if not any(states[name].get("role") in ("follower", "candidate", "leader") for name in trace.servers):
         return ""
-    leading = [name for name in states if states[name].get("role") == "leader" and states[name]["status"] == "up"]
+    leading = [name for name in states if states[name].get("role") == "leader" and status_in(states[name]) == "up"]
     return f", and {listed(leading)} lead{'s' * (len(leading) == 1)}" if leading else ", and no server leads"
 
 

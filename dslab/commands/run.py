@@ -158,10 +158,10 @@ def report(system: Any, trace: Any, until: int) -> str:
             if not name.startswith("@") and value not in ([], {}, None)
         )
         lines.append(f"{node:9} {fields}" if fields else node)
-    if system.always or system.eventually:
+    if system.always or system.eventually or system.after_faults:
         from dslab.check.invariants import check_trace
 
-        for verdict in check_trace(trace, system.always, system.eventually):
+        for verdict in check_trace(trace, system.always, system.eventually, after_faults=system.after_faults):
             when = "" if verdict.time_us is None else f" at {verdict.time_us / 1000:.3f} ms"
             why = f": {verdict.violation.text}" if verdict.violation else ""
             lines.append(f"{verdict.status:9} {verdict.title}{when}{why}")

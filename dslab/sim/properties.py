@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import sys
+import warnings
 from collections.abc import Callable, Iterable
 from functools import partial, update_wrapper
-from types import SimpleNamespace
+from types import FrameType, SimpleNamespace
 from typing import Any, NamedTuple, TypeVar
 
 from .errors import NotRecorded, ScheduleError
 from .lost_changes import lost_in_crashes
 from .unshown import Unshown, read_unshown
+
+RESERVED = frozenset({"id", "status", "traitor"})       # what the simulator says about every node
+STATUSES = ("up", "crashed", "paused", "absent")
+OWN = "_own_"       # begins the name under which a node's own attribute of a reserved name is kept
 
 
 class Violation(NamedTuple):
@@ -65,21 +71,65 @@ class Judged(NodeState):
 
 
 class PartlyRecorded(Judged):
-    """A node with attributes that a property must not read: no default and no old value may stand in for them."""
+    """A node with attributes that a property cannot simply read: they are not recorded, or have two meanings."""
 
     __slots__ = ()
 
     def __getattribute__(self, name: str) -> Any:
         state = super().__getattribute__("__dict__")
+        if name in RESERVED and OWN + name in state:
+            return _read_reserved(state, name, sys._getframe(1))
         if why := state["_unrecorded"].get(name):
-            raise NotRecorded(f"{state['id']}.{name} holds a {why}")
+            raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} holds a {why}")
         return super().__getattribute__(name)
+
+
+def is_course_code(frame: FrameType) -> bool:
+    """Whether a frame runs code of this package."""
+    return str(frame.f_globals.get("__name__")).startswith("dslab.")
+
+
+def _read_reserved(state: dict[str, Any], name: str, reader: FrameType) -> Any:
+    """Returns the simulator's value to the course's code, and the node's own to other code, with a warning.
+
+    Raises:
+        NotRecorded: the reader names a status such as "up", and would compare the node's own value with it.
+    """
+    while reader.f_code.co_name in ("__getattr__", "__getattribute__") and reader.f_back:
+        reader = reader.f_back
+    given, own = state.get(name, False), state[OWN + name]
+    if is_course_code(reader):
+        return given
+    words = [word for constant in reader.f_code.co_consts
+             for word in (constant if isinstance(constant, (tuple, frozenset)) else [constant]) if type(word) is str]
+    means_given = name == "status" and any(word in STATUSES for word in words)
+    way = {"status": "world.status_of(node)", "traitor": "world.is_traitor(node)", "id": "the keys of world.nodes"}
+    advice = (f"`{name}` is ambiguous, since a node has an attribute of that name too; use {way[name]} for what "
+              f'the simulator says, and world.own(node, "{name}") for the attribute')
+    if means_given and own is not ...:
+        raise NotRecorded(advice)
+    if not means_given:
+        warnings.warn_explicit(advice, UserWarning, reader.f_code.co_filename, reader.f_lineno,
+                               registry=reader.f_globals.setdefault("__warningregistry__", {}))
+    return given if own is ... or name == "status" and given != "up" else own
+
+
+def set_own(node: NodeState, name: str, value: Any = ...) -> None:
+    """Keeps a node's own attribute of a reserved name apart from the simulator's; without a value, it is not shown."""
+    state = vars(node)
+    if name != "id" or value not in (..., state["id"]):
+        state[OWN + name] = value
+        state.setdefault("_unrecorded", {})
+        node.__class__ = PartlyRecorded
 
 
 def not_recorded(node: NodeState, field: str, kind: str, saved: bool = False) -> None:
     """From now on, reading this attribute raises NotRecorded; `saved`: the run had it, but its file has not."""
     why = ("a saved trace does not keep; run the system again" if saved else
            "cannot be recorded; keep what the property needs in a dataclass, a list or a dict")
+    if field in RESERVED:
+        set_own(node, field)
+        field = OWN + field
     vars(node).setdefault("_unrecorded", {})[field] = f"{kind}, which {why}"
     node.__class__ = PartlyRecorded
 
@@ -88,8 +138,9 @@ class World:
     """The state of a run after one event, as a property sees it.
 
     A property is a function of a World. A safety property (`always`) returns None, or else a sentence or a `violation`.
-    True also means that it holds, and False that it is broken.
-    A progress property (`eventually`) returns True once its goal is reached.
+    True also means that it holds, and False or a failed `assert` that it is broken.
+    A goal (`eventually`, `after_faults`) returns True where it holds, and else False or a sentence that says why not.
+    If a node has a `status` or `traitor` of its own, use `status_of`, `is_traitor` and `own` to say which you mean.
 
     Attributes:
         nodes: {id: node}; a node has its shown attributes, `id`, `status` ("up", "crashed", "paused", "absent") and
@@ -124,6 +175,29 @@ class World:
         self.history: list[dict[str, Any]] = []
         self._trace: Any = None
         self._lost: frozenset[int] | None = None
+
+    def status_of(self, node: Any) -> str:
+        """Whether a node, or the node of a name, is "up", "crashed", "paused" or "absent"."""
+        return str(self._node(node).status)
+
+    def is_traitor(self, node: Any) -> bool:
+        """Whether the schedule has ever made a node Byzantine."""
+        return bool(self._node(node).traitor)
+
+    def own(self, node: Any, name: str) -> Any:
+        """A node's own attribute, even if it is called `status` or `traitor`; a crashed node has its last value."""
+        node = self._node(node)
+        if name not in RESERVED:
+            return getattr(node, name)
+        value = getattr(node, OWN + name, node.id if name == "id" else ...)
+        if value is not ...:
+            return value
+        if found := read_unshown(node.id, name, getattr(node, "_unshown", {})):
+            return found[0]
+        raise AttributeError(f"a node does not show {name!r}", name=name)
+
+    def _node(self, node: Any) -> Any:
+        return self.nodes[node] if isinstance(node, str) else node
 
     @property
     def lost_in_crash(self) -> bool:
@@ -169,7 +243,10 @@ def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..
     for group in groups:
         if isinstance(group, str) or not isinstance(group, Iterable):
             raise ScheduleError(f"properties come in a list: write [{getattr(group, '__name__', 'one_leader')}]")
-        found.append(tuple(_named(prop, taken) for prop in group))
+        listed = list(group)
+        distinct = {id(prop): prop for prop in listed}
+        named = {key: _named(prop, taken) for key, prop in distinct.items()}
+        found.append(tuple(named[id(prop)] for prop in listed))
     return found
 
 

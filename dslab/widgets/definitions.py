@@ -62,8 +62,10 @@ def _written_out(system: System) -> tuple[str, str] | None:
         "network": system.network != usual.network and system.network, "disk": system.disk, "options": system.options,
         "always": list(system.always), "eventually": list(system.eventually), "absent": list(system.absent),
         "name": system.name != usual.name and system.name, "topology": system.topology,
+        "after_faults": list(system.after_faults), "patience": system.patience != usual.patience and system.patience,
     }
-    return call_as_code(System, first if alike else classes, **{key: value for key, value in given.items() if value})
+    given = {key: value for key, value in given.items() if value}
+    return call_as_code(System, first if alike else classes, **given, tolerates=system._tolerates)
 
 
 def definitions(code: str) -> str:

@@ -99,7 +99,10 @@ def smallest(runs: Runs, branch: Branch, name: str, found: Smaller, tell: Tell) 
         nonlocal best
         best = len(case.schedule)
 
-    watched.always = (listening,)
+    if prop in watched.after_faults:
+        watched.after_faults = (listening,)
+    else:
+        watched.always = (listening,)
     case = _case(runs, branch, name)._replace(schedule=[dict(action) for action in found.actions])
     try:
         return minimise(watched, case, name, runs=MOST_RUNS, progress=better)

@@ -12,9 +12,10 @@ from typing import Any
 
 from dslab.check.assumptions import broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
-from dslab.check.invariants import NOT_YET, REACHED, VIOLATED, Verdict, check_trace
+from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
 from dslab.sim.network import latency_range_us
+from dslab.sim.properties import named_apart
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
@@ -50,7 +51,7 @@ class Properties:
     """The properties of a system, and those that its user adds.
 
     Args:
-        system: whose `always` and `eventually` count.
+        system: whose properties count.
         own: safety properties beyond them.
 
     Attributes:
@@ -63,47 +64,52 @@ class Properties:
     def __init__(self, system: System, own: Sequence[Callable[..., Any]] = ()) -> None:
         self.system = system
         self.own: dict[str, tuple[Callable[..., Any], bool]] = {}
-        for prop in own:
+        for prop in named_apart(own)[0] if all(map(callable, own)) else own:
             self.add(prop)
 
     def add(self, prop: Callable[..., Any], eventually: bool = False) -> None:
         """Adds a property, or puts it in the place of one's own of the same name."""
+        if callable(prop):
+            [[prop]] = named_apart([prop])
         name = getattr(prop, "__name__", None)
         if not callable(prop) or not isinstance(name, str) or name == "<lambda>":
             raise DslabError(
                 f"a property must be a named function, written with `def` such as "
                 f"`def one_leader(world): ...`, not {prop!r}"
             )
-        if any(name == known.__name__ for known in (*self.system.always, *self.system.eventually)):
+        if name not in self.own and any(name == known.__name__ for _, known in self.listed()):
             raise DslabError(f"{self.system.name} has a property {name!r} already; give yours another name")
         self.own[name] = prop, eventually
 
     def named(self, name: str) -> Callable[..., Any]:
-        """A safety property.
+        """A property that a run can violate.
 
         Raises:
             DslabError: there is none of this name.
         """
         for kind, prop in self.listed():
-            if kind == "always" and prop.__name__ == name:
+            if kind != "eventually" and prop.__name__ == name:
                 return prop
         known = ", ".join(prop.__name__ for kind, prop in self.listed() if kind == "always")
         raise DslabError(f"there is no safety property {name!r}; there are {known or 'none'}")
 
     def judge(self, trace: Trace, name: str) -> Verdict:
-        """What becomes of one safety property in a trace.
+        """What becomes of one such property in a trace.
 
         Raises:
             DslabError: there is none of this name.
         """
+        if self.named(name) in self.system.after_faults:
+            return check_trace(trace, after_faults=[self.named(name)])[0]
         return check_trace(_apart(trace) if name in self.own else trace, (self.named(name),))[0]
 
     def listed(self) -> list[tuple[str, Callable[..., Any]]]:
-        """("always" or "eventually", function) for each, in the order of their chips."""
+        """(its `Verdict.kind`, function) for each, in the order of their chips."""
         own = list(self.own.values())
         always = [*self.system.always, *(prop for prop, eventually in own if not eventually)]
         eventually = [*self.system.eventually, *(prop for prop, eventually in own if eventually)]
-        return [*(("always", prop) for prop in always), *(("eventually", prop) for prop in eventually)]
+        groups = named_apart(always, eventually, self.system.after_faults)
+        return [(kind, prop) for kind, group in zip(("always", "eventually", AFTER_FAULTS), groups) for prop in group]
 
 
 class Run:
@@ -168,7 +174,7 @@ class Run:
     @cached_property
     def verdicts(self) -> list[Verdict]:
         system, own = self._properties.system, self._properties.own
-        found = check_trace(self.trace, system.always, system.eventually)
+        found = check_trace(self.trace, system.always, system.eventually, after_faults=system.after_faults)
         for prop, eventually in own.values():  # each by itself: it may change what it looks at
             found += check_trace(_apart(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
         return found
@@ -178,7 +184,7 @@ class Run:
         """For each violated property, which of its assumptions the faults have broken."""
         properties = self._properties
         return {v.name: broken_assumption(properties.system, self.trace, properties.named(v.name), v.event)
-                for v in self.verdicts if v.status == VIOLATED and v.event is not None}
+                for v in self.verdicts if v.status == VIOLATED and v.event is not None and v.kind == "always"}
 
     @cached_property
     def dead_end(self) -> Said | None:
@@ -193,7 +199,8 @@ class Run:
         system, (_, draft) = self._properties.system, self._narration
         if self.stopped or draft is None or system.by_hand:
             return None
-        unreached = knows_goals and bool(system.eventually) and any(v.status == NOT_YET for v in self.verdicts)
+        unreached = knows_goals and bool(system.eventually or system.after_faults) and any(
+            v.status == (VIOLATED if v.kind == AFTER_FAULTS else NOT_YET) for v in self.verdicts)
         return dead_end(self.reading, unreached, sum(latency_range_us(system.disk, "disk")), draft.scene)
 
     def history(self, name: str) -> Chart:
@@ -443,9 +450,9 @@ class Recorded(Runs):
         if trace.topology != system.topology:
             raise TraceError("the trace and the system have different topologies; give the system that ran")
         super().__init__(system, trace.seed)
-        if trace.shown_as != system.shown_as:
+        if trace.shown_as != system.shown_as or system.after_faults:
             trace = copy(trace)
-            trace.shown_as = system.shown_as
+            trace.shown_as, trace.source = system.shown_as, system
         self._recorded = trace
 
     def of(self, branch: Branch) -> Run:

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, NamedTuple
 
+from dslab.check.truth import warn_if_failed
 from dslab.sim import DslabError, Trace
 from dslab.sim.collector import uncollected
 
@@ -127,6 +128,9 @@ class HistoryVerdict(NamedTuple):
     why: str = ""
     tried: Mapping[str, int] = {}
     details: Mapping[str, Any] = {}
+
+    def __bool__(self) -> bool:
+        return warn_if_failed(self.verdict != LEGAL, "check_history", 'verdict == "ok"')
 
 
 def check_history(history: Any, model: str = "register", consistency: str = "linearizable",

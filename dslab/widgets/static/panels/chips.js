@@ -20,10 +20,13 @@ export function chipStatus(property, verdict, knownUs) {
   if (!verdict || verdict.status === "not evaluable") return "unknown";
   const known = verdict.time_us !== null && verdict.time_us !== undefined && verdict.time_us <= knownUs;
   if (property.kind === "eventually") return verdict.status === "reached" && known ? "reached" : "waiting";
+  if (property.kind === "after faults") return known ? verdict.status : "waiting";
   return verdict.status === "violated" && known ? "violated" : "held";
 }
 
-function statusSentence(status, verdict) {
+function statusSentence({ kind }, status, verdict) {
+  if (kind === "after faults" && status === "held") return "This holds at the end of this run, after its faults";
+  if (kind === "after faults" && status === "waiting") return verdict.status === "not yet" ? `This is not decided: ${verdict.text}` : "This is judged at the end of the run";
   return status === "reached" ? `This was reached at ${clockText(verdict.time_us)} s. It need not be true afterwards` : CHIP_SENTENCES[status];
 }
 
@@ -116,7 +119,7 @@ export function createChips(ctx) {
     if (status === "violated") {
       ctx.seek({ event: verdict.event });
       ctx.say(plainText(verdict.text));
-    } else ctx.say(`${property.sentence} ${statusSentence(status, verdict)}.`);
+    } else ctx.say(`${property.sentence} ${statusSentence(property, status, verdict)}.`);
   }
 
   const violationKey = (item) => item && `${store.round} ${store.branch.id} ${item.property.name} ${item.verdict.event}`;
@@ -145,7 +148,7 @@ export function createChips(ctx) {
     const closer = h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: () => putAway(item) }, icon(doc, "cross"));
     const { property, verdict, status } = item;
     if (status !== "violated") {
-      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`), closer);
+      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(property, status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`), closer);
       return;
     }
     bar.replaceChildren(

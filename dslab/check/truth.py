@@ -1,0 +1,23 @@
+"""Warns when a failed result is taken as a truth value, as in `assert check_history(...)`."""
+
+from __future__ import annotations
+
+import sys
+import warnings
+
+from dslab.sim.properties import is_course_code
+
+
+def warn_if_failed(failed: bool, call: str, attribute: str) -> bool:
+    """Returns True for a result's `__bool__`, because programs write `if verdict` to ask whether there is one.
+
+    The course's own code means just that, so it gets no warning.
+
+    Args:
+        call: the name of the function that gave the result. attribute: what to test instead, such as "passed".
+    """
+    if failed and not is_course_code(sys._getframe(2)):
+        test = f"result{attribute}" if attribute.startswith("[") else f"result.{attribute}"
+        warnings.warn(f"this result of {call} has not passed, but every such result is true; test "
+                      f"`{test}`, or `result is not None` to ask whether there is one", stacklevel=3)
+    return True
