@@ -13,7 +13,9 @@ from dslab.check.exercises.runs import Exercise
 from dslab.check.explorer.explore import explore as explore
 from dslab.check.explorer.threads import explore_threads as explore_threads
 from dslab.check.invariants import check_trace as check_trace
+from dslab.check.progress import every_request_is_answered as every_request_is_answered
 from dslab.check.random_faults import random_schedule as random_schedule
+from dslab.check.random_search.find import find_failure as find_failure
 from dslab.check.shrink import minimise as minimise
 from dslab.live import start as start
 from dslab.playground.widget import Playground as Playground
@@ -103,10 +105,10 @@ from dslab.widgets.row import Row as Row
 __all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "DslabError", "Exponential", "Finding",
            "Harness", "HistoryChart", "Lab", "LogNormal", "Network", "Node", "Operation", "Playground", "Prediction",
            "Row", "Situation", "System", "Threads", "Trace", "World", "at", "check_history", "check_repeatable",
-           "check_trace", "explore", "explore_threads", "failed_lab", "happened_before", "judge_calls", "judge_runs",
-           "judge_schedule", "judge_search", "judge_threads", "linearizable", "message", "minimise", "random_schedule",
-           "show_counterexample", "show_finding", "show_printed", "show_source", "simulate", "start", "title",
-           "verify", "violation"]
+           "check_trace", "every_request_is_answered", "explore", "explore_threads", "failed_lab", "find_failure",
+           "happened_before", "judge_calls", "judge_runs", "judge_schedule", "judge_search", "judge_threads",
+           "linearizable", "message", "minimise", "random_schedule", "show_counterexample", "show_finding",
+           "show_printed", "show_source", "simulate", "start", "title", "verify", "violation"]
 
 def failed_lab() -> None:
     """Returns the lab of the check that failed last, as for `failed_lab().debug(183)` or `failed_lab().try_again()`.

@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import difflib
+from collections.abc import Iterable, Sequence
 from itertools import count
 from random import Random
-from typing import Any
+from typing import Any, Final, Literal, get_args
 
-from dslab.sim import System
+from dslab.sim import ScheduleError, System
 
 Action = dict[str, Any]
+Kind = Literal["request", "crash", "restart", "partition", "heal", "loss", "duplicate", "reboot", "timeout", "pause",
+               "cut", "slow", "skew", "join", "leave"]
+ALL_KINDS: tuple[Kind, ...] = get_args(Kind)
 PAUSE_MS = (20, 250)         # between two actions
-KINDS = ("request", "crash", "restart", "partition", "heal", "loss", "duplicate")
-HOSTILE = (*KINDS, "reboot", "timeout")     # adds short outages, and timers that run out at the worst moment
-EVERYTHING = (*HOSTILE, "pause", "cut", "slow", "skew")     # adds one-way cuts, late messages, and clocks that go wrong
-CHURN = ("request", "join", "leave", "crash", "restart")     # for systems whose servers come and go
+KINDS: Final = ("request", "crash", "restart", "partition", "heal", "loss", "duplicate")
+HOSTILE: tuple[Kind, ...] = (*KINDS, "reboot", "timeout")       # adds short outages, and timers that run out early
+EVERYTHING: tuple[Kind, ...] = (*HOSTILE, "pause", "cut", "slow", "skew")   # adds one-way cuts, delays and wrong clocks
+CHURN: Final = ("request", "join", "leave", "crash", "restart")     # for systems whose servers come and go
 WEIGHTS = {"request": 3}     # the others have 1
 
 
-def random_schedule(system: System, seed: int, until: float, kinds: Sequence[str] = KINDS) -> list[Action]:
+def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kind] = KINDS) -> list[Action]:
     """A schedule of random actions.
 
     Args:
@@ -46,12 +50,25 @@ def random_schedule(system: System, seed: int, until: float, kinds: Sequence[str
     """
     random = Random(f"faults/{seed}")
     faults = _Faults(system, random)
-    bag = [kind for kind in kinds for _ in range(WEIGHTS.get(kind, 1))]
+    bag = [kind for kind in read_kinds(kinds) for _ in range(WEIGHTS.get(kind, 1))]
     while True:
         faults.at += random.randint(*PAUSE_MS)
-        if faults.at >= until:
+        if faults.at >= until or not bag:
             return sorted((act for act in faults.schedule if act["at"] < until), key=lambda act: act["at"])
         getattr(faults, random.choice(bag))()
+
+
+def read_kinds(kinds: Iterable[Any]) -> tuple[Kind, ...]:
+    """Checks the names of kinds. A set is sorted, since its order would differ from one process to the next."""
+    if isinstance(kinds, str) or not isinstance(kinds, Iterable):
+        raise ScheduleError(f'kinds must be a list, such as ["crash", "restart"], not {kinds!r}')
+    given = tuple(sorted(kinds, key=str) if isinstance(kinds, set | frozenset) else kinds)
+    for kind in given:
+        if kind not in ALL_KINDS:
+            near = difflib.get_close_matches(str(kind), ALL_KINDS, n=1)
+            advice = f"did you mean {near[0]!r}? The" if near else "the"
+            raise ScheduleError(f"there is no kind {kind!r}; {advice} kinds are {', '.join(ALL_KINDS)}")
+    return given
 
 
 class _Faults:

@@ -1,0 +1,117 @@
+"""`find_failure`: checks its arguments, takes the defaults from the protocol's offer, and runs the search."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from dslab.check.consistency.properties import linearizable
+from dslab.check.progress import every_request_is_answered
+from dslab.check.random_faults import KINDS, Kind, read_kinds
+from dslab.sim import Client, NodeError, ScheduleError, System
+from dslab.sim.case import Case
+
+from .display import Progress, progress_line
+from .judge import Judge
+from .result import SearchResult, summarise
+from .runs import Search
+from .workload import WRITES_AND_READS, Workload, read_workload
+
+LONGEST_MS = 10_000_000
+
+
+def find_failure(system: System, runs: int = 500, seed: int = 1, until: float = 3000,
+                 kinds: Sequence[Kind] | None = None, *, workload: Workload | None = None, cases: Sequence[Case] = (),
+                 events: int | None = None, shorten: bool = True, progress: bool | Progress = True) -> SearchResult:
+    """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
+
+    The first run has no faults. A run that goes wrong outside the protocol's declared assumptions is no failure.
+    Each `eventually` goal must be reached in some run, and each `after_faults` property must hold in every run.
+
+    Args:
+        system: what runs, with its properties. A protocol of the course also gets those of its offer.
+        runs: most random runs.
+        seed: any integer; equal arguments give equal results.
+        until: ms of each run. For `after_faults` properties, a calm time follows.
+        kinds: the actions that may occur, as in `random_schedule`. By default, requests and the faults of the
+            protocol's offer, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
+        workload: a list of commands to choose from, in which "{n}" stands for the number of the request, or a function
+            `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
+            says who asks whom. By default, the requests of the offer, or else ["x={n}", "x"].
+        cases: known runs, which are tried first.
+        events: no run starts after so many events in all, and none has more. Shortening gets as many again.
+        shorten: False returns the failing run as it was found.
+        progress: False shows none. A function is called with each line of progress.
+
+    Returns:
+        A result with `passed`, `text`, `case`, `verdict` and `runs`, which is false unless it has passed. The case
+        fails on the given system. A notebook shows the text and `lab()`. Ctrl-C keeps what was found.
+
+    Raises:
+        DslabError: an argument is wrong.
+
+    Example:
+        >>> from dslab import find_failure, linearizable, local_reads
+        >>> found = find_failure(local_reads.cluster(3, clients=2).expecting(linearizable()))
+        >>> found.passed, found.verdict.title
+        (False, 'Linearizable')
+    """
+    from dslab.protocols.offers import offer_of
+
+    _check_arguments(system, runs, seed, until, events, cases)
+    offer = offer_of(system)
+    chosen = read_kinds(kinds if kinds is not None else ("request", *offer.faults) if offer else KINDS)
+    if workload is None:
+        workload = _usual_workload(system, offer)
+    elif not system.clients or "request" not in chosen:
+        raise ScheduleError('a workload needs "request" among the kinds, and a client: System(..., clients=1) adds one')
+    if workload is None:
+        chosen = tuple(kind for kind in chosen if kind != "request")
+    commands = read_workload(WRITES_AND_READS if workload is None else workload)
+    judge = Judge(_with_promises(system, offer) if offer else system)
+    search = Search(judge, chosen, commands, until, events)
+    try:
+        with progress_line(progress) as show:
+            search.find(runs, seed, cases, show)
+            if shorten:
+                search.shorten(show)
+    except KeyboardInterrupt:
+        return summarise(search, stopped=True)
+    return summarise(search, stopped=False)
+
+
+def _check_arguments(system: System, runs: int, seed: int, until: float, events: int | None,
+                     cases: Sequence[Case]) -> None:
+    if not isinstance(system, System):
+        raise NodeError(f"a search needs a System, such as raft.cluster(3) or System(MyNode, nodes=3), not {system!r}")
+    if system.by_hand:
+        raise ScheduleError("time stands still in a stepped system; pass the system without .stepped()")
+    if not isinstance(cases, Sequence) or not all(isinstance(case, Case) for case in cases):
+        raise ScheduleError("cases must be a list of Case objects, such as [found.case]")
+    if type(runs) is not int or runs < (0 if cases else 1):
+        raise ScheduleError(f"runs must be a whole number of at least 1, not {runs!r}")
+    if type(seed) is not int:
+        raise ScheduleError(f"the seed must be a whole number, not {seed!r}")
+    if events is not None and (type(events) is not int or events < 1):
+        raise ScheduleError(f"events must be a whole number of at least 1, not {events!r}")
+    if type(until) not in (int, float) or not 1 <= until <= LONGEST_MS:
+        raise ScheduleError(f"until must be a number of ms from 1 to {LONGEST_MS:,}, not {until!r}")
+
+
+def _usual_workload(system: System, offer: Any) -> Workload | None:
+    """None if the system takes no requests."""
+    if not system.clients or offer and not offer.requests:
+        return None
+    if offer:
+        return lambda random, number: {"command": random.choice(offer.requests).command(number)}
+    serves = any(hasattr(system.classes[server], "on_client_request") for server in system.servers)
+    return WRITES_AND_READS if serves or system.classes[system.clients[0]] is not Client else None
+
+
+def _with_promises(system: System, offer: Any) -> System:
+    """Adds the properties that only the protocol's offer names."""
+    if offer.linearizable and all(prop.__name__ != "linearizable" for prop in system.always):
+        system = system.expecting(linearizable())
+    promised = [*offer.after_faults, every_request_is_answered] if offer.answers else offer.after_faults
+    goals = [goal for goal in promised if goal not in system.after_faults]
+    return system.recovering(*goals) if goals else system

@@ -1,0 +1,146 @@
+"""The result of `find_failure`, and its words: what went wrong, or else what the verdict rests on."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from dslab.check.invariants import NOT_EVALUABLE, Verdict
+from dslab.check.random_faults import ALL_KINDS
+from dslab.check.steps_text import numbered_steps, trace_of
+from dslab.sim import DslabError, System
+from dslab.sim.case import Case
+from dslab.sim.wording import count, listed
+
+from .runs import Failure, Search
+
+Outcome = Literal["passed", "violated", "not evaluable", "not reached", "inconclusive", "stopped"]
+
+
+@dataclass(frozen=True, repr=False)
+class SearchResult:
+    """What a search has found. It is true only if it has passed.
+
+    Attributes:
+        result: "passed", "violated", "not evaluable" (a property could not be judged), "not reached" (no run reached
+            a goal), "inconclusive" (no property, or too few runs could be judged) or "stopped" (by Ctrl-C).
+        text: all this in words, with the steps of the case.
+        system: the given one, with the properties that its protocol's offer adds.
+        case, verdict: the run to look at and what is wrong in it, or None.
+        runs, events: how many the search made, without those for shortening.
+        excused: runs that went wrong outside the protocol's assumptions. cut_short: runs with too many events.
+    """
+
+    result: Outcome
+    text: str
+    system: System
+    case: Case | None
+    verdict: Verdict | None
+    runs: int
+    events: int
+    excused: int
+    cut_short: int
+
+    @property
+    def passed(self) -> bool:
+        """Whether every property was judged, and none failed."""
+        return self.result == "passed"
+
+    def __bool__(self) -> bool:
+        return self.passed
+
+    def __repr__(self) -> str:
+        return self.text
+
+    def lab(self) -> Any:
+        """Opens the case in a lab, at the moment of the failure."""
+        from dslab.widgets.lab import Lab
+
+        case, verdict = self.case, self.verdict
+        if case is None or verdict is None:
+            raise DslabError("this search has no failing run to show; its `text` says what it tried")
+        lab = Lab(self.system, seed=case.seed, schedule=case.schedule, until=case.until,
+                  title=f"{verdict.title}: {self.result}")
+        end_us = lab.trace().until_us
+        lab.seek((end_us if verdict.time_us is None else min(verdict.time_us, end_us)) / 1000)
+        return lab
+
+    def _ipython_display_(self) -> None:
+        from IPython.display import display
+
+        print(self.text)
+        if self.case:
+            display(self.lab())
+
+
+def summarise(search: Search, stopped: bool) -> SearchResult:
+    """The result of a search that has ended, or that Ctrl-C has stopped."""
+    system, failure, runs = search.system, search.failure, count(search.runs, "run")
+    result: Outcome
+    if failure:
+        result = "not evaluable" if failure.verdict.status == NOT_EVALUABLE else "violated"
+        lines = _failure_lines(search, failure)
+        if stopped:
+            lines.append("Ctrl-C stopped the shortening, so some steps may be needless.")
+    elif stopped:
+        result, lines = "stopped", [f"Ctrl-C stopped the search. It had found no failure in {runs}."]
+    elif 2 * search.cut_short > search.runs or search.cut_short + search.excused == search.runs:
+        result, lines = "inconclusive", [f"The search made {runs}, but could judge too few of them to their end."]
+    elif not (system.always or system.eventually or system.after_faults):
+        result, lines = "inconclusive", [f"No handler failed in {runs}, but the system has no property to check.",
+                                         "Give it one, as in System(..., always=[my_property])."]
+    elif system.after_faults and not search.judge.recoveries:
+        result, lines = "inconclusive", [f"The search made {runs}, but could judge `after_faults` in none."]
+    elif search.judge.unreached and search.first_case:
+        goals = search.judge.unreached
+        failure = Failure(search.first_case, goals[0])
+        result, lines = "not reached", [f"The search made {runs}, and none reached {_titles(goals)}."]
+    else:
+        result, lines = "passed", [f"The search found no failure in {runs}. That is evidence, but no proof."]
+    if not search.failure:
+        lines += _grounds(search)
+    case, verdict = failure or (None, None)
+    return SearchResult(result, "\n".join(lines), search.system, case, verdict, search.runs, search.events,
+                        search.excused, search.cut_short)
+
+
+def _titles(verdicts: list[Verdict]) -> str:
+    return listed(f'"{verdict.title}"' for verdict in verdicts)
+
+
+def _failure_lines(search: Search, failure: Failure) -> list[str]:
+    case, verdict = failure
+    if verdict.status == NOT_EVALUABLE:
+        first = f'"{verdict.title}" could not be judged in run {search.runs:,}, so the search has not passed.'
+    else:
+        first = f'Run {search.runs:,} breaks "{verdict.title}".'
+    steps = numbered_steps(case.schedule, None if search.hangs else trace_of(search.system, case))
+    how = f"takes {count(len(steps), 'step')}:" if steps else "needs no fault and no request."
+    when = "In the end" if verdict.time_us is None else f"At {verdict.time_us / 1000:,.0f} ms"
+    what = verdict.violation.text if verdict.violation else verdict.sentence
+    lines = [f"{first} With seed {case.seed}, this {how}", *steps, f"{when}: {what.rstrip('.')}."]
+    if any(action["do"] == "timeout" for action in case.schedule):
+        lines.append('A timer runs out early here. If the protocol relies on its timers, leave "timeout" out of kinds.')
+    return lines
+
+
+def _grounds(search: Search) -> list[str]:
+    """What was judged and tried, and what was not."""
+    system, tried = search.system, [kind for kind in ALL_KINDS if kind in search.tried]
+    lines = [(f"Each run had {count(len(system.servers), 'server')}, {count(len(system.clients), 'client')} and "
+              f"{search.until:,g} ms for its actions."), *search.judge.scope()]
+    lines.append(f"Tried: {listed(tried) or 'no fault and no request'}.")
+    untried = [kind for kind in ALL_KINDS if kind not in tried]
+    lines.append(f"Not tried: {listed([*untried, 'lost disks', 'Byzantine servers'])}.")
+    if unfired := sorted(search.timers_set - search.timers_fired):
+        lines.append(f"Timers that never ran out: {listed(unfired)}.")
+    if "request" in tried and not search.answered:
+        lines.append("No request was ever answered. If the servers expect other commands, give a workload.")
+    if search.excused:
+        lines.append(f"{count(search.excused, 'run')} went wrong outside the protocol's assumptions: no failure.")
+    if search.cut_short:
+        lines.append(f"{count(search.cut_short, 'run')} had more than {search.budget:,} events, and ended there. "
+                     "Look for messages that multiply, or choose a lower `until`.")
+    if search.events >= search.most_events:
+        lines.append(f"The search ended at its limit of {search.most_events:,} events.")
+    return lines

@@ -1,0 +1,221 @@
+"""Makes the runs of a search, and shortens the one that fails. It counts events, so every machine finds the same."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from itertools import chain, cycle, islice
+from math import ceil
+from random import Random
+from typing import NamedTuple
+
+from dslab.check.exercises.printed import captured
+from dslab.check.invariants import AFTER_FAULTS, Verdict
+from dslab.check.progress import calmed
+from dslab.check.random_faults import Kind
+from dslab.check.shrink import RUNS, shorter_lists, without_faults
+from dslab.sim import BudgetError, DeterminismError, DslabError, Simulation, Trace
+from dslab.sim.case import Case
+from dslab.sim.schedule import Action, whole_ms
+from dslab.sim.wording import count
+
+from .display import Progress
+from .judge import Judge
+from .nemesis import Nemesis, Pace, measure_pace, timer_lengths
+from .styles import STYLES, no_faults
+from .workload import Commands
+
+FIRST_BUDGET = 200_000          # events of the run without faults
+LEAST_BUDGET = 20_000           # of a later run, which may also have `GROWTH` times as many as the first
+GROWTH = 20
+SHORTENING_EVENTS = 500_000
+LINK_KINDS = {"loss": "loss", "duplicate": "duplicate", "latency": "slow"}
+
+Driver = Callable[[Simulation], object]
+
+
+class Failure(NamedTuple):
+    """A case, and what is wrong in it."""
+
+    case: Case
+    verdict: Verdict
+
+
+class Run(NamedTuple):
+    """A run that has been judged. `error` is that of a handler."""
+
+    case: Case
+    trace: Trace
+    error: DslabError | None
+    verdict: Verdict | None
+    cut_short: bool
+
+
+class Search:
+    """One search. Its attributes always hold what it has found so far, so an interruption loses nothing."""
+
+    styles: Sequence[Callable[[Nemesis], None]] = STYLES
+
+    def __init__(self, judge: Judge, kinds: Sequence[Kind], commands: Commands, until: float,
+                 events: int | None = None) -> None:
+        self.judge, self.system, self.kinds, self.commands, self.until = judge, judge.system, kinds, commands, until
+        self.most_events, self.budget = events or sys.maxsize, events or FIRST_BUDGET
+        self.spare_events = events or SHORTENING_EVENTS
+        self.pace = Pace()
+        self.failure: Failure | None = None
+        self.first_case: Case | None = None
+        self.runs = self.events = self.excused = self.cut_short = 0
+        self.answered = False
+        self.hangs = False                      # a handler never returns, so each repetition would take seconds
+        self.tried: set[str] = set()
+        self.timers_set: set[str] = set()
+        self.timers_fired: set[str] = set()
+
+    def find(self, runs: int, seed: int, cases: Sequence[Case], show: Progress) -> None:
+        """Tries the cases and then random runs, until one fails."""
+        for run in chain(map(self.replay, cases), islice(self._random_runs(seed), runs)):
+            self._count(run)
+            if run.verdict and self._is_excused(run, run.verdict):
+                self.excused += 1
+            elif run.verdict:
+                self.failure, self.hangs = _ended_at(run.case, run.verdict), isinstance(run.error, BudgetError)
+                return
+            elif run.cut_short:
+                self.cut_short += 1
+            show(f"Searching: run {self.runs:,} of {len(cases) + runs:,}")
+            if self.events >= self.most_events:
+                return
+
+    def _random_runs(self, seed: int) -> Iterator[Run]:
+        for number, style in enumerate(chain([no_faults], cycle(self.styles))):
+            random = Random(f"search/{seed}/{number}")
+            run = self._run(random.randrange(10_000) if number else seed, [], partial(self._attack, style, random))
+            yield run
+            if number == 0:
+                if run.cut_short:
+                    return
+                self.pace = measure_pace(run.trace, self.until)
+                self.budget = min(self.most_events, max(LEAST_BUDGET, GROWTH * len(run.trace)))
+
+    def _attack(self, style: Callable[[Nemesis], None], random: Random, sim: Simulation) -> None:
+        nemesis = Nemesis(sim, random, self.kinds, self.commands, self.pace, self.until)
+        style(nemesis)
+        sim.run(self.until)
+        if self.system.after_faults:
+            self._end_faults(nemesis, lose_servers=style is not no_faults)
+            sim.run(self.until + self.system.patience)
+
+    def _end_faults(self, nemesis: Nemesis, lose_servers: bool) -> None:
+        """Repairs everything, except that a tolerable number of servers may go down for good. Makes a last request."""
+        sim, random = nemesis.sim, nemesis.random
+        lost = []
+        if lose_servers and "crash" in self.kinds and "restart" in self.kinds:
+            most = min(self.system.tolerates, len(nemesis.servers) - 1)
+            lost = random.sample(nemesis.servers, random.randint(0, most))
+        for action in calmed(self.system, self._case_of(sim)).schedule[len(sim.schedule):]:
+            if action["do"] != "restart" or "restart" in self.kinds and action["node"] not in lost:
+                sim.plan(action)
+        for server in lost:
+            sim.plan({"at": self.until, "do": "crash", "node": server})
+        nemesis.now, nemesis.until = self.until, self.until + self.system.patience
+        nemesis.request()
+
+    def replay(self, case: Case) -> Run:
+        """Runs a case and judges it."""
+        return self._run(case.seed, case.schedule, lambda sim: sim.run(case.until))
+
+    def _run(self, seed: int, schedule: list[Action], drive: Driver, to_recovery: bool = True) -> Run:
+        error, recovery = None, []
+        with captured(), Simulation(self.system, seed, schedule, budget=self.budget) as sim:
+            try:
+                drive(sim)
+                recovery = self.judge.recovery(sim) if to_recovery else []
+            except DslabError as raised:
+                if getattr(raised, "trace", None) is None:
+                    raise
+                error = raised if sim.events_done <= sim.budget else None
+            trace = sim.trace()
+            verdict = self.judge.verdict(trace, error, recovery)
+        sim.discard()
+        return Run(self._case_of(sim), trace, error, verdict, sim.events_done > sim.budget)
+
+    def _case_of(self, sim: Simulation) -> Case:
+        schedule = sorted(sim.schedule, key=lambda action: action["at"])
+        return Case("found-by-search", "", schedule, whole_ms(sim.now_us / 1000), len(self.system.servers),
+                    len(self.system.clients), sim.seed)
+
+    def _is_excused(self, run: Run, verdict: Verdict) -> bool:
+        run.trace.schedule = run.case.schedule          # in order of time, which the nemesis does not keep
+        with captured():
+            return self.judge.excuses(run.trace, run.error, verdict)
+
+    def _count(self, run: Run) -> None:
+        """Notes what has really happened in a run, for the words of the verdict."""
+        self.runs += 1
+        self.events += len(run.trace)
+        self.first_case = self.first_case or run.case
+        self.timers_set.update(timer_lengths(run.trace))
+        for _, kind, node, _, _, detail in run.trace._events:
+            if kind == "timer" and node not in self.system.clients:
+                self.timers_fired.add(detail)
+            elif kind == "complete":
+                self.answered = True
+            elif kind == "link":
+                self.tried.update(name for key, name in LINK_KINDS.items() if detail[key] and name in self.kinds)
+            elif kind in self.kinds and "ignored" not in (detail or ()):
+                self.tried.add(kind)
+        if any(len(step) > 1 for step in _steps(run.case.schedule)):
+            self.tried.add("reboot")
+
+    def shorten(self, show: Progress) -> None:
+        """Leaves out actions while the same property fails on the same system, within its assumptions."""
+        if self.failure is None or self.hangs:
+            return
+        case, verdict = self.failure
+        if verdict.kind != AFTER_FAULTS and self._fails_alike(case, verdict) is None:
+            raise DeterminismError(f'a run broke "{verdict.title}", but not when it was repeated; look for state that '
+                                   "outlives a run, such as a global in a node or in a property")
+        # A goal that needs a request also fails in an empty run, which would explain nothing.
+        faults_matter = verdict.kind == AFTER_FAULTS and not self._fails_alike(without_faults(case), verdict)
+        steps = _steps(case.schedule)
+        for kept in islice(shorter_lists(lambda: steps), RUNS):  # noqa: B023 (it must see the current list)
+            if self.spare_events <= 0:
+                return
+            show(f"Shortening: {count(len(self.failure.case.schedule), 'step')} left")
+            candidate = case._replace(schedule=[action for step in kept for action in step])
+            found = self._fails_alike(candidate, verdict)
+            if found and not (faults_matter and self._fails_alike(without_faults(candidate), verdict)):
+                self.failure, case, steps = found, found.case, _steps(found.case.schedule)
+
+    def _fails_alike(self, case: Case, verdict: Verdict) -> Failure | None:
+        if verdict.kind == AFTER_FAULTS:
+            until = max((action["at"] for action in case.schedule), default=0) + self.system.patience
+        else:
+            until = case.until + max(self.pace.timers)          # with fewer actions, it may fail a little later
+        self.judge.goals = [goal for goal in self.system.eventually if goal.__name__ == verdict.name]
+        run = self._run(case.seed, case.schedule, lambda sim: sim.run(until), verdict.kind == AFTER_FAULTS)
+        self.spare_events -= len(run.trace)
+        if run.verdict is None or (run.verdict.name, run.verdict.status) != (verdict.name, verdict.status):
+            return None
+        return None if self._is_excused(run, run.verdict) else _ended_at(run.case, run.verdict)
+
+
+def _ended_at(case: Case, verdict: Verdict) -> Failure:
+    """Cuts off what comes after the failure."""
+    if verdict.kind == AFTER_FAULTS or verdict.time_us is None:
+        return Failure(case, verdict)
+    moment = verdict.time_us / 1000
+    schedule = [action for action in case.schedule if action["at"] <= moment]
+    return Failure(case._replace(schedule=schedule, until=ceil(moment) + 1), verdict)
+
+
+def _steps(schedule: list[Action]) -> list[list[Action]]:
+    """The actions one by one, but each reboot as a pair: its crash alone would be another kind of fault."""
+    steps: list[list[Action]] = []
+    for action in schedule:
+        if steps and action["do"] == "restart" and steps[-1] == [action | {"do": "crash"}]:
+            steps[-1].append(action)
+        else:
+            steps.append([action])
+    return steps

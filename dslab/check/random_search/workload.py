@@ -1,0 +1,41 @@
+"""What the clients ask for during a search."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from random import Random
+from typing import Any
+
+from dslab.sim import ScheduleError
+
+Commands = Callable[[Random, int], Any]
+Workload = Commands | Sequence[Any]
+WRITES_AND_READS = ("x={n}", "x")
+
+
+def read_workload(workload: Workload) -> Commands:
+    """Turns a workload into a function of a random generator and the request's number."""
+    if callable(workload):
+        try:
+            inspect.signature(workload).bind(None, 1)
+        except (TypeError, ValueError):
+            raise ScheduleError("a workload function takes a random generator and the number of the request, as in "
+                                'workload=lambda random, number: random.choice(["x", f"x={number}"])') from None
+        return workload
+    if isinstance(workload, str | bytes) or not isinstance(workload, Sequence) or not workload:
+        raise ScheduleError(f"workload must be a function or a list of commands, such as {list(WRITES_AND_READS)}, "
+                            f"not {workload!r:.60}")
+    requests = [as_request(item) for item in workload]
+
+    def choose(random: Random, number: int) -> dict[str, Any]:
+        request = dict(random.choice(requests))
+        if isinstance(request["command"], str):
+            request["command"] = request["command"].replace("{n}", str(number))
+        return request
+    return choose
+
+
+def as_request(item: Any) -> dict[str, Any]:
+    """The arguments of a "request" action, from a command or from a dict that has one."""
+    return dict(item) if isinstance(item, Mapping) and "command" in item else {"command": item}
