@@ -135,17 +135,19 @@ def report(found: Any) -> str:
         from dslab.sim.schedule import call
 
         lines += [f"            {call(action)}" for action in found.case.schedule]
+        lines += ["in words", *found.steps()]
         if any(action["do"] == "timeout" for action in found.case.schedule):
             lines.append("There is no clock in a search: timers run out at any time, and what relies on time breaks.")
     elif found.result == "budget spent":
         lines.append(f"budget spent: {found.why}. Nothing was found so far, which proves nothing about the rest; "
                      f"with smaller bounds or fewer nodes there is less to see.")
     else:
+        holds = found.space.judge.properties and not found.not_evaluable
         lines.append("exhausted: there is no other state within these bounds"
-                     + (", and every property holds in all of them." if not found.not_evaluable else "."))
+                     + (", and every property holds in all of them." if holds else "."))
         if not all(found.goals.values()):
             lines.append("This is no pass: what was to be reached was not, so raise the bounds.")
-    return "\n".join(lines)
+    return "\n".join([*lines, *found.caveats()])
 
 
 def main(argv: Sequence[str]) -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import DslabError
+from dslab.sim.system import A_DAY
 
 from .lab import Lab
 
@@ -36,8 +37,10 @@ def show_counterexample(exploration: Any) -> Lab | str:
     sentence = repr(exploration)
     if exploration.result != "violated":
         return sentence
-    print(getattr(exploration, "text", sentence))
+    print(getattr(exploration, "summary", None) or getattr(exploration, "text", sentence))
     case, found = exploration.case, exploration.verdict
+    if exploration.system.by_hand and case.until > A_DAY:      # a dead end: leave out the wait for its timers
+        case = case._replace(until=max((action["at"] for action in case.schedule), default=0) + 10)
     lab = Lab(
         exploration.system, seed=case.seed, schedule=case.schedule, until=case.until, title=f"{found.title}: broken"
     )

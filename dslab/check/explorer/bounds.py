@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from dslab.sim.timers import split_timer
+
 LOSS, DUPLICATE, CRASH, RESTART = "loss", "duplicate", "crash", "restart"
 
 
@@ -68,6 +70,10 @@ class Ledger:
             costs[kind] = None if after is None else (self._number(after) ^ number) << self.shift
         return costs[kind]
 
+    def has_made_all_requests(self, number: int) -> bool:
+        """Whether no client has a request left."""
+        return self._spent[number].requests == tuple(map(len, self.by_client.values()))
+
     def _number(self, spent: Spent) -> int:
         if spent not in self._numbers:
             self._numbers[spent] = len(self._spent)
@@ -84,6 +90,7 @@ class Ledger:
         if sort == "timeout":
             if self._timers is None:
                 return _one_more(spent, "timeouts", 0, self._all_timers)
+            what, _ = split_timer(what)         # timers of one name share its bound
             if what not in self._timers:
                 return None
             return _one_more(spent, "timeouts", list(self._timers).index(what), self._timers[what])

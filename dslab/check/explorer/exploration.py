@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from dslab.sim import System
@@ -10,9 +11,15 @@ from dslab.sim.case import Case
 from dslab.sim.errors import ScheduleError
 from dslab.sim.wording import count
 
-from ..invariants import Verdict
+from ..invariants import AFTER_FAULTS, Verdict
+from ..steps_text import numbered_steps, trace_of
+from ..truth import warn_if_failed
+from .caveats import bounds_text, idle_timers, omissions
+from .dead_ends import Goal, missed_goals
 from .space import Space
+from .steps import Deed
 from .symmetry import Symmetry
+from .timer_lengths import overdue_timer
 
 EXHAUSTED, VIOLATED, BUDGET_SPENT = "exhausted", "violated", "budget spent"
 
@@ -26,7 +33,7 @@ class Stage(NamedTuple):
 
 
 class Exploration:
-    """What came out of a search.
+    """What came out of a search. Test `passed`: the object itself is always true, and warns if it has not passed.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
@@ -39,7 +46,7 @@ class Exploration:
         handler_runs: how often a handler really ran.
         memory_bytes: about how much the states took.
         cpu_seconds: processor time.
-        goals: {name: whether it was met in some state}.
+        goals: {name: whether it was met in some run}.
         not_evaluable: {name of a property: why it could not be judged}.
         bounds: what was allowed, as a dict.
         verdict, case, system: the property violated, the steps to it and the system to replay them on; or None.
@@ -64,6 +71,11 @@ class Exploration:
         self.parents: Mapping[int, int | None] = {}
         self.roots: dict[int, tuple[Exploration, int]] = {}
         self.roots_real: dict[int, int] = {}
+        self.after_faults = [Goal(space, index) for index in range(len(space.system.after_faults))]
+        self.deeds: list[Deed] = []     # of the counterexample
+
+    def __bool__(self) -> bool:
+        return warn_if_failed(not self.passed, "explore", "passed")
 
     @property
     def passed(self) -> bool:
@@ -113,26 +125,86 @@ class Exploration:
             wanted.append('requests (requests=[{"command": ...}])')
         return " or ".join(wanted) or "crashes (crashes=1)"
 
+    def steps(self) -> list[str]:
+        """The counterexample as numbered lines; none if nothing was violated."""
+        if self.case is None or self.system is None:
+            return []
+        return numbered_steps(self.case.schedule, trace_of(self.system, self.case), times=False)
+
     @property
     def text(self) -> str:
-        """The result in whole sentences, as a notebook shows it; `repr` is the short form with all figures."""
+        """The result in whole sentences, with what it rests on and the steps of a counterexample."""
+        first, *rest = self.summary.split("\n")
+        return "\n".join([first, *self.steps(), *rest])
+
+    @property
+    def summary(self) -> str:
+        """`text` without the steps; `repr` is the short form with all figures."""
+        return "\n".join([*self._outcome(), *self.caveats()])
+
+    def caveats(self) -> list[str]:
+        """Sentences that say what the result rests on."""
+        if self.result == VIOLATED:
+            return list(self._timing)
+        lines = [bounds_text(self.space), *omissions(self.space)]
+        for name, met in self.goals.items():
+            if met and name in self._missed:
+                lines.append(f"The goal {name} was reached in some run, but there are runs that end without it. "
+                             "If every run must reach it, put it in `after_faults`.")
+            elif met:
+                lines.append(f"The goal {name} was reached in some run.")
+        for goal in self.after_faults:
+            if (name := goal.function.__name__) not in self.not_evaluable:
+                lines.append(f"No dead end without {name} was found. Runs that go on for ever were not judged.")
+            if goal.undecided:
+                lines.append(f"In {count(len(goal.undecided), 'state')} without {name}, only timers were left, and the "
+                             "search cannot tell whether they lead to it; try find_failure.")
+        bounds, tolerates = self.space.bounds, self.space.system.tolerates
+        if self.after_faults and bounds.crashes + len(bounds.traitors) > tolerates:
+            lines.append(f"Runs that end with more faulty servers than tolerates={tolerates} count as no dead end.")
+        return lines
+
+    @cached_property
+    def _missed(self) -> list[str]:
+        return missed_goals(self.space, self.parents)
+
+    @cached_property
+    def _timing(self) -> list[str]:
+        if self.verdict is None or not any(deed.kind == "timeout" for deed in self.deeds):
+            return []
+        goals = {goal.function.__name__: goal for goal in self.after_faults if self.verdict.kind == AFTER_FAULTS}
+        timer = overdue_timer(self.space, self.deeds, goals.get(self.verdict.name))
+        if timer is None:
+            return []
+        return [f"This run contradicts the timers' lengths: {timer.node}'s timer `{timer.name}` would have to take "
+                f"more than its {timer.high_us / 1000:,.12g} ms.",
+                "That takes a pause or a drifting clock. Other runs may fail without one; find_failure tries those."]
+
+    @property
+    def _has_properties(self) -> bool:
+        return bool(self.space.judge.properties)
+
+    def _outcome(self) -> list[str]:
         seen = count(self.states, "state")
         if self.verdict is not None and self.case is not None:
             what = f": {self.verdict.violation.text}" if self.verdict.violation else ""
-            return (f'The search looked at {seen} and found a run that breaks "{self.verdict.title}".\n'
-                    f"This is wrong after {count(len(self.case.schedule), 'action')}{what}.")
+            wrong = "a dead end" if self.verdict.kind == AFTER_FAULTS else "wrong"
+            return [f'The search looked at {seen} and found a run that breaks "{self.verdict.title}".',
+                    f"This is {wrong} after {count(len(self.case.schedule), 'action')}{what}."]
         if self.result == BUDGET_SPENT:
             lines = [f"The search stopped early ({self.why}). It found nothing in {seen}, but that is no proof."]
         elif not self.transitions:
             lines = [f"Nothing could happen, so the search proves nothing. Allow {self._to_allow()}."]
         elif self.not_evaluable:
             lines = [f"The search looked at {seen}, but it has not passed, because a property cannot be judged."]
+        elif not self._has_properties:
+            lines = [f"The search had no property to check, so its {seen} show only that no handler fails."]
         else:
             lines = [f"The search tried every run within its bounds. No property was broken in its {seen}."]
         lines += [f"It began only where {self.start.goal} was met."] if self.start is not None else []
         lines += [f"No run reached {name}, so the search has not passed." for name, met in self.goals.items()
                   if not met]
-        return "\n".join(lines + [f"It could not judge {name}: {why}." for name, why in self.not_evaluable.items()])
+        return lines + [f"It could not judge {name}: {why}." for name, why in self.not_evaluable.items()]
 
     def _repr_pretty_(self, printer: Any, cycle: bool) -> None:
         printer.text(self.text)
@@ -152,8 +224,14 @@ class Exploration:
             told = f"exhausted: nothing could happen, which proves nothing; allow {self._to_allow()}"
         elif self.not_evaluable:
             told = f"exhausted, but not every property can be judged, so the search has not passed ({seen})"
+        elif not self._has_properties:
+            told = f"exhausted: there is no property to check, and no handler fails in {seen}"
         else:
             told = f"exhausted: every property holds in all {seen}"
+        if reached := [name for name, met in self.goals.items() if met]:
+            told += f"; reached in some run: {', '.join(reached)}"
+        if self.transitions and (idle := idle_timers(self.space)):
+            told += f"; timers that never ran out: {', '.join(idle)}"
         if unmet:
             were = "was" if len(unmet) == 1 else "were"
             told += f"; but {' and '.join(unmet)} {were} met nowhere, so the search has not passed"

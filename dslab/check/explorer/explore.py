@@ -26,7 +26,7 @@ from __future__ import annotations
 
 import gc
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, Literal
 
 from dslab.check.grading_mode import is_grading
 from dslab.memory import free_bytes
@@ -36,6 +36,7 @@ from dslab.sim.guard import forbidden_calls
 from dslab.sim.watchdog import watched
 
 from .bounds import Bounds
+from .dead_ends import as_observer
 from .exploration import Exploration, Stage
 from .handlers import OrderMatters
 from .judge import NOTHING, Judge, PastMatters
@@ -60,13 +61,17 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             timeouts: int | Mapping[str, int] | None = 0, crashes: int = 0, restarts: int = 0, losses: int = 0,
             duplicates: int = 0, joins: Sequence[Mapping[str, str]] = (),
             traitors: Mapping[str, Sequence[Mapping[str, Any]]] | None = None,
-            network: str = "once", search: str = "breadth-first", goals: Sequence[Callable[..., Any]] | None = None,
+            network: Literal["once", "any number"] = "once",
+            search: Literal["breadth-first", "depth-first", "random walk"] = "breadth-first",
+            goals: Sequence[Callable[..., Any]] | None = None,
             always: Sequence[Callable[..., Any]] | None = None, start: Stage | None = None, states: int = 1_000_000,
             depth: int | None = None, memory: int | None = None, seed: int = 1, symmetry: bool = False,
-            copying: str = "touched", progress: Callable[[Exploration], None] | None = None) -> Exploration:
+            copying: Literal["touched", "deepcopy"] = "touched",
+            progress: Callable[[Exploration], None] | None = None) -> Exploration:
     """Searches the states that a system can reach, for one where a safety property does not hold.
 
     It tries every order of events within the bounds. Properties must not ask for the order of a dict.
+    A dead end that no bound caused violates an `after_faults` property of the system.
 
     Args:
         system: what to explore; its times do not matter here. On a `fifo` network, links keep their order.
@@ -78,13 +83,13 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             Byzantine node may choose the truth or a lie; silence is a message that never arrives.
         network: "once": what was delivered is gone; "any number": what was sent once may arrive again and again.
         search: "breadth-first" finds a shortest way; "depth-first" and "random walk" get further with fewer states.
-        always, goals: safety properties, and properties to be met in some state; by default those of the system.
+        always, goals: safety properties, and properties to be met in some run; by default those of the system.
         start: begins in states of an earlier search of this system: `earlier.where("has_leader")`. Only if that one
             was exhausted can this one be; its faulty nodes stay so, and tell the truth unless `traitors` names lies.
         states, depth, memory: most states (steps, in a random walk), steps from the start, and bytes for states
             (by default 2 GB, or less where that is not free; in grading always 2 GB).
         seed: of a random walk.
-        symmetry: look at one state only of those that differ in which of `system.interchangeable` is which.
+        symmetry: look at one state only of those that differ in which of `System(interchangeable=)` is which.
         copying: "deepcopy" copies every node at every step and remembers nothing, for comparison: same results, slowly.
         progress: called now and then with the unfinished result.
 
@@ -108,7 +113,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
     check_numbers({"crashes": crashes, "restarts": restarts, "losses": losses, "duplicates": duplicates,
                    "states": states, "memory": memory, "seed": seed, "depth": 0 if depth is None else depth},
                   timeouts, system)
-    safe = checked_properties("always", always, system.always)
+    safe = [*map(as_observer, system.after_faults), *checked_properties("always", always, system.always)]
     wanted = checked_properties("goals", goals, system.eventually)
     bounds = Bounds(checked_requests(requests, system), timeouts, crashes, restarts, losses, duplicates,
                     checked_traitors(traitors, system, start), network == "any number", checked_joins(joins, system))

@@ -13,6 +13,7 @@ from typing import Any
 
 from dslab.sim import DslabError, NodeError, System
 from dslab.sim.message import STAY_FROZEN
+from dslab.sim.node import timer_callback
 from dslab.sim.treason import forged
 from dslab.sim.values import own
 
@@ -116,7 +117,7 @@ class Handlers:
         def run(script: tuple[int, ...], order: int) -> Any:
             node = self._woken(i, local, script, order, state)
             host.cancel_timer(timer)
-            getattr(node, handler)()
+            timer_callback(node, timer)()
             return node
         return ("timeout", timer), self._outcomes(i, number, run, f"{name} in {handler}")
 
@@ -203,7 +204,8 @@ class Handlers:
         if effect.records and self.record_shift is not None:
             changed = True
             delta |= self._recorded(effect.records) << self.record_shift
-        return Outcome(delta, self.flights.mask(sent), self.judged[i] if changed else None, sent, i, effect.script)
+        return Outcome(delta, self.flights.mask(sent), self.judged[i] if changed else None, sent, i, effect.script,
+                       timers=effect.lengths)
 
     def _recorded(self, records: Records) -> int:
         """The number of what a step was for clients."""

@@ -17,13 +17,13 @@ from typing import Any, NamedTuple
 
 from dslab.sim import MessageError, System, Violation, World
 from dslab.sim.errors import BudgetError, NotRecorded
-from dslab.sim.properties import NodeState, PartlyRecorded, enter
+from dslab.sim.properties import OWN, RESERVED, NodeState, PartlyRecorded, enter
 from dslab.sim.snapshot import keep
 from dslab.sim.unshown import Unshown, read_unshown, unshown_in
 from dslab.sim.values import Copies, same
 from dslab.sim.watchdog import HandlerTimeout
 
-from ..invariants import title_of
+from ..invariants import outcome_of, outcome_of_error
 from .frozen import freeze
 
 ABSENT = "absent", object()
@@ -59,9 +59,9 @@ def _as_history(notes: dict[Any, Any]) -> list[dict[str, Any]]:
 
 
 class _World(World):
-    """A world that notes when a property asks for what clients did, or which node changed."""
+    """A world that notes when a property asks for what clients did, which node changed, or the time."""
 
-    reads_changed = False
+    reads_changed = reads_time = False
 
     def __init__(self, reads: dict[tuple[str, str], None], past: View | None, kept: int) -> None:
         self._reads, self._past, self._kept = reads, past, kept
@@ -81,6 +81,15 @@ class _World(World):
     @changed.setter
     def changed(self, node: Any) -> None:
         self._changed = node
+
+    @property
+    def time_us(self) -> int:
+        self.reads_time = True
+        return 0
+
+    @time_us.setter
+    def time_us(self, value: int) -> None:
+        """A world of the explorer has no clock."""
 
     @property
     def recorded(self) -> Records:
@@ -130,7 +139,10 @@ class View:
         except KeyError:
             unrecorded = attribute in vars(self.state).get("_unrecorded", ())
             found = NotRecorded if unrecorded else getattr(self.state, attribute, ABSENT)
-            key = self._keys[attribute] = ABSENT if found is ABSENT else freeze(found)
+            key = ABSENT if found is ABSENT else freeze(found)
+            if attribute in RESERVED and OWN + attribute in vars(self.state):       # a reader may get either
+                key = key, self.key(OWN + attribute)
+            self._keys[attribute] = key
             return key
 
 
@@ -205,11 +217,12 @@ class Judge:
         memories: all different notes, of all properties together, by number.
         answers: how many answers of properties are remembered.
         read: each (node, attribute) that a property has read. reads_changed: whether one has asked which node changed.
+        follows_events: whether a goal has taken notes, or asked about the last event.
     """
 
     def __init__(self, system: System, always: Sequence[Callable[..., Any]],
                  goals: Sequence[Callable[..., Any]], kept: int = NOTHING) -> None:
-        self.system, self.kept = system, kept
+        self.system, self.kept, self.safety = system, kept, list(always)
         self.always, self.goals = [*([_remember] if kept == HISTORY else []), *always], list(goals)
         self.properties = [_Property(f, False) for f in self.always] + [_Property(f, True) for f in goals]
         self.not_evaluable: dict[str, str] = {}
@@ -220,7 +233,8 @@ class Judge:
         self._numbers: dict[tuple[int, ...], int] = {}
         self.answers = 0
         self.read: set[tuple[str, str]] = set()
-        self.reads_changed = False
+        self.reads_changed = self.follows_events = False
+        self._timed: set[str] = set()
         self._memory((0,) * len(self.properties))
 
     def _memory(self, notes: tuple[int, ...]) -> int:
@@ -229,6 +243,11 @@ class Judge:
             number = self._numbers[notes] = len(self.memories)
             self.memories.append(notes)
         return number
+
+    def unjudged(self) -> dict[str, str]:
+        """Returns `not_evaluable`, and the properties that read the time. Those are still asked, as they may break."""
+        why = "it reads world.time_us, but a search has no clock; find_failure and check_trace can judge it"
+        return dict.fromkeys(sorted(self._timed), why) | self.not_evaluable
 
     def notes(self, memory: int) -> list[dict[Any, Any]]:
         """What the safety properties have noted."""
@@ -300,7 +319,7 @@ class Judge:
         notes = world.memory = keep(before) if before else {}
         self.asking = prop.name, changed, number
         try:
-            found = prop.function(world)
+            outcome = _outcome(prop, world)
             is_same = notes == before if Copies.made == made else same(notes, before)
             after = number if is_same else prop.number(keep(notes))
         except MessageError as error:
@@ -314,15 +333,30 @@ class Judge:
         except (Exception, SystemExit) as error:     # it may ask for what this protocol does not show
             if self.starting:              # or for what a node does not show yet
                 return _Answer(number, None)
-            self.not_evaluable[prop.name] = f"{type(error).__name__}: {error}"
+            self.not_evaluable[prop.name] = _error_text(prop, error)
             return _Answer(number, None)
         finally:
             self.asking = None
             self.read.update(reads)
             self.reads_changed |= world.reads_changed
+        if world.reads_time and (prop.is_goal or outcome is None):
+            self._timed.add(prop.name)
         if prop.is_goal:
-            return _Answer(0, bool(found))
-        if found is None or found is True:
-            return _Answer(after, None)
-        text = found if isinstance(found, str) else f"{title_of(prop.function)}: violated"
-        return _Answer(after, found if isinstance(found, Violation) else Violation(text))
+            self.follows_events |= bool(notes) or world.reads_changed or (PAST, "recorded") in reads
+            return _Answer(0, outcome is not None)
+        return _Answer(after, outcome and outcome[1])
+
+
+def _error_text(prop: _Property, error: BaseException) -> str:
+    """Returns why a property cannot be judged, with the remedy of `check_trace` if it asks a World for too much."""
+    if isinstance(getattr(error, "obj", None), World) and (outcome := outcome_of_error(prop.function, True, error)):
+        return outcome[1].text
+    return f"{type(error).__name__}: {error}"
+
+
+def _outcome(prop: _Property, world: World) -> tuple[str, Violation | None] | None:
+    """Asks a property, and reads its answer as `check_trace` does."""
+    try:
+        return outcome_of(prop.function, not prop.is_goal, prop.function(world))
+    except AssertionError as error:
+        return outcome_of_error(prop.function, not prop.is_goal, error)

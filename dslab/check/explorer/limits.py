@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import System
 from dslab.sim.errors import ScheduleError
+from dslab.sim.properties import named_apart
 from dslab.sim.schedule import check_schedule
 from dslab.sim.treason import known_fields
 
@@ -60,11 +61,11 @@ def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., 
         return list(otherwise)
     if not isinstance(given, (list, tuple)) or not all(map(callable, given)):
         raise ScheduleError(f"{name} must be a list of functions of a World, not {given!r}")
-    called = [prop.__name__ for prop in given]
+    called = [prop.__name__ for prop in given if hasattr(prop, "__name__")]
     if twice := next((one for one in called if called.count(one) > 1), None):
         raise ScheduleError(f"two of {name} are both called {twice!r}, so nobody could tell which one is meant: "
                             f"write each as a function with a name of its own")
-    return list(given)
+    return list(named_apart(given)[0])
 
 
 def checked_requests(requests: Any, system: System) -> tuple[Mapping[str, Any], ...]:

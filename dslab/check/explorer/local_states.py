@@ -8,8 +8,9 @@ from collections.abc import Container, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from dslab.sim import MessageError, NodeError, ScheduleError
-from dslab.sim.properties import NodeState, not_recorded
+from dslab.sim.properties import RESERVED, NodeState, not_recorded, set_own
 from dslab.sim.snapshot import keep, saved
+from dslab.sim.timers import split_timer, timer_name
 from dslab.sim.values import Copies, HelperError, viewed
 
 from .frozen import aliases, copied, freeze, orders, renamed
@@ -138,26 +139,34 @@ class Locals:
                                 f"places, which a renamed copy would not: search without symmetry")
         attributes = renamed(local.attributes, names)
         if local.up:
-            node = host.wake(attributes, local.timers, (), was=local.node)
+            timers = renamed_timers(local.timers, names)
+            node = host.wake(attributes, timers, (), was=local.node)
             attributes = {name: vars(node)[name] for name in attributes}
-            return self.up(j, Effect(attributes, local.timers, (), (), node))
+            return self.up(j, Effect(attributes, timers, (), (), node))
         own = ("id", "status", "traitor")
         shown = renamed({k: v for k, v in vars(local.view.state).items() if k not in own}, names)
         view = View(NodeState(**{**vars(local.view.state), **shown, "id": host.id}))
         return self._crashed(j, attributes, view, ("crashed", freeze(shown, self.ordered)))
 
 
+def renamed_timers(timers: Sequence[str], names: dict[str, str]) -> tuple[str, ...]:
+    """Returns the timers with other names of nodes in their arguments, in alphabetical order."""
+    return tuple(sorted(timer_name((bare, *renamed(arguments, names))) for bare, arguments in map(split_timer, timers)))
+
+
 def _shown(node: Any, attributes: dict[str, Any]) -> dict[str, Any]:
     """What a trace would record; "_unrecorded" has what it would not, as PartlyRecorded takes it."""
-    fields, state = type(node).shows, NodeState()
+    fields, state = type(node).shows, NodeState(id=node.id)
     for name in fields if fields is not None else [name for name in attributes if name[0] != "_"]:
         try:
             made, kept = Copies.made, keep(attributes[name] if name in attributes else getattr(node, name))
-            vars(state)[name] = kept if Copies.made == made else viewed(kept)
+            store = set_own if name in RESERVED else setattr
+            store(state, name, kept if Copies.made == made else viewed(kept))
         except HelperError as error:
             if fields is not None:
                 raise MessageError(f"`shows` names {name!r}, but {error}") from None
             not_recorded(state, name, error.kind)
+    del state.id
     return vars(state)
 
 

@@ -6,17 +6,25 @@ on it until one leads to the next.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from dslab.sim import DslabError
+from dslab.sim.case import Case
+from dslab.sim.system import A_DAY
 
-from ..invariants import title_of
+from ..invariants import NOT_YET, check_trace, title_of
+from ..steps_text import trace_of
+from .bounds import LOSS
 from .counterexample import NO_HANDLER_FAILS, case_of, replayed, schedule_of
+from .dead_ends import Goal
 from .exploration import VIOLATED, Exploration
 from .judge import Broken
 from .runtime import HandlerFailed
 from .space import Space
 from .steps import Deed
+
+WAITED = re.compile(r" after [\d,]+ ms without a new fault")
 
 
 def prove(found: Exploration, last: int | None, error: Broken | HandlerFailed) -> None:
@@ -35,16 +43,47 @@ def prove(found: Exploration, last: int | None, error: Broken | HandlerFailed) -
     if last is not None:
         deeds, state = _deeds(found, _way(found, last))
         deeds.append(_breaking(space, state, name))
-    stepped = space.system.stepped()
-    started = [space.flights.messages[m] for m in space.start_sent]
-    case = case_of(stepped, name.replace("_", "-"), schedule_of(started, deeds, space.bounds.traitors))
-    verdict = replayed(stepped, case, space.judge.always, name)
+    stepped, case = space.system.stepped(), _case(space, name, deeds)
+    verdict = replayed(stepped, case, space.judge.safety[len(found.after_faults):], name)
     if verdict is None:
         title = next((title_of(prop) for prop in space.judge.always if prop.__name__ == name), name)
         raise DslabError(f"the search found {title!r} violated ({error}), but running its {len(case.schedule)} steps "
                          f"does not show it; look for a property that asks for the order of a dict, or for "
                          f"state outside the nodes")
     found.result, found.verdict, found.case, found.system = VIOLATED, verdict, case, stepped
+    found.deeds = deeds
+
+
+def prove_dead_end(found: Exploration, state: int, goal: Goal) -> None:
+    """Makes a case of the way to a dead end, runs it, and notes what it shows.
+
+    Raises:
+        DslabError: the run does not show it.
+    """
+    space, name = found.space, goal.function.__name__
+    deeds, state = _deeds(found, _way(found, state))
+    if not space.flights.kept:          # the messages that are left go to servers that are down
+        left = [space.flights.messages[number] for number in space.flights.of(state)]
+        deeds += [Deed(LOSS, message[1], message) for message in left]
+    stepped, case = space.system.stepped(), _case(space, name, deeds)
+    verdict, = check_trace(trace_of(stepped, case), after_faults=[goal.function])
+    if verdict.status == NOT_YET:       # a trace waits for its timers, and in a run by hand they take a day
+        case = case._replace(until=case.until + A_DAY + stepped.patience)
+        verdict, = check_trace(trace_of(stepped, case), after_faults=[goal.function])
+        if verdict.violation is not None:
+            text = WAITED.sub(", and no timer or message will ever change that", verdict.violation.text)
+            verdict = verdict._replace(violation=verdict.violation._replace(text=text))
+    if verdict.status != VIOLATED:
+        raise DslabError(f"the search found a dead end without {name}, but running its {len(case.schedule)} steps does "
+                         "not show it; look for a property that asks for the order of a dict, or for state outside "
+                         "the nodes")
+    found.result, found.verdict, found.case, found.system = VIOLATED, verdict, case, stepped
+    found.deeds, found.why = deeds, ""
+
+
+def _case(space: Space, name: str, deeds: Sequence[Deed]) -> Case:
+    started = [space.flights.messages[m] for m in space.start_sent]
+    return case_of(space.system, name.replace("_", "-"), schedule_of(started, deeds, space.bounds.traitors))
 
 
 def path(found: Exploration, state: int) -> list[Deed]:

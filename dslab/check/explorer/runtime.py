@@ -20,6 +20,7 @@ from dslab.sim.values import own
 from dslab.sim.watchdog import HandlerTimeout
 
 from .frozen import AS_IT_IS, copied
+from .steps import Timers
 
 OUTCOMES = 8        # most outcomes of one draw that are followed
 NOT_STATE = RUNTIME_ATTRIBUTES | {"_host"}
@@ -93,7 +94,7 @@ class ExplorerRuntime:
         self.links = {name: name for name in self.nodes if system.linked(node_id, name)}
         self.outbox: list[tuple[str, Message]] = []
         self.records: list[tuple[str, str, int, Any]] = []
-        self.timers: dict[str, bool] = {}
+        self.timers: dict[str, tuple[int, int] | None] = {}     # with its range in µs, if this handler has set it
         self.options = {name: value for name, value in system.options.items()
                         if node_id not in system.clients or hasattr(self.cls, name)}
         self._constants = constants_of({} if node_id in system.clients else {self.cls: node_id})
@@ -107,13 +108,16 @@ class ExplorerRuntime:
     def set_timer(self, name: str, after: Any, between: Any) -> None:
         type(self.node).timer_handler(name)
         if between is None or after is not None:
-            timer_us(name, after, between)
+            length = timer_us(name, after, between)
+            self.timers[name] = length, length
         else:
-            timer_range_us(name, between)
-        self.timers[name] = True
+            self.timers[name] = timer_range_us(name, between)
 
     def cancel_timer(self, name: str) -> None:
         self.timers.pop(name, None)
+
+    def is_timer_set(self, name: str) -> bool:
+        return name in self.timers
 
     def local_clock_ms(self) -> NoReturn:
         raise NodeError("it reads self.now, and the explorer has no clock, because it tries every order of events; "
@@ -144,7 +148,7 @@ class ExplorerRuntime:
         node._host = self
         node.__dict__.update(id=self.id, peers=self.peers)
         node.random = Dice(script)  # type: ignore[assignment]
-        self.timers = dict.fromkeys(timers, True)
+        self.timers = dict.fromkeys(timers)
         self.outbox, self.records = [], []
         return node
 
@@ -202,6 +206,7 @@ class Effect(NamedTuple):
         script: which outcomes it drew.
         node: the node itself.
         records: what this was for clients, as in World.recorded.
+        lengths: the timers again, with the lengths of those that it has set.
     """
 
     attributes: dict[str, Any]
@@ -210,6 +215,7 @@ class Effect(NamedTuple):
     script: tuple[int, ...]
     node: Node
     records: tuple[tuple[str, str, int, Any], ...] = ()
+    lengths: Timers = ()
 
 
 def effects(host: ExplorerRuntime, run: Callable[[tuple[int, ...]], Node], place: str) -> Iterator[Effect]:
@@ -242,7 +248,7 @@ def effects(host: ExplorerRuntime, run: Callable[[tuple[int, ...]], Node], place
             raise fault from error
         attributes = {name: value for name, value in node.__dict__.items() if name not in NOT_STATE}
         yield Effect(attributes, tuple(sorted(host.timers)), tuple(host.outbox), script, node,
-                     tuple(host.records))
+                     tuple(host.records), tuple(host.timers.items()))
 
 
 Standin = ExplorerRuntime  # its released name

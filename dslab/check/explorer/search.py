@@ -18,11 +18,12 @@ from itertools import islice
 
 from dslab.sim.errors import ScheduleError
 
+from .dead_ends import states_at_rest
 from .exploration import BUDGET_SPENT, EXHAUSTED, Exploration
 from .judge import Broken
 from .levels.sweep import Sweep, pays
 from .local_states import Full
-from .retrace import prove
+from .retrace import prove, prove_dead_end
 from .runtime import HandlerFailed
 
 WALK = 100                  # steps of one random walk, unless a depth is given
@@ -59,6 +60,8 @@ class Search:
             roots = self._roots()
             {"breadth-first": self._breadth_first, "depth-first": self._depth_first,
              "random walk": self._random_walks}[found.search](roots)
+            if found.verdict is None:
+                self._find_dead_end()
         except (Broken, HandlerFailed) as error:
             prove(found, self.at, error)
         except KeyboardInterrupt:
@@ -225,9 +228,26 @@ class Search:
                 found.depth = max(found.depth, step + 1)
                 taken += 1
             taken += 1                                  # a walk that ends at once must count as well
+            if self._find_dead_end():
+                return None
             if self._look():
                 return self._stop(f"{self.memory:,} bytes of memory")
         self._stop(f"{self.limit:,} steps of random walks")
+
+    def _find_dead_end(self) -> bool:
+        """Judges the `after_faults` properties in the states seen, and returns whether one is violated."""
+        found, space = self.found, self.space
+        for goal in found.after_faults:
+            state = goal.dead_end(states_at_rest(space, found.parents, space.system.tolerates), found.symmetry)
+            if state is not None:
+                prove_dead_end(found, state, goal)
+                return True
+            if found.result == EXHAUSTED and not goal.has_held:
+                answers = dict.fromkeys(goal.holds(space, state) for state in found.parents)
+                if True not in answers:
+                    errors = (answer for answer in answers if isinstance(answer, str))
+                    goal.obstacle = next(errors, "no run met it or came to a dead end, so raise the bounds")
+        return False
 
     # ---- bookkeeping
 
@@ -275,4 +295,5 @@ class Search:
             found.states = len(self.seen if whole else {state & space.without_notes for state in self.parents})
         found.handler_runs = space.handlers.runs
         found.goals = {goal.__name__: bool(space.goals_met >> k & 1) for k, goal in enumerate(space.judge.goals)}
-        found.not_evaluable = dict(space.judge.not_evaluable)
+        found.not_evaluable = {goal.function.__name__: goal.obstacle for goal in found.after_faults if goal.obstacle}
+        found.not_evaluable |= space.judge.unjudged()

@@ -10,7 +10,7 @@ of it (flights.py). What a handler does depends on its node and the event alone,
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from dslab.sim import NodeError, System
@@ -23,7 +23,7 @@ from .judge import Broken, Judge, View
 from .local_states import FIELD, WIDTH, Full, Locals
 from .queues import Queues
 from .runtime import ExplorerRuntime
-from .steps import Deed, Outcome, Step
+from .steps import Deed, Outcome, Step, Timers
 
 REMEMBERED = 1 << 12                  # states without messages whose steps are at hand
 
@@ -43,7 +43,8 @@ class Space:
         locals, flights, ledger, handlers: the numbers for nodes, messages and bounds, and what handlers do.
         judged: for each node, verdicts on states in which it has just changed.
         goal_states: for each goal the states where it is met. goals_met: the same as bits, one for each goal.
-        start_sent: numbers of the messages that nodes send when they start.
+        start_sent: numbers of the messages that nodes send when they start. start_timers: the timers they set.
+        kinds_taken: the kinds of step that a node could take by itself in some state.
     """
 
     def __init__(self, system: System, bounds: Bounds, judge: Judge, *, ordered: bool = False,
@@ -79,11 +80,30 @@ class Space:
         self.goal_states: list[dict[int, None]] = [{} for _ in judge.goals]
         self.goals_met = 0
         self.start_sent: tuple[int, ...] = ()
+        self.start_timers: dict[str, Timers] = {}
+        self.kinds_taken: set[Any] = set()
+        self._helpers: list[Space] = []
 
     @property
     def handling(self) -> Any:
         """What runs now of what a student may have written, for the watchdog."""
+        if self._helpers:
+            return self._helpers[-1].handling
         return self.handlers.handling or self.judge.asking
+
+    @contextmanager
+    def helped_by(self, helper: Space) -> Iterator[None]:
+        """Lets the watchdog of this space watch the handlers and properties of another."""
+        self._helpers.append(helper)
+        try:
+            yield
+        finally:
+            self._helpers.pop()
+
+    def within(self, bounds: Bounds) -> Space:
+        """Returns a new space of the same system and safety properties, with other bounds."""
+        return Space(self.system, bounds, Judge(self.system, self.judge.safety, [], self.judge.kept),
+                     ordered=self.ordered)
 
     # ---- the first state
 
@@ -100,6 +120,7 @@ class Space:
                                     f"that early: let a timer of {name} run out first, or make another server faulty")
                 state = self.flights.send(state ^ outcome.delta, outcome.sent)
                 self.start_sent += outcome.sent
+                self.start_timers[name] = outcome.timers
                 views = {**views, name: self.locals[i][self.number(state, i)].view}
             self.judge.starting = i + 1 < len(self.names)
             memory, met = self.judge.judge(views, name, memory)
@@ -205,6 +226,7 @@ class Space:
             cost = costs[kind] if kind in costs else self.ledger.cost(used, kind)
             if cost is not None:
                 steps.append((kind, cost, outcomes))
+                self.kinds_taken.add(kind)
         return steps
 
     def arrival(self, message: int, local: int, state: int = 0) -> tuple[Outcome, ...]:
@@ -246,7 +268,7 @@ class Space:
         result: list[int] = []
         keep, judged_bits = self.bounds.kept, self.judged_bits
         for rest, _, outcomes in self._choices(state):
-            for delta, sends, judged, sent, i, _, _ in outcomes:
+            for delta, sends, judged, sent, i, _, _, _ in outcomes:
                 new = rest ^ delta
                 if sends:
                     new = self.flights.send(new, sent) if new & sends and not keep else new | sends
@@ -326,4 +348,5 @@ class Space:
         if outcome is None:
             return deed
         lies = tuple((receiver, bounds.traitors[node][k]) for receiver, k in outcome.lies)
-        return deed._replace(script=outcome.script, lies=lies, sent=tuple(messages[m] for m in outcome.sent))
+        return deed._replace(script=outcome.script, lies=lies, sent=tuple(messages[m] for m in outcome.sent),
+                             timers=outcome.timers)

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from dslab.sim import Message
 
 Flight = tuple[str, str, Message]     # a message with its source and its target
+Timers = tuple[tuple[str, tuple[int, int] | None], ...]     # those that run; if just set, with their range in µs
 
 
 class Outcome(NamedTuple):
@@ -20,6 +21,7 @@ class Outcome(NamedTuple):
     node: int                     # whose step it is, by number
     script: tuple[int, ...] = ()  # outcomes drawn
     lies: tuple[tuple[str, int], ...] = ()      # (receiver, which lie) where a traitor does not tell the truth
+    timers: Timers = ()
 
 
 class Step(NamedTuple):
@@ -40,7 +42,7 @@ class Deed(NamedTuple):
         timer: the one that runs out. request: the one that is made. join: through which node.
         script: outcomes of what the node draws.
         lies: (receiver, fields) where a traitor does not tell the truth.
-        sent: what the node sends, in order.
+        sent: what the node sends, in order. timers: those of the node afterwards.
     """
 
     kind: str
@@ -52,3 +54,4 @@ class Deed(NamedTuple):
     lies: tuple[tuple[str, Mapping[str, Any]], ...] = ()
     sent: tuple[Flight, ...] = ()
     join: str | None = None
+    timers: Timers = ()

@@ -11,12 +11,13 @@ from itertools import combinations, pairwise
 from typing import Any
 
 from dslab.sim.errors import ScheduleError
+from dslab.sim.timers import split_timer
 from dslab.sim.topology import can_swap
 from dslab.sim.values import parts
 
 from .frozen import freeze, renamed
 from .judge import Broken
-from .local_states import FIELD, WIDTH
+from .local_states import FIELD, WIDTH, renamed_timers
 from .runtime import HandlerFailed
 from .space import Space
 from .steps import Step
@@ -38,7 +39,8 @@ class Symmetry:
         self.space = space
         self.groups = [list(group) for group in space.system.interchangeable]
         if not self.groups:
-            raise ScheduleError("symmetry: this system does not say which nodes are interchangeable")
+            raise ScheduleError("symmetry: this system does not say which nodes are interchangeable; name the servers "
+                                'that differ only by name, as in System(..., interchangeable=[["n2", "n3"]])')
         members = [name for group in self.groups for name in group]
         named = [r["to"] for r in space.bounds.requests if r.get("to") in members] + [
             node for node in space.bounds.traitors if node in members]
@@ -128,7 +130,8 @@ class Symmetry:
             local = self.space.locals[i][number]
             place = ME if self.space.names[i] == name else i
             what = self._without_names([local.attributes, vars(local.view.state)], name, group)
-            known = self._of_local[i, number, name] = self._number((place, local.up, local.timers, what))
+            timers = renamed_timers(local.timers, {other: ME if other == name else OTHER for other in group})
+            known = self._of_local[i, number, name] = self._number((place, local.up, timers, what))
         return known
 
     def _message(self, number: int, name: str, group: list[str]) -> int | None:
@@ -164,8 +167,10 @@ class Symmetry:
         for i, node in enumerate(space.names):
             number, target = (state >> i * WIDTH) & FIELD, names.get(node, node)
             local = space.locals[i][number]
-            named = self._named((i, number), [local.attributes, {k: v for k, v in vars(local.view.state).items()
-                                                                 if k != "id"}])
+            named = self._mentions.get((i, number))
+            if named is None:
+                shown = {k: v for k, v in vars(local.view.state).items() if k != "id"}
+                named = self._named((i, number), [local.attributes, shown, *map(split_timer, local.timers)])
             key = (i, number, target, tuple(names.get(name, name) for name in named))
             if key not in self._renamed:
                 self._renamed[key] = space.locals.renamed(i, number, space.index[target], names)

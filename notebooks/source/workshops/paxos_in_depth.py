@@ -837,7 +837,7 @@ Lab(paxos.cases.stage(), seed=case.seed, schedule=case.schedule, until=case.unti
 # %% name="flp-search" tags=["play"]
 for ballots in (1, 2, 3):
     found = explore(pair(), timeouts=ballots + 1, always=[decides_within(ballots)], goals=())
-    print(found.text)
+    print(found.summary)
 
 # %% [markdown] name="flp-search-lab-task" tags=["play"]
 # Each further ballot takes four more actions, and this can go on forever. Play the last run, and watch what arrives

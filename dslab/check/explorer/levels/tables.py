@@ -115,6 +115,13 @@ class Parents(Mapping[int, int | None]):
         """The state with this number."""
         return joined(self.states.take([number]))[0]
 
+    def without(self, bits: int) -> Iterator[int]:
+        """Yields the states that have none of these bits."""
+        mask = widened(split([bits]), len(self.states.words))[:len(self.states.words)]
+        for start in range(0, len(self), PIECE):
+            piece = self.states.words[:, start:min(start + PIECE, len(self))]
+            yield from joined(piece[:, ~(piece & mask).any(axis=0)])
+
     def __len__(self) -> int:
         return self.before.count
 

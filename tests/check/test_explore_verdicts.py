@@ -1,0 +1,254 @@
+"""The explorer reports dead ends, reads ordinary Python rightly, and says what its verdict rests on."""
+
+import random
+import warnings
+from functools import partial
+
+import pytest
+
+from dslab import ClientReply, Network, Node, System, at, check_trace, explore, message, show_counterexample, simulate
+from dslab.check.progress import every_request_is_answered
+from dslab.check.steps_text import SENTENCES, numbered_steps, trace_of
+from dslab.sim import ScheduleError
+from dslab.sim.verbs import VERBS
+from tests.check.test_explore_levels import arrays
+from tests.inputs.library import redlock, three_phase
+
+
+@message
+class Unlock:
+    pass
+
+
+@message
+class Enter:
+    pass
+
+
+class Race(Node):
+    def on_start(self):
+        self.open = self.done = False
+        if self.id == "n1":
+            self.broadcast(Unlock())
+            self.on_again_timeout()
+
+    def on_again_timeout(self):
+        self.broadcast(Enter())
+
+    def on_unlock(self, sender, m):
+        self.open = True
+
+    def on_enter(self, sender, m):
+        self.done = self.open
+
+
+class Retrying(Race):
+    def on_again_timeout(self):
+        self.broadcast(Enter())
+        self.set_timer("again", after=50)
+
+
+def done(node):
+    def is_done(world):
+        return world.nodes[node].done
+    return is_done
+
+
+def all_done(world):
+    return all(server.done for server in world.servers[1:] if server.status == "up") or "somebody is not done"
+
+
+def replays(found):
+    return found.result == check_trace(trace_of(found.system, found.case))[-1].status == "violated"
+
+
+def test_eventually_passes_and_tells_of_runs_that_end_without_it():
+    found = explore(System(Race, 2, eventually=[done("n2")]))
+    assert found.passed and "in some run, but there are runs that end without it" in found.text
+    assert "in some run" in repr(found)
+    assert "in some run." in explore(System(Retrying, 2, eventually=[done("n2")])).text
+
+
+@pytest.mark.parametrize("how", [{}, {"search": "depth-first"}, {"search": "random walk", "states": 200},
+                                 {"symmetry": True}, {"copying": "deepcopy"}, {"duplicates": 1}])
+@pytest.mark.parametrize("wide", [1, 10**9])
+def test_every_search_finds_the_dead_end_and_none_in_the_repair(how, wide):
+    made = partial(System, nodes=3, after_faults=[all_done], interchangeable=[["n2", "n3"]])
+    with arrays(wide):
+        assert replays(explore(made(Race), **how))
+        assert explore(made(Retrying), timeouts=1, **how).verdict is None
+
+
+def test_a_dead_end_has_numbered_steps():
+    found = explore(System(Race, 2, after_faults=[all_done]))
+    assert found.text.splitlines()[1:] == [
+        "   1. Enter from n1 to n2 arrives.", "   2. Unlock from n1 to n2 arrives.",
+        "This is a dead end after 2 actions: somebody is not done, and nothing more can happen."]
+
+
+def test_retrying_in_vain_is_a_dead_end():
+    found = explore(System(Retrying, 2, after_faults=[all_done]), losses=1)
+    assert replays(found) and "no timer or message will ever change that" in found.text
+    assert show_counterexample(found).trace().until_us < 1_000_000
+
+
+def test_messages_that_are_kept_hide_no_dead_end_and_make_none():
+    assert explore(System(Race, 2, after_faults=[all_done]), network="any number").passed
+    assert replays(explore(System(Race, 2, after_faults=[done("n1")]), network="any number"))
+
+
+def test_a_server_may_stay_down_only_if_the_system_tolerates_it():
+    found = explore(System(Retrying, 3, after_faults=[all_done], tolerates=0), crashes=1)
+    assert found.passed and "tolerates=0" in found.text
+    assert replays(explore(System(Retrying, 3, after_faults=[all_done], tolerates=1), crashes=1))
+    assert replays(explore(System(Race, 3, after_faults=[done("n2")], network=Network(fifo=True)), crashes=1))
+
+
+def test_symmetry_refuses_a_goal_that_names_one_of_a_group():
+    with pytest.raises(ScheduleError, match="symmetry"):
+        explore(System(Retrying, 3, after_faults=[done("n3")], interchangeable=[["n2", "n3"]]), symmetry=True)
+    with pytest.raises(ScheduleError, match=r"System\(\.\.\., interchangeable="):
+        explore(three_phase.system(False), symmetry=True)
+
+
+class AnswersOnce(Node):
+    def on_start(self):
+        self.last = 0
+
+    def on_client_request(self, sender, m):
+        if m.number > self.last:
+            self.last = m.number
+            self.send(sender, ClientReply(m.number, True))
+
+
+def test_a_lost_reply_that_is_never_repeated_is_found():
+    search = partial(explore, System(AnswersOnce, 1, clients=1, after_faults=[every_request_is_answered]),
+                     requests=[{"command": "x=1"}, {"command": "x=2"}])
+    assert search().passed
+    found = search(losses=1)
+    assert replays(found) and "to c1 is lost" in found.text
+
+
+class Walker(Node):
+    edges = ()
+
+    def on_start(self):
+        self.go(0)
+
+    def go(self, place):
+        self.place = place
+        if self.edges[place]:
+            self.set_timer("step", after=10)
+
+    def on_step_timeout(self):
+        self.go(self.random.choice(self.edges[self.place]))
+
+
+@pytest.mark.parametrize("seed", range(25))
+def test_dead_ends_agree_with_reachability_in_a_graph(seed):
+    draw = random.Random(seed)
+    edges = tuple(tuple(draw.sample(range(6), draw.choice([0, 1, 2, 2, 3]))) for _ in range(6))
+
+    def within(steps, places):
+        return within(steps - 1, places.union(*(edges[place] for place in places))) if steps else places
+    system = System(Walker, 1, options={"edges": edges}, after_faults=[lambda world: world.servers[0].place == 5])
+    stuck = any(5 not in within(6, {place}) for place in within(2, {0}))
+    assert (explore(system, timeouts=2).result == "violated") == stuck
+
+
+def test_a_goal_beyond_the_bounds_neither_fails_nor_passes():
+    edges = tuple((place + 1,) for place in range(400))
+    found = explore(System(Walker, 1, options={"edges": edges}, after_faults=[lambda w: w.servers[0].place > 390]))
+    assert found.verdict is None and not found.passed and "raise the bounds" in found.text
+
+
+class Replica(Race):
+    def on_start(self):
+        super().on_start()
+        self.status = "normal"
+
+    def on_unlock(self, sender, m):
+        self.status = "changing"
+
+
+def test_a_status_of_its_own_is_kept_apart():
+    search = partial(explore, System(Replica, 2), crashes=1, restarts=1)
+    found = search(always=[lambda world: sum(server.status == "up" for server in world.servers) < 2])
+    assert not found.passed and "ambiguous" in found.text
+    assert search(always=[lambda world: world.own("n2", "status") == "normal"]).result == "violated"
+    assert search(goals=[lambda world: world.status_of("n2") == "crashed"]).passed
+    with pytest.warns(UserWarning, match="ambiguous"):
+        assert search(always=[lambda world: world.nodes["n2"].status != "changing"]).result == "violated"
+
+
+def test_ordinary_python_gets_true_verdicts():
+    def never_open(world):
+        assert not world.nodes["n2"].open, "n2 is open"
+    race = System(Race, 2)
+    assert explore(race, always=[never_open]).verdict.violation.text == "n2 is open"
+    assert not explore(System(Race, 2, eventually=[done("n1"), done("n2")])).passed
+    assert not explore(race, goals=[lambda world: "not done yet"]).passed
+    assert explore(race, always=[partial(lambda limit, world: None, 1)]).passed
+    assert "let the nodes note them" in explore(race, always=[lambda world: len(world.messages) < 9]).text
+
+
+def test_a_deadline_cannot_be_judged_but_a_sentence_may_name_the_time():
+    found = explore(System(Race, 2, always=[lambda w: w.time_us < 100_000 or w.nodes["n2"].done]))
+    assert not found.passed and "no clock" in found.text
+    found = explore(System(Race, 2, always=[lambda w: not w.nodes["n2"].done or f"done at {w.time_us}"]))
+    assert found.result == "violated" and not found.not_evaluable
+
+
+def test_only_a_failed_result_warns_as_a_truth_value():
+    with pytest.warns(UserWarning, match="result.passed"):
+        assert explore(three_phase.system(True), timeouts=2)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        assert explore(three_phase.system(False))
+
+
+def test_the_text_names_what_was_not_tried():
+    text = explore(three_phase.system(True)).text
+    assert "timer `alone` never ran out" in text and "Crashes, restarts, losses and duplicates were not tried" in text
+    text = explore(three_phase.system(False), timeouts=1, crashes=1).text
+    assert "allow 1 timeout and 1 crash" in text and "never ran out" not in text
+    doubling = System(Race, 2, network=Network(duplicate=0.5))
+    assert "no property" in explore(doubling).text and "network duplicates" in explore(doubling).text
+    assert "network duplicates" not in explore(doubling, duplicates=1).text
+
+
+class TwoTimers(Node):
+    first = (10, 10)
+
+    def on_start(self):
+        self.ticks, self.rang = 0, None
+        self.set_timer("tick", between=self.first)
+        self.set_timer("bell", after=100)
+
+    def on_tick_timeout(self):
+        self.ticks += 1
+
+    def on_bell_timeout(self):
+        self.rang = self.ticks
+
+
+@pytest.mark.parametrize(("first", "wrong", "flagged"), [
+    ((10, 99), [0], True), ((10, 100), [0], False), ((10, 10), [0, 1], False), ((101, 200), [1], True)])
+def test_only_a_timer_that_matters_contradicts_a_run(first, wrong, flagged):
+    system = System(TwoTimers, 1, options={"first": first}, always=[lambda world: world.servers[0].rang not in wrong])
+    found = explore(system, timeouts=2)
+    assert found.result == "violated" and ("contradicts" in found.text) == flagged
+
+
+def test_repaired_redlock_is_flagged_and_real_bugs_are_not():
+    assert "contradicts" in explore(redlock.system(False), timeouts={"try": 2, "expiry": 4}).text
+    for found in (explore(redlock.system(True), timeouts={"try": 2}, crashes=1, restarts=1),
+                  explore(three_phase.system(True), timeouts=2)):
+        assert found.result == "violated" and "contradicts" not in found.text
+
+
+def test_every_verb_has_a_sentence_and_the_trace_supplies_names():
+    assert SENTENCES.keys() == VERBS.keys()
+    schedule = [at(1, "timeout", node="n1"), at(1200, "partition", groups=[["n2"]])]
+    assert numbered_steps(schedule, simulate(System(Retrying, 3), seed=1, schedule=schedule, until=2)) == [
+        "   1. At 1 ms, n1's timer `again` runs out.", "   2. At 1,200 ms, the network splits into {n2} and {n1, n3}."]
