@@ -77,6 +77,7 @@ class Offer:
     beside: str | None = None       # a field that the lab writes beside each server
     after_faults: tuple[Callable[..., Any], ...] = ()       # the goals that it promises once the faults have ended
     answers: bool = False           # whether it also promises to answer every request then
+    adapt: Callable[[System], Offer | None] | None = None       # for `offer_of`, if its systems differ in their offers
 
     def values(self, nodes: int, chosen: Mapping[str, Any]) -> dict[str, int]:
         """Every setting's value, chosen or default. Raises OfferError for a wrong name or value."""
@@ -142,6 +143,8 @@ def offer_of(system: System) -> Offer | None:
                    if base.__module__.startswith("dslab.protocols.")]
         for name in takewhile(offered.__contains__, dict.fromkeys(folders)):
             candidate = offer(name)
+            if candidate.adapt:
+                return candidate.adapt(system)
             usual = candidate.system(candidate.sizes[0])
             roles = tuple(usual.classes[server] for server in usual.servers)
             if all(issubclass(running, roles) for running in classes):

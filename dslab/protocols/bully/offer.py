@@ -12,4 +12,5 @@ OFFER = Offer(
         "answers-only": Variant("Answers, but does not take over", {"server": variants.AnswersOnly}, cases.CALM),
     },
     settings=(Setting("answer", "Wait for an answer", 10, protocol.ANSWER, 400, "ms"),),
+    answers=True,       # a server finds out that it follows the wrong leader only when a client asks
 )

@@ -12,4 +12,5 @@ OFFER = Offer(
               "anyone-reads": Variant("Every server answers reads", {"server": variants.AnyoneReads})},
     settings=(Setting("ping", "Time between pings", 25, 50, 500, "ms"),
               Setting("dead", "Missed pings until removal", 1, 4, 10)),
+    answers=True,
 )

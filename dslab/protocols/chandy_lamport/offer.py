@@ -22,4 +22,5 @@ OFFER = Offer(
     },
     settings=(Setting("payments", "Payments", 0, 8, 20),
               Setting("starters", "Banks that start", 1, 1, lambda nodes: nodes)),
+    after_faults=(protocol.snapshot_complete,),
 )

@@ -12,4 +12,5 @@ OFFER = Offer(
     settings=QUORUM.settings, faults=QUORUM.faults, idle=True,
     variants={"last-writer-wins": Variant("The last writer wins", {"server": variants.LastWriterWins}),
               "takes-one": Variant("A client keeps only one sibling", {"client": variants.TakesOne})},
+    answers=True,       # its notes assume, and do not promise, that every write reaches all replicas
 )

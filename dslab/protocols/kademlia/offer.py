@@ -12,4 +12,5 @@ OFFER = Offer(
     variants={"asks-once": Variant("A lookup asks no closer servers", {"server": variants.AsksOnce}),
               "counts-distance": Variant("Distance is a difference, not XOR", {"server": variants.CountsDistance})},
     settings=(Setting("k", "Bucket size and replicas k", 1, 2, 5), Setting("alpha", "Parallel queries α", 1, 2, 5)),
+    answers=True,
 )

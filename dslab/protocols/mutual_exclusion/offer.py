@@ -1,7 +1,7 @@
 """Ricart and Agrawala's algorithm in the playground and in `run`."""
 
 from ..offers import Offer, Setting, Variant
-from . import protocol, variants
+from . import properties, protocol, variants
 from .theory import TIE
 
 OFFER = Offer(
@@ -13,4 +13,5 @@ OFFER = Offer(
         "opposite-orders": Variant("Takes two locks in opposite orders", {"orders": ("AB", "BA")}, TIE),
     },
     settings=(Setting("turns", "Entries of each server", 1, 3, 20), Setting("work", "Time inside", 10, 50, 500, "ms")),
+    after_faults=(properties.all_served,),
 )

@@ -13,4 +13,5 @@ OFFER = Offer(
         "half-is-enough": Variant("Needs no majority", {"server": variants.HalfIsEnough}),
     },
     settings=(Setting("retry", "Shortest wait for a new ballot", 20, 100, 1000, "ms", up_to_double),),
+    answers=True,       # a server that has missed the decision learns it only when a client asks
 )

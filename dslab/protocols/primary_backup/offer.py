@@ -16,4 +16,5 @@ OFFER = Offer(
     sizes=(2, 3, 5), requests=(PUT, GET), faults=CHAIN.faults, settings=CHAIN.settings,
     variants={"reads-alone": Variant("The primary answers reads alone", {"server": variants.ReadsAlone}, OLD_PRIMARY),
               "answers-first": Variant("The primary does not wait for its backup", {"server": variants.AnswersFirst})},
+    answers=True,
 )

@@ -37,4 +37,5 @@ OFFER = Offer(
         "reads-alone": Variant("A replica answers reads alone", {"server": ReadsAlone}),
         "last-arrival-wins": Variant("The last write to arrive wins", {"server": KeepsLastArrival}, OVERTAKEN),
     },
+    answers=True,
 )

@@ -13,4 +13,5 @@ OFFER = Offer(
     },
     settings=(Setting("starters", "Servers that start", 1, lambda nodes: nodes, lambda nodes: nodes,
                       convert=lambda count: tuple(f"n{i}" for i in range(1, count + 1))),),
+    after_faults=protocol.EVENTUALLY, answers=True,
 )

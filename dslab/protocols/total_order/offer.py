@@ -2,8 +2,23 @@
 
 from functools import partial
 
+from dslab.sim import World, title
+
 from ..offers import Offer, Request, Variant
 from . import cases, protocol, variants
+
+
+@title("Every update is delivered")
+def all_delivered(world: World) -> bool | str:
+    """Every running server has delivered every update."""
+    servers = protocol.running(world)
+    updates = {tuple(entry) for server in servers for entry in (*server.delivered, *server.queue)}
+    for server in servers:
+        if missing := updates - set(map(tuple, server.delivered)):
+            _, sender, text = min(missing)
+            return f"{server.id} has not delivered the update {text} from {sender}"
+    return True
+
 
 OFFER = Offer(
     "Total order by timestamps", "Crash one server, and broadcast an update: it stays in every queue.",
@@ -13,4 +28,5 @@ OFFER = Offer(
         "majority": Variant("Waits only for a majority", {"server": variants.MajorityIsEnough}, cases.SLOW),
         "ties-by-arrival": Variant("Breaks ties by arrival", {"server": variants.TiesByArrival}, cases.CALM),
     },
+    after_faults=(all_delivered,), answers=True,
 )

@@ -14,4 +14,5 @@ OFFER = Offer(
         "majority-commits": Variant("Commits with a majority", {"manager": variants.MajorityCommits}, ONE_ABORTS),
         "changes-its-mind": Variant("Aborts after preparing", {"resource": variants.ChangesItsMind}),
     },
+    # It promises no progress: nothing is sent again, so a prepared server that misses the decision waits for ever.
 )
