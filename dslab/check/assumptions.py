@@ -13,7 +13,7 @@ from dslab.sim.topology import link_words
 from dslab.sim.wording import count, listed
 
 from .exercises.printed import captured
-from .invariants import HELD, check_trace
+from .invariants import HELD, NOT_YET, check_trace
 
 HAPPENED = {
     "crash": "{node} crashed", "restart": "{node} restarted", "leave": "{node} left", "pause": "{node} paused",
@@ -43,6 +43,22 @@ class Blame(NamedTuple):
 
 def broken_assumption(system: System, trace: Trace, prop: Callable[..., Any], event: int) -> str | None:
     """Explains a violation by the faults before it that the property does not allow; None if there are none."""
+    blame = _blame_for(system, trace, prop, event)
+    if blame is None:
+        return None
+    if not blame.confirmed:
+        return f"In this run, {blame.faults}. But the run goes wrong without that too, so there is another cause."
+    return (f"This property assumes that {blame.assumed}. But {blame.faults}, so the code need not be wrong. "
+            "Without that, it holds in this run.")
+
+
+def is_excused(system: System, trace: Trace, prop: Callable[..., Any], event: int) -> bool:
+    """Whether faults that the property does not allow came before its violation, and it holds without them."""
+    blame = _blame_for(system, trace, prop, event)
+    return blame is not None and blame.confirmed
+
+
+def _blame_for(system: System, trace: Trace, prop: Callable[..., Any], event: int) -> Blame | None:
     assumptions = _declared(system, [prop])
     if (getattr(prop, "__module__", None) or "").startswith("dslab."):      # what the whole course assumes
         if not any("turn_traitor" in assumption.verbs for assumption in assumptions):
@@ -52,12 +68,7 @@ def broken_assumption(system: System, trace: Trace, prop: Callable[..., Any], ev
     blame = _blame(system, trace, assumptions, [prop], event)
     if blame is None or not blame.confirmed:
         blame = _blame_network(system, trace, assumptions, prop) or blame
-    if blame is None:
-        return None
-    if not blame.confirmed:
-        return f"In this run, {blame.faults}. But the run goes wrong without that too, so there is another cause."
-    return (f"This property assumes that {blame.assumed}. But {blame.faults}, so the code need not be wrong. "
-            "Without that, it holds in this run.")
+    return blame
 
 
 def unforeseen_fault(system: System, trace: Trace) -> str | None:
@@ -142,6 +153,8 @@ def _goes_well(system: System, trace: Trace, schedule: list[Action], properties:
                              budget=10_000 + 10 * len(trace))
     except DslabError:
         return False
+    if goals := [prop for prop in properties if prop in system.after_faults]:
+        return all(verdict.status in (HELD, NOT_YET) for verdict in check_trace(again, after_faults=goals))
     return all(verdict.status == HELD for verdict in check_trace(again, properties))
 
 

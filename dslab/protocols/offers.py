@@ -77,6 +77,7 @@ class Offer:
     beside: str | None = None       # a field that the lab writes beside each server
     after_faults: tuple[Callable[..., Any], ...] = ()       # the goals that it promises once the faults have ended
     answers: bool = False           # whether it also promises to answer every request then
+    tolerates: Callable[[System], int] | None = None    # how many servers may stay down then, if not a minority
     adapt: Callable[[System], Offer | None] | None = None       # for `offer_of`, if its systems differ in their offers
 
     def values(self, nodes: int, chosen: Mapping[str, Any]) -> dict[str, int]:

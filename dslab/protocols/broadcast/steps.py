@@ -6,6 +6,7 @@ from typing import Any
 
 from dslab.sim.feedback import with_question
 from dslab.sim.finding import Finding
+from dslab.sim.trace import status_in
 
 from .outcomes import Outcome, examine, system_of
 
@@ -33,7 +34,7 @@ def crashes(server: Any, seed: int = 1, **options: Any) -> Finding:
 def _question(outcome: Outcome) -> str:
     """Asks about a survivor that has the message and one that lacks it."""
     trace = outcome.trace
-    survivors = {name: state for name, state in trace.state_at(len(trace) - 1).items() if state["status"] == "up"}
+    survivors = {name: state for name, state in trace.state_at(len(trace) - 1).items() if status_in(state) == "up"}
     knows = next((name for name, state in survivors.items() if state.get("news")), None)
     lacks = next((name for name, state in survivors.items() if not state.get("news")), None)
     if heard := next((m for m in trace.messages if m.target == lacks), None):

@@ -12,6 +12,7 @@ from itertools import pairwise
 
 from dslab.sim import Event, System, Trace, title, violation
 from dslab.sim.assumptions import CONNECTED, RELIABLE, TIMELY, Assumption, assumes
+from dslab.sim.trace import status_in
 
 from ..identifiers import identifier, way
 
@@ -45,7 +46,7 @@ def _gaps_are_shorter(setting: str, system: System, trace: Trace, end: Event) ->
         mended_us = first.time_us + ROUNDS * period * 1000 if period else end.time_us
         failed = {event.node for event in failures if first.time_us <= event.time_us <= mended_us}
         ring = sorted((state["position"], name) for name, state in trace.state_at(max(first.id - 1, 0)).items()
-                      if state["status"] in ("up", "paused") and "position" in state)
+                      if status_in(state) in ("up", "paused") and "position" in state)
         gap = min(length or 1, max(2, len(ring) - 1))       # a small ring has shorter lists
         names = [name for _, name in ring] * 2
         if any(failed.issuperset(names[start:start + gap]) for start in range(len(ring))):

@@ -48,4 +48,5 @@ OFFER = Offer(
               "single-total": Variant("One total for all replicas", {"server": variants.SingleTotal})},
     settings=(Setting("gossip", "Shortest time between gossip", 50, 150, 1000, "ms", up_to_double),),
     after_faults=(updates_arrive,), answers=True, adapt=_for_data_type,
+    tolerates=lambda system: 0,     # a client stays with its replica
 )

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from dslab.sim import System, World, title
 from dslab.sim.case import Case, at
 
 from ..offers import GET, PUT, Offer, Setting, Variant
@@ -22,6 +23,23 @@ class KeepsLastArrival(protocol.Replica):
         self.versions[key] = [list(version), value]
 
 
+@title("Operations finish")
+def operations_finish(world: World) -> bool | str:
+    """Every operation ends, except for a write whose coordinator stays down."""
+    for client in world.clients:
+        stranded = "=" in str(client.command) and world.nodes[client.contact].status != "up"
+        if client.status == "up" and client.command is not None and not stranded:
+            return f"{client.id} has no answer to `{client.command}`"
+    return True
+
+
+def _spare_replicas(system: System) -> int:
+    """How many of a key's replicas neither quorum needs."""
+    server = system.classes[system.servers[0]]
+    replicas, read, write = (int(system.options.get(name, getattr(server, name))) for name in ("N", "R", "W"))
+    return max(0, min(replicas, len(system.servers)) - max(read, write))
+
+
 OVERTAKEN = Case("overtaken", "An old write reaches n3 after a newer one.", [
     at(0, "link", source="n1", target="n3", latency=300), at(10, "request", command="x=1", to="n1"),
     at(100, "crash", node="n1"), at(110, "request", command="x=2", to="n2")], until=1_000)
@@ -37,5 +55,5 @@ OFFER = Offer(
         "reads-alone": Variant("A replica answers reads alone", {"server": ReadsAlone}),
         "last-arrival-wins": Variant("The last write to arrive wins", {"server": KeepsLastArrival}, OVERTAKEN),
     },
-    answers=True,
+    after_faults=(operations_finish,), tolerates=_spare_replicas,
 )

@@ -12,6 +12,7 @@ from dslab.sim import Event, Network, Node, System, Trace, message, title, viola
 from dslab.sim.assumptions import RELIABLE, TIMELY, Assumption, assumes
 from dslab.sim.errors import ScheduleError
 from dslab.sim.properties import Violation, World
+from dslab.sim.trace import status_in
 
 LATENCY = 40     # ms one way
 TIMEOUT = 120    # ms until a server asks its helpers
@@ -128,7 +129,7 @@ def _a_path_works(system: System, trace: Trace, suspicion: Event) -> bool:
     sent = [m for m in trace.messages if start <= m.sent_us < end - LATENCY * 1000]
     faulty = [{m.source, m.target} for m in sent
               if m.fate != "delivered" or (m.end_us or 0) > m.sent_us + LATENCY * 1000]
-    steady = {name for name in trace.servers if state[name]["status"] == "up"}
+    steady = {name for name in trace.servers if status_in(state[name]) == "up"}
     for event in trace.events[:suspicion.id + 1]:
         if event.time_us >= start and event.kind in ("restart", "join", "resume"):
             steady -= {event.node}
