@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from dslab.sim import Network, Node, System, Trace
@@ -95,10 +95,10 @@ class Calm:
         self.obstacle = next((LASTING[repair["do"]].format(**repair) for repair in repairs(actions, system)), None)
         if len(self.faulty) > system.tolerates:
             self.obstacle = f"{self.faulty_text}, and the system has tolerates={system.tolerates}"
-        self._under_way = list(_under_way(trace))
+        self._waits, waiting = _waits(trace)
         idle_us = trace.until_us - trace.events[-1].time_us if len(trace) else 0
         saved = system.by_hand or idle_us > sum(latency_range_us(system.disk, "disk"))
-        self.final = bool(trace.source) and saved and not self._under_way and len(actions) == len(trace.schedule)
+        self.final = bool(trace.source) and saved and not waiting and len(actions) == len(trace.schedule)
 
     @property
     def faulty_text(self) -> str:
@@ -107,14 +107,22 @@ class Calm:
 
     def deadline_us(self, since_us: int) -> int:
         """Returns until when to wait for a goal that has been false since a time; slow timers get their turn."""
-        deadline = since_us + self.patience_us
-        slow = [due for begun, due in self._under_way if begun <= deadline and 2 * (due - begun) > self.patience_us]
+        deadline, half = since_us + self.patience_us, self.patience_us // 2
+        slow = [due + half for begun, due in self._waits if begun <= deadline and due - begun > half]
         return max([deadline, *slow])
 
 
-def _under_way(trace: Trace) -> Iterator[tuple[int, int]]:
-    """Yields the start and the due time of each timer and message that is left when a run ends."""
-    timers = {(trace._events[event][2], change[0]): change[1]
-              for event, patch in trace._patches.items() for change in patch if change[0][0] == "@"}
-    yield from ((timer[0], timer[1]) for timer in timers.values() if timer)
-    yield from ((record[4], record[5]) for record in trace._messages if record[8] in ("in flight", "held"))
+def _waits(trace: Trace) -> tuple[list[tuple[int, int]], bool]:
+    """Returns the start and due time of each timer and message that was not called off, and whether any is left."""
+    waits = [(sent, due) for _, _, _, _, sent, due, _, _, fate, *_ in trace._messages if fate != "dropped"]
+    timers: dict[tuple[str, str], Any] = {}
+    for event, patch in trace._patches.items():
+        _, kind, node, _, _, detail = trace._events[event]
+        if kind == "timer" and (timer := timers.get((node, f"@{detail}"))):
+            waits.append((timer[0], min(timer[1], trace._events[event][0])))
+        for change in patch:
+            if change[0][0] == "@":
+                timers[node, change[0]] = change[1]
+    running = [(timer[0], timer[1]) for timer in timers.values() if timer]
+    flying = any(record[8] in ("in flight", "held") for record in trace._messages)
+    return waits + running, flying or bool(running)

@@ -108,6 +108,7 @@ def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually
                     continue
                 outcome = outcome_of(prop, i < len(always), found)
             except (Exception, SystemExit) as error:   # a property may ask for what this protocol does not show
+                early.pop(i, None)
                 outcome = outcome_of_error(prop, i < len(always), error)
                 if outcome and isinstance(error, AttributeError) and len(begun) < len(trace.servers):
                     early[i], outcome = (NOT_EVALUABLE, world.event, outcome[1]), None   # a server has yet to start

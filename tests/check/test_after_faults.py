@@ -97,6 +97,7 @@ def test_every_random_fault_can_be_ended():
 
 def test_slow_is_not_stuck():
     assert judged(System(Late, 1, options={"tick": 8000}, after_faults=[is_done]), until=7000).status == "not yet"
+    assert judged(System(Late, 1, options={"tick": 7000}, after_faults=[is_done]), until=7001).status == "not yet"
     assert judged(System(Race, 2, network=Network(20_000), after_faults=[in_order])).status == "not yet"
     assert judged(System(Race, 2, after_faults=[in_order]).stepped()).status == "not yet"
     assert find_stall(System(Late, 1, after_faults=[is_done]), Case("", "", [], 5000)) is None

@@ -193,6 +193,10 @@ test("a violation ahead stays unknown until it has been seen", () => {
   assert.equal(chipStatus(linear, unknown, 0), "unknown");
   assert.equal(chipStatus(progress, waiting, 9e9), "waiting");
   assert.equal(chipStatus(progress, { status: "reached", time_us: 5 }, 6), "reached");
+  for (const status of ["held", "violated"]) {
+    assert.deepEqual([4, 5].map((us) => chipStatus({ kind: "after faults" }, { status, time_us: 5 }, us)), ["waiting", status]);
+  }
+  assert.equal(chipStatus({ kind: "after faults" }, waiting, 9e9), "waiting");
 });
 
 test("a violated chip opens the bar, which goes to the event and marks the culprits", () => {

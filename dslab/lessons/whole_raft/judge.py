@@ -20,6 +20,7 @@ from dslab.check.steering import Shortening
 from dslab.sim import BudgetError, DslabError, System, Trace
 from dslab.sim.case import Case
 from dslab.sim.feedback import Verbatim
+from dslab.sim.trace import status_in
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import count
 from dslab.widgets.report import reporting
@@ -139,7 +140,7 @@ def _servers(trace: Trace) -> list[str]:
     """Where each server has got to."""
     end = trace.state_at(len(trace) - 1)
     return ["  The lab does not mark this property. These are the servers at the end of the run:", *(
-        f"    {name} is {end[name]['status']}." if end[name]["status"] != "up" else
+        f"    {name} is {status_in(end[name])}." if status_in(end[name]) != "up" else
         f"    {name} is a {end[name]['role']} in term {end[name]['term']}, with log length {len(end[name]['log'])} "
         f"and commit index {end[name]['commit_index']}." for name in trace.servers)]
 
