@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar
 
 from dslab.sim import DslabError, Simulation, System, Trace, simulate
-from dslab.sim.case import Case, at
+from dslab.sim.case import Case
 from dslab.sim.debuggers import no_breakpoints
 
 from .exercises.printed import Printed
@@ -57,7 +57,7 @@ class Steering:
 
     def do(self, verb: str, **arguments: Any) -> None:
         """Adds an action at the present time."""
-        self.simulation.plan(at(self.now, verb, **arguments))
+        self.simulation.plan({"at": self.now, "do": verb, **arguments})
 
     def sleep(self, ms: float, until: Callable[[], object] = lambda: False) -> bool:
         """Runs for so long, or until something is true; returns whether it is."""

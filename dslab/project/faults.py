@@ -42,9 +42,9 @@ class Fault(NamedTuple):
         """What the simulator does, in a system of these nodes."""
         kind, server, start, end = self
         if kind in ("crash", "power", "pause"):
-            begin, undo = ("pause", "resume") if kind == "pause" else ("crash", "restart")
             for node in SERVERS if kind == "power" else [server]:
-                yield from (at(start, begin, node=node), at(end, undo, node=node))
+                yield at(start, "pause" if kind == "pause" else "crash", node=node)
+                yield at(end, "resume" if kind == "pause" else "restart", node=node)
         elif kind == "partition":
             side = [server, *living_with(server)]
             yield at(start, "partition", groups=[side, [node for node in nodes if node not in side]])

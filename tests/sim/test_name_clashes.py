@@ -37,7 +37,7 @@ def test_a_handler_in_the_place_of_on_start_is_explained():
     class Starter(Node):
         def on_start(self, sender, m):
             pass
-    with pytest.raises(NodeError, match="runs when the node starts.*rename the message"):
+    with pytest.raises(NodeError, match=r"runs when the node starts.*rename the message"):
         simulate(System(Starter, 2), seed=1)
 
 

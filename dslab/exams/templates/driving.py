@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from dslab.sim import Node
+from dslab.sim.timers import Timer
 
 Mail = list[tuple[str, str, Any]]  # source, target, message
 
@@ -16,10 +17,10 @@ class ByHand(Node):
     def send(self, to: str, m: object) -> None:
         self.mail.append((self.id, to, m))
 
-    def set_timer(self, name: str, **when: Any) -> None:
+    def set_timer(self, name: Timer, **when: Any) -> None:
         """The question says who times out."""
 
-    def cancel_timer(self, name: str) -> None:
+    def cancel_timer(self, name: Timer) -> None:
         """No timer runs."""
 
 

@@ -18,7 +18,7 @@ from dslab.check.steering import MOST_EVENTS as MOST_EVENTS
 from dslab.check.steering import Steering, steerable
 from dslab.protocols.kv_store import parse
 from dslab.sim import System
-from dslab.sim.case import Case, at
+from dslab.sim.case import Case
 
 from .progress import BOUND_MS, GOOD_LINK, Faults
 
@@ -157,7 +157,7 @@ class Run(Steering):
             if not is_copy and not self.simulation.link(source, target).cut and choice(source, target):
                 caught.append(number)
                 for verb in verbs:
-                    self.simulation.plan(at(int(self.now) + 1, verb, message=number))
+                    self.simulation.plan({"at": int(self.now) + 1, "do": verb, "message": number})
 
         self.wait(0)
         self.catcher = catcher
