@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 from random import Random
 from statistics import median
 from typing import Any, NamedTuple
@@ -43,14 +45,22 @@ def timer_lengths(trace: Trace) -> dict[str, float]:
     return lengths
 
 
+@dataclass
+class Experience:
+    """How often the servers have taken each sort of step in the runs that a search has watched."""
+
+    runs: int = 0
+    steps: Counter[Any] = field(default_factory=Counter)
+
+
 class Nemesis:
     """The adversary of one run. It uses only the given kinds of action, and none at or after `until`."""
 
     def __init__(self, sim: Simulation, random: Random, kinds: Sequence[Kind], commands: Commands, pace: Pace,
-                 until: float) -> None:
+                 until: float, experience: Experience) -> None:
         self.sim, self.system, self.random = sim, sim.system, random
         self.kinds, self.commands, self.pace, self.until = kinds, commands, pace, until
-        self.servers = sim.system.servers
+        self.servers, self.experience = sim.system.servers, experience
         self.now: float = 0
         self.requests = 0
         self.grain = 1 if pace.delay >= 2 else 0.001       # whole ms are easier to read, if they are fine enough
@@ -74,10 +84,6 @@ class Nemesis:
         if cue:
             self.sim.run(self.now, cue)
             self.now = min(self.now, self._rounded(self.sim.now_us / 1000 + self.grain))
-
-    def catch_up(self) -> None:
-        """Runs the simulation up to the present, so that the next choice can depend on its state."""
-        self.sim.run(self.now)
 
     def _rounded(self, time: float) -> float:
         return whole_ms(round(round(time / self.grain) * self.grain, 3))
@@ -142,19 +148,22 @@ class Nemesis:
             self.do("crash", node=server)
             if "restart" in self.kinds:
                 self.do("restart", max(length, PAUSE_MS[0]), node=server)       # anything quicker is a "reboot"
+        elif kind == "reboot" and ("restart" in self.kinds or self._is_up(server)):
+            self.do("crash", node=server)
+            self.do("restart", node=server)
         else:
             self._fault_by_state(kind, server, length)
 
+    def _is_up(self, server: str) -> bool:
+        self.sim.run(self.now)
+        return self.sim.hosts[server].status is UP
+
     def _fault_by_state(self, kind: str, server: str, length: float) -> None:
-        self.catch_up()
-        hosts = self.sim.hosts
+        is_up, hosts = self._is_up(server), self.sim.hosts
         if kind == "join" and (absent := [name for name in self.servers if hosts[name].status is ABSENT]):
             self.do("join", node=self.random.choice(absent))
-        elif hosts[server].status is not UP:
+        elif not is_up:
             return
-        elif kind == "reboot":
-            self.do("crash", node=server)
-            self.do("restart", node=server)
         elif kind == "timeout" and hosts[server].timers:
             self.do("timeout", node=server, timer=self.random.choice(list(hosts[server].timers)))
         elif kind == "leave" and sum(hosts[name].status is UP for name in self.servers) > 1:

@@ -22,7 +22,7 @@ from dslab.sim.wording import count
 
 from .display import Progress
 from .judge import Judge
-from .nemesis import Nemesis, Pace, measure_pace, timer_lengths
+from .nemesis import Experience, Nemesis, Pace, measure_pace, timer_lengths
 from .styles import STYLES, no_faults
 from .workload import Commands
 
@@ -62,7 +62,7 @@ class Search:
         self.judge, self.system, self.kinds, self.commands, self.until = judge, judge.system, kinds, commands, until
         self.most_events, self.budget = events or sys.maxsize, events or FIRST_BUDGET
         self.spare_events = events or SHORTENING_EVENTS
-        self.pace = Pace()
+        self.pace, self.experience = Pace(), Experience()
         self.failure: Failure | None = None
         self.first_case: Case | None = None
         self.runs = self.events = self.excused = self.cut_short = 0
@@ -99,7 +99,7 @@ class Search:
                 self.budget = min(self.most_events, max(LEAST_BUDGET, GROWTH * len(run.trace)))
 
     def _attack(self, style: Callable[[Nemesis], None], random: Random, sim: Simulation) -> None:
-        nemesis = Nemesis(sim, random, self.kinds, self.commands, self.pace, self.until)
+        nemesis = Nemesis(sim, random, self.kinds, self.commands, self.pace, self.until, self.experience)
         style(nemesis)
         sim.run(self.until)
         if self.system.after_faults:

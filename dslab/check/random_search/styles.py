@@ -5,9 +5,6 @@ Sources: A. Groce et al., "Swarm Testing", ISSTA 2012; S. Bano et al., "Twins: B
 
 from __future__ import annotations
 
-from collections import Counter
-from typing import Any
-
 from dslab.check.random_faults import random_schedule
 from dslab.sim import Simulation
 
@@ -54,24 +51,31 @@ def swarm(nemesis: Nemesis) -> None:
 
 
 def quick_phases(nemesis: Nemesis) -> None:
-    """Every few message delays, gives a server a new group and lets one of its timers run out, as Twins does."""
-    if "timeout" not in nemesis.kinds:
-        return cued_phases(nemesis)
+    """Every few message delays, gives a server a new group and lets one of its timers run out, as Twins does.
+
+    Where no timer may be forced, some phases last until the timers run out by themselves.
+    """
     random, delay, half = nemesis.random, nemesis.pace.delay, len(nemesis.servers) // 2
     longest, stay, reboots = random.choice([3, 6, 10]) * delay, random.choice([0, 0.5]), random.choice([0, 0.3, 0.7])
+    forced, any_timer, long_share = "timeout" in nemesis.kinds, nemesis.chance(0.25), random.choice([0, 0.2, 0.5, 1])
     server = nemesis.some_server()
     for _ in range(MOST_STEPS):
         if nemesis.now >= nemesis.until:
             break
         length = random.uniform(delay / 2, longest)
+        if not forced and nemesis.chance(long_share):
+            length += random.uniform(0.5, 1) * max(nemesis.pace.timers)
         if not nemesis.chance(stay):
             server = nemesis.some_server()
         group = nemesis.group_around(server, random.choice([half + 1, half + 1, half]))
         if "partition" in nemesis.kinds:
             nemesis.partition(group)
-        else:
-            nemesis.fault(random.choice(nemesis.allowed(*FAULTS)), nemesis.some_server(), length)
-        nemesis.fault("timeout", server, 0)
+        elif kinds := nemesis.allowed(*FAULTS):
+            nemesis.fault(random.choice(kinds), nemesis.some_server(), length)
+        if forced and any_timer:
+            nemesis.fault("timeout", server, 0)
+        elif forced:
+            nemesis.do("timeout", node=server)      # its oldest timer, which saves looking at the run
         if nemesis.chance(0.7):
             nemesis.request(server, random.uniform(0, length))
         nemesis.wait(length)
@@ -86,9 +90,10 @@ def cued_phases(nemesis: Nemesis) -> None:
     kinds = random.sample(allowed, min(len(allowed), 2))
     if "partition" in allowed and nemesis.chance(0.7):
         kinds = ["partition"]
-    cues = random.choice([["turn"], ["turn", "answer"], ["rare"], ["turn", "answer", "rare", "time"]])
+    cues = random.choice([["turn"], ["turn", "answer"], ["rare"], ["rare"], ["turn", "answer", "rare", "time"]])
     sizes = random.choice([[1], [half], [1, half, half + 1]])
     linger, reboots, split = random.choice([0, 0.5, 0.9]), random.choice([0, 0, 0.3, 0.8]), random.choice([0, 0, 0.6])
+    at_witness = random.choice([0, 0.5, 1]) if "rare" in cues else 0
     watcher = Watcher(nemesis)
     for _ in range(random.choice([3, MOST_STEPS, MOST_STEPS, MOST_STEPS])):
         if nemesis.now >= nemesis.until:
@@ -101,12 +106,14 @@ def cued_phases(nemesis: Nemesis) -> None:
             nemesis.request(server)
         if nemesis.chance(linger):
             nemesis.wait(random.uniform(0, random.choice([2, 6]) * pace.delay))
+        target = watcher.witness if nemesis.chance(at_witness) else server
         if kinds == ["partition"]:
-            nemesis.partition(nemesis.group_around(server, random.choice(sizes)), nemesis.chance(split))
+            nemesis.partition(nemesis.group_around(target, random.choice(sizes)), nemesis.chance(split))
         elif kinds:
-            nemesis.fault(random.choice(kinds), random.choice([server, server, watcher.witness]), patience)
+            nemesis.fault(random.choice(kinds), target, patience)
         if nemesis.chance(reboots):
-            for victim in random.choice([[server], [watcher.witness], [watcher.witness], nemesis.servers]):
+            others = [name for name in nemesis.servers if name != server]
+            for victim in random.choice([[server], [watcher.witness], others, nemesis.servers]):
                 _restart(nemesis, victim)
 
 
@@ -122,13 +129,14 @@ class Watcher:
     """Looks for cues in the types of the messages that servers send. It needs to know nothing of their state.
 
     The cue "turn" is a new type of broadcast in response to a message, as after winning an election. An "answer" goes
-    to a client. A "rare" step is one that this run has seldom seen. With "time", there is no cue.
+    to a client. A "rare" step is one that the search has seldom seen. With "time", there is no cue.
     """
 
     def __init__(self, nemesis: Nemesis) -> None:
         self.nemesis, self.cue, self.read = nemesis, "time", 0
         self.actor = self.witness = nemesis.some_server()       # who gave the cue, and whose message led to it
-        self.steps: Counter[Any] = Counter()
+        self.eagerness = nemesis.random.choice([0.5, 1, 2])     # how often in a run each sort of step is a cue
+        nemesis.experience.runs += 1
         self.broadcasts: dict[str, frozenset[type]] = {}
 
     def wait_for(self, cue: str, patience: float) -> str:
@@ -150,7 +158,8 @@ class Watcher:
             _, kind, _, _, received, _ = events[cause]
         sender, _, heard, *_ = messages[received] if kind == "deliver" else (server, None, None)
         types = frozenset(type(m) for _, m in sent)
-        self.steps[type(heard), types] += 1
+        experience, step = self.nemesis.experience, (type(heard), types)
+        experience.steps[step] += 1
         found = False
         if len({target for target, _ in sent if target not in clients}) > 1:
             found = self.cue == "turn" and kind == "deliver" and self.broadcasts.get(server) != types
@@ -158,7 +167,7 @@ class Watcher:
         if self.cue == "answer":
             found = any(target in clients and getattr(m, "ok", True) for target, m in sent)
         elif self.cue == "rare":
-            found = self.nemesis.chance(0.5 / self.steps[type(heard), types])
+            found = self.nemesis.chance(self.eagerness * experience.runs / experience.steps[step])
         if found:
             self.actor, self.witness = server, server if sender in clients else sender
         return found
