@@ -18,7 +18,7 @@ from dslab.sim.wording import count
 
 from .explorer.counterexample import STEP_MS, replayed
 from .invariants import NOT_YET, Verdict, check_trace
-from .progress import unanswered
+from .progress import find_stall, unanswered
 
 Found = TypeVar("Found")
 Item = TypeVar("Item")
@@ -142,9 +142,10 @@ class _Minimiser:
     """One search for something smaller."""
 
     def __init__(self, system: System, case: Case, name: str, right: System | None, runs: int,
-                 progress: Callable[[int, Case], None] | None) -> None:
+                 progress: Callable[[int, Case], None] | None, change_system: bool) -> None:
+        self.given, self.change_system = system, change_system
         self.name, self.left, self.runs, self.progress = name, runs, 0, progress
-        known = [prop.__name__ for prop in (*system.always, *system.eventually)]
+        known = [prop.__name__ for prop in (*system.always, *system.eventually, *system.after_faults)]
         known += [other for other in ("requests_are_answered", "no_handler_fails") if other not in known]
         if name not in known:
             near = difflib.get_close_matches(str(name), known, n=1)
@@ -160,7 +161,7 @@ class _Minimiser:
                 if by_hand else "so there is nothing to make smaller"))
         self.verdict = verdict
         # what only faults keep from happening must happen without them: a run without clients explains nothing
-        self.faults_matter = (right is None and verdict.kind == "eventually"
+        self.faults_matter = (right is None and verdict.kind != "always"
                               and self.judge(system, without_faults(case)) is None)
 
     def judge(self, system: System, case: Case) -> Verdict | None:
@@ -169,6 +170,9 @@ class _Minimiser:
         try:
             if self.name == "requests_are_answered":
                 return unanswered(simulate(system, seed=case.seed, schedule=case.schedule, until=case.until))
+            if self.name in [prop.__name__ for prop in system.after_faults]:
+                stall = find_stall(system, case, self.name)
+                return stall[1] if stall and stall[0].until == case.until else None
             if self.name in [prop.__name__ for prop in system.eventually]:
                 trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
                 found = check_trace(trace, (), system.eventually)
@@ -191,6 +195,8 @@ class _Minimiser:
         verdict = self.judge(system, case)
         if verdict is None or overtakes(system, case) and not overtakes(self.system, self.case):
             return False
+        if not self.change_system and system is not self.given and self.judge(self.given, case) is None:
+            return False
         right = self.right and change(self.right)
         if right is not None and self.judge(right, case) is not None:
             return False
@@ -209,6 +215,8 @@ class _Minimiser:
             for node in [*reversed(self.system.clients), *reversed(self.system.servers)]:
                 self.leave_out(node)
             if not self.system.by_hand:
+                if self.change_system:
+                    self.simpler_system()
                 self.simpler_times()
             self.cut_end()
             if before == (sizes(self.system, self.case), self.case.schedule, self.system.code):
@@ -244,14 +252,17 @@ class _Minimiser:
         case = self.case._replace(schedule=schedule, nodes=len(system.servers), clients=len(system.clients))
         self.attempt(case, lambda system: system.without(node))
 
-    def simpler_times(self) -> None:
-        """One latency instead of a range, no time for the disk, actions at round times."""
+    def simpler_system(self) -> None:
+        """One latency instead of a range, and no time for the disk."""
         for latency in _plainer(self.system.network.latency):
             if self.attempt(self.case, lambda system, latency=latency: system.replace(  # type: ignore[misc]
                     latency=latency, code=f"{system.code}.replace(latency={latency:g})")):
                 break
         if self.system.disk:
             self.attempt(self.case, lambda system: system.replace(disk=0, code=f"{system.code}.replace(disk=0)"))
+
+    def simpler_times(self) -> None:
+        """Actions at round times."""
         for step in (100, 50, 10, 1):
             for i in range(len(self.case.schedule)):
                 act = self.case.schedule[i]
@@ -271,18 +282,20 @@ class _Minimiser:
 
 @no_breakpoints()
 def minimise(system: System, case: Case, name: str, *, right: System | None = None, runs: int = RUNS,
-             progress: Callable[[int, Case], None] | None = None) -> Minimised:
+             progress: Callable[[int, Case], None] | None = None, change_system: bool = False) -> Minimised:
     """Makes a failing run smaller: fewer actions, fewer nodes, simpler times, an earlier end.
 
     Args:
         system: what runs.
         case: breaks the property.
         name: of the property: one of `system.always`; one of `system.eventually`, which breaks where it is not reached
-            by the end; "requests_are_answered" or "no_handler_fails".
+            by the end; one of `system.after_faults`; "requests_are_answered" or "no_handler_fails".
         right: a system that keeps the property in the case, and must go on keeping it: so that what is left is the
             fault of `system`, and not of faults that nobody survives.
         runs: most runs to spend.
         progress: called with the number of runs and the smallest case so far, after each step forward.
+        change_system: True allows a case that fails only on the result's `system`, which may have fewer nodes, one
+            latency and instant disks. Otherwise the case also fails on the given system, so it can test a repair.
 
     Returns:
         The smallest run found; no single action of it can be left out, unless the runs were used up or Ctrl-C was
@@ -303,7 +316,7 @@ def minimise(system: System, case: Case, name: str, *, right: System | None = No
     """
     # For the source of the order in which actions are left out, see `shortest_list`.
     before = sizes(system, case)
-    search = _Minimiser(system, case, name, right, runs, progress)
+    search = _Minimiser(system, case, name, right, runs, progress, change_system)
     why = ""
     try:
         search.smaller()

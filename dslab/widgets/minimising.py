@@ -105,7 +105,7 @@ def smallest(runs: Runs, branch: Branch, name: str, found: Smaller, tell: Tell) 
         watched.always = (listening,)
     case = _case(runs, branch, name)._replace(schedule=[dict(action) for action in found.actions])
     try:
-        return minimise(watched, case, name, runs=MOST_RUNS, progress=better)
+        return minimise(watched, case, name, runs=MOST_RUNS, progress=better, change_system=True)
     except (Stopped, DslabError):
         return None
 

@@ -78,7 +78,7 @@ def mutant(server=raft.variants.CommitsAnyTerm, nodes=5, clients=2):
 
 def test_figure_8_gets_smaller_and_breaks_the_same_property():
     """Fewer actions, fewer servers, one latency; what is left is one-minimal and says its sizes."""
-    small = minimise(mutant(), FIGURE_8, "leader_completeness")
+    small = minimise(mutant(), FIGURE_8, "leader_completeness", change_system=True)
     assert small.verdict.name == "leader_completeness" and not small.why
     assert small.after["actions"] <= 15 and small.after["servers"] == 3
     assert small.before["actions"] == len(FIGURE_8.schedule)
@@ -115,7 +115,7 @@ def test_run_by_hand_keeps_the_meaning_of_message_numbers():
     idle = next(n for n in found.system.servers if n != "tm" and all(a.get("node") != n for a in needed))
     shifted = [{**a, "message": a["message"] + 1} if "message" in a else a for a in needed]
     case = found.case._replace(schedule=[{"at": 5, "do": "timeout", "node": idle, "timer": "prepare"}, *shifted])
-    small = minimise(found.system, case, "consistent")
+    small = minimise(found.system, case, "consistent", change_system=True)
     assert small.after["actions"] < len(needed) and small.after["servers"] < small.before["servers"]
     assert replayed(small.system, small.case, small.system.always, "consistent") is not None
 
@@ -191,7 +191,7 @@ def test_what_faults_keep_from_happening_would_happen_without_them():
         *({"at": 300 + i, "do": "crash", "node": f"n{i}"} for i in (1, 2, 3)),
         {"at": 400, "do": "request", "command": "x=1"},
     ]
-    small = minimise(raft.cluster(5), Case("down", "", schedule, 3_000, nodes=5), "commits")
+    small = minimise(raft.cluster(5), Case("down", "", schedule, 3_000, nodes=5), "commits", change_system=True)
     assert [act["do"] for act in small.case.schedule] == ["crash", "request"]
 
 

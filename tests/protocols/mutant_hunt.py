@@ -278,7 +278,7 @@ def found_at(protocol: str, mutant: type, seed: int) -> tuple[Attempt, str] | No
 
 def smallest(attempt: Attempt, name: str, runs: int = 3_000) -> Minimised:
     """What is left of a run."""
-    return minimise(attempt.mutant, attempt.case, name, right=attempt.right, runs=runs)
+    return minimise(attempt.mutant, attempt.case, name, right=attempt.right, runs=runs, change_system=True)
 
 
 def main() -> None:

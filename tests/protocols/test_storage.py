@@ -287,7 +287,7 @@ def test_what_is_left_of_a_storm_is_short(name):
     wrong, right = (random_storage.system_for("abd", case, server=cls).expecting(linearizable())
                     for cls in (mutant, abd.Server))
     promise = first_violation(random_storage.run("abd", case, server=mutant)[1], wrong.always).name
-    small = minimise(wrong, case, promise, right=right, runs=250)
+    small = minimise(wrong, case, promise, right=right, runs=250, change_system=True)
     assert small.after["actions"] <= 15 and small.verdict.name == promise
 
 

@@ -114,4 +114,5 @@ def _with_promises(system: System, offer: Any) -> System:
         system = system.expecting(linearizable())
     promised = [*offer.after_faults, every_request_is_answered] if offer.answers else offer.after_faults
     goals = [goal for goal in promised if goal not in system.after_faults]
-    return system.recovering(*goals) if goals else system
+    tolerates = offer.tolerates(system) if offer.tolerates and system._tolerates is None else None
+    return system.recovering(*goals, tolerates=tolerates) if goals else system

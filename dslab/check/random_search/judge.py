@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dslab.check.assumptions import broken_assumption, unforeseen_fault
+from dslab.check.assumptions import is_excused, unforeseen_fault
 from dslab.check.explorer.counterexample import failed
-from dslab.check.invariants import HELD, NOT_EVALUABLE, REACHED, VIOLATED, Verdict, check_trace, title_of
+from dslab.check.invariants import HELD, NOT_EVALUABLE, NOT_YET, REACHED, VIOLATED, Verdict, check_trace, title_of
 from dslab.check.progress import BENEFIT_OF_DOUBT
 from dslab.sim import BudgetError, DslabError, Simulation, System, Trace
 from dslab.sim.wording import count, listed
@@ -18,6 +18,7 @@ class Judge:
         self.goals = list(system.eventually)        # those that no run has reached
         self.unreached: list[Verdict] = []
         self.recoveries = 0                         # runs in which all of `after_faults` held
+        self.undecided: list[str] = []              # for each run in which that could not be told, why not
 
     def recovery(self, sim: Simulation) -> list[Verdict]:
         """Judges `after_faults`. A run that seems stuck goes on for a while, because it may only be slow."""
@@ -29,6 +30,8 @@ class Judge:
             sim.run(sim.now_us / 1000 + BENEFIT_OF_DOUBT * self.system.patience)
             verdicts = check_trace(sim.trace(), after_faults=goals)
         self.recoveries += all(verdict.status == HELD for verdict in verdicts)
+        reasons = [verdict.violation.text for verdict in verdicts if verdict.status == NOT_YET and verdict.violation]
+        self.undecided += reasons[:1]
         return verdicts
 
     def verdict(self, trace: Trace, error: DslabError | None, recovery: list[Verdict]) -> Verdict | None:
@@ -48,7 +51,7 @@ class Judge:
         system = self.system
         for prop in (*system.always, *system.eventually, *system.after_faults):
             if prop.__name__ == verdict.name:
-                return bool(broken_assumption(system, trace, prop, verdict.event or 0))
+                return is_excused(system, trace, prop, verdict.event or 0)
         return not isinstance(error, BudgetError) and bool(unforeseen_fault(system, trace))
 
     def scope(self) -> list[str]:
@@ -59,6 +62,9 @@ class Judge:
                   f"Held after the faults had ended, in {count(self.recoveries, 'run')}": system.after_faults}
         lines = [f"{words}: " + listed(f'"{title_of(prop)}"' for prop in properties) + "."
                  for words, properties in groups.items() if properties]
+        if self.undecided:
+            lines.append(f"Progress could not be judged in {count(len(self.undecided), 'run')}. "
+                         f"In the first, {self.undecided[0]}.")
         if not system.after_faults:
             lines.append("A run that gets stuck was no failure, because the system has no `after_faults` property.")
         return lines

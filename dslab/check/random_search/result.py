@@ -82,6 +82,8 @@ def summarise(search: Search, stopped: bool) -> SearchResult:
         lines = _failure_lines(search, failure)
         if stopped:
             lines.append("Ctrl-C stopped the shortening, so some steps may be needless.")
+        elif search.spare_events <= 0:
+            lines.append("The shortening reached its limit, so some steps may be needless.")
     elif stopped:
         result, lines = "stopped", [f"Ctrl-C stopped the search. It had found no failure in {runs}."]
     elif 2 * search.cut_short > search.runs or search.cut_short + search.excused == search.runs:

@@ -30,6 +30,7 @@ FIRST_BUDGET = 200_000          # events of the run without faults
 LEAST_BUDGET = 20_000           # of a later run, which may also have `GROWTH` times as many as the first
 GROWTH = 20
 SHORTENING_EVENTS = 500_000
+CUTS = 100                      # attempts to cut a stretch of time out of a run
 LINK_KINDS = {"loss": "loss", "duplicate": "duplicate", "latency": "slow"}
 
 Driver = Callable[[Simulation], object]
@@ -64,6 +65,7 @@ class Search:
         self.spare_events = events or SHORTENING_EVENTS
         self.pace, self.experience = Pace(), Experience()
         self.failure: Failure | None = None
+        self.steps: list[list[Action]] = []     # of the failure, while it is shortened
         self.first_case: Case | None = None
         self.runs = self.events = self.excused = self.cut_short = 0
         self.answered = False
@@ -178,15 +180,25 @@ class Search:
                                    "outlives a run, such as a global in a node or in a property")
         # A goal that needs a request also fails in an empty run, which would explain nothing.
         faults_matter = verdict.kind == AFTER_FAULTS and not self._fails_alike(without_faults(case), verdict)
-        steps = _steps(case.schedule)
-        for kept in islice(shorter_lists(lambda: steps), RUNS):  # noqa: B023 (it must see the current list)
+        for candidate in self._shorter_cases():
             if self.spare_events <= 0:
                 return
             show(f"Shortening: {count(len(self.failure.case.schedule), 'step')} left")
-            candidate = case._replace(schedule=[action for step in kept for action in step])
             found = self._fails_alike(candidate, verdict)
             if found and not (faults_matter and self._fails_alike(without_faults(candidate), verdict)):
-                self.failure, case, steps = found, found.case, _steps(found.case.schedule)
+                self.failure, self.steps = found, _steps(found.case.schedule)
+
+    def _shorter_cases(self) -> Iterator[Case]:
+        """First cuts whole stretches of time out of the failing run, and then takes out actions alone."""
+        assert self.failure is not None
+        self.steps = _steps(self.failure.case.schedule)
+        for close_gap in (True, False, True, False):
+            for kept in islice(shorter_lists(lambda: self.steps), CUTS if close_gap else RUNS):
+                place = next((i for i, step in enumerate(kept) if step is not self.steps[i]), len(kept))
+                before, after = list(chain(*kept[:place])), list(chain(*kept[place:]))
+                gap = after[0]["at"] - self.steps[place][0]["at"] if close_gap and after else 0
+                moved = [action | {"at": whole_ms(action["at"] - gap)} for action in after]
+                yield self.failure.case._replace(schedule=before + moved, until=self.failure.case.until - gap)
 
     def _fails_alike(self, case: Case, verdict: Verdict) -> Failure | None:
         if verdict.kind == AFTER_FAULTS:

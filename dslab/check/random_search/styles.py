@@ -108,7 +108,8 @@ def cued_phases(nemesis: Nemesis) -> None:
             nemesis.wait(random.uniform(0, random.choice([2, 6]) * pace.delay))
         target = watcher.witness if nemesis.chance(at_witness) else server
         if kinds == ["partition"]:
-            nemesis.partition(nemesis.group_around(target, random.choice(sizes)), nemesis.chance(split))
+            size = half + 1 if watcher.in_vain else random.choice(sizes)        # a majority gets things going again
+            nemesis.partition(nemesis.group_around(target, size), nemesis.chance(split))
         elif kinds:
             nemesis.fault(random.choice(kinds), target, patience)
         if nemesis.chance(reboots):
@@ -135,13 +136,14 @@ class Watcher:
     def __init__(self, nemesis: Nemesis) -> None:
         self.nemesis, self.cue, self.read = nemesis, "time", 0
         self.actor = self.witness = nemesis.some_server()       # who gave the cue, and whose message led to it
+        self.in_vain = False                                    # whether the last wait ended without its cue
         self.eagerness = nemesis.random.choice([0.5, 1, 2])     # how often in a run each sort of step is a cue
         nemesis.experience.runs += 1
         self.broadcasts: dict[str, frozenset[type]] = {}
 
     def wait_for(self, cue: str, patience: float) -> str:
         """Runs until the cue, and returns the server that gave it. After `patience` ms, returns any server."""
-        self.cue, self.actor = cue, self.nemesis.some_server()
+        self.cue, self.actor, self.in_vain = cue, self.nemesis.some_server(), cue != "time"
         self.nemesis.wait(patience, self._is_cue)
         return self.actor
 
@@ -169,6 +171,7 @@ class Watcher:
         elif self.cue == "rare":
             found = self.nemesis.chance(self.eagerness * experience.runs / experience.steps[step])
         if found:
+            self.in_vain = False
             self.actor, self.witness = server, server if sender in clients else sender
         return found
 
