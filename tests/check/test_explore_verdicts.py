@@ -181,6 +181,20 @@ def test_a_status_of_its_own_is_kept_apart():
         assert search(always=[lambda world: world.nodes["n2"].status != "changing"]).result == "violated"
 
 
+def test_a_status_that_is_not_shown_does_not_pass_in_silence():
+    class Hiding(Replica):
+        shows = ("done",)
+    with pytest.warns(UserWarning, match="ambiguous"):
+        explore(System(Hiding, 2, always=[lambda world: world.nodes["n2"].status != "changing"]))
+
+
+def test_a_search_in_stages_finds_a_dead_end():
+    system = System(Retrying, 2, after_faults=[all_done])
+    first = explore(system, goals=[lambda world: True])
+    found = explore(system, start=first.where("<lambda>"), losses=1, timeouts=1)
+    assert first.passed and replays(found) and "is lost" in found.text
+
+
 def test_ordinary_python_gets_true_verdicts():
     def never_open(world):
         assert not world.nodes["n2"].open, "n2 is open"

@@ -178,7 +178,7 @@ class Exploration:
             return []
         return [f"This run contradicts the timers' lengths: {timer.node}'s timer `{timer.name}` would have to take "
                 f"more than its {timer.high_us / 1000:,.12g} ms.",
-                "That takes a pause or a drifting clock. Other runs may fail without one; find_failure tries those."]
+                "It needs other lengths, a pause or a drifting clock. Other runs may fail without; try find_failure."]
 
     @property
     def _has_properties(self) -> bool:

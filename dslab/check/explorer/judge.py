@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import MessageError, System, Violation, World
 from dslab.sim.errors import BudgetError, NotRecorded
-from dslab.sim.properties import OWN, RESERVED, NodeState, PartlyRecorded, enter
+from dslab.sim.properties import OWN, RESERVED, NodeState, PartlyRecorded, enter, set_own
 from dslab.sim.snapshot import keep
 from dslab.sim.unshown import Unshown, read_unshown, unshown_in
 from dslab.sim.values import Copies, same
@@ -165,6 +165,10 @@ class _Watched:
                 self._reads[self._name, name] = None
             return vars(self._state)
         self._reads[self._name, attribute] = None
+        if attribute in RESERVED and attribute in self._unshown and OWN + attribute not in vars(self._state):
+            ambiguous = NodeState(**vars(self._state))      # a copy, because the view is part of a state
+            set_own(ambiguous, attribute)
+            return getattr(ambiguous, attribute)
         try:
             return getattr(self._state, attribute)
         except AttributeError:

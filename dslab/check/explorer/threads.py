@@ -15,6 +15,7 @@ from dslab.sim.threads.system import NODE
 from dslab.sim.wording import listed
 
 from ..invariants import Verdict, sentence_of, title_of
+from ..truth import warn_if_failed
 from .counterexample import NO_HANDLER_FAILS, case_of
 from .cycles import fair_cycle, once_round
 from .exploration import EXHAUSTED, VIOLATED, Exploration
@@ -88,6 +89,9 @@ class Orders:
         for goal in self.system.eventually:
             if not self.fault and not found.goals[goal.__name__]:
                 self.fault, self.text = goal.__name__, f"there is no order in which {title_of(goal).lower()}"
+
+    def __bool__(self) -> bool:
+        return warn_if_failed(not self.passed, "explore_threads", "passed")
 
     @property
     def passed(self) -> bool:

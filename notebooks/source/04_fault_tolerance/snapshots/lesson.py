@@ -37,7 +37,8 @@ Lab(chandy_lamport.cases.paying(payments=payments), tab="Space-time", start=400,
 # To find a consistent cut, n1 records its balance and sends the others a message called a *marker*. At its first
 # marker, every other bank does the same. Each channel delivers its messages once and in order, and no bank crashes.
 #
-# The next cell searches for a run in which the recorded balances do not add up to 300.
+# The next cell searches for a run in which the recorded balances do not add up to 300. It ignores the lengths of
+# timers and says so. That suits us, because a bank may pay at any time.
 
 # %% name="money-search" tags=["play"]
 banks = chandy_lamport.cluster(server=BalancesOnly)
