@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from dslab.check.explorer.counterexample import NO_HANDLER_FAILS
 from dslab.check.invariants import NOT_EVALUABLE, Verdict
 from dslab.check.random_faults import ALL_KINDS
 from dslab.check.steps_text import numbered_steps, trace_of
@@ -121,6 +122,8 @@ def _failure_lines(search: Search, failure: Failure) -> list[str]:
     when = "In the end" if verdict.time_us is None else f"At {verdict.time_us / 1000:,.0f} ms"
     what = verdict.violation.text if verdict.violation else verdict.sentence
     lines = [f"{first} With seed {case.seed}, this {how}", *steps, f"{when}: {what.rstrip('.')}."]
+    if verdict.name == NO_HANDLER_FAILS and "on_client_request" in what:
+        lines.append("If the servers expect other commands, give them as the workload.")
     if any(action["do"] == "timeout" for action in case.schedule):
         lines.append('A timer runs out early here. If the protocol relies on its timers, leave "timeout" out of kinds.')
     return lines

@@ -167,7 +167,7 @@ class Search:
                 self.tried.update(name for key, name in LINK_KINDS.items() if detail[key] and name in self.kinds)
             elif kind in self.kinds and "ignored" not in (detail or ()):
                 self.tried.add(kind)
-        if any(len(step) > 1 for step in _steps(run.case.schedule)):
+        if "reboot" in self.kinds and _has_reboot(run.case.schedule):
             self.tried.add("reboot")
 
     def shorten(self, show: Progress) -> None:
@@ -198,7 +198,8 @@ class Search:
                 before, after = list(chain(*kept[:place])), list(chain(*kept[place:]))
                 gap = after[0]["at"] - self.steps[place][0]["at"] if close_gap and after else 0
                 moved = [action | {"at": whole_ms(action["at"] - gap)} for action in after]
-                yield self.failure.case._replace(schedule=before + moved, until=self.failure.case.until - gap)
+                if not gap or "reboot" in self.kinds or not _has_reboot(before + moved):
+                    yield self.failure.case._replace(schedule=before + moved, until=self.failure.case.until - gap)
 
     def _fails_alike(self, case: Case, verdict: Verdict) -> Failure | None:
         if verdict.kind == AFTER_FAULTS:
@@ -220,6 +221,10 @@ def _ended_at(case: Case, verdict: Verdict) -> Failure:
     moment = verdict.time_us / 1000
     schedule = [action for action in case.schedule if action["at"] <= moment]
     return Failure(case._replace(schedule=schedule, until=ceil(moment) + 1), verdict)
+
+
+def _has_reboot(schedule: list[Action]) -> bool:
+    return len(_steps(schedule)) < len(schedule)
 
 
 def _steps(schedule: list[Action]) -> list[list[Action]]:
