@@ -2,7 +2,7 @@
 
 import pytest
 
-from dslab import at, simulate
+from dslab import at, find_failure, simulate
 from dslab.check.invariants import first_violation
 from dslab.check.progress import calmed, every_request_is_answered, find_stall
 from dslab.protocols import pbft
@@ -95,6 +95,8 @@ def test_the_check_of_progress_tells_the_two_rules_apart(server):
     system = attacked(Replays, server).recovering(every_request_is_answered, patience=1_000)
     stall = find_stall(system, calmed(system, Case("replay", "", [X, Y], until=500)))
     assert (stall is not None) == (server is AnySlotCounts)
+    found = find_failure(system, runs=3, until=600, kinds=["request"], shorten=False, progress=False)
+    assert found.result == ("violated" if server is AnySlotCounts else "passed")
 
 
 @pytest.mark.parametrize(("n", "faults", "spare"), [(3, None, 0), (3, 1, 0), (5, None, 1), (7, None, 2), (7, 1, 1)])
@@ -155,3 +157,23 @@ def test_lost_checkpoints_do_not_leave_the_log_full_for_ever():
     trace = simulate(pbft.cluster(4, server=Server), seed=1, schedule=BUSY[:9], until=3_000)
     assert [operation["result"] for operation in trace.history] == list("012345678")
     assert first_violation(trace, pbft.ALWAYS) is None
+
+
+@pytest.mark.parametrize("server", [pbft.Replica, from_box.Server])
+def test_a_backup_tells_a_straggler_of_a_view_whose_primary_has_crashed(server):
+    """n4 hears nothing of view 1. There only n2 and n3 run x=1, and n2 crashes, so n3 has no reason to time out."""
+
+    class Server(server):
+        customers = None
+
+        def on_commit(self, sender, m):
+            if (self.id, m.view) != ("n1", 1):
+                super().on_commit(sender, m)
+
+    schedule = [at(1, "cut", source="n1", target=node) for node in ("n2", "n3")]
+    schedule += [at(1, "cut", source=node, target="n4") for node in ("n1", "n2", "n3")]
+    schedule += [at(1, "cut", source="n2", target="c1"), X]
+    schedule += [at(400, "mend", source="n1", target=node) for node in ("n2", "n3")]
+    schedule += [at(700, "crash", node="n2"), at(701, "heal")]
+    trace = simulate(pbft.cluster(4, server=Server, latency=10), seed=1, schedule=schedule, until=4_000)
+    assert trace.history[0]["result"] == "1"

@@ -60,6 +60,13 @@ class NewView:
     proposals: list[Proposal]
 
 
+@message
+class ViewBegun:
+    """{source} passes on to {target} the message with which the primary began its view."""
+
+    new_view: NewView
+
+
 FEW_BYZANTINE = Assumption("fewer than a third of the replicas are Byzantine", ("turn_traitor",), under_a_third)
 
 
@@ -76,6 +83,7 @@ class ViewChanges(Node):
     prepared: dict[int, Prepared]
     pending: dict[str, list]
     awaited: str | None
+    new_view: NewView | None
     early: list[tuple]
     primary_of: Callable[..., str]
     propose: Callable[..., None]
@@ -171,11 +179,18 @@ class ViewChanges(Node):
         return [self.prepared[sequence] for sequence in sorted(self.prepared)]
 
     def on_view_change(self, sender, m):
-        if m.replica == sender and m.view >= self.view and is_sound(m):
-            asks_again = sender in self.wanted.get(m.view, {})
+        if m.replica != sender or not is_sound(m):
+            return
+        is_behind = m.view < self.view or (m.view == self.view and sender in self.wanted.get(m.view, {}))
+        if is_behind and self.new_view is not None and self.new_view.view == self.view:
+            # backups answer too, because the primary may have failed or left this view since
+            self.send(sender, self.new_view if self.primary == self.id else ViewBegun(self.new_view))
+        if m.view >= self.view:
             self.note_view_change(m)
-            if asks_again and self.new_view is not None and self.new_view.view == m.view == self.view:
-                self.send(sender, self.new_view)         # the first one was lost
+
+    def on_view_begun(self, sender: str, m: ViewBegun) -> None:
+        if isinstance(m.new_view, NewView):
+            self.on_new_view(self.primary_of(m.new_view.view), m.new_view)
 
     def note_view_change(self, m):
         self.wanted.setdefault(m.view, {}).setdefault(m.replica, m)  # R14
@@ -203,6 +218,7 @@ class ViewChanges(Node):
         starts = m.view > self.view or (m.view == self.view and self.changing)
         if starts and sender == self.primary_of(m.view) and self.justified(m):
             self.view = m.view  # R17
+            self.new_view = m
             self.enter_view(m.proofs, m.proposals)
 
     def justified(self, m):

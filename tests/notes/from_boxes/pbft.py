@@ -6,10 +6,10 @@ stands for its client's signature. To keep M4, a schedule must not lie about `re
 
 import dslab
 from dslab.protocols.pbft.messages import Commit, Prepare, PrePrepare, Relay, Reply, Request, digest_of
-from dslab.protocols.pbft.view_change import NewView, Prepared, ViewChange
+from dslab.protocols.pbft.view_change import NewView, Prepared, ViewBegun, ViewChange
 from tests.notes.from_boxes.raft import run_command
 
-DIGESTS = {"liars-notes-algorithm": "925eb8397b2b", "liars-notes-algorithm-views": "07b373b85133"}
+DIGESTS = {"liars-notes-algorithm": "925eb8397b2b", "liars-notes-algorithm-views": "2c9d8ddb2e6a"}
 NULL = Request("", 0, None)
 PATIENCE_MS = 200
 
@@ -196,14 +196,16 @@ class Server(dslab.Node):
         return all(certificate.view < report.view for certificate in report.prepared)
 
     def on_view_change(self, sender, m):
-        if not self.is_valid(m) or m.view < self.view:
+        if not self.is_valid(m):
             return
         repeated, before = (m.view, sender) in self.wanted, len(self.reporters(self.view))
+        if self.new_view and not self.changing and (m.view < self.view or repeated and m.view == self.view):
+            self.send(sender, ViewBegun(self.new_view))
+        if m.view < self.view:
+            return
         self.wanted.setdefault((m.view, sender), m)  # R14
         if self.changing and before < self.q <= len(self.reporters(self.view)):
             self.restart_timer()
-        if repeated and self.new_view and self.new_view.view == m.view == self.view:
-            self.send(sender, self.new_view)
         if len(higher := self.reporters(self.view + 1)) >= self.f + 1:  # R15
             self.change_to(min(higher.values()))
             return
@@ -219,13 +221,16 @@ class Server(dslab.Node):
         latest = {one.sequence: one.request for one in certificates}
         return [latest.get(s, NULL) for s in range(1, max(latest, default=0) + 1)]
 
+    def on_view_begun(self, sender, m):
+        self.on_new_view(self.primary_of(m.new_view.view), m.new_view)
+
     def on_new_view(self, sender, m):
         if sender != self.primary_of(m.view) or not (m.view > self.view or m.view == self.view and self.changing):
             return
         if (all(self.is_valid(report) and report.view == m.view for report in m.proofs)  # R17
                 and len({report.replica for report in m.proofs}) >= self.q
                 and list(m.proposals) == self.proposals(m.proofs)):
-            self.view = m.view
+            self.view, self.new_view = m.view, m
             self.begin(m.proposals)
 
     def begin(self, proposals):

@@ -340,27 +340,28 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # - **R13.** Restart the timer. Send all servers, including yourself, a report for `view` with every certificate in
 #   `prepared`.
 #
-# **A valid report for `view` or higher arrives.**
+# **A valid report arrives.**
 #
-# - **R14.** Keep each server's first report for each view in `wanted`. While `changing`, restart the timer if this
-#   report brings the servers that have reported for `view` or higher to q. If the sender had reported for this view
-#   before, answer with `new_view`, provided that both are for `view`.
+# - **R14.** Unless `changing`, answer with `new_view` if the report is for a lower view, or repeats one for `view`.
+#   Stop if it is for a lower view. Keep each server's first report for each view in `wanted`. While `changing`, restart
+#   the timer if this report brings the servers that have reported for `view` or higher to q.
 # - **R15.** If f + 1 servers have reported for higher views, take the highest view of each. Set `view` to the lowest of
 #   these, set `changing`, double `patience`, run R13, and stop.
 # - **R16.** Stop unless you are the primary, are `changing`, and have q reports for `view`. For each number up to the
 #   highest reported, propose the request whose certificate has the highest view. Where there is none, propose the null
 #   request. Keep `NewView` in `new_view`, and send it to all others. Run R18, and then R5.
 #
-# **`NewView` arrives from the primary of w, and w is above `view`, or equal while `changing`.**
+# **`NewView` arrives, signed by the primary of w, and w is above `view`, or equal while `changing`.**
 #
 # - **R17.** Stop unless it holds only valid reports for w, from at least q different servers. Compute the proposals
-#   from them as in R16, and stop if the primary's differ. Set `view` to w.
+#   from them as in R16, and stop if the primary's differ. Set `view` to w, and keep the message in `new_view`.
 # - **R18.** Clear `changing`, stop the timer, and empty `slots`, but keep `prepared`. Accept every proposal, even for a
 #   number that has run, and leave `pending` as it is. Then take out the messages in `early`, and handle them again. A
 #   backup sends `Prepare` for each proposal, and starts the timer if a request is pending.
 #
 # **Departures.** In the paper (§4.4) and the code, reports and proposals begin after the last discarded slot. Repeated
-# reports and the primary's timer are our additions, because messages may be lost. In R18, our code sends no `Prepare`
+# reports, the answer in R14 and the primary's timer are our additions, because messages may be lost. In our code, a
+# backup wraps that answer in `ViewBegun`. In R18, our code sends no `Prepare`
 # if `early` has already made it prepared. In a new view, any request that runs for the first time satisfies the paper's
 # timer (§4.5.2). Ours still waits for the oldest.
 
