@@ -84,8 +84,11 @@ def test_a_busy_primary_is_replaced_as_soon_as_a_silent_one(attack, load, server
 @pytest.mark.parametrize(("attack", "load"), [(Replays, [X]), (Starves, BUSY)])
 def test_the_next_primary_cannot_do_it_either_and_patience_keeps_growing(attack, load):
     trace = simulate(attacked(attack, Watched, f=2), seed=1, schedule=[*load, Y], until=1_600)
-    steps = [(world.nodes["n7"].view, world.nodes["n7"].patience) for world in trace.states()
-             if hasattr(world.nodes["n7"], "patience")]
+    steps = [
+        (world.nodes["n7"].view, world.nodes["n7"].patience)
+        for world in trace.states()
+        if hasattr(world.nodes["n7"], "patience")
+    ]
     assert list(dict.fromkeys(steps)) == [(0, 150), (1, 300), (2, 600), (2, 150)]
     assert wait_of_c2(trace)
 
@@ -95,8 +98,10 @@ def test_the_check_of_progress_tells_the_two_rules_apart(server):
     system = attacked(Replays, server).recovering(every_request_is_answered, patience=1_000)
     stall = find_stall(system, calmed(system, Case("replay", "", [X, Y], until=500)))
     assert (stall is not None) == (server is AnySlotCounts)
+    system.always = (pbft.properties.same_order,)  # primary_proposes does not know that n1 lies
     found = find_failure(system, runs=3, until=600, kinds=["request"], shorten=False, progress=False)
     assert found.result == ("violated" if server is AnySlotCounts else "passed")
+    assert found.passed or found.verdict.name == "every_request_is_answered"
 
 
 @pytest.mark.parametrize(("n", "faults", "spare"), [(3, None, 0), (3, 1, 0), (5, None, 1), (7, None, 2), (7, 1, 1)])
@@ -130,8 +135,9 @@ def test_a_null_request_does_not_reset_patience():
 
 
 def test_a_correct_primary_keeps_its_view_while_requests_are_always_pending():
-    schedule = [at(10 + 15 * c, "request", command=f"x={i}", client=f"c{c}", to="n1")
-                for c in (1, 2, 3) for i in range(10)]
+    schedule = [
+        at(10 + 15 * c, "request", command=f"x={i}", client=f"c{c}", to="n1") for c in (1, 2, 3) for i in range(10)
+    ]
     trace = simulate(pbft.cluster(4, clients=3), seed=1, schedule=schedule, until=1_000)
     assert all(operation["completed_us"] for operation in trace.history)
     assert not any(m.type == "ViewChange" for m in trace.messages)
@@ -142,7 +148,7 @@ def test_a_state_that_arrives_during_a_view_change_leaves_its_timer_running():
     schedule = [X, at(35, "partition", groups=[["n4"]]), at(250, "heal"), *BUSY[1:4]]
     trace = simulate(pbft.cluster(4, latency=10), seed=1, schedule=schedule, until=1_000)
     types = [m.type for m in trace.messages]
-    assert "ViewChange" in types[types.index("Snapshot"):]
+    assert "ViewChange" in types[types.index("Snapshot") :]
 
 
 def test_lost_checkpoints_do_not_leave_the_log_full_for_ever():
