@@ -93,6 +93,11 @@ def _blame(system: System, trace: Trace, assumptions: list[Assumption], properti
     verbs, then = {verb for assumption in assumptions for verb in assumption.verbs}, trace.events[event].time_us
     schedule = [action for action in trace.schedule if action["do"] not in verbs or to_us(action["at"]) < then
                 or any(_causes(action, earlier) for earlier in actions)]
+    # So are faults that had no effect: without a server's first crash, its second would no longer be ignored.
+    ignored = [earlier for earlier in trace.events[:event + 1]
+               if earlier.kind in verbs and isinstance(earlier.detail, dict) and "ignored" in earlier.detail]
+    schedule = [action for action in schedule if not any(_causes(action, fault) for fault in ignored)
+                or any(_causes(action, fault) for fault in actions)]
     blame = None
     for suspect in suspects:
         faults = [action for action in actions if any(action in offences for _, offences in suspect)]
