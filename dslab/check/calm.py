@@ -82,6 +82,7 @@ class Calm:
     def __init__(self, trace: Trace) -> None:
         system = trace.source or System(dict.fromkeys(trace.servers, Node), topology=trace.topology)
         actions = [action for action in trace.schedule if to_us(action["at"]) <= trace.until_us]
+        actions.sort(key=lambda action: action["at"])       # `Simulation.plan` takes them in any order
         self.patience_us = to_us(system.patience)
         self.from_us = max((to_us(action["at"]) for action in actions), default=0)
         down, traitors = set(), set()

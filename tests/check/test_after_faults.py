@@ -8,6 +8,7 @@ from dslab import Case, Lab, Network, Node, System, Trace, at, check_trace, echo
 from dslab.check.progress import calmed, every_request_is_answered, find_stall
 from dslab.check.random_faults import EVERYTHING
 from dslab.commands.run import report
+from dslab.sim import Simulation
 from dslab.widgets.definitions import system_as_code
 from tests.inputs.library import small_raft
 
@@ -127,3 +128,10 @@ def test_a_lab_shows_a_stall_and_shortens_it():
     assert [(verdict.kind, verdict.status) for verdict in lab.verdicts()] == [("after faults", "violated")]
     lab.minimise("has_leader")
     assert len(lab.trace().schedule) == 3 and lab.verdicts()[0].status == "violated"
+
+
+def test_a_repair_may_be_planned_before_its_fault():
+    with Simulation(System(Late, 2, after_faults=[is_done]), 1) as run:
+        run.plan(at(20, "heal"))
+        run.plan(at(10, "cut", source="n1", target="n2"))
+        assert check_trace(run.run(9000).trace())[0].status == "held"
