@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from dslab.check.explorer.counterexample import NO_HANDLER_FAILS
-from dslab.check.invariants import NOT_EVALUABLE, Verdict
+from dslab.check.invariants import AFTER_FAULTS, NOT_EVALUABLE, Verdict
 from dslab.check.random_faults import ALL_KINDS
 from dslab.check.steps_text import numbered_steps, trace_of
 from dslab.sim import DslabError, System
@@ -119,7 +119,9 @@ def _failure_lines(search: Search, failure: Failure) -> list[str]:
         first = f'Run {search.runs:,} breaks "{verdict.title}".'
     steps = numbered_steps(case.schedule, None if search.hangs else trace_of(search.system, case))
     how = f"takes {count(len(steps), 'step')}:" if steps else "needs no fault and no request."
-    when = "In the end" if verdict.time_us is None else f"At {verdict.time_us / 1000:,.0f} ms"
+    when = "In the end"
+    if verdict.time_us is not None and verdict.kind != AFTER_FAULTS:
+        when = f"At {verdict.time_us / 1000:,.0f} ms"
     what = verdict.violation.text if verdict.violation else verdict.sentence
     lines = [f"{first} With seed {case.seed}, this {how}", *steps, f"{when}: {what.rstrip('.')}."]
     if verdict.name == NO_HANDLER_FAILS and "on_client_request" in what:
