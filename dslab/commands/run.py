@@ -14,15 +14,12 @@ from typing import Any
 
 from dslab.commands.bounded_run import TooLargeError, simulated
 from dslab.commands.environment import say
-from dslab.limits import MB, SCHEDULE_BYTES
+from dslab.commands.system_arguments import WrongArgumentError, load_system
+from dslab.limits import MB, RUN_MS, SCHEDULE_BYTES
 from dslab.outputs import OutputError, marked, replace_file, write_file
 
 NODES = 5       # unless --nodes says otherwise
 _HOME = "dslab.protocols."
-
-
-class WrongArgumentError(Exception):
-    """An argument names something that is not there; one sentence says what is accepted."""
 
 
 def systems() -> dict[str, Any]:
@@ -41,15 +38,17 @@ def _with_own_cluster(name: str) -> Any:
 
 
 def system_module(name: str) -> Any:
-    """One of `systems`, without loading the others.
+    """One of `systems`, without loading the others, or what a user's file defines.
 
     Raises:
         WrongArgumentError: there is none of this name.
     """
+    if name.endswith(".py") or ".py:" in name:
+        return load_system(name)
     with suppress(ModuleNotFoundError):
         if all(map(str.isidentifier, name.split("."))) and (module := _with_own_cluster(_HOME + name)):
             return module
-    raise WrongArgumentError(f"no system is called {name!r}: choose from {', '.join(systems())}")
+    raise WrongArgumentError(f"no system is called {name!r}: choose from {', '.join(systems())}, or give FILE.py")
 
 
 def sized(name: str, module: Any, nodes: int | None) -> Any:
@@ -72,16 +71,32 @@ def configured(arguments: argparse.Namespace, module: Any) -> Any:
 
     if not (arguments.variant or arguments.set):
         return offers.with_network(sized(arguments.system, module, arguments.nodes), arguments.loss, arguments.delay)
-    settings: dict[str, int | str] = {}
-    for assignment in arguments.set or ():
-        name, _, value = assignment.partition("=")
-        settings[name] = int(value) if value.isdecimal() and len(value) < 10 else value     # the offer refuses a text
+    settings = _settings(arguments)
     offer = offers.offer(arguments.system)
     nodes = arguments.nodes or min(NODES, offer.sizes[2])
     system = offer.system(nodes, arguments.variant, settings, loss=arguments.loss, delay=arguments.delay)
     if offer.build is not module.cluster:
         say(f"With --variant or --set, the other defaults are the playground's too: {system.code}")
     return system
+
+
+def _settings(arguments: argparse.Namespace) -> dict[str, int | str]:
+    settings: dict[str, int | str] = {}
+    for assignment in arguments.set or ():
+        name, _, value = assignment.partition("=")
+        settings[name] = int(value) if value.isdecimal() and len(value) < 10 else value     # the offer refuses a text
+    return settings
+
+
+def searched_system(arguments: argparse.Namespace, module: Any) -> Any:
+    """The system of `find-failure` and its cases: the playground's, if there is one, with two clients that can race."""
+    from dslab.protocols import offers
+
+    if arguments.system not in offers.names():
+        return configured(arguments, module)
+    offer = offers.offer(arguments.system)
+    return offer.system(arguments.nodes or offer.sizes[1], arguments.variant, _settings(arguments),
+                        loss=arguments.loss, delay=arguments.delay, clients=2)
 
 
 def today(system: str) -> str:
@@ -91,14 +106,7 @@ def today(system: str) -> str:
     return MOVED.get(f"dslab.protocols.{system}", system).removeprefix("dslab.protocols.")
 
 
-def load_schedule(file: str | None) -> list[Any]:
-    """The actions in a schedule file; none without a file.
-
-    Raises:
-        WrongArgumentError: the file cannot be read, is not JSON, or is not a list.
-    """
-    if file is None:
-        return []
+def _read_json(file: str, option: str, advice: str) -> Any:
     try:
         with Path(file).open("rb") as opened:
             data = opened.read(SCHEDULE_BYTES + 1)
@@ -107,22 +115,50 @@ def load_schedule(file: str | None) -> list[Any]:
         text = data.decode("utf-8-sig")
     except (OSError, UnicodeDecodeError) as error:
         why = error.strerror if isinstance(error, OSError) else "it is not UTF-8 text"
-        raise WrongArgumentError(f"{file} cannot be read ({why}): --schedule takes a JSON file") from None
+        raise WrongArgumentError(f"{file} cannot be read ({why}): {option} takes a JSON file") from None
     try:
-        actions = json.loads(text)
+        return json.loads(text)
     except (ValueError, RecursionError) as error:
         where = (f"line {error.lineno}" if isinstance(error, json.JSONDecodeError) else
                  "a number has too many digits" if isinstance(error, ValueError) else "it is nested too deeply")
-        raise WrongArgumentError(
-            f"{file} is not JSON ({where}): a schedule is a list of actions such as "
-            '[{"at": 1200, "do": "crash", "node": "n1"}]'
-        ) from None
+        raise WrongArgumentError(f"{file} is not JSON ({where}): {advice}") from None
+
+
+def load_schedule(file: str | None) -> list[Any]:
+    """The actions in a schedule file; none without a file.
+
+    Raises:
+        WrongArgumentError: the file cannot be read, is not JSON, or is not a list.
+    """
+    advice = 'a schedule is a list of actions such as [{"at": 1200, "do": "crash", "node": "n1"}]'
+    actions = [] if file is None else _read_json(file, "--schedule", advice)
+    if isinstance(actions, dict) and "case" in actions:
+        advice = "replay a run of find-failure with --case"
     if not isinstance(actions, list):
-        raise WrongArgumentError(
-            f"{file} holds one {type(actions).__name__}: a schedule is a list of actions such as "
-            '[{"at": 1200, "do": "crash", "node": "n1"}]'
-        )
+        raise WrongArgumentError(f"{file} holds one {type(actions).__name__}: {advice}")
     return actions
+
+
+def _replay(arguments: argparse.Namespace, module: Any) -> tuple[Any, Any, bool]:
+    """Runs a saved case. Returns the system with the search's properties, the trace, and whether it still fails."""
+    from dslab.check.random_search.find import find_failure
+    from dslab.sim.case import Case
+
+    advice = "--case takes a file that `find-failure --case` wrote"
+    match saved := _read_json(arguments.case, "--case", advice):
+        case {"case": {"seed": int(seed), "until": int(until) | float(until), "schedule": list(schedule)}} if (
+                0 <= until <= 2 * RUN_MS):
+            arguments.until = until
+        case _:
+            raise WrongArgumentError(f"{arguments.case} holds no case: {advice}")
+    system = searched_system(arguments, module)
+    if saved.get("system") != system.code:
+        say(f"The case was found on another system: {saved.get('system')!r:.300}")
+    trace = simulated(system, seed, schedule, arguments.until)
+    found = find_failure(system, 0, cases=[Case("saved", "", schedule, until, seed=seed)], shorten=False)
+    if found.result == "stopped":
+        raise KeyboardInterrupt
+    return found.system, trace, found.result in ("violated", "not evaluable", saved.get("result"))
 
 
 def write_whole(file: str, text: str, option: str = "--json") -> None:
@@ -177,7 +213,7 @@ def short(value: Any) -> str:
 
 
 def run(arguments: argparse.Namespace) -> int:
-    """Run a system once. Returns the exit status: 0 done, 1 the run itself failed, 2 a wrong argument."""
+    """Run a system once. Returns the exit status: 0 done, 1 the run or its case failed, 2 a wrong argument."""
     from dslab.protocols.offers import OfferError
     from dslab.sim import DslabError
     from dslab.sim.errors import ScheduleError
@@ -185,11 +221,15 @@ def run(arguments: argparse.Namespace) -> int:
     try:
         arguments.system = today(arguments.system)
         module = system_module(arguments.system)
-        schedule = load_schedule(arguments.schedule)
-        system = configured(arguments, module)
-        trace = simulated(system, arguments.seed, schedule, arguments.until)
+        case_file, fails = getattr(arguments, "case", None), False
+        if case_file:
+            system, trace, fails = _replay(arguments, module)
+        else:
+            schedule = load_schedule(arguments.schedule)
+            system = configured(arguments, module)
+            trace = simulated(system, arguments.seed, schedule, arguments.until)
         if arguments.json:
-            write_file(arguments.json, trace.to_json(), inputs=[arguments.schedule],
+            write_file(arguments.json, trace.to_json(), inputs=[arguments.schedule, case_file],
                        ours=marked(b'{"schema":', b',"system":'))
     except (WrongArgumentError, OfferError, TooLargeError, OutputError, ScheduleError) as error:
         say(f"python -m dslab run: {error}")
@@ -198,4 +238,4 @@ def run(arguments: argparse.Namespace) -> int:
         say(f"python -m dslab run: {error}")
         return 1
     print(trace.digest() if arguments.digest else report(system, trace, arguments.until))
-    return 0
+    return 1 if fails else 0

@@ -1,0 +1,59 @@
+"""The arguments that choose a system, and the loader of a user's own: FILE.py or FILE.py:NAME."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import traceback
+from contextlib import redirect_stdout
+from pathlib import Path
+from types import FunctionType, ModuleType, SimpleNamespace
+
+from dslab.arguments import number, whole_number
+
+
+class WrongArgumentError(Exception):
+    """An argument names something that is not there; one sentence says what is accepted."""
+
+
+def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
+    """Adds what `run` and `find-failure` share. `nodes` describes the default size."""
+    parser.add_argument("system", metavar="SYSTEM", help="a protocol of dslab.protocols, for example raft; or your "
+                        "FILE.py, which defines `system`; or FILE.py:NAME")
+    parser.add_argument("--nodes", type=whole_number(1, 1000, separator=""), metavar="N",
+                        help=f"how many servers (default: {nodes})")
+    parser.add_argument("--variant", metavar="NAME", help="a broken variant, such as half-is-enough")
+    parser.add_argument("--set", action="append", metavar="NAME=VALUE", help="as in the playground: heartbeat=50")
+    parser.add_argument("--loss", type=number(0, 1), metavar="P", default=0, help="on all links, such as 0.05")
+    parser.add_argument("--delay", type=number(1, 10_000), metavar="MS", help="the mean latency of all links")
+
+
+def load_system(argument: str) -> SimpleNamespace:
+    """Runs the file, and returns what stands in for a protocol's module: its `cluster` and the explorer's `BOUNDS`.
+
+    Raises:
+        WrongArgumentError: the file fails, or the name is neither a System nor a function that returns one.
+    """
+    from dslab.sim import System
+
+    file, name = (argument, "system") if argument.endswith(".py") else argument.rsplit(":", 1)
+    path = Path(file).resolve()
+    module = ModuleType(f"user_{path.stem}")        # a file called queue.py must not replace Python's module
+    module.__file__ = str(path)
+    sys.modules[module.__name__] = module
+    sys.path.append(str(path.parent))
+    try:
+        with redirect_stdout(sys.stderr):           # keeps --json and --digest clean
+            exec(compile(path.read_bytes(), str(path), "exec", dont_inherit=True), vars(module))
+            named = getattr(module, name, None)
+            system = named() if isinstance(named, FunctionType) else named
+    except (Exception, SystemExit) as error:
+        lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
+        place = f"{file}, line {lines[-1]}" if lines else argument
+        raise WrongArgumentError(f"{place}: {type(error).__name__}: {error}. SYSTEM takes a Python file that makes a "
+                                 "System when it is imported, or in a function without arguments") from None
+    if not isinstance(system, System):
+        others = [f"{file}:{key}" for key, value in vars(module).items() if isinstance(value, System)]
+        advice = f"choose from {', '.join(others)}" if others else f"add a line such as {name} = System(Server, 3)"
+        raise WrongArgumentError(f"{file} has no System called {name!r}: {advice}")
+    return SimpleNamespace(cluster=lambda: system, BOUNDS=getattr(module, "BOUNDS", {}))
