@@ -6,7 +6,7 @@ student's own election too. A server's number is the one it shows, or else the o
 
 from __future__ import annotations
 
-from dslab.sim import title, violation
+from dslab.sim import World, title, violation
 from dslab.sim.assumptions import CRASH_STOP, NO_CRASH, RELIABLE, TIMELY, assumes
 
 
@@ -70,3 +70,11 @@ def all_agree(world):
     """All running servers follow the running server with the highest number."""
     up = [s for s in electors(world) if s.status == "up"]
     return bool(up) and all(s.leader == max(up, key=_number).id for s in up)
+
+
+@title("A server leads in the end")
+def somebody_leads(world: World) -> bool | str:
+    """A running server is the leader."""
+    if any(server.status == "up" and getattr(server, "role", None) == "leader" for server in world.servers):
+        return True
+    return "no running server leads"

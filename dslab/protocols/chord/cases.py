@@ -110,7 +110,7 @@ def _storm(seed, nodes, bursts, quiet_ms):
                 lost += 1
                 node = up.pop(random.randrange(len(up)))
                 (away if kind == "leave" else down).append(node)
-                schedule.append(_at(at, kind, node=node))
+                schedule.append(_at(at, "leave" if kind == "leave" else "crash", node=node))
         at += random.randint(*CALM_MS)
         schedule.append(_at(at - 1_000, "request", command=f"{random.choice(keys)}={at}", to=random.choice(up)))
     schedule += [_at(at + quiet_ms + 200 * i, "request", command=key, to=name)

@@ -6,7 +6,7 @@ from dslab.sim import System, World, title
 from dslab.sim.case import Case, at
 
 from ..offers import GET, PUT, Offer, Setting, Variant
-from . import protocol
+from . import protocol, sessions
 
 
 class ReadsAlone(protocol.Replica):
@@ -25,7 +25,7 @@ class KeepsLastArrival(protocol.Replica):
 
 @title("Operations finish")
 def operations_finish(world: World) -> bool | str:
-    """Every operation ends, except for a write whose coordinator stays down."""
+    """Every operation ends with a result or an error, except for a write whose coordinator stays down."""
     for client in world.clients:
         stranded = "=" in str(client.command) and world.nodes[client.contact].status != "up"
         if client.status == "up" and client.command is not None and not stranded:
@@ -36,7 +36,12 @@ def operations_finish(world: World) -> bool | str:
 def _spare_replicas(system: System) -> int:
     """How many of a key's replicas neither quorum needs."""
     server = system.classes[system.servers[0]]
-    replicas, read, write = (int(system.options.get(name, getattr(server, name))) for name in ("N", "R", "W"))
+    if issubclass(server, sessions.Server):
+        return 0        # a client waits for a version that it has seen, and one replica may be alone in having it
+    sizes = [system.options.get(name, getattr(server, name)) for name in ("N", "R", "W")]
+    if not all(isinstance(size, int) for size in sizes):
+        return system.tolerates     # the servers compute their quorums, as those of ABD compute majorities
+    replicas, read, write = map(int, sizes)
     return max(0, min(replicas, len(system.servers)) - max(read, write))
 
 

@@ -10,6 +10,7 @@ from random import Random
 from typing import Any
 
 from dslab.sim.case import Case, at
+from dslab.sim.verbs import VerbName
 
 STORM, CALM = 900, 2_100         # ms of faults, and of none
 PAUSE = (1, 16)                  # ms between two actions
@@ -53,7 +54,7 @@ class _Storm:
     def others(self, node: str) -> list[str]:
         return [server for server in self.servers if server != node]
 
-    def add(self, do: str, after: int = 0, **arguments: Any) -> None:
+    def add(self, do: VerbName, after: int = 0, **arguments: Any) -> None:
         self.schedule.append(at(self.now + after, do, **arguments))
 
     def rage(self, faults: Sequence[str]) -> None:

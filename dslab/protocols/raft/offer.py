@@ -1,7 +1,8 @@
 """Raft in the playground and in `run`."""
 
+from ..election_properties import somebody_leads
 from ..offers import GET, PUT, Offer, Setting, Variant, up_to_double
-from . import cases, properties, protocol, variants
+from . import cases, protocol, variants
 
 OFFER = Offer(
     "Raft", "Crash the leader, and watch the others elect a new one.",
@@ -15,5 +16,5 @@ OFFER = Offer(
     },
     settings=(Setting("election_timeout", "Shortest election timeout", 50, 150, 1000, "ms", up_to_double),
               Setting("heartbeat", "Time between heartbeats", 25, 75, 500, "ms")),
-    after_faults=(properties.has_leader,), answers=True,
+    after_faults=(somebody_leads,), answers=True,
 )

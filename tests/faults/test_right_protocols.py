@@ -1,0 +1,68 @@
+"""The right protocols pass a search, and the progress that their offers declare catches planted stalls."""
+
+import pytest
+
+from dslab import Case, at, find_failure
+from dslab.protocols import causal_delivery, chord, crdt, echo, raft, spanner, total_order
+from dslab.protocols.offers import names, offer, offer_of
+from dslab.protocols.quorum import abd
+from tests.thorough import is_thorough
+
+from .right_protocols import NAMES, search
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_right_protocol_passes(name, request):
+    found = search(name, 60 if is_thorough(request) else 4)
+    assert found.passed, found.text
+
+
+@pytest.mark.parametrize("name", names())
+def test_every_variant_leads_back_to_its_offer(name):
+    offered = offer(name)
+    for variant in (None, *offered.variants):
+        assert offer_of(offered.system(offered.sizes[1], variant)) is offered, variant
+
+
+def test_other_protocols_have_no_offer():
+    assert offer_of(echo.cluster()) is None
+    assert offer_of(spanner.database()) is None
+
+
+@pytest.mark.parametrize("kind", crdt.REPLICAS)
+def test_each_data_type_gets_updates_that_it_knows(kind):
+    """Its goal "All have heard all" needs an update that was not refused."""
+    found = find_failure(crdt.cluster(2, crdt=kind), runs=2)
+    assert found.passed, found.text
+
+
+def without(server, method):
+    return type("Stalling", (server,), {method: lambda self, *arguments: None})
+
+
+@pytest.mark.parametrize(("system", "goal"), [
+    (raft.cluster(3, server=without(raft.Server, "on_vote")), "somebody_leads"),
+    (total_order.cluster(server=without(total_order.Server, "acknowledge")), "all_delivered"),
+    (causal_delivery.group(peer=without(causal_delivery.Peer, "on_line")), "all_delivered"),
+    (crdt.cluster(server=without(crdt.GCounterReplica, "on_state")), "updates_arrive"),
+    (abd.cluster(server=without(abd.Server, "again")), "operations_finish"),
+])
+def test_a_subclass_that_stalls_misses_the_goal_of_its_offer(system, goal):
+    found = find_failure(system, runs=30, shorten=False)
+    assert (found.result, found.verdict.name) == ("violated", goal)
+
+
+def test_a_lost_message_excuses_only_the_stall_that_it_causes():
+    case = Case("cut", "", [at(0, "partition", groups=[["Ben"]]), at(2_000, "heal")], until=8_000)
+    assert find_failure(causal_delivery.group(), runs=0, cases=[case]).excused == 1
+    deaf = causal_delivery.group(peer=without(causal_delivery.Peer, "on_line"))
+    assert find_failure(deaf, runs=0, cases=[case], shorten=False).result == "violated"
+
+
+def test_crashes_of_servers_that_are_down_do_not_spoil_an_excuse():
+    crashes = [at(time, "crash", node=node) for time in (500, 510) for node in ("n2", "n3", "n4")]
+    system = chord.cluster(6, bits=6, positions=(1, 11, 21, 31, 41, 51), list_length=1, period=250)
+    writes = [at(0, "request", command=f"key{number}=1") for number in range(7, 10)]
+    assert find_failure(system, runs=0, cases=[Case("twice", "", writes + crashes, until=4_000)]).excused == 1
