@@ -243,12 +243,16 @@ class Controller:
             self._open([position._replace(moment=failure.moment) for position in positions])
             changed = [WORDS.get(name, f"the {name}") for name in ("nodes", "settings", *SHARED)
                        if getattr(setup, name) != getattr(failure.setup, name)]
-            outcome = "is still not reached" if verdict.time_us is None else "breaks"
+            outcome = {"violated": "breaks", "not evaluable": "can't be judged"}.get(verdict.status,
+                                                                                     "is still not reached")
+            if verdict.violation and (verdict.kind, verdict.status) != ("always", "violated"):
+                outcome += f" ({verdict.violation.text})"       # the lab may not show this verdict
             needed = count(len(failure.schedule), "action") if failure.schedule else "no fault at all"
             return (f'{setup.offer.title}: "{verdict.title}" {outcome} at {failure.moment / 1000:.3f} s. '
                     f"The shortest run that was found has {needed}."
                     + (f" The search has changed {listed(changed)}." if changed else ""))
-        if not any(setup.system.always or setup.system.eventually for setup in self.setups):
+        if not any(setup.system.always or setup.system.eventually or setup.system.after_faults
+                   for setup in self.setups):
             return f"No handler failed in {count(runs, 'run')}. To look for more, give System(...) always=[a_property]."
         return (f"No failure was found in {count(runs, 'run')} with the usual network and the faults that the model "
                 "allows. That is no proof. Another seed tries other runs.")

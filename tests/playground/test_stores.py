@@ -34,7 +34,8 @@ def test_a_variant_fails_in_a_run_that_the_right_protocol_survives(name, variant
     controller = Controller(name, variant=variant)
     controller.press("find_failure")
     trace = controller.lab.trace()
-    right = Lab(Controller(name).setups[0].system, schedule=trace.schedule, until=trace.until_us / 1000)
+    right = Lab(Controller(name).setups[0].system, seed=trace.seed, schedule=trace.schedule,
+                until=trace.until_us / 1000)
     assert broken(controller.lab) and not broken(right)
     assert name != "dynamo" or "nothing_added_is_lost" in broken(controller.lab)
 
