@@ -1,6 +1,6 @@
 """Every label that a release has had still opens its run. released_runs.json was written by that release.
 
-PBFT's runs with a view change were recorded again, because the repairs of R11 and R17 change their traces.
+PBFT's runs with a view change were recorded again, because the repairs of R11, R14 and R17 change their traces.
 """
 
 import hashlib

@@ -7,6 +7,7 @@ from dslab.check.invariants import first_violation
 from dslab.check.progress import calmed, every_request_is_answered, find_stall
 from dslab.protocols import pbft
 from dslab.protocols.pbft.messages import PrePrepare, digest_of
+from dslab.sim import ScheduleError
 from dslab.sim.case import Case
 from tests.notes.from_boxes import pbft as from_box
 
@@ -165,8 +166,17 @@ def test_lost_checkpoints_do_not_leave_the_log_full_for_ever():
     assert first_violation(trace, pbft.ALWAYS) is None
 
 
-@pytest.mark.parametrize("server", [pbft.Replica, from_box.Server])
-def test_a_backup_tells_a_straggler_of_a_view_whose_primary_has_crashed(server):
+def test_a_timer_that_a_subclass_has_started_is_stopped():
+    class Server(pbft.Replica):
+        def wait_for_progress(self, asked_again=False):
+            self.waits = True
+            self.set_timer("view_change", after=self.patience)
+
+    trace = simulate(pbft.cluster(4, server=Server), seed=1, schedule=[X], until=500)
+    assert not any(m.type == "ViewChange" for m in trace.messages)
+
+
+def with_straggler(server, *more):
     """n4 hears nothing of view 1. There only n2 and n3 run x=1, and n2 crashes, so n3 has no reason to time out."""
 
     class Server(server):
@@ -181,5 +191,17 @@ def test_a_backup_tells_a_straggler_of_a_view_whose_primary_has_crashed(server):
     schedule += [at(1, "cut", source="n2", target="c1"), X]
     schedule += [at(400, "mend", source="n1", target=node) for node in ("n2", "n3")]
     schedule += [at(700, "crash", node="n2"), at(701, "heal")]
-    trace = simulate(pbft.cluster(4, server=Server, latency=10), seed=1, schedule=schedule, until=4_000)
-    assert trace.history[0]["result"] == "1"
+    return simulate(pbft.cluster(4, server=Server, latency=10), seed=1, schedule=[*schedule, *more], until=4_000)
+
+
+@pytest.mark.parametrize("server", [pbft.Replica, from_box.Server])
+def test_a_backup_tells_a_straggler_of_a_view_whose_primary_has_crashed(server):
+    assert with_straggler(server).history[0]["result"] == "1"
+
+
+def test_a_traitor_cannot_change_the_message_that_it_passes_on():
+    lie = at(702, "turn_traitor", node="n3", behaviour="corrupt", fields={"view": 9, "proposals": [], "proofs": []})
+    passed_on = [m for m in with_straggler(pbft.Replica, lie).messages if (m.type, m.source) == ("ViewBegun", "n3")]
+    assert {m.fields["new_view"]["view"] for m in passed_on} == {1}
+    with pytest.raises(ScheduleError, match="only its maker can sign"):
+        with_straggler(pbft.Replica, lie | {"fields": {"new_view": {"view": 9}}})

@@ -62,7 +62,7 @@ class NewView:
 
 @message
 class ViewBegun:
-    """{source} passes on to {target} the message with which the primary began its view."""
+    """{source} shows {target} how the primary began its view."""
 
     new_view: NewView
 
@@ -140,7 +140,8 @@ class ViewChanges(Node):
 
         Nothing else counts: a primary could fill numbers for ever with old requests, or with those of other clients.
         """
-        if self.awaited is None or self.awaited in self.pending:
+        is_idle = self.awaited is None and not self.waits
+        if is_idle or self.awaited in self.pending:
             return
         self.awaited = None
         if not self.changing:                # a fetched state may arrive during a view change, which needs its timer
@@ -189,6 +190,7 @@ class ViewChanges(Node):
             self.note_view_change(m)
 
     def on_view_begun(self, sender: str, m: ViewBegun) -> None:
+        """Handles the inner message as the primary's own: it counts as signed, so no backup can have changed it."""
         if isinstance(m.new_view, NewView):
             self.on_new_view(self.primary_of(m.new_view.view), m.new_view)
 

@@ -9,7 +9,7 @@ from dslab.protocols.pbft.messages import Commit, Prepare, PrePrepare, Relay, Re
 from dslab.protocols.pbft.view_change import NewView, Prepared, ViewBegun, ViewChange
 from tests.notes.from_boxes.raft import run_command
 
-DIGESTS = {"liars-notes-algorithm": "925eb8397b2b", "liars-notes-algorithm-views": "2c9d8ddb2e6a"}
+DIGESTS = {"liars-notes-algorithm": "925eb8397b2b", "liars-notes-algorithm-views": "eaa5820cdf74"}
 NULL = Request("", 0, None)
 PATIENCE_MS = 200
 
@@ -199,7 +199,8 @@ class Server(dslab.Node):
         if not self.is_valid(m):
             return
         repeated, before = (m.view, sender) in self.wanted, len(self.reporters(self.view))
-        if self.new_view and not self.changing and (m.view < self.view or repeated and m.view == self.view):
+        is_behind = m.view < self.view or repeated and m.view == self.view
+        if is_behind and self.new_view and self.new_view.view == self.view:
             self.send(sender, ViewBegun(self.new_view))
         if m.view < self.view:
             return

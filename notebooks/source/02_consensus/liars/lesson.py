@@ -342,9 +342,10 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # **A valid report arrives.**
 #
-# - **R14.** Unless `changing`, answer with `new_view` if the report is for a lower view, or repeats one for `view`.
-#   Stop if it is for a lower view. Keep each server's first report for each view in `wanted`. While `changing`, restart
-#   the timer if this report brings the servers that have reported for `view` or higher to q.
+# - **R14.** If the report is for a lower view, or repeats one for `view`, its sender may be behind. Answer it with
+#   `new_view`, if that is for `view`. Stop if the report is for a lower view. Keep each server's first report for each
+#   view in `wanted`. While `changing`, restart the timer if this report brings the servers that have reported for
+#   `view` or higher to q.
 # - **R15.** If f + 1 servers have reported for higher views, take the highest view of each. Set `view` to the lowest of
 #   these, set `changing`, double `patience`, run R13, and stop.
 # - **R16.** Stop unless you are the primary, are `changing`, and have q reports for `view`. For each number up to the
@@ -361,9 +362,9 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # **Departures.** In the paper (§4.4) and the code, reports and proposals begin after the last discarded slot. Repeated
 # reports, the answer in R14 and the primary's timer are our additions, because messages may be lost. In our code, a
-# backup wraps that answer in `ViewBegun`. In R18, our code sends no `Prepare`
-# if `early` has already made it prepared. In a new view, any request that runs for the first time satisfies the paper's
-# timer (§4.5.2). Ours still waits for the oldest.
+# backup wraps that answer in `ViewBegun`, where the inner message counts as signed. In R18, our code sends no `Prepare`
+# if `early` has already made it prepared. In a new view, the paper's timer waits for any request that has not run
+# before (§4.5.2). Ours still waits for the oldest.
 
 # %% [markdown] name="liars-notes-theorem" tags=["notes"]
 # #### The theorems
@@ -450,22 +451,26 @@ show_without(pbft.theory.PROOF, "R10")
 # #### What the theorems do not say
 #
 # They do not say that any request runs. That also needs $q \le n - f$, partial synchrony, and a timer that the primary
-# can't put off. Suppose that every slot restarted the timer. A Byzantine primary could then give new numbers to an old
-# request for ever, and never be replaced. Counting only new requests is not enough, since it could serve one client and
-# ignore another. So the timer belongs to the oldest pending request (R11).
+# can't keep restarting. Suppose that running any slot restarted the timer. A Byzantine primary could then give new
+# numbers to an old request for ever, and never be replaced. Counting only new requests is not enough, since the primary
+# could serve one client and ignore another. So the timer waits for the oldest pending request (R11).
 #
 # Here is a sketch of why no primary can both keep its view and leave a correct client waiting for ever. Assume that
-# messages now arrive, and that correct servers no longer crash.
+# from some time on, all messages arrive and all correct servers stay up. Let $v$ be the highest view that a correct
+# server has entered (R18), or 0. Suppose that the client's request $r$ never gets a result.
 #
-# - The client repeats its request $r$ to all servers (R1). If $f + 1$ correct servers have run $r$, it gets its result
-#   (R2, R3). Otherwise $r$ stays pending at $n - 2f \ge f + 1$ or more correct servers (R4).
+# - The client repeats $r$ to all servers (R1). At most $f$ correct servers ever run $r$, or it would get a result
+#   (R2, R3). So $r$ stays pending at $n - 2f$ or more correct servers (R4). These are at least $f + 1$, since $n > 3f$.
 # - At each of these, only finitely many pending requests are older than $r$. Within a view, only the removal of one of
-#   them stops the timer (R11). So the timer ends at some time.
-# - These servers report for a higher view (R12, R13), and the other correct servers join them (R15).
+#   them stops the timer (R11). So the timer ends, and the server reports for its next view (R12, R13).
+# - A server that has missed $v$ repeats its reports, and any correct server that is still in $v$ lets it catch up (R14,
+#   R17). Its timer then ends in $v$ too.
+# - So $f + 1$ correct servers report for views above $v$, or no correct server is left in $v$. In the first case, the
+#   other correct servers leave $v$ as well (R15).
 #
-# For the same reason, these servers reset `patience` only finitely often while $r$ is pending. After that, it doubles
-# with each failed view, until a correct primary has enough time. We do not prove that the servers then meet in one view
-# (see §4.5.2 of the paper).
+# While $r$ is pending, a server also resets `patience` only finitely often (R11). After that, `patience` doubles
+# whenever the server gives up a view, so it grows beyond what a correct primary needs. We do not prove that a quorum
+# then meets in such a primary's view (see §4.5.2 of the paper).
 #
 # Validity does not stop a Byzantine client from signing a harmful request. A primary can still choose the order, and
 # delay each request until the timer has almost ended.
