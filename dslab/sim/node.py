@@ -153,7 +153,7 @@ class Node:
         Args:
             name: which timer. With arguments, as in `("retry", peer)`, there is one timer for each value, and it calls
                 `on_retry_timeout(self, peer)`. An argument is text, a number, None or a tuple of these. Traces and
-                labs call that timer `retry('n2')`.
+                labs call that timer `retry('n2')`. That text identifies it, so 1, 1.0 and True give three timers.
             after: ms from now on this node's own clock, at least 0.
             between: (lowest, highest) ms; the runtime draws uniformly, and views show both ends.
 

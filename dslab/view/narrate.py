@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from dslab.sim import Event
+from dslab.sim.timers import split_timer
 
 from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
@@ -146,7 +147,8 @@ class Narrator:
         elif any("election" in node.shown_as and "role" in node.fields for node in servers):
             what += ", nobody leads yet"
         if random and (not any(node.shown_as for node in servers) or any("role" in node.fields for node in servers)):
-            _, first, name = min(random)
+            _, first, timer = min(random)
+            name = split_timer(timer)[0]
             return say(what, f"{first} drew the shortest {name} timer, so it runs out first.")
         if self.reading.messages and self.reading.messages[0].sent_event in range(self.facts.first_start + 1):
             return say(what, "The first messages are already on their way.")

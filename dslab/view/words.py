@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from dslab.sim import wording
+from dslab.sim.timers import split_timer
 
 HEADLINE, REASON, SITUATION = 45, 75, 110
 MARKUP = re.compile(r"\{term:(\d+)\}|`([^`]*)`")
@@ -44,6 +45,12 @@ def say(headline: Any, reason: Any) -> Said:
     headlines = headline if isinstance(headline, tuple) else (headline,)
     reasons = reason if isinstance(reason, tuple) else (reason,)
     return fit(HEADLINE, *headlines), fit(REASON, *reasons)
+
+
+def timer_names(timer: str) -> tuple[str, ...]:
+    """Ways to name a timer, best first: with its arguments, unless they would be read as markup, and without."""
+    bare, arguments = split_timer(timer)
+    return (f"`{timer}`", bare) if arguments and "`" not in timer else (bare,)
 
 
 def without_none(value: Any) -> Any:

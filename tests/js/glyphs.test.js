@@ -55,6 +55,8 @@ test("a timer's arc is what remains of its maximum", () => {
   assert.equal(glyphs.timerFraction(timer, 50_000), 0.5);
   assert.equal(glyphs.timerFraction(timer, 999_999), 0);
   assert.equal(glyphs.shownTimer({ timers: { heartbeat: { due: 1, min: 5, max: 5 }, election: timer } }).name, "election");
+  assert.equal(glyphs.shownTimer({ timers: { "election(3)": timer } }).name, "election(3)");
+  assert.equal(glyphs.shownTimer({ plain: true, timers: { "retry(1)": timer } }).means, "waits for its “retry” timer");
 });
 
 test("words", () => {

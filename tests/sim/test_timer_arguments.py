@@ -12,6 +12,8 @@ from dslab.grading.student_process.session import Session
 from dslab.live import start
 from dslab.sim import NodeError, ScheduleError
 from dslab.sim.timers import split_timer
+from dslab.view.narrate import narrate
+from dslab.view.scene import read
 from dslab.widgets import Lab
 
 
@@ -118,6 +120,17 @@ def test_a_wrong_timer_names_the_remedy(timer, words):
 def test_the_debugger_finds_the_line_that_set_the_timer():
     recording = record(System(Watcher, 3), seed=1, until=500)
     assert 'set_timer(("silence", peer)' in recording.executions[len(recording.trace) - 1].cause.source
+
+
+@pytest.mark.parametrize("value, name", [("n2", "`silence('n2')`"), ("`a`{term:3}", "silence"), ("x" * 50, "silence")])
+def test_a_caption_leaves_out_arguments_that_it_cannot_show(value, name):
+    class Server(Watcher):
+        def on_start(self):
+            super().on_start()
+            self.set_timer(("silence", value), between=(5, 10))
+    start, end = narrate(read(simulate(System(Server, 1), seed=1))).values()
+    assert "the shortest silence timer" in start[1]
+    assert end[0] == f"n1's {name} timer runs out"
 
 
 def test_a_lab_makes_the_timer_run_out():

@@ -11,7 +11,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import gloss
 from ..scene import NodeScene, changed_state
-from ..words import Said, as_written, in_words, say, shorten
+from ..words import Said, as_written, in_words, say, shorten, timer_names
 from .teller import Facts
 
 SERIAL = re.compile(r" \((?:request|operation|exchange) \{\w+\}\)")     # it only matches a reply with its request
@@ -26,7 +26,8 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
         changed = []  # what matters in a known protocol has its own sentence, and the rest is bookkeeping
     headline: tuple[str, ...]
     if event.kind == "timer":
-        headline = (f"{node.id}'s {event.detail} timer runs out", f"{node.id}'s timer runs out")
+        named = [f"{node.id}'s {name} timer runs out" for name in timer_names(event.detail)]
+        headline = (*named, f"{node.id}'s timer runs out")
     else:
         record = facts.reading.messages[event.message or 0]
         headline = (
