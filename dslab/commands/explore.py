@@ -142,7 +142,7 @@ def report(found: Any) -> str:
         lines.append(f"budget spent: {found.why}. Nothing was found so far, which proves nothing about the rest; "
                      f"with smaller bounds or fewer nodes there is less to see.")
     else:
-        holds = found.space.judge.properties and not found.not_evaluable
+        holds = found.space.judge.properties and not found.not_evaluable and not found.space.judge.left_out
         lines.append("exhausted: there is no other state within these bounds"
                      + (", and every property holds in all of them." if holds else "."))
         if not all(found.goals.values()):

@@ -272,6 +272,12 @@ def _named(prop: Any, taken: set[str]) -> Any:
 F = TypeVar("F", bound=Callable[..., Any])
 
 
+def needs_clock(function: F) -> F:
+    """Marks a safety property as a deadline, so that `explore`, which has no clock, can pass without it and say so."""
+    vars(function)["needs_clock"] = True
+    return function
+
+
 def title(text: str) -> Callable[[F], F]:
     """Gives a property a title of a few words, which labs, searches and checks use in place of its name.
 

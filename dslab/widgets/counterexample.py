@@ -41,6 +41,8 @@ def show_counterexample(exploration: Any) -> Lab | str:
     case, found = exploration.case, exploration.verdict
     if exploration.system.by_hand and case.until > A_DAY:      # a dead end: leave out the wait for its timers
         case = case._replace(until=max((action["at"] for action in case.schedule), default=0) + 10)
+        print("The lab stops at the dead end. It does not judge the goal there, because it still waits for timers or "
+              "messages.")
     lab = Lab(
         exploration.system, seed=case.seed, schedule=case.schedule, until=case.until, title=f"{found.title}: broken"
     )

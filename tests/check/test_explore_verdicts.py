@@ -9,6 +9,7 @@ import pytest
 from dslab import ClientReply, Network, Node, System, at, check_trace, explore, message, show_counterexample, simulate
 from dslab.check.progress import every_request_is_answered
 from dslab.check.steps_text import SENTENCES, numbered_steps, trace_of
+from dslab.protocols import chord, consistent_hashing
 from dslab.sim import ScheduleError
 from dslab.sim.verbs import VERBS
 from tests.check.test_explore_levels import arrays
@@ -213,6 +214,38 @@ def test_a_deadline_cannot_be_judged_but_a_sentence_may_name_the_time():
     assert found.result == "violated" and not found.not_evaluable
 
 
+def test_noting_the_time_is_harmless_until_an_answer_depends_on_it():
+    def notes(world):
+        if world.nodes["n2"].open:
+            world.memory.setdefault("opened", world.time_us)
+
+    def is_quick(world):
+        notes(world)
+        return world.time_us - world.memory.get("opened", world.time_us) < 60e6
+    found = explore(System(Race, 2, always=[notes]))
+    assert found.passed and "always 0 for notes" in found.text
+    assert list(explore(System(Race, 2, always=[notes, is_quick])).not_evaluable) == ["is_quick"]
+    assert replays(explore(System(Race, 2, after_faults=[lambda w: w.nodes["n2"].done or f"not at {w.time_us}"])))
+    found = explore(System(Race, 2, after_faults=[lambda w: w.nodes["n2"].done or w.time_us > 0]))
+    assert found.verdict is None and found.not_evaluable
+
+
+@pytest.mark.parametrize("protocol", [chord, consistent_hashing])
+def test_the_deadlines_of_the_course_are_left_out_and_named(protocol):
+    found = explore(protocol.cluster(2), requests=[{"command": "x=1"}], goals=[])
+    assert found.passed and "says nothing about" in found.text and "left out" in repr(found)
+
+
+def test_a_namesake_hides_no_dead_end():
+    system = System(Race, 2, after_faults=[lambda world: world.nodes["n2"].done])
+    assert replays(explore(system, always=[lambda world: world.nodes["n2"].misspelt]))
+
+
+def test_a_dead_end_without_requests_says_so():
+    system = System(AnswersOnce, 1, clients=1, after_faults=[lambda world: world.servers[0].last > 0])
+    assert "No client made a request" in explore(system).text
+
+
 def test_only_a_failed_result_warns_as_a_truth_value():
     with pytest.warns(UserWarning, match="result.passed"):
         assert explore(three_phase.system(True), timeouts=2)
@@ -252,6 +285,37 @@ def test_only_a_timer_that_matters_contradicts_a_run(first, wrong, flagged):
     system = System(TwoTimers, 1, options={"first": first}, always=[lambda world: world.servers[0].rang not in wrong])
     found = explore(system, timeouts=2)
     assert found.result == "violated" and ("contradicts" in found.text) == flagged
+
+
+@message
+class Ticks:
+    number: int
+
+
+class Metronome(TwoTimers):
+    period = 10
+
+    def on_tick_timeout(self):
+        self.ticks += 1
+        self.set_timer("tick", after=self.period)
+
+    def on_bell_timeout(self):
+        self.send(self.id, Ticks(self.ticks))
+
+    def on_ticks(self, sender, m):
+        self.rang = m.number
+
+
+@pytest.mark.parametrize(("period", "fewest"), [(10, 3), (10, 9), (10, 11), (200, 1), (200, 2)])
+def test_a_run_with_a_periodic_timer_is_flagged_only_if_the_simulator_does_not_fail(period, fewest):
+    system = System(Metronome, 1, options={"period": period}, always=[lambda w: w.servers[0].rang not in range(fewest)])
+    verdict, = check_trace(simulate(system, seed=1, until=200))
+    assert ("contradicts" in explore(system, timeouts=1).text) == (verdict.status == "held")
+
+
+def test_a_run_too_long_for_the_check_of_timers_says_so():
+    system = System(Metronome, 1, always=[lambda world: world.servers[0].ticks < 210])
+    assert "too long to compare" in explore(system, timeouts={"tick": 210}).text
 
 
 def test_repaired_redlock_is_flagged_and_real_bugs_are_not():

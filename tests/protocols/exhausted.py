@@ -89,7 +89,6 @@ class Row(NamedTuple):
         goals: what is met somewhere within these bounds; None for all that the protocol names.
         told: whether what clients are told must be linearizable.
         result: what the search says.
-        timed: the properties that read the time, which no search can judge.
     """
 
     system: Callable[[], System]
@@ -97,7 +96,6 @@ class Row(NamedTuple):
     goals: tuple[Callable[..., Any], ...] | None = None
     told: bool = False
     result: str = "exhausted"
-    timed: tuple[str, ...] = ()
 
 
 def silent(system: System, node: str) -> System:
@@ -204,11 +202,9 @@ ROWS = {
     "swim, a period ends": Row(lambda: swim.cluster(watches={"n1": "n2"}), {"timeouts": 1}, result="violated"),
     "echo": Row(echo.cluster, {"requests": [WRITE, READ], "losses": 1, "duplicates": 1}),
     "hash_table": Row(hash_table.cluster, {"requests": [{"command": f"{key}=1"} for key in "abcdefghi"]}),
-    "consistent_hashing": Row(lambda: consistent_hashing.cluster(2), {"timeouts": 1, "requests": [WRITE, READ]},
-                              timed=("copies_on_distinct_hosts", "loads_are_even")),
+    "consistent_hashing": Row(lambda: consistent_hashing.cluster(2), {"timeouts": 1, "requests": [WRITE, READ]}),
     "chord": Row(lambda: chord.cases.three(chord.cases.without_fingers(chord.Server)), {
-        "joins": [{"node": "n2", "to": "n1"}], "timeouts": {"stabilize": 1}, "crashes": 1},
-        timed=("keys_stay", "ring_mends")),
+        "joins": [{"node": "n2", "to": "n1"}], "timeouts": {"stabilize": 1}, "crashes": 1}),
     "kademlia": Row(lambda: kademlia.cluster(3), {"requests": [WRITE]}),
     # replicated data types
     **{f"crdt, {kind}": Row(lambda kind=kind: crdt.cluster(2, crdt=kind, clients=2), {
@@ -235,8 +231,6 @@ def searched(row: Row, states: int = 5_000_000, memory: int = BYTES) -> Explorat
 
 def as_stated(row: Row, found: Exploration) -> bool:
     """Whether a search has said what the table says."""
-    if row.timed:
-        return found.result == row.result and all(found.goals.values()) and tuple(found.not_evaluable) == row.timed
     return found.passed if row.result == "exhausted" else found.result == row.result
 
 

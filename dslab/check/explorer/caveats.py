@@ -8,6 +8,7 @@ from dslab.sim.timers import split_timer
 from dslab.sim.wording import count, listed
 
 from .bounds import CRASH, DUPLICATE, LOSS, RESTART
+from .judge import Judge
 from .queues import Queues
 from .space import Space
 
@@ -64,4 +65,14 @@ def omissions(space: Space) -> list[str]:
         if getattr(space.system.network, kind) and _allowed(space, kind) == 0:
             remedy = 'losses=1 with network="once"' if space.bounds.kept else f"{PLURALS[kind]}=1"
             lines.append(f"The system's network {does} messages, but the search did not; {remedy} allows that.")
+    return lines
+
+
+def clock_caveats(judge: Judge) -> list[str]:
+    """Returns the sentences about properties that read the time without keeping the search from passing."""
+    lines = []
+    if judge.left_out:
+        lines.append(f"A search has no clock, so it says nothing about {listed(judge.left_out)}; try find_failure.")
+    if readers := sorted(judge.clock_readers.difference(judge.left_out, judge.unjudged())):
+        lines.append(f"A search has no clock, so world.time_us was always 0 for {listed(readers)}.")
     return lines

@@ -19,7 +19,7 @@ from dslab.sim import DslabError, ScheduleError, World
 from ..invariants import outcome_of, outcome_of_error
 from .bounds import Bounds
 from .handlers import OrderMatters
-from .judge import Broken, Judge
+from .judge import HOLDS, Broken, Judge
 from .levels.tables import Parents
 from .space import Space
 from .symmetry import Symmetry
@@ -102,10 +102,11 @@ def as_observer(goal: Callable[..., Any]) -> Callable[..., None]:
         world.memory = notes.setdefault("own", {})
         try:
             found = goal(world)
-            notes["holds"] = NO_ANSWER if found is None else outcome_of(goal, False, found) is not None
+            notes[HOLDS] = NO_ANSWER if found is None else outcome_of(goal, False, found) is not None
         except Exception as error:      # as on a trace, it counts only at the end
             outcome = outcome_of_error(goal, False, error)
-            notes["holds"] = outcome[1].text if outcome else False
+            notes[HOLDS] = outcome[1].text if outcome else False
+        world.memory = notes
     return observe
 
 
@@ -130,7 +131,7 @@ class Goal:
 
     def holds(self, space: Space, state: int) -> bool | str | None:
         """Returns what the observer has noted in this state."""
-        noted: bool | str | None = space.judge.notes(space.memory(state))[self._place].get("holds")
+        noted: bool | str | None = space.judge.notes(space.memory(state))[self._place].get(HOLDS)
         self.has_held |= noted is True
         return noted
 

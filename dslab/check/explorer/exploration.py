@@ -14,12 +14,12 @@ from dslab.sim.wording import count
 from ..invariants import AFTER_FAULTS, Verdict
 from ..steps_text import numbered_steps, trace_of
 from ..truth import warn_if_failed
-from .caveats import bounds_text, idle_timers, omissions
+from .caveats import bounds_text, clock_caveats, idle_timers, omissions
 from .dead_ends import Goal, missed_goals
 from .space import Space
 from .steps import Deed
 from .symmetry import Symmetry
-from .timer_lengths import overdue_timer
+from .timer_lengths import MOST_STEPS, overdue_timer
 
 EXHAUSTED, VIOLATED, BUDGET_SPENT = "exhausted", "violated", "budget spent"
 
@@ -144,9 +144,12 @@ class Exploration:
 
     def caveats(self) -> list[str]:
         """Sentences that say what the result rests on."""
-        if self.result == VIOLATED:
+        if self.verdict is not None:
+            has_requests = any(deed.request for deed in self.deeds)
+            if self.verdict.kind == AFTER_FAULTS and self.space.system.clients and not has_requests:
+                return [*self._timing, "No client made a request. If the goal needs one, give the search `requests`."]
             return list(self._timing)
-        lines = [bounds_text(self.space), *omissions(self.space)]
+        lines = [bounds_text(self.space), *omissions(self.space), *clock_caveats(self.space.judge)]
         for name, met in self.goals.items():
             if met and name in self._missed:
                 lines.append(f"The goal {name} was reached in some run, but there are runs that end without it. "
@@ -172,13 +175,15 @@ class Exploration:
     def _timing(self) -> list[str]:
         if self.verdict is None or not any(deed.kind == "timeout" for deed in self.deeds):
             return []
+        if len(self.deeds) > MOST_STEPS:
+            return ["This run is too long to compare with the timers' lengths, which a search ignores."]
         goals = {goal.function.__name__: goal for goal in self.after_faults if self.verdict.kind == AFTER_FAULTS}
         timer = overdue_timer(self.space, self.deeds, goals.get(self.verdict.name))
         if timer is None:
             return []
         return [f"This run contradicts the timers' lengths: {timer.node}'s timer `{timer.name}` would have to take "
                 f"more than its {timer.high_us / 1000:,.12g} ms.",
-                "It needs other lengths, a pause or a drifting clock. Other runs may fail without; try find_failure."]
+                "It needs other lengths, a pause or a drifting clock. To look for a real run, try find_failure."]
 
     @property
     def _has_properties(self) -> bool:
@@ -230,6 +235,10 @@ class Exploration:
             told = f"exhausted: every property holds in all {seen}"
         if reached := [name for name, met in self.goals.items() if met]:
             told += f"; reached in some run: {', '.join(reached)}"
+        if self.space.judge.left_out:
+            told += f"; left out without a clock: {', '.join(self.space.judge.left_out)}"
+        if undecided := [goal.function.__name__ for goal in self.after_faults if goal.undecided]:
+            told += f"; dead ends not ruled out: {', '.join(undecided)}"
         if self.transitions and (idle := idle_timers(self.space)):
             told += f"; timers that never ran out: {', '.join(idle)}"
         if unmet:

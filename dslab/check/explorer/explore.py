@@ -113,7 +113,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
     check_numbers({"crashes": crashes, "restarts": restarts, "losses": losses, "duplicates": duplicates,
                    "states": states, "memory": memory, "seed": seed, "depth": 0 if depth is None else depth},
                   timeouts, system)
-    safe = [*map(as_observer, system.after_faults), *checked_properties("always", always, system.always)]
+    safe = checked_properties("always", always, system.always, beside=system.after_faults)
     wanted = checked_properties("goals", goals, system.eventually)
     bounds = Bounds(checked_requests(requests, system), timeouts, crashes, restarts, losses, duplicates,
                     checked_traitors(traitors, system, start), network == "any number", checked_joins(joins, system))
@@ -153,6 +153,7 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
     """Searches, and begins again whenever the order of dicts or the clients' past turns out to be part of the state."""
     earlier = start.earlier.space if start is not None else None
     ordered, kept = (False, NOTHING) if earlier is None else (earlier.ordered, earlier.judge.kept)
+    safe = [*map(as_observer, system.after_faults), *safe]
     by_levels = True
     while True:
         space = Space(system, bounds, Judge(system, safe, wanted, kept), ordered=ordered, naive=naive)

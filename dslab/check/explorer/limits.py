@@ -51,8 +51,9 @@ def check_numbers(numbers: Mapping[str, Any], timeouts: Any, system: System) -> 
                                     f"the timers are {', '.join(known) or 'none'}")
 
 
-def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., Any]]) -> list[Callable[..., Any]]:
-    """The functions of an argument, or those that stand for it where it is None.
+def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., Any]],
+                       beside: Sequence[Callable[..., Any]] = ()) -> list[Callable[..., Any]]:
+    """The functions of an argument, or those that stand for it where it is None; named apart from those `beside`.
 
     Raises:
         ScheduleError: it is no list of functions with names of their own.
@@ -65,7 +66,7 @@ def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., 
     if twice := next((one for one in called if called.count(one) > 1), None):
         raise ScheduleError(f"two of {name} are both called {twice!r}, so nobody could tell which one is meant: "
                             f"write each as a function with a name of its own")
-    return list(named_apart(given)[0])
+    return list(named_apart(beside, given)[1])
 
 
 def checked_requests(requests: Any, system: System) -> tuple[Mapping[str, Any], ...]:

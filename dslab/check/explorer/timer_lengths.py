@@ -2,7 +2,7 @@
 
 Each step gets its earliest time (difference constraints; Cormen et al., Introduction to Algorithms, 3rd ed., 24.4).
 Only cause and effect order the steps, and messages take any time, so no arbitrary order causes a contradiction.
-A timer that is overdue counts only if the failure is gone once it runs out.
+A timer that is overdue counts only if the failure is gone once it runs out as often as it is due.
 """
 
 from __future__ import annotations
@@ -21,9 +21,10 @@ from .handlers import OrderMatters
 from .judge import Broken, PastMatters
 from .runtime import HandlerFailed
 from .space import Space
-from .steps import Deed
+from .steps import Deed, Timers
 
 MOST_STEPS = 200        # of a run that is examined
+MOST_TICKS = 100        # times that one overdue timer is made to run out
 Gaps = list[list[tuple[int, int]]]      # for each step: (another step, how many microseconds later it is at least)
 
 
@@ -39,8 +40,6 @@ class Timer(NamedTuple):
 
 def overdue_timer(space: Space, deeds: Sequence[Deed], goal: Goal | None) -> Timer | None:
     """Returns a timer that must take too long for these steps to fail, or None. `goal` is that of a dead end."""
-    if len(deeds) > MOST_STEPS:
-        return None
     gaps, deadlines = _constraints(space, deeds)
     times = [0] * len(gaps)
     for step, later_steps in enumerate(gaps):
@@ -55,11 +54,14 @@ def overdue_timer(space: Space, deeds: Sequence[Deed], goal: Goal | None) -> Tim
         if postponed := _postponed(times, gaps, step):
             times = postponed
             continue
+        for ticks in range(1, MOST_TICKS + 1):      # how often it is due, if it sets itself again
+            gaps[step][-1] = timer.set_in, -(ticks + 1) * timer.high_us
+            if _postponed(times, gaps, step):
+                break
         gaps[step].pop()
         place = min(step, len(deeds)) - 1
-        punctual = [*deeds[:place], Deed("timeout", timer.node, timer=timer.name), *deeds[place:]]
         with forbidden_calls(unbounded.handlers), watched(unbounded):
-            if not _fails(unbounded, punctual, goal):
+            if not _fails(unbounded, deeds, goal, timer, place, ticks):
                 return timer
         harmless.add(timer)
     return None
@@ -104,16 +106,35 @@ def _postponed(times: list[int], gaps: Gaps, first: int) -> list[int] | None:
     return times
 
 
-def _fails(space: Space, deeds: Sequence[Deed], goal: Goal | None) -> bool:
-    """Whether those of the steps that can still be taken lead to a failure."""
+def _take(space: Space, state: int, deed: Deed) -> tuple[int, Timers]:
+    """Takes this step or the most similar one, if there is any. Returns the next state and the node's timers."""
+    possible = [(space.deed(step), step, new) for step, new in space.steps(state)]
+    similar = [one for one in possible if _outline(one[0]) == _outline(deed)]
+    if not similar:
+        return state, ()
+    taken, step, new = max(similar, key=lambda one: (one[0].message == deed.message, one[0].script == deed.script))
+    return space.after(step, new), taken.timers
+
+
+def _outline(deed: Deed) -> tuple[object, ...]:
+    """Returns a step without what a punctual timer may change: the fields of its message, and the draws."""
+    envelope = (deed.message[0], type(deed.message[2])) if deed.message else None
+    return deed.kind, deed.node, deed.timer, deed.request, deed.join, deed.lies, envelope
+
+
+def _fails(space: Space, deeds: Sequence[Deed], goal: Goal | None, timer: Timer, place: int, ticks: int) -> bool:
+    """Whether the steps still lead to a failure if the timer runs out before `deeds[place]`, up to `ticks` times."""
     try:
         state = space.initial()
-        for deed in deeds:
-            for step, new in space.steps(state):
-                taken = space.deed(step)._replace(sent=deed.sent, timers=deed.timers)
-                if deed in (taken, taken._replace(script=())):
-                    state = space.after(step, new)
-                    break
+        for deed in deeds[:place]:
+            state, _ = _take(space, state, deed)
+        for _tick in range(ticks):
+            state, timers = _take(space, state, Deed("timeout", timer.node, timer=timer.name))
+            length = dict(timers).get(timer.name)
+            if length is None or length[1] > timer.high_us:
+                break
+        for deed in deeds[place:]:
+            state, _ = _take(space, state, deed)
         return goal is not None and goal.fails(space, state)
     except (Broken, HandlerFailed):
         return True

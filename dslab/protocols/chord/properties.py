@@ -12,6 +12,7 @@ from itertools import pairwise
 
 from dslab.sim import Event, System, Trace, title, violation
 from dslab.sim.assumptions import CONNECTED, RELIABLE, TIMELY, Assumption, assumes
+from dslab.sim.properties import needs_clock
 from dslab.sim.trace import status_in
 
 from ..identifiers import identifier, way
@@ -162,6 +163,7 @@ def mends_within(ms):
 
     @assumes(*ANSWERS_ARRIVE, A_SUCCESSOR_SURVIVES)
     @title("The ring mends")
+    @needs_clock
     def ring_mends(world):
         """Some time after the last server has joined, left or failed, all servers form one ring in the right order."""
         calm = calm_ms(world)
@@ -169,6 +171,7 @@ def mends_within(ms):
 
     @assumes(*ANSWERS_ARRIVE, A_REPLICA_SURVIVES)
     @title("Answered writes stay")
+    @needs_clock
     def keys_stay(world):
         """Once the ring has mended, every key whose write was answered is with its owner."""
         asked, kept = world.memory.setdefault("asked", {}), world.memory.setdefault("kept", {})

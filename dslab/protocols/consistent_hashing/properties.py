@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dslab.sim import title, violation
 from dslab.sim.assumptions import CONNECTED, NO_CRASH, RELIABLE, TIMELY, assumes
+from dslab.sim.properties import needs_clock
 
 MANY = 20             # keys from which on one may speak of parts
 CROWDED = 1.7         # times the average load that nobody may have
@@ -26,6 +27,7 @@ def settled(world):
 
 @assumes(CONNECTED, TIMELY, RELIABLE, NO_CRASH)
 @title("Replicas are on distinct hosts")
+@needs_clock
 def copies_on_distinct_hosts(world):
     """Some time after the last change, each replica of a key is on a different host."""
     members = settled(world)
@@ -69,6 +71,7 @@ def few_keys_move(world):
 
 @assumes(CONNECTED, TIMELY, RELIABLE, NO_CRASH)
 @title("Loads are even")
+@needs_clock
 def loads_are_even(world):
     """With many keys, no server has much more than the average."""
     members = settled(world)
