@@ -68,10 +68,9 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             depth: int | None = None, memory: int | None = None, seed: int = 1, symmetry: bool = False,
             copying: Literal["touched", "deepcopy"] = "touched",
             progress: Callable[[Exploration], None] | None = None) -> Exploration:
-    """Searches the states that a system can reach, for one where a safety property does not hold.
+    """Searches the states that a system can reach, for a broken safety property or a dead end of `after_faults`.
 
     It tries every order of events within the bounds. Properties must not ask for the order of a dict.
-    A dead end that no bound caused violates an `after_faults` property of the system.
 
     Args:
         system: what to explore; its times do not matter here. On a `fifo` network, links keep their order.
@@ -110,14 +109,12 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
     _check_types(system, start)
     memory = _default_memory() if memory is None else memory
     check_choices(network=network, search=search, copying=copying)
-    check_numbers({"crashes": crashes, "restarts": restarts, "losses": losses, "duplicates": duplicates,
-                   "states": states, "memory": memory, "seed": seed, "depth": 0 if depth is None else depth},
-                  timeouts, system)
     safe = checked_properties("always", always, system.always, beside=system.after_faults)
     wanted = checked_properties("goals", goals, system.eventually)
     bounds = Bounds(checked_requests(requests, system), timeouts, crashes, restarts, losses, duplicates,
                     checked_traitors(traitors, system, start), network == "any number", checked_joins(joins, system))
     told = _told(bounds, joins) | {"network": network, "states": states, "depth": depth, "memory": memory}
+    check_numbers(_numbers(told, seed), timeouts, system)
     return _search(system, bounds, safe, wanted, told, start=start, search=search, seed=seed, symmetry=symmetry,
                    naive=copying == "deepcopy", progress=progress)
 
@@ -145,6 +142,12 @@ def _told(bounds: Bounds, joins: Sequence[Mapping[str, str]]) -> dict[str, Any]:
     return {"requests": list(bounds.requests), "timeouts": timeouts, "crashes": bounds.crashes,
             "restarts": bounds.restarts, "losses": bounds.losses, "duplicates": bounds.duplicates,
             "joins": [dict(join) for join in joins], "traitors": {n: list(lies) for n, lies in bounds.traitors.items()}}
+
+
+def _numbers(told: Mapping[str, Any], seed: int) -> dict[str, Any]:
+    """Returns the arguments that must be whole numbers."""
+    numbers = {name: told[name] for name in ("crashes", "restarts", "losses", "duplicates", "states", "memory")}
+    return numbers | {"seed": seed, "depth": 0 if told["depth"] is None else told["depth"]}
 
 
 def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], wanted: Sequence[Callable[..., Any]],
