@@ -1,18 +1,24 @@
-"""The manual's first protocol runs, and the files and names in its map of the code exist."""
+"""The manual's first protocol runs, and the files and names in its map of the code exist.
+
+To record the example's output again, run: python -m tests.test_architecture_page
+"""
 
 from __future__ import annotations
 
+import io
 import re
 import runpy
+from contextlib import redirect_stdout
 from pathlib import Path
 
 import dslab
 from dslab.view.captions import fill_in
 
 ROOT = Path(__file__).resolve().parents[1]
-PAGE = (ROOT / "dslab/docs/using-the-library.md").read_text("utf-8")
+MANUAL = ROOT / "dslab/docs/using-the-library.md"
+PAGE = MANUAL.read_text("utf-8")
 MAP = (ROOT / "dslab/docs/changing-the-code.md").read_text("utf-8")
-PROTOCOL, _, CAPTIONED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+*EXAMPLE, _, CAPTIONED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
 
 
 def run(code: str, folder: Path) -> dict:
@@ -23,22 +29,26 @@ def run(code: str, folder: Path) -> dict:
     return runpy.run_path(str(file))
 
 
-def test_the_first_protocol_elects_one_winner(tmp_path):
-    """In one run, in every order of events, and in a lab."""
-    names = run(PROTOCOL, tmp_path)
-    trace = names["trace"]
-    assert sum(state["won"] for state in trace.state_at(len(trace) - 1).values()) == 1
-    assert [verdict.status for verdict in dslab.check_trace(trace)] == ["held"]
-    assert names["found"].passed
-    assert names["shown"].trace().digest() == trace.digest()
+def follow_the_example() -> tuple[dict, str]:
+    """Runs its blocks in order. Returns their names, and the page with what they really print."""
+    names, outputs = {"__name__": "voting"}, []
+    for block in EXAMPLE:
+        with redirect_stdout(io.StringIO()) as printed:
+            exec(block, names)
+        if printed.getvalue():
+            outputs.append(printed.getvalue())
+    return names, re.sub(r"(?s)```text\n.*?```", lambda _: f"```text\n{outputs.pop(0)}```", PAGE)
 
 
-def test_a_forgotten_vote_gives_two_winners(tmp_path):
-    """The change that the page proposes."""
-    line, handler = re.search(r"`(self\.\w+ = [^`]+)`[^`]+`(on_\w+)`", PAGE).groups()
-    head = f"def {handler}(self):\n"
-    found = run(PROTOCOL.replace(head, f"{head}        {line}\n"), tmp_path)["found"]
-    assert not found.passed and "two servers have won" in repr(found)
+def test_the_first_bug_is_found_watched_and_repaired():
+    names, page = follow_the_example()
+    assert page == PAGE, "record the output again: python -m tests.test_architecture_page"
+    assert len(EXAMPLE[0].splitlines()) <= 30 and "found no failure" in page
+    lab = names["found"].lab()
+    assert lab.cursor["time_us"] == lab.verdicts()[0].time_us
+    restarted = {action["node"] for action in lab.schedule() if action["do"] == "restart"}
+    votes = {(sent.source, sent.fields["candidate"]) for sent in lab.trace().messages}
+    assert any(sum(voter == server for voter, _ in votes) > 1 for server in restarted)
 
 
 def test_the_captioned_replicas_say_what_the_page_quotes(tmp_path):
@@ -80,3 +90,7 @@ def test_the_layout_names_every_package():
     layout = MAP.partition("## Layout")[2].partition("\n## ")[0]
     packages = [file.parent.name for file in ROOT.glob("dslab/*/__init__.py")]
     assert [name for name in packages if f"`{name}/`" not in layout] == []
+
+
+if __name__ == "__main__":
+    MANUAL.write_text(follow_the_example()[1], "utf-8", newline="\n")

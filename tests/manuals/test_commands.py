@@ -127,9 +127,19 @@ def test_every_option_in_a_sentence_exists(capsys):
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="real processes need Linux, macOS or WSL")
 def test_the_examples_of_the_library_run():
-    write("examples.py", blocks(PAGES["dslab/docs/using-the-library.md"], "python")[1])
+    write("examples.py", blocks(PAGES["dslab/docs/using-the-library.md"], "python")[-2])
     names = runpy.run_path("examples.py")
     assert "<svg" in Path("run.svg").read_text("utf-8") and not names["found"].passed and len(names["trace"])
+
+
+def test_a_saved_failure_is_replayed_before_and_after_the_repair():
+    broken = blocks(PAGES["dslab/docs/using-the-library.md"], "python")[0]
+    repaired = broken.replace("self.choice = None", "").replace("shows =", 'durable = {"choice": None}; shows =')
+    for code, status in (broken, 1), (repaired, 0):
+        write("voting.py", code)
+        dslab("find-failure voting.py --kinds reboot,partition,heal --case failure.json", status)
+        dslab("run voting.py --case failure.json", status)
+    dslab("find-failure paxos --variant own-value", status=1)
 
 
 @pytest.mark.slow
