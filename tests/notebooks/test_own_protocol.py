@@ -2,6 +2,7 @@
 
 import pytest
 
+from dslab import System, explore, find_failure
 from dslab.authoring.beside import files_beside
 from tests.grading.plain import among
 from tests.sections import section, shipped
@@ -13,16 +14,23 @@ SILENT = "class Repaired(Cache):\n    def on_client_request(self, sender, m):\n 
 
 @pytest.mark.slow
 @pytest.mark.notebook("your-own-protocol")
-@pytest.mark.parametrize(("answer", "passes_the_search"), [
+@pytest.mark.parametrize(("answer", "passes"), [
     pytest.param(CELLS["repair-cache-exercise"], True, id="the solution"),
     pytest.param(CELLS["repair-cache-mutant-forgets"], False, id="forgets its versions"),
-    pytest.param(SILENT, True, id="never answers"),
+    pytest.param(SILENT, False, id="never answers"),
 ])
-def test_what_the_search_says_of_caches_that_pass_all_random_runs(answer, passes_the_search):
+def test_what_both_searches_say_of_a_cache(answer, passes):
     names = {"__name__": "__main__"}
     with among(files_beside(SOURCE)):
         for text in *(CELLS[f"cache-{name}"] for name in ("setup", "properties", "random")), answer:
             exec(text, names)
         exec(CELLS["cache-again"], names)
-    assert names["tested"] is names["Repaired"] and not names["failing"]
-    assert names["found"].passed == passes_the_search
+    assert names["tested"] is names["Repaired"]
+    assert names["found"].passed == passes
+    if passes:
+        assert names["sampled"].passed
+    if answer == SILENT:
+        assert names["sampled"].verdict.name == "every_request_is_answered"
+        weaker = System({"store": names["Store"], "cache": names["Repaired"]}, clients=2,
+                        always=names["system"].always, eventually=names["system"].after_faults)
+        assert find_failure(weaker, runs=5).passed and explore(weaker, requests=[names["READ"]]).passed

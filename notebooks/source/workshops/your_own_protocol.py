@@ -38,12 +38,10 @@ progress("your-own-protocol")
 # Clients never crash.
 
 # %% name="cache-setup"
-from random import Random
-
 import questions.your_own_protocol as dslab_questions  # only the prediction and the exercise's check
 from dslab import Case, ClientReply, HistoryChart, Lab, Node, Prediction, System, at, message
-from dslab import check_history, check_trace, explore, linearizable, minimise, random_schedule
-from dslab import show_counterexample, simulate, start, yours_or
+from dslab import check_history, check_trace, every_request_is_answered, explore, find_failure, linearizable
+from dslab import minimise, random_schedule, show_counterexample, simulate, start, yours_or
 
 
 @message
@@ -131,6 +129,10 @@ dslab_servers = Store, Cache  # for the exercise's check
 #
 # Our second property judges the *history*: what clients asked and were told, and when. A history is *linearizable* if
 # each operation seems to happen at one moment between its request and its reply.
+#
+# A cache that never answers would keep both properties. So we add a goal under `after_faults`. Such a goal must hold in
+# every run, once the faults have ended and the servers have had time to recover. A goal under `eventually` asks much
+# less: a search is content if it held at one moment of one run.
 
 # %% name="cache-properties" tags=["explain"]
 def no_stale_copy(world):
@@ -142,7 +144,7 @@ def no_stale_copy(world):
 
 def system_with(cache):
     return System({"store": Store, "cache": cache}, clients=2, name=cache.__name__,
-                  always=[no_stale_copy, linearizable(initial="0")])
+                  always=[no_stale_copy, linearizable(initial="0")], after_faults=[every_request_is_answered])
 
 
 READ = {"client": "c2", "to": "cache", "command": "x"}
@@ -154,7 +156,7 @@ def write(value):
 # ### 3. Watch it in a lab
 #
 # A *schedule* lists requests and faults, with their times in ms. Answer the question, and then press play. Do both
-# properties hold?
+# safety properties hold?
 
 # %% name="cache-predict" tags=["predict"]
 schedule = [at(10, "request", **READ), at(150, "crash", node="cache"), at(200, "request", **write(1)),
@@ -185,37 +187,23 @@ show_counterexample(found)
 # Wider bounds soon make a search too slow. Random runs can be much longer. A number, the *seed*, fixes all random
 # choices, so you can repeat a failure.
 #
-# `minimise` takes the first failing run, and removes actions for as long as the property still breaks. Which fault
-# remains, and how does it help the bug?
+# `find_failure` makes such runs, with the `kinds` of action that you allow and with requests from your `workload`. It
+# takes the first failing run, and removes actions for as long as the property still breaks. Its lab opens at the
+# failure. Read the steps that remain. Is this the bug that you have already seen?
 
 # %% name="cache-random" tags=["play"]
-def failing_runs(system, seeds):
-    failing = []
-    for seed in seeds:
-        random = Random(seed)
-        schedule = random_schedule(system, seed, until=1_000, kinds=["reboot", "loss", "duplicate", "slow"])
-        for value in range(1, 11):  # ten writes and ten reads, at random times
-            schedule += [at(random.randrange(1_000), "request", **one) for one in (write(value), READ)]
-        trace = simulate(system, seed=seed, schedule=schedule, until=2_000)
-        bad = [verdict for verdict in check_trace(trace) if verdict.status not in ("held", "reached")]
-        if bad and not failing:
-            print(f"Seed {seed}: {bad[0].name} is {bad[0].status}:", getattr(bad[0].violation, "text", bad[0].sentence))
-        if bad:
-            failing.append(Case(f"seed-{seed}", "", schedule, until=2_000, seed=seed))
-    print(f"{len(failing)} of {len(seeds)} random runs fail.")
-    return failing
+def random_runs(system):
+    return find_failure(system, runs=100, until=1_000, kinds=["request", "reboot", "loss", "duplicate", "slow"],
+                        workload=[write("{n}"), READ])  # {n} becomes the number of the request
 
 
-failing = failing_runs(system_with(Cache), range(100))
-short = minimise(system_with(Cache), failing[0], "no_stale_copy")
-print(short)
-Lab(short.system, seed=short.case.seed, schedule=short.case.schedule, until=short.case.until, title="A shortened run")
+random_runs(system_with(Cache))
 
 # %% [markdown] name="cache-random-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# Messages from the store to the cache take between 1 and 100 ms, in place of the usual 5 to 15 ms. The bug does not
-# need this fault, but a `Fill` is now overtaken much more easily.
+# Yes. Again, a `Fill` with an old value reaches the cache after the `Invalidate` of a newer write. The bug needs no
+# fault, but a slow or duplicated `Fill` is overtaken much more easily.
 #
 # </details>
 
@@ -224,7 +212,7 @@ Lab(short.system, seed=short.case.seed, schedule=short.case.schedule, until=shor
 #
 # Change the class below, and delete the line with `raise`. Leave the store and the messages as they are.
 #
-# - Both properties must hold under our assumptions.
+# - Both safety properties must hold under our assumptions.
 # - When the faults end, every request must get a reply.
 # - The cache must still keep a current value in `self.copy`, and answer reads from it.
 #
@@ -373,11 +361,13 @@ dslab_questions.judge(Repaired, *dslab_servers, [
 #
 # The next cell tests your class, with wider bounds. Until you have written it, the remaining cells use `Cache`.
 #
-# - A passed search shows that no run within its bounds breaks our two properties. It says nothing about a third write,
-#   a second crash or a retry, because these bounds allow none. A search that stops early has not passed.
-# - Passed random runs show only that these 100 runs break neither property. A cache that forgets its versions in a
-#   crash can pass them all, and still fail the search.
-# - Neither test shows anything that you have not written as a property. A cache that never answers passes both.
+# - If `explore` passes, no run within its bounds breaks a safety property, or comes to a *dead end*. There, a request
+#   has no answer, and nothing more can change that. This says nothing about a third write, a second crash or a
+#   client's retry, because these bounds allow none. A search that stops early has not passed.
+# - If `find_failure` passes, you know only that these 100 runs found no failure. A rare bug can pass them all, and
+#   still fail in `explore`.
+# - Neither test shows anything that you have not written as a property. A cache that never answers fails only because
+#   of `after_faults`. Under `eventually`, the same goal would pass, since no request is waiting at the start.
 #
 # To know that a property holds in all runs, you need a proof.
 
@@ -388,7 +378,9 @@ print("The class under test is", tested.__name__)
 
 found = explore(system, requests=[write(1), write(2), READ, READ], crashes=1, restarts=1, duplicates=1)
 print(found.text)  # if it has found a run, show_counterexample(found) opens it
-failing = failing_runs(system, range(100))
+print()
+sampled = random_runs(system)
+print(sampled.text)  # if it has found a run, sampled.lab() opens it
 
 # %% [markdown] name="cache-live-task" tags=["play"]
 # ### 7. Run real processes, and check their history
