@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import Any
 
 from dslab.check.invariants import Verdict
-from dslab.check.random_search.find import find_failure
 from dslab.limits import SEARCH_EVENTS, SEARCH_RUNS
 
 from .setups import Position, Setup
@@ -37,6 +36,8 @@ class Search:
         return self._search(known, runs=0, cases=[case], events=SEARCH_EVENTS)
 
     def _search(self, setup: Setup, **limits: Any) -> tuple[Position, Verdict] | None:
+        from dslab.check.random_search.find import find_failure  # here, so that a page starts without it
+
         kinds: Any = ("request", *setup.offer.faults)
         found = find_failure(setup.system, seed=setup.seed, until=FAULTS_MS, kinds=kinds, progress=False, **limits)
         if found.result == "stopped":
