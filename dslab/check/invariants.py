@@ -131,15 +131,12 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
             since_us = max(since_us, world.time_us)
         try:
             found = goal(world)
-            holds = outcome_of(goal, False, found) is not None
+            holds = has_recovered(found)
         except (Exception, SystemExit) as error:       # it counts only at the end: an empty log has no last entry
             found, holds = error, False
     end = (len(trace) - 1, trace.events[-1].time_us) if len(trace) else (None, None)
     if isinstance(found, BaseException) and (outcome := outcome_of_error(goal, False, found)):
         return Verdict(*words, NOT_EVALUABLE, *end, outcome[1])
-    if found is None:           # a safety property means yes by that, and a search for a leader means no
-        return Verdict(*words, NOT_EVALUABLE, *end, Violation(
-            f"{goal.__name__} returns None; let it return True where its goal holds, and else False or a sentence"))
     if calm.obstacle:
         return Verdict(*words, NOT_YET, violation=Violation(f"the faults have not ended: {calm.obstacle}"))
     needed_us = calm.from_us + calm.patience_us if holds else calm.deadline_us(since_us)
@@ -212,10 +209,28 @@ def outcome_of(prop: Callable[..., Any], always: bool, found: Any) -> tuple[str,
         if found is None or found is True:
             return None
         return VIOLATED, _as_violation(found, f"{title_of(prop)}: violated")
-    # A sentence says why a goal is not reached. A single word is a value, as in `return server.leader`.
-    if not found or isinstance(found, Violation) or isinstance(found, str) and " " in found:
-        return None
-    return REACHED, None
+    return None if _says_no(found) else (REACHED, None)
+
+
+def has_recovered(found: Any) -> bool:
+    """Whether a goal of `after_faults` holds, given what it has returned.
+
+    Raises:
+        NotRecorded: that could mean yes or no. None is yes from a safety property, and no from a search for a leader.
+            A name or a list may be that of leaders as well as of laggards.
+    """
+    if found is not None and _says_no(found):
+        return False
+    if found != 1:          # True, and NumPy's too
+        what = repr(found) if isinstance(found, str | int | None) else f"a {type(found).__name__}"
+        raise NotRecorded(f"it returns {what}, which could mean yes or no; let it return True where its goal holds, "
+                          "and else False or a sentence")
+    return True
+
+
+def _says_no(found: Any) -> bool:
+    """A sentence says why a goal is not reached. A single word is a value, as in `return server.leader`."""
+    return not found or isinstance(found, Violation) or isinstance(found, str) and " " in found
 
 
 def outcome_of_error(prop: Callable[..., Any], always: bool, error: BaseException) -> tuple[str, Violation] | None:

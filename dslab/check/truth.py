@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import sys
-import warnings
 
-from dslab.sim.properties import is_course_code
+from dslab.sim.properties import is_course_code, warn_at
 
 
 def warn_if_failed(failed: bool, call: str, attribute: str) -> bool:
@@ -16,8 +15,8 @@ def warn_if_failed(failed: bool, call: str, attribute: str) -> bool:
     Args:
         call: the name of the function that gave the result. attribute: what to test instead, such as "passed".
     """
-    if failed and not is_course_code(sys._getframe(2)):
+    if failed and not is_course_code(caller := sys._getframe(2)):
         test = f"result{attribute}" if attribute.startswith("[") else f"result.{attribute}"
-        warnings.warn(f"this result of {call} has not passed, but every such result is true; test "
-                      f"`{test}`, or `result is not None` to ask whether there is one", stacklevel=3)
+        warn_at(caller, f"this result of {call} has not passed, but every such result is true; test "
+                        f"`{test}`, or `result is not None` to ask whether there is one")
     return True

@@ -14,8 +14,8 @@ from .lost_changes import lost_in_crashes
 from .unshown import Unshown, read_unshown
 
 RESERVED = frozenset({"id", "status", "traitor"})       # what the simulator says about every node
-STATUSES = ("up", "crashed", "paused", "absent")
 OWN = "_own_"       # begins the name under which a node's own attribute of a reserved name is kept
+_WARNED: dict[str, dict[Any, Any]] = {}       # for each file or cell, the warnings that it has had
 
 
 class Violation(NamedTuple):
@@ -54,7 +54,8 @@ def violation(text: str, *, nodes: Any = (), index: int | None = None, expected:
 class NodeState(SimpleNamespace):
     """One node as a property sees it."""
 
-    __slots__ = ("_unshown",)
+    __slots__ = ("_browsed", "_unshown")
+    _browsed: bool      # set if a program reads the states itself, so that no verdict could carry a refusal
     _unshown: Unshown
     traitor = False
 
@@ -65,7 +66,7 @@ class Judged(NodeState):
     __slots__ = ()
 
     def __getattr__(self, name: str) -> Any:
-        if name != "_unshown" and (found := read_unshown(self.id, name, getattr(self, "_unshown", {}))):
+        if name not in NodeState.__slots__ and (found := read_unshown(self.id, name, getattr(self, "_unshown", {}))):
             return found[0]
         raise AttributeError(f"a node does not show {name!r}")      # Python adds `name` and `obj`
 
@@ -78,7 +79,9 @@ class PartlyRecorded(Judged):
     def __getattribute__(self, name: str) -> Any:
         state = super().__getattribute__("__dict__")
         if name in RESERVED and OWN + name in state:
-            return _read_reserved(state, name, sys._getframe(1))
+            return _read_reserved(self, name, sys._getframe(1))
+        if name == "__dict__" and OWN + "status" in state and not is_course_code(sys._getframe(1)):
+            warn_at(sys._getframe(1), _ambiguity("status"))
         if why := state["_unrecorded"].get(name):
             raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} holds a {why}")
         return super().__getattribute__(name)
@@ -89,29 +92,43 @@ def is_course_code(frame: FrameType) -> bool:
     return str(frame.f_globals.get("__name__")).startswith("dslab.")
 
 
-def _read_reserved(state: dict[str, Any], name: str, reader: FrameType) -> Any:
-    """Returns the simulator's value to the course's code, and the node's own to other code, with a warning.
+def warn_at(frame: FrameType, text: str) -> None:
+    """Warns once for a line. Python's own count would take the first lines of all cells for the same line."""
+    file = frame.f_code.co_filename
+    warnings.warn_explicit(text, UserWarning, file, frame.f_lineno, module=str(frame.f_globals.get("__name__")),
+                           registry=_WARNED.setdefault(file, {}))
+
+
+def _read_reserved(node: NodeState, name: str, reader: FrameType) -> Any:
+    """Returns the simulator's value to the course's code. Other code always gets a warning, and the node's own value.
+
+    The own value counts only if the node shows it, and an own `status` only while the node is up.
 
     Raises:
-        NotRecorded: the reader names a status such as "up", and would compare the node's own value with it.
+        NotRecorded: a property names "up", and would take a running node for one that is down.
     """
     while reader.f_code.co_name in ("__getattr__", "__getattribute__") and reader.f_back:
         reader = reader.f_back
-    given, own = state.get(name, False), state[OWN + name]
+    given, own = vars(node).get(name, False), vars(node)[OWN + name]
     if is_course_code(reader):
         return given
-    words = [word for constant in reader.f_code.co_consts
-             for word in (constant if isinstance(constant, (tuple, frozenset)) else [constant]) if type(word) is str]
-    means_given = name == "status" and any(word in STATUSES for word in words)
+    value = given if own is ... or name == "status" and given != "up" else own
+    if given == "up" and value != "up" and _names_up(reader.f_code.co_consts) and not hasattr(node, "_browsed"):
+        raise NotRecorded(_ambiguity(name))
+    warn_at(reader, _ambiguity(name))
+    return value
+
+
+def _names_up(constant: Any) -> bool:
+    if isinstance(constant, (tuple, frozenset)):
+        return any(map(_names_up, constant))
+    return isinstance(constant, str) and constant == "up"
+
+
+def _ambiguity(name: str) -> str:
     way = {"status": "world.status_of(node)", "traitor": "world.is_traitor(node)", "id": "the keys of world.nodes"}
-    advice = (f"`{name}` is ambiguous, since a node has an attribute of that name too; use {way[name]} for what "
-              f'the simulator says, and world.own(node, "{name}") for the attribute')
-    if means_given and own is not ...:
-        raise NotRecorded(advice)
-    if not means_given:
-        warnings.warn_explicit(advice, UserWarning, reader.f_code.co_filename, reader.f_lineno,
-                               registry=reader.f_globals.setdefault("__warningregistry__", {}))
-    return given if own is ... or name == "status" and given != "up" else own
+    return (f"`{name}` is ambiguous: a node has an attribute of that name too; use {way[name]} for what "
+            f'the simulator says, and world.own(node, "{name}") for the attribute')
 
 
 def set_own(node: NodeState, name: str, value: Any = ...) -> None:
@@ -262,7 +279,7 @@ def _named(prop: Any, taken: set[str]) -> Any:
     taken.add(name)
     if name == getattr(prop, "__name__", None):
         return prop
-    renamed: Any = update_wrapper(lambda world: prop(world), inner)
+    renamed: Any = update_wrapper(partial(prop), inner, ("__module__", "__doc__"))      # a closure would not pickle
     renamed.__name__ = name
     if words := getattr(prop, "title", None) or getattr(inner, "title", None):
         renamed.title = words if number == 1 else f"{words} {number}"

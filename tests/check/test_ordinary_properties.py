@@ -1,11 +1,14 @@
 """Properties and nodes in ordinary Python get true verdicts, or a remedy."""
 
+import pickle
+import warnings
 from functools import partial
 
 import pytest
 
-from dslab import Lab, Node, Operation, System, Trace, at, check_history, check_trace, simulate
+from dslab import Lab, Node, Operation, System, Trace, at, check_history, check_trace, explore, simulate
 from dslab.sim import ScheduleError
+from dslab.sim.trace import status_in
 
 UP = "up"
 
@@ -32,10 +35,14 @@ def test_an_ambiguous_status_is_never_held_in_silence():
 
     [verdict] = judged(always=[one_leader])
     assert verdict.status == "not evaluable" and "world.status_of(node)" in verdict.violation.text
-    assert judged(Reticent, always=[one_leader])[0].status == "violated"
+    with pytest.warns(UserWarning, match="is ambiguous"):
+        assert judged(Reticent, always=[one_leader])[0].status == "violated"
     for server, prop in [(Replica, lambda world: world.servers[0].status != UP),
                          (Replica, lambda world: world.servers[0].status == "normal"),
                          (Replica, lambda world: world.servers[0].traitor == ["n1"]),
+                         (Replica, lambda world: world.servers[0].status != "crashed"),
+                         (Replica, lambda world: vars(world.servers[0])["status"] != "normal"),
+                         (Reticent, lambda world: world.servers[0].status not in ("normal", "crashed")),
                          (Reticent, lambda world: world.servers[0].status != "normal")]:
         with pytest.warns(UserWarning, match="is ambiguous"):
             assert judged(server, always=[prop])[0].status == "held"
@@ -49,6 +56,56 @@ def test_both_meanings_can_be_read_through_a_crash():
         assert [run.state_at(event)["n1"]["status"] for event in range(3)] == ["normal", "crashed", "normal"]
     [verdict] = judged(always=[lambda world: world.own("n2", "status") == "normal"])
     assert verdict.status == "held"
+
+
+def test_a_program_that_reads_the_states_itself_gets_the_own_status():
+    trace = simulate(System(Replica, 1), seed=1)
+    with pytest.warns(UserWarning, match="is ambiguous"):
+        assert [world.servers[0].status in ("up", "normal") for world in trace.states()] == [True]
+    assert trace.state_at(0) == {"n1": {"status": "normal", "traitor": ["n1"], "leads": True}}
+
+
+@pytest.mark.parametrize("own", ["normal", "paused", {"n2": "up"}])
+def test_the_course_knows_that_a_node_is_up_whatever_its_own_status(own):
+    class Player(Node):
+        def on_start(self):
+            self.status = own
+
+    trace = simulate(System(Player, 1), seed=1, schedule=[at(1, "crash", node="n1")])
+    assert [status_in(trace.state_at(event)["n1"]) for event in range(2)] == ["up", "crashed"]
+
+
+def test_each_cell_gets_its_warning():
+    notebook = {"failed": judged(always=[lambda world: False])}
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("default")
+        for cell in ("first", "second"):
+            exec(compile("assert failed and failed", cell, "exec"), notebook)
+    assert [warning.filename for warning in caught] == ["first", "second"]
+
+
+@pytest.mark.parametrize("answer", ["stuck", ["n2"], (False, "n2 waits"), iter([False])])
+def test_a_goal_after_faults_does_not_hold_by_a_value_that_may_mean_no(answer):
+    [verdict] = judged(after_faults=[lambda world: answer])
+    assert verdict.status == "not evaluable" and "return True" in verdict.violation.text
+    found = explore(System(Replica, 2, after_faults=[lambda world: answer]), crashes=1, restarts=1)
+    assert not found.passed and "return True" in found.text
+
+
+def test_a_system_with_namesakes_can_be_pickled():
+    system = pickle.loads(pickle.dumps(System(Replica, 2, always=[bool], eventually=[bool])))
+    assert [verdict.status for verdict in check_trace(simulate(system, seed=1))] == ["held", "reached"]
+
+
+def test_a_subclass_of_system_keeps_its_attributes():
+    class Cluster(System):
+        patience = 9
+
+        def __init__(self):
+            self.tolerates = 2
+            super().__init__(Replica, 7)
+
+    assert (Cluster().patience, Cluster().tolerates) == (9, 2)
 
 
 def test_namesakes_partials_and_objects_are_judged_apart():

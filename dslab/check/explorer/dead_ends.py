@@ -16,7 +16,7 @@ from typing import Any
 
 from dslab.sim import DslabError, ScheduleError, World
 
-from ..invariants import outcome_of, outcome_of_error
+from ..invariants import has_recovered, outcome_of_error
 from .bounds import Bounds
 from .handlers import OrderMatters
 from .judge import HOLDS, Broken, Judge
@@ -27,7 +27,6 @@ from .symmetry import Symmetry
 STATES_AHEAD = 300      # that are searched beyond the bounds, from one state
 ALL_AHEAD = 20_000      # from all states together
 MOST_ENDS = 20_000      # that are looked at for a remark, which decides nothing
-NO_ANSWER = "it returns None; let it return True where its goal holds, and else False or a sentence"
 
 
 def states_at_rest(space: Space, states: Mapping[int, Any], tolerates: int) -> Iterator[int]:
@@ -101,8 +100,7 @@ def as_observer(goal: Callable[..., Any]) -> Callable[..., None]:
         notes = world.memory
         world.memory = notes.setdefault("own", {})
         try:
-            found = goal(world)
-            notes[HOLDS] = NO_ANSWER if found is None else outcome_of(goal, False, found) is not None
+            notes[HOLDS] = has_recovered(goal(world))
         except Exception as error:      # as on a trace, it counts only at the end
             outcome = outcome_of_error(goal, False, error)
             notes[HOLDS] = outcome[1].text if outcome else False
