@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from itertools import product
 from math import ceil
 
-from dslab.check.random_faults import random_schedule
+from dslab.check.random_faults import random_schedule, read_kinds
 from dslab.protocols.offers import PUT
 from dslab.sim import ScheduleError
 from dslab.sim.case import at
@@ -58,7 +58,7 @@ def is_load(action: Action, setup: Setup) -> bool:
 
 def random_faults(setup: Setup, kinds: Sequence[str], seed: int, pace: float, start: float = 0) -> list[Action]:
     """About seven faults within `pace` seconds from `start`."""
-    faults = random_schedule(setup.system, seed, 1_000, kinds) if kinds else []
+    faults = random_schedule(setup.system, seed, 1_000, read_kinds(kinds)) if kinds else []
     return [{**fault, "at": start + round(fault["at"] * pace)} for fault in faults]
 
 

@@ -194,8 +194,9 @@ def test_a_members_extension_counts_for_the_team(download, fill):
     ("headings", "extension"),
     [
         (
-            "ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,Bewertung,"
-            "Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback",
+            "ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,"
+            "Bewertung,Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),"
+            "Zuletzt geändert (Bewertung),Feedback",
             "Erweiterung der Abgabe möglich bis: Sonntag, 20. Dezember 2026, 23:59",
         ),
         (

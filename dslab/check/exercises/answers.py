@@ -18,7 +18,7 @@ from dslab.sim.wording import count, listed
 from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, check_trace, first_violation
 from ..progress import settled, unanswered
-from ..random_faults import KINDS, random_schedule
+from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
 from ..shrink import shortest
 from .earlier import is_ready_made
@@ -157,7 +157,7 @@ def _tried(cases: Sequence[Case], seeds: list[int], faults: Sequence[str]) -> st
 
 def random_case(system: System, seed: int, faults: Sequence[str] = KINDS) -> Case:
     """A run with random faults that all end, then a request that nothing excuses from being answered."""
-    schedule = settled(random_schedule(system, seed, FAULTS_MS, faults), system, FAULTS_MS)
+    schedule = settled(random_schedule(system, seed, FAULTS_MS, read_kinds(faults)), system, FAULTS_MS)
     if system.clients:
         schedule.append({"at": FAULTS_MS + 500, "do": "request", "command": "z=9"})
     return Case(f"seed-{seed}", "", schedule, FAULTS_MS + QUIET_MS, nodes=len(system.servers), seed=seed)

@@ -15,7 +15,7 @@ from typing import Any
 from dslab.check.consistency.history import LEGAL, VIOLATION, check_history
 from dslab.check.invariants import first_violation
 from dslab.check.progress import settled
-from dslab.check.random_faults import random_schedule
+from dslab.check.random_faults import Kind, random_schedule
 from dslab.protocols.kv_store import cases, one_group, parse, shards
 from dslab.protocols.raft import LATENCY
 from dslab.sim import DslabError, System, Trace, World, simulate, title
@@ -23,7 +23,7 @@ from dslab.sim.case import Case, at
 from dslab.sim.feedback import feedback_lines
 from dslab.sim.wording import listed
 
-FAULTS = ("crash", "restart", "restart", "reboot", "partition", "heal", "loss", "duplicate", "pause")
+FAULTS: tuple[Kind, ...] = ("crash", "restart", "restart", "reboot", "partition", "heal", "loss", "duplicate", "pause")
 FAULTS_MS, USUAL_MS, LONGEST_MS = 1_500, 3_500, 7_000    # faults end; most runs are done; every run must be done
 TEXTS, SEAT = ("x1", "z1"), "y1"                         # keys for append; the key for compare-and-set
 SECONDS = 60                                             # for a batch of requests on a busy machine
