@@ -7,6 +7,7 @@ import pytest
 
 from dslab import (
     Case,
+    Client,
     ClientReply,
     DslabError,
     Exponential,
@@ -110,9 +111,34 @@ def test_the_defaults_find_a_short_case_that_fails_on_the_given_system(system):
 
 
 def test_minimise_returns_a_case_that_fails_on_the_given_system():
-    found = hunt("kip-101", True, shorten=False)
-    small = minimise(found.system, found.case, "nothing_lost")
-    assert broken(found.system, small.case) and small.system.network == found.system.network
+    schedule = [
+        at(54, "cut", source="b", target="controller"),
+        at(364, "request", command="x=1", to="b"),
+        at(438, "link", source="b", target="a", loss=0.2),
+        at(530, "link", source="a", target="b", loss=0.9),
+        at(780, "link", source="controller", target="a", loss=0.2),
+        at(1107, "crash", node="b"),
+        at(1107, "restart", node="b"),
+        at(1345, "link", source="b", target="controller", duplicate=0.9),
+        at(1545, "request", command="x=2", to="controller"),
+        at(1790, "request", command="x=3", to="controller"),
+        at(1923, "request", command="x=4", to="controller"),
+        at(2044, "link", source="a", target="controller", loss=0.5),
+        at(2139, "link", source="b", target="a", loss=0.5),
+        at(2194, "partition", groups=[["b", "controller"]]),
+        at(2348, "timeout", node="a"),
+        at(2537, "partition", groups=[["b", "controller"]]),
+        at(2629, "heal"),
+        at(2671, "request", command="x=5", to="controller"),
+        at(2845, "cut", source="controller", target="a"),
+        at(2880, "request", command="x=6", to="a"),
+    ]
+    system, case = isr.with_broker(isr.WatermarkBroker), Case("one", "", schedule, 3_000, seed=60)
+    small = minimise(system, case, "nothing_lost")
+    assert broken(system, small.case) and small.system.network == system.network
+    assert len(small.case.schedule) < len(schedule) / 2
+    changed = minimise(system, case, "nothing_lost", change_system=True)
+    assert broken(changed.system, changed.case) and not broken(system, changed.case)
 
 
 @pytest.mark.slow
@@ -149,6 +175,25 @@ def test_a_subclass_gets_the_kinds_of_the_offer():
     class Mine(raft.Server):
         pass
     assert "reboot and timeout.\nNot tried: pause" in find_failure(raft.cluster(3, server=Mine), 9, until=1_000).text
+
+
+def test_own_clients_get_requests_only_if_something_can_take_them():
+    class Listener(Node):
+        def on_beat(self, sender, m):
+            pass
+
+    class Unprompted(Client):
+        def on_start(self):
+            super().on_start()
+            self.send("n1", Beat())
+
+    class Prompted(Client):
+        def invoke(self, command, to):
+            self.send(to, Beat())
+
+    for client, words in ((Unprompted, "Not tried: request"), (Prompted, "Tried: request")):
+        found = find_failure(System(Listener, 1, clients=1, client=client, always=[anything]), 3)
+        assert found and words in found.text
 
 
 def test_a_pass_says_what_it_rests_on():
@@ -210,6 +255,8 @@ def test_ctrl_c_keeps_what_was_found(stage, result):
     ({"runs": 0}, "at least 1"), ({"until": float("nan")}, "number of ms"), ({"workload": "x"}, "list of commands"),
     ({"workload": lambda number: 1}, "lambda random, number"), ({"workload": [{"command": 1, "to": "n9"}]}, "one of"),
     ({"workload": ["x"], "kinds": []}, '"request" among'), ({"cases": Case("one", "", [], 1)}, "list of Case"),
+    ({"workload": [at(5, "request", command="x")]}, 'leave "at" out'),
+    ({"workload": [{"command": 1, "by": "c1"}]}, "the workload's request .* no argument 'by'"),
 ])
 def test_a_wrong_argument_gets_a_remedy(wrong, remedy):
     with pytest.raises(DslabError, match=remedy):

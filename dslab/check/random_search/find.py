@@ -32,7 +32,7 @@ def find_failure(system: System, runs: int = 500, seed: int = 1, until: float = 
         system: what runs, with its properties. A protocol of the course also gets those of its offer.
         runs: most random runs.
         seed: any integer; equal arguments give equal results.
-        until: ms of each run. For `after_faults` properties, a calm time follows.
+        until: ms of each run. For `after_faults` properties, the network is then repaired, and a calm time follows.
         kinds: the actions that may occur, as in `random_schedule`. By default, requests and the faults of the
             protocol's offer, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
         workload: a list of commands to choose from, in which "{n}" stands for the number of the request, or a function
@@ -45,7 +45,8 @@ def find_failure(system: System, runs: int = 500, seed: int = 1, until: float = 
 
     Returns:
         A result with `passed`, `text`, `case`, `verdict` and `runs`, which is false unless it has passed. The case
-        fails on the given system. A notebook shows the text and `lab()`. Ctrl-C keeps what was found.
+        fails on the result's `system`: the given one, with the properties of its offer. A notebook shows the text
+        and `lab()`. Ctrl-C keeps what was found.
 
     Raises:
         DslabError: an argument is wrong.
@@ -105,7 +106,9 @@ def _usual_workload(system: System, offer: Any) -> Workload | None:
     if offer:
         return lambda random, number: {"command": random.choice(offer.requests).command(number)}
     serves = any(hasattr(system.classes[server], "on_client_request") for server in system.servers)
-    return WRITES_AND_READS if serves or system.classes[system.clients[0]] is not Client else None
+    client = system.classes[system.clients[0]]
+    asks_otherwise = any(getattr(client, name) is not getattr(Client, name) for name in ("invoke", "_ask", "send"))
+    return WRITES_AND_READS if serves or asks_otherwise else None
 
 
 def _with_promises(system: System, offer: Any) -> System:

@@ -10,7 +10,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from dslab.check.random_faults import PAUSE_MS, Kind
-from dslab.sim import Simulation, Trace
+from dslab.sim import ScheduleError, Simulation, Trace
 from dslab.sim.host import ABSENT, UP
 from dslab.sim.schedule import check_schedule, whole_ms
 
@@ -113,7 +113,11 @@ class Nemesis:
         self.requests += 1
         request = {"at": 0, "do": "request", "client": self.random.choice(idle or clients),
                    "to": to if to in contacts else self.random.choice(contacts)}
-        [request] = check_schedule([request | as_request(self.commands(self.random, self.requests))], self.system)
+        given = self.commands(self.random, self.requests)
+        try:
+            [request] = check_schedule([request | as_request(given)], self.system)
+        except ScheduleError as error:
+            raise ScheduleError(f"the workload's request {given!r:.80} is wrong: {error}") from None
         del request["at"]
         self.do(request.pop("do"), after, **request)
 

@@ -83,6 +83,8 @@ def summarise(search: Search, stopped: bool) -> SearchResult:
         lines = _failure_lines(search, failure)
         if stopped:
             lines.append("Ctrl-C stopped the shortening, so some steps may be needless.")
+        elif search.hangs:
+            lines.append("A run that hangs is not shortened, so some steps may be needless.")
         elif search.spare_events <= 0:
             lines.append("The shortening reached its limit, so some steps may be needless.")
     elif stopped:

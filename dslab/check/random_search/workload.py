@@ -38,4 +38,9 @@ def read_workload(workload: Workload) -> Commands:
 
 def as_request(item: Any) -> dict[str, Any]:
     """The arguments of a "request" action, from a command or from a dict that has one."""
-    return dict(item) if isinstance(item, Mapping) and "command" in item else {"command": item}
+    if not isinstance(item, Mapping) or "command" not in item:
+        return {"command": item}
+    if "at" in item:
+        raise ScheduleError('the search chooses when to make a request, so leave "at" out of the workload; '
+                            "to try a fixed schedule, pass cases=[Case(...)]")
+    return dict(item)
