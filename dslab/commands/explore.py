@@ -11,7 +11,8 @@ from typing import Any
 
 from dslab.arguments import Parser, whole_number
 from dslab.commands.environment import say
-from dslab.commands.run import WrongArgumentError, system_module, today
+from dslab.commands.run import system_module, today
+from dslab.commands.system_arguments import SYSTEM_HELP, WrongArgumentError
 from dslab.outputs import OutputError, check_file, marked, write_file
 
 SIZES = ("nodes", "proposers", "acceptors", "learners", "ballots", "clients")
@@ -41,7 +42,7 @@ def build_parser() -> Parser:
                     "exhausted, violated or budget spent.", epilog="The exit status is 0 if the search was exhausted, "
                     "every property held and every goal was reached; 1 if not; 2 for a wrong argument; 130 after "
                     "Ctrl-C. What three servers do is often exhausted, what five do hardly ever.")
-    parser.add_argument("system", metavar="SYSTEM", help="a protocol of dslab.protocols, for example paxos")
+    parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     for name in SIZES:
         parser.add_argument(f"--{name}", type=whole_number(0, 1000, separator=""), metavar="N",
                             help="as the protocol's cluster takes it")

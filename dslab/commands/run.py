@@ -14,7 +14,7 @@ from typing import Any
 
 from dslab.commands.bounded_run import TooLargeError, simulated
 from dslab.commands.environment import say
-from dslab.commands.system_arguments import WrongArgumentError, load_system
+from dslab.commands.system_arguments import WrongArgumentError, is_file_name, load_system
 from dslab.limits import MB, RUN_MS, SCHEDULE_BYTES
 from dslab.outputs import OutputError, marked, replace_file, write_file
 
@@ -43,7 +43,7 @@ def system_module(name: str) -> Any:
     Raises:
         WrongArgumentError: there is none of this name.
     """
-    if name.endswith(".py") or ".py:" in name:
+    if is_file_name(name):
         return load_system(name)
     with suppress(ModuleNotFoundError):
         if all(map(str.isidentifier, name.split("."))) and (module := _with_own_cluster(_HOME + name)):
@@ -71,6 +71,9 @@ def configured(arguments: argparse.Namespace, module: Any) -> Any:
 
     if not (arguments.variant or arguments.set):
         return offers.with_network(sized(arguments.system, module, arguments.nodes), arguments.loss, arguments.delay)
+    if is_file_name(arguments.system):
+        raise WrongArgumentError("--variant and --set are for the course's protocols. Make another System in your "
+                                 "file, and choose it with FILE.py:NAME")
     settings = _settings(arguments)
     offer = offers.offer(arguments.system)
     nodes = arguments.nodes or min(NODES, offer.sizes[2])
@@ -153,7 +156,8 @@ def _replay(arguments: argparse.Namespace, module: Any) -> tuple[Any, Any, bool]
             raise WrongArgumentError(f"{arguments.case} holds no case: {advice}")
     system = searched_system(arguments, module)
     if saved.get("system") != system.code:
-        say(f"The case was found on another system: {saved.get('system')!r:.300}")
+        say(f"The case was found on another system: {saved.get('system')!r:.300}. For the same run, repeat the "
+            "search's --nodes, --variant, --set, --loss and --delay.")
     trace = simulated(system, seed, schedule, arguments.until)
     found = find_failure(system, 0, cases=[Case("saved", "", schedule, until, seed=seed)], shorten=False)
     if found.result == "stopped":

@@ -11,6 +11,8 @@ from types import FunctionType, ModuleType, SimpleNamespace
 
 from dslab.arguments import number, whole_number
 
+SYSTEM_HELP = "a protocol of dslab.protocols, such as paxos; or your FILE.py, which defines `system`; or FILE.py:NAME"
+
 
 class WrongArgumentError(Exception):
     """An argument names something that is not there; one sentence says what is accepted."""
@@ -18,8 +20,7 @@ class WrongArgumentError(Exception):
 
 def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
     """Adds what `run` and `find-failure` share. `nodes` describes the default size."""
-    parser.add_argument("system", metavar="SYSTEM", help="a protocol of dslab.protocols, for example raft; or your "
-                        "FILE.py, which defines `system`; or FILE.py:NAME")
+    parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     parser.add_argument("--nodes", type=whole_number(1, 1000, separator=""), metavar="N",
                         help=f"how many servers (default: {nodes})")
     parser.add_argument("--variant", metavar="NAME", help="a broken variant, such as half-is-enough")
@@ -28,8 +29,13 @@ def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
     parser.add_argument("--delay", type=number(1, 10_000), metavar="MS", help="the mean latency of all links")
 
 
+def is_file_name(argument: str) -> bool:
+    """Whether SYSTEM names a user's file, and no protocol of the course."""
+    return argument.endswith(".py") or ".py:" in argument
+
+
 def load_system(argument: str) -> SimpleNamespace:
-    """Runs the file, and returns what stands in for a protocol's module: its `cluster` and the explorer's `BOUNDS`.
+    """Runs the file, and returns what stands in for a protocol's module: an object with a `cluster`.
 
     Raises:
         WrongArgumentError: the file fails, or the name is neither a System nor a function that returns one.
@@ -56,4 +62,4 @@ def load_system(argument: str) -> SimpleNamespace:
         others = [f"{file}:{key}" for key, value in vars(module).items() if isinstance(value, System)]
         advice = f"choose from {', '.join(others)}" if others else f"add a line such as {name} = System(Server, 3)"
         raise WrongArgumentError(f"{file} has no System called {name!r}: {advice}")
-    return SimpleNamespace(cluster=lambda: system, BOUNDS=getattr(module, "BOUNDS", {}))
+    return SimpleNamespace(cluster=lambda: system)

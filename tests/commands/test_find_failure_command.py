@@ -56,6 +56,8 @@ def test_a_right_protocol_passes_and_saves_nothing():
     ("find-failure faulty.py", "faulty.py, line 2: ZeroDivisionError"),
     ("find-failure nowhere.py", "takes a Python file"),
     ("find-failure queue.py:silent --nodes 4", "takes no --nodes"),
+    ("find-failure queue.py:silent --set size=4", "FILE.py:NAME"),
+    ("explore queue.py", "choose from queue.py:silent"),
     ("find-failure raft --kinds crashes", "reboot"),
     ("find-failure raft --request x@n9", "n9"),
     ("find-failure raft --variant hasty", "choose from"),
