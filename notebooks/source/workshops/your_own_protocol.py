@@ -130,9 +130,9 @@ dslab_servers = Store, Cache  # for the exercise's check
 # Our second property judges the *history*: what clients asked and were told, and when. A history is *linearizable* if
 # each operation seems to happen at one moment between its request and its reply.
 #
-# A cache that never answers would keep both properties. So we add a goal under `after_faults`. Such a goal must hold in
-# every run, once the faults have ended and the servers have had time to recover. A goal under `eventually` asks much
-# less: a search is content if it held at one moment of one run.
+# A cache that never answers would keep both properties. So we add a *goal*: every request is answered. A goal in the
+# list `after_faults` must hold in every run, once the faults have ended and the servers have had time to recover.
+# `System` also takes a list `eventually`, which asks much less. Its goals need only hold at one moment of one run.
 
 # %% name="cache-properties" tags=["explain"]
 def no_stale_copy(world):
@@ -189,7 +189,8 @@ show_counterexample(found)
 #
 # `find_failure` makes such runs, with the `kinds` of action that you allow and with requests from your `workload`. It
 # takes the first failing run, and removes actions for as long as the property still breaks. Its lab opens at the
-# failure. Read the steps that remain. Is this the bug that you have already seen?
+# failure. The printed steps are only the requests and faults, so choose *Space-time* to see the messages. Is this the
+# bug that you have already seen?
 
 # %% name="cache-random" tags=["play"]
 def random_runs(system):
@@ -361,13 +362,14 @@ dslab_questions.judge(Repaired, *dslab_servers, [
 #
 # The next cell tests your class, with wider bounds. Until you have written it, the remaining cells use `Cache`.
 #
-# - If `explore` passes, no run within its bounds breaks a safety property, or comes to a *dead end*. There, a request
-#   has no answer, and nothing more can change that. This says nothing about a third write, a second crash or a
-#   client's retry, because these bounds allow none. A search that stops early has not passed.
-# - If `find_failure` passes, you know only that these 100 runs found no failure. A rare bug can pass them all, and
-#   still fail in `explore`.
+# - If `explore` passes, no run within its bounds breaks a safety property or comes to a dead end. In a *dead end*, both
+#   servers are up and a request has no answer, but no message or timer can change that. A pass says nothing about a
+#   third write, a second crash or a client's retry, because these bounds allow none. A search that stops early has not
+#   passed.
+# - If `find_failure` passes, you know only that these 100 runs found no failure. A cache that forgets its versions in
+#   a crash can pass them all, and still fail in `explore`.
 # - Neither test shows anything that you have not written as a property. A cache that never answers fails only because
-#   of `after_faults`. Under `eventually`, the same goal would pass, since no request is waiting at the start.
+#   of `after_faults`. In `eventually`, the same goal would pass, since no request is waiting at the start.
 #
 # To know that a property holds in all runs, you need a proof.
 
