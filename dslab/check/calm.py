@@ -22,7 +22,7 @@ def repairs(schedule: Sequence[Action], system: System) -> list[Action]:
     needed: dict[tuple[Any, ...], Action] = {}
     for action in schedule:
         verb = action["do"]
-        place = {name: action[name] for name in ("node", "source", "target", "message") if name in action}
+        place: Action = {name: action[name] for name in ("node", "source", "target", "message") if name in action}
         undone = {"crash": "resume", "deliver": "release", "drop": "release", "delay": "release"}.get(verb, verb)
         needed.pop((undone, *place.values()), None)
         if verb in ENDED_BY or verb == "skew" and (action.get("offset") or action.get("rate", 1) != 1):
@@ -85,7 +85,8 @@ class Calm:
         actions.sort(key=lambda action: action["at"])       # `Simulation.plan` takes them in any order
         self.patience_us = to_us(system.patience)
         self.from_us = max((to_us(action["at"]) for action in actions), default=0)
-        down, traitors = set(), set()
+        down: set[str] = set()
+        traitors: set[str] = set()
         for time_us, kind, node, _, _, detail in trace._events:
             if kind in ("crash", "restart") and "ignored" not in (detail or ()):
                 self.from_us = max(self.from_us, time_us)       # `crash_after` strikes later than its action

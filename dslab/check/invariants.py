@@ -134,9 +134,9 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
             holds = has_recovered(found)
         except (Exception, SystemExit) as error:       # it counts only at the end: an empty log has no last entry
             found, holds = error, False
-    end = (len(trace) - 1, trace.events[-1].time_us) if len(trace) else (None, None)
+    event, time_us = (len(trace) - 1, trace.events[-1].time_us) if len(trace) else (None, None)
     if isinstance(found, BaseException) and (outcome := outcome_of_error(goal, False, found)):
-        return Verdict(*words, NOT_EVALUABLE, *end, outcome[1])
+        return Verdict(*words, NOT_EVALUABLE, event, time_us, outcome[1])
     if calm.obstacle:
         return Verdict(*words, NOT_YET, violation=Violation(f"the faults have not ended: {calm.obstacle}"))
     needed_us = calm.from_us + calm.patience_us if holds else calm.deadline_us(since_us)
@@ -144,13 +144,13 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
         return Verdict(*words, NOT_YET, violation=Violation(
             f"the run is too short to tell; let it go on until {ceil(needed_us / 1000):,} ms or later"))
     if holds:
-        return Verdict(*words, HELD, *end)
+        return Verdict(*words, HELD, event, time_us)
     why = _as_violation(_asserted(found) if isinstance(found, AssertionError) else found, "the goal does not hold")
     waited = f" after {(trace.until_us - since_us) // 1000:,} ms without a new fault"
     text = why.text.rstrip(".") + (", and nothing more can happen" if calm.final else waited)
     if calm.faulty:
         text += f" ({calm.faulty_text}; if the system need not survive that, give it tolerates={len(calm.faulty) - 1})"
-    return Verdict(*words, VIOLATED, *end, why._replace(text=text))
+    return Verdict(*words, VIOLATED, event, time_us, why._replace(text=text))
 
 
 def _verdicts(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
