@@ -137,7 +137,7 @@ def _grounds(search: Search) -> list[str]:
     """What was judged and tried, and what was not."""
     system, tried = search.system, [kind for kind in ALL_KINDS if kind in search.tried]
     lines = [(f"Each run had {count(len(system.servers), 'server')}, {count(len(system.clients), 'client')} and "
-              f"{search.until:,g} ms for its actions."), *search.judge.scope()]
+              f"{search.until:,.12g} ms for its actions."), *search.judge.scope()]
     lines.append(f"Tried: {listed(tried) or 'no fault and no request'}.")
     untried = [kind for kind in ALL_KINDS if kind not in tried]
     lines.append(f"Not tried: {listed([*untried, 'lost disks', 'Byzantine servers'])}.")
