@@ -93,3 +93,16 @@ def test_two_labs_have_one_clock(page: Page, write_notebook: Callable[..., None]
         leading.locator(".ds-track").click(position={"x": x, "y": 12})
         expect(leading).to_have_attribute("data-playing", "false")
         expect(following).to_have_attribute("data-time-us", leading.get_attribute("data-time-us"))
+
+
+@pytest.mark.usefixtures("laptop")
+def test_a_search_opens_its_lab_at_the_failure(page: Page, write_notebook: Callable[..., None],
+                                               run_notebook: Callable[..., list[list]]) -> None:
+    write_notebook("workshops/failure.ipynb", CELL.replace("'raft'", "'paxos', variant='own-value'"))
+    assert [errors for *_, errors in run_notebook("workshops/failure.ipynb")] == [0]
+    page.get_by_role("button", name="Find a failure").click()
+    outcome = page.get_by_role("status").filter(has_text="breaks at")
+    expect(outcome).to_be_in_viewport()
+    seconds = float(re.search(r"breaks at (\S+) s", outcome.inner_text())[1])
+    page.wait_for_function("us => Math.abs(document.querySelector('.dp-labs .dslab-lab')?.dataset.timeUs - us) <= 500",
+                           arg=seconds * 1_000_000)
