@@ -9,6 +9,7 @@ from threading import RLock
 from typing import Any
 
 from dslab.check.exercises.printed import captured
+from dslab.check.invariants import NOT_EVALUABLE, VIOLATED, Verdict
 from dslab.check.progress import settled
 from dslab.protocols.offers import Offer, OfferError
 from dslab.sim.schedule import Action, check_schedule
@@ -243,12 +244,8 @@ class Controller:
             self._open([position._replace(moment=failure.moment) for position in positions])
             changed = [WORDS.get(name, f"the {name}") for name in ("nodes", "settings", *SHARED)
                        if getattr(setup, name) != getattr(failure.setup, name)]
-            outcome = {"violated": "breaks", "not evaluable": "can't be judged"}.get(verdict.status,
-                                                                                     "is still not reached")
-            if verdict.violation and (verdict.kind, verdict.status) != ("always", "violated"):
-                outcome += f" ({verdict.violation.text})"       # the lab may not show this verdict
             needed = count(len(failure.schedule), "action") if failure.schedule else "no fault at all"
-            return (f'{setup.offer.title}: "{verdict.title}" {outcome} at {failure.moment / 1000:.3f} s. '
+            return (f"{setup.offer.title}: {_what_fails(verdict, failure)}. "
                     f"The shortest run that was found has {needed}."
                     + (f" The search has changed {listed(changed)}." if changed else ""))
         if not any(setup.system.always or setup.system.eventually or setup.system.after_faults
@@ -256,6 +253,18 @@ class Controller:
             return f"No handler failed in {count(runs, 'run')}. To look for more, give System(...) always=[a_property]."
         return (f"No failure was found in {count(runs, 'run')} with the usual network and the faults that the model "
                 "allows. That is no proof. Another seed tries other runs.")
+
+
+def _what_fails(verdict: Verdict, failure: Position) -> str:
+    """Names the property and the moment. It adds the reason, except for broken safety, which the lab explains."""
+    outcome = {VIOLATED: "breaks", NOT_EVALUABLE: "can't be judged"}.get(verdict.status, "is still not reached")
+    sentence = f'"{verdict.title}" {outcome} at {failure.moment / 1000:.3f} s'
+    if not verdict.violation or (verdict.kind, verdict.status) == ("always", VIOLATED):
+        return sentence
+    reason = verdict.violation.text.rstrip(".")
+    if isinstance(failure.setup.protocol, str):     # advice on `tolerates` is for the author of a system
+        reason = re.sub(r"; [^;]* tolerates=\d+", "", reason)
+    return f"{sentence}: {reason}"
 
 
 def _shared(setup: Setup) -> dict[str, Any]:

@@ -191,6 +191,11 @@ def test_a_failure_opens_at_its_moment_and_needs_every_action():
         assert not broken(lab)
 
 
+def test_a_stall_is_explained_without_advice_for_programmers():
+    said = Controller("bully", variant="waits-for-ever").press("find_failure")
+    assert "has no answer" in said and "stays down" in said and "tolerates" not in said
+
+
 def test_small_quorums_fail():
     assert Search(choose("quorum", R=1, W=1)).find()
 
