@@ -2,8 +2,8 @@
 
 import pytest
 
-from dslab import Case, at, find_failure
-from dslab.protocols import causal_delivery, chord, crdt, echo, raft, spanner, total_order
+from dslab import Case, at, find_failure, simulate
+from dslab.protocols import causal_delivery, chord, crdt, echo, pbft, raft, spanner, total_order
 from dslab.protocols.offers import names, offer, offer_of
 from dslab.protocols.quorum import abd
 from tests.thorough import is_thorough
@@ -66,3 +66,17 @@ def test_crashes_of_servers_that_are_down_do_not_spoil_an_excuse():
     system = chord.cluster(6, bits=6, positions=(1, 11, 21, 31, 41, 51), list_length=1, period=250)
     writes = [at(0, "request", command=f"key{number}=1") for number in range(7, 10)]
     assert find_failure(system, runs=0, cases=[Case("twice", "", writes + crashes, until=4_000)]).excused == 1
+
+
+def test_pbft_recovers_from_a_full_log_whose_checkpoints_were_lost():
+    """Replicas forget checkpoint messages in a restart, their own too. With n1 down, a quorum needs all three."""
+    class Forgetful(pbft.Replica):
+        def on_checkpoint(self, sender, m):
+            if self.now > 1_000:
+                super().on_checkpoint(sender, m)
+
+    schedule = [at(0, "request", command=f"x={number}") for number in range(8)]
+    schedule += [at(900, verb, node=node) for node in ("n2", "n3", "n4") for verb in ("crash", "restart")]
+    schedule += [at(950, "crash", node="n1"), at(1_100, "request", command="x")]
+    trace = simulate(pbft.cluster(4, server=Forgetful), seed=1, schedule=schedule, until=5_000)
+    assert trace.history[8]["result"] == "7"

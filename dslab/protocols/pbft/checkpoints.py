@@ -54,11 +54,11 @@ class Checkpoints(Requests):
         self.broadcast(Checkpoint(self.last_executed, digest))
         self.note_checkpoint(self.id, self.last_executed, digest)
 
-    def on_view_change_timeout(self) -> None:
+    def demand_view(self) -> None:
         """Repeats the newest checkpoint if the log is full: no view can give out a number until one is stable."""
         if self.last_executed >= self.high_mark:
-            self.broadcast(Checkpoint(self.last_executed, state_digest(self.store, self.replies)))
-        super().on_view_change_timeout()
+            self.take_checkpoint()                       # it counts its own again, which a restart has erased
+        super().demand_view()
 
     def on_checkpoint(self, sender, m):
         if m.sequence > self.low_mark:
