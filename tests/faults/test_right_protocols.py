@@ -3,7 +3,7 @@
 import pytest
 
 from dslab import Case, at, find_failure, simulate
-from dslab.protocols import causal_delivery, chord, crdt, echo, pbft, raft, spanner, total_order
+from dslab.protocols import causal_delivery, chord, crdt, echo, pbft, raft, ring, spanner, total_order
 from dslab.protocols.offers import names, offer, offer_of
 from dslab.protocols.quorum import abd
 from tests.thorough import is_thorough
@@ -44,6 +44,7 @@ def without(server, method):
 
 @pytest.mark.parametrize(("system", "goal"), [
     (raft.cluster(3, server=without(raft.Server, "on_vote")), "somebody_leads"),
+    (ring.cluster(3, server=without(ring.Server, "answer")), "election_ends"),
     (total_order.cluster(server=without(total_order.Server, "acknowledge")), "all_delivered"),
     (causal_delivery.group(peer=without(causal_delivery.Peer, "on_line")), "all_delivered"),
     (crdt.cluster(server=without(crdt.GCounterReplica, "on_state")), "updates_arrive"),
@@ -52,6 +53,12 @@ def without(server, method):
 def test_a_subclass_that_stalls_misses_the_goal_of_its_offer(system, goal):
     found = find_failure(system, runs=30, shorten=False)
     assert (found.result, found.verdict.name) == ("violated", goal)
+
+
+@pytest.mark.parametrize(("name", "fault"), [("ring", "crash"), ("ring", "loss"), ("total_order", "crash")])
+def test_no_progress_is_demanded_under_a_fault_that_the_notes_rule_out(name, fault):
+    found = find_failure(offer(name).system(3), runs=15, until=500, kinds=["request", fault])
+    assert found.passed and found.excused, found.text
 
 
 def test_a_lost_message_excuses_only_the_stall_that_it_causes():

@@ -1,6 +1,7 @@
 """The snapshot of banks in the playground and in `run`."""
 
-from dslab.sim import System
+from dslab.sim import System, World, title
+from dslab.sim.assumptions import RELIABLE, assumes
 
 from ..offers import Offer, Setting, Variant
 from . import cases, protocol, variants
@@ -10,6 +11,13 @@ def _banks(nodes: int, payments: int, starters: int, server: type[protocol.Bank]
     day = cases.busy_day(54, nodes, payments)      # a day on which every variant miscounts
     day["starts"] = tuple((200, f"n{number}") for number in range(1, starters + 1))
     return protocol.cluster(nodes, server=server, **day)
+
+
+@assumes(RELIABLE)
+@title("The snapshot ends")
+def snapshot_ends(world: World) -> bool | str:
+    """Every bank records its balance and gets all markers."""
+    return protocol.snapshot_complete(world) or "a bank still waits for a marker"
 
 
 OFFER = Offer(
@@ -22,5 +30,5 @@ OFFER = Offer(
     },
     settings=(Setting("payments", "Payments", 0, 8, 20),
               Setting("starters", "Banks that start", 1, 1, lambda nodes: nodes)),
-    after_faults=(protocol.snapshot_complete,),
+    after_faults=(snapshot_ends,),
 )

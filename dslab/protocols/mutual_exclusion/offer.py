@@ -1,8 +1,19 @@
 """Ricart and Agrawala's algorithm in the playground and in `run`."""
 
+from dslab.sim import World, title
+from dslab.sim.assumptions import NO_CRASH, RELIABLE, assumes
+
 from ..offers import Offer, Setting, Variant
 from . import properties, protocol, variants
 from .theory import TIE
+
+
+@assumes(NO_CRASH, RELIABLE)
+@title("Every request is granted")
+def requests_granted(world: World) -> bool | str:
+    """Every server gets its locks as often as it wants."""
+    return properties.all_served(world) or "a server has not had all its turns"
+
 
 OFFER = Offer(
     "Ricart–Agrawala lock", "Crash any server early: soon all others wait for its reply, and nobody gets the lock.",
@@ -13,5 +24,5 @@ OFFER = Offer(
         "opposite-orders": Variant("Takes two locks in opposite orders", {"orders": ("AB", "BA")}, TIE),
     },
     settings=(Setting("turns", "Entries of each server", 1, 3, 20), Setting("work", "Time inside", 10, 50, 500, "ms")),
-    after_faults=(properties.all_served,),
+    after_faults=(requests_granted,),
 )

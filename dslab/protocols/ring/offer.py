@@ -1,7 +1,24 @@
 """The ring election in the playground and in `run`."""
 
+from dslab.sim import World, title
+from dslab.sim.assumptions import NO_CRASH, RELIABLE, assumes
+
+from ..election_properties import all_agree
 from ..offers import Offer, Request, Setting, Variant
 from . import protocol, variants
+
+
+@assumes(NO_CRASH, RELIABLE)
+@title("The election ends")
+def election_ends(world: World) -> bool | str:
+    """All servers follow the highest, and every client that asked has been told."""
+    if not all_agree(world):
+        return "not all servers follow the one with the highest number"
+    for client in world.clients:
+        if client.status == "up" and client.command is not None:
+            return f"{client.id} has no answer to `{client.command}`"
+    return True
+
 
 OFFER = Offer(
     "Ring election", "Crash a server before the highest number has reached it: no leader is elected.",
@@ -13,5 +30,5 @@ OFFER = Offer(
     },
     settings=(Setting("starters", "Servers that start", 1, lambda nodes: nodes, lambda nodes: nodes,
                       convert=lambda count: tuple(f"n{i}" for i in range(1, count + 1))),),
-    after_faults=protocol.EVENTUALLY, answers=True,
+    after_faults=(election_ends,),
 )

@@ -3,11 +3,13 @@
 from functools import partial
 
 from dslab.sim import World, title
+from dslab.sim.assumptions import NO_CRASH, assumes
 
 from ..offers import Offer, Request, Variant
 from . import cases, protocol, variants
 
 
+@assumes(NO_CRASH)
 @title("Every update is delivered")
 def all_delivered(world: World) -> bool | str:
     """Every running server has delivered every update."""
