@@ -83,6 +83,8 @@ def action_text(action: Mapping[str, Any], trace: Trace | None = None) -> str:
     elif verb == "partition":
         given["groups"] = _groups_text(given["groups"], trace)
     elif verb == "link":
+        if given["source"] == given["target"] == "*":
+            return "every link" + _details(verb, given)
         given.update({end: "every node" for end in ("source", "target") if given[end] == "*"})
     return SENTENCES[verb].format(**given) + _details(verb, given)
 

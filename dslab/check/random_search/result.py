@@ -11,6 +11,7 @@ from dslab.check.random_faults import ALL_KINDS
 from dslab.check.steps_text import numbered_steps, trace_of
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
+from dslab.sim.timers import split_timer
 from dslab.sim.wording import count, listed
 
 from .runs import Failure, Search
@@ -141,7 +142,8 @@ def _grounds(search: Search) -> list[str]:
     lines.append(f"Tried: {listed(tried) or 'no fault and no request'}.")
     untried = [kind for kind in ALL_KINDS if kind not in tried]
     lines.append(f"Not tried: {listed([*untried, 'lost disks', 'Byzantine servers'])}.")
-    if unfired := sorted(search.timers_set - search.timers_fired):
+    fired = {split_timer(timer)[0] for timer in search.timers_fired}
+    if unfired := sorted({split_timer(timer)[0] for timer in search.timers_set} - fired):
         lines.append(f"Timers that never ran out: {listed(unfired)}.")
     if "request" in tried and not search.answered:
         lines.append("No request was ever answered. If the servers expect other commands, give a workload.")
