@@ -12,9 +12,14 @@ from dslab.sim.topology import covers
 from dslab.sim.wording import listed
 
 ENDED_BY = {"pause": "resume", "cut": "mend", "hold": "release", "partition": "heal"}
-LASTING = {"resume": "{node} is paused", "mend": "the link from {source} to {target} is cut",
-           "release": "message {message} is held", "heal": "the network is split", "skew": "{node}'s clock is wrong",
-           "link": "the link from {source} to {target} is worse than usual"}
+LASTING = {
+    "resume": "{node} is paused",
+    "mend": "the link from {source} to {target} is cut",
+    "release": "message {message} is held",
+    "heal": "the network is split",
+    "skew": "{node}'s clock is wrong",
+    "link": "the link from {source} to {target} is worse than usual",
+}
 
 
 def repairs(schedule: Sequence[Action], system: System) -> list[Action]:
@@ -34,7 +39,7 @@ def repairs(schedule: Sequence[Action], system: System) -> list[Action]:
 
 
 def _link_repairs(schedule: Sequence[Action], system: System) -> list[Action]:
-    worse: dict[tuple[str, str], dict[str, Any]] = {}       # for each link, the usual values of what is worse now
+    worse: dict[tuple[str, str], dict[str, Any]] = {}  # for each link, the usual values of what is worse now
     for action in schedule:
         if action["do"] != "link":
             continue
@@ -48,13 +53,16 @@ def _link_repairs(schedule: Sequence[Action], system: System) -> list[Action]:
                     worse[link].pop(name, None)
             if _badness(name, action[name]) > _badness(name, usual):
                 worse.setdefault(ends, {})[name] = usual
-    return [{"do": "link", "source": source, "target": target, **usual}
-            for (source, target), usual in worse.items() if usual]
+    return [
+        {"do": "link", "source": source, "target": target, **usual}
+        for (source, target), usual in worse.items()
+        if usual
+    ]
 
 
 def _link_arguments(network: Network) -> dict[str, Any]:
     latency: Any = network.latency
-    if isinstance(latency, Exponential):        # a schedule cannot name a distribution
+    if isinstance(latency, Exponential):  # a schedule cannot name a distribution
         latency = [latency.minimum, latency.minimum + 2 * latency.mean]
     elif isinstance(latency, LogNormal):
         latency = [latency.median / 2, latency.median * 1.5]
@@ -82,14 +90,14 @@ class Calm:
     def __init__(self, trace: Trace) -> None:
         system = trace.source or System(dict.fromkeys(trace.servers, Node), topology=trace.topology)
         actions = [action for action in trace.schedule if to_us(action["at"]) <= trace.until_us]
-        actions.sort(key=lambda action: action["at"])       # `Simulation.plan` takes them in any order
+        actions.sort(key=lambda action: action["at"])  # `Simulation.plan` takes them in any order
         self.patience_us = to_us(system.patience)
         self.from_us = max((to_us(action["at"]) for action in actions), default=0)
         down: set[str] = set()
         traitors: set[str] = set()
         for time_us, kind, node, _, _, detail in trace._events:
             if kind in ("crash", "restart") and "ignored" not in (detail or ()):
-                self.from_us = max(self.from_us, time_us)       # `crash_after` strikes later than its action
+                self.from_us = max(self.from_us, time_us)  # `crash_after` strikes later than its action
                 down ^= {node}
             elif kind == "turn_traitor":
                 traitors.add(node)

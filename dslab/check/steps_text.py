@@ -10,7 +10,7 @@ from dslab.sim.case import Case
 from dslab.sim.verbs import VERBS
 from dslab.sim.wording import count, listed
 
-LONGEST_FIELDS = 80     # characters for the fields of one message
+LONGEST_FIELDS = 80  # characters for the fields of one message
 SENTENCES = {
     "crash": "{node} crashes",
     "restart": "{node} restarts",
@@ -53,8 +53,9 @@ def trace_of(system: System, case: Case) -> Trace:
         return trace
 
 
-def numbered_steps(schedule: Sequence[Mapping[str, Any]], trace: Trace | None = None, *,
-                   times: bool = True) -> list[str]:
+def numbered_steps(
+    schedule: Sequence[Mapping[str, Any]], trace: Trace | None = None, *, times: bool = True
+) -> list[str]:
     """Returns one line for each action. The schedule's trace supplies the names of messages, timers and servers."""
     timers: dict[tuple[int, str | None], list[str | None]] = {}
     if trace is not None and any(action["do"] == "timeout" for action in schedule):

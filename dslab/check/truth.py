@@ -17,6 +17,9 @@ def warn_if_failed(failed: bool, call: str, attribute: str) -> bool:
     """
     if failed and not is_course_code(caller := sys._getframe(2)):
         test = f"result{attribute}" if attribute.startswith("[") else f"result.{attribute}"
-        warn_at(caller, f"this result of {call} has not passed, but every such result is true; test "
-                        f"`{test}`, or `result is not None` to ask whether there is one")
+        warn_at(
+            caller,
+            f"this result of {call} has not passed, but every such result is true; test "
+            f"`{test}`, or `result is not None` to ask whether there is one",
+        )
     return True

@@ -15,19 +15,34 @@ from dslab.outputs import OutputError, check_file, marked, write_file
 
 def build_parser() -> Parser:
     """The parser of this command."""
-    parser = Parser(prog="python -m dslab find-failure", description="Search random runs for one that breaks a "
-                    "property, and shorten it. A protocol of the playground has the playground's defaults.",
-                    epilog="The exit status is 0 if the search has passed; 1 if not; 2 for a wrong argument; 130 "
-                    "after Ctrl-C.")
+    parser = Parser(
+        prog="python -m dslab find-failure",
+        description="Search random runs for one that breaks a "
+        "property, and shorten it. A protocol of the playground has the playground's defaults.",
+        epilog="The exit status is 0 if the search has passed; 1 if not; 2 for a wrong argument; 130 after Ctrl-C.",
+    )
     add_system_arguments(parser, nodes="as in the playground, or else 5")
     parser.add_argument("--runs", type=whole_number(1), metavar="N", default=500, help="most runs (default: 500)")
     parser.add_argument("--seed", type=whole_number(0), metavar="S", default=1, help="the seed (default: 1)")
-    parser.add_argument("--until", type=whole_number(1, RUN_MS, separator=""), metavar="MS", default=3000,
-                        help="simulated ms with faults in each run (default: 3000)")
-    parser.add_argument("--kinds", type=lambda text: text.replace(",", " ").split(), metavar="KIND,KIND",
-                        help="what may happen, such as request,reboot,slow (default: as in find_failure)")
-    parser.add_argument("--request", action="append", metavar="COMMAND[@NODE]",
-                        help="what clients may ask for, with {n} for the request's number; may be repeated")
+    parser.add_argument(
+        "--until",
+        type=whole_number(1, RUN_MS, separator=""),
+        metavar="MS",
+        default=3000,
+        help="simulated ms with faults in each run (default: 3000)",
+    )
+    parser.add_argument(
+        "--kinds",
+        type=lambda text: text.replace(",", " ").split(),
+        metavar="KIND,KIND",
+        help="what may happen, such as request,reboot,slow (default: as in find_failure)",
+    )
+    parser.add_argument(
+        "--request",
+        action="append",
+        metavar="COMMAND[@NODE]",
+        help="what clients may ask for, with {n} for the request's number; may be repeated",
+    )
     parser.add_argument("--json", action="store_true", help="print one JSON object")
     parser.add_argument("--case", metavar="FILE.json", help="save the failing run, which `run --case` replays")
     return parser
@@ -54,8 +69,15 @@ def main(argv: Sequence[str]) -> int:
         workload = [_request(text) for text in chosen.request] if chosen.request else None
         found = find_failure(system, chosen.runs, chosen.seed, chosen.until, chosen.kinds, workload=workload)
         case = {name: getattr(found.case, name) for name in ("seed", "until", "schedule")} if found.case else None
-        record = {"result": found.result, "passed": found.passed, "runs": found.runs, "system": system.code,
-                  "property": found.verdict.name if found.verdict else None, "text": found.text, "case": case}
+        record = {
+            "result": found.result,
+            "passed": found.passed,
+            "runs": found.runs,
+            "system": system.code,
+            "property": found.verdict.name if found.verdict else None,
+            "text": found.text,
+            "case": case,
+        }
         print(json.dumps(record) if chosen.json else found.text, flush=True)
         if chosen.case and case:
             write_file(chosen.case, json.dumps(record, indent=1) + "\n", ours=ours)

@@ -21,8 +21,9 @@ class WrongArgumentError(Exception):
 def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
     """Adds what `run` and `find-failure` share. `nodes` describes the default size."""
     parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
-    parser.add_argument("--nodes", type=whole_number(1, 1000, separator=""), metavar="N",
-                        help=f"how many servers (default: {nodes})")
+    parser.add_argument(
+        "--nodes", type=whole_number(1, 1000, separator=""), metavar="N", help=f"how many servers (default: {nodes})"
+    )
     parser.add_argument("--variant", metavar="NAME", help="a broken variant, such as half-is-enough")
     parser.add_argument("--set", action="append", metavar="NAME=VALUE", help="as in the playground: heartbeat=50")
     parser.add_argument("--loss", type=number(0, 1), metavar="P", default=0, help="on all links, such as 0.05")
@@ -44,20 +45,22 @@ def load_system(argument: str) -> SimpleNamespace:
 
     file, name = (argument, "system") if argument.endswith(".py") else argument.rsplit(":", 1)
     path = Path(file).resolve()
-    module = ModuleType(f"user_{path.stem}")        # a file called queue.py must not replace Python's module
+    module = ModuleType(f"user_{path.stem}")  # a file called queue.py must not replace Python's module
     module.__file__ = str(path)
     sys.modules[module.__name__] = module
     sys.path.append(str(path.parent))
     try:
-        with redirect_stdout(sys.stderr):           # keeps --json and --digest clean
+        with redirect_stdout(sys.stderr):  # keeps --json and --digest clean
             exec(compile(path.read_bytes(), str(path), "exec", dont_inherit=True), vars(module))
             named = getattr(module, name, None)
             system = named() if isinstance(named, FunctionType) else named
     except (Exception, SystemExit) as error:
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
         place = f"{file}, line {lines[-1]}" if lines else argument
-        raise WrongArgumentError(f"{place}: {type(error).__name__}: {error}. SYSTEM takes a Python file that makes a "
-                                 "System when it is imported, or in a function without arguments") from None
+        raise WrongArgumentError(
+            f"{place}: {type(error).__name__}: {error}. SYSTEM takes a Python file that makes a "
+            "System when it is imported, or in a function without arguments"
+        ) from None
     if not isinstance(system, System):
         others = [f"{file}:{key}" for key, value in vars(module).items() if isinstance(value, System)]
         advice = f"choose from {', '.join(others)}" if others else f"add a line such as {name} = System(Server, 3)"

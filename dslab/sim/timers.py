@@ -14,8 +14,8 @@ from typing import Any
 from .errors import NodeError
 from .frames import brief
 
-Timer = str | tuple[Any, ...]       # as a node gives it: a name, or (name, argument, ...)
-LONGEST_NAME = 300                  # characters, with the arguments
+Timer = str | tuple[Any, ...]  # as a node gives it: a name, or (name, argument, ...)
+LONGEST_NAME = 300  # characters, with the arguments
 
 
 def timer_name(timer: Timer | list[Any]) -> str:
@@ -27,12 +27,16 @@ def timer_name(timer: Timer | list[Any]) -> str:
     name, *arguments = timer
     for argument in arguments:
         if not _is_literal(argument):
-            raise NodeError(f"timer {name!r} cannot carry {brief(argument)}: give it text, a number, None or a plain "
-                            "tuple of these, and keep the rest in a dict of the node under that key")
+            raise NodeError(
+                f"timer {name!r} cannot carry {brief(argument)}: give it text, a number, None or a plain "
+                "tuple of these, and keep the rest in a dict of the node under that key"
+            )
     text = f"{name}({', '.join(map(repr, arguments))})" if arguments else name
     if len(text) > LONGEST_NAME:
-        raise NodeError(f"timer {name!r} with its arguments has more than {LONGEST_NAME} characters: give it a short "
-                        "key, and keep the rest in a dict of the node")
+        raise NodeError(
+            f"timer {name!r} with its arguments has more than {LONGEST_NAME} characters: give it a short "
+            "key, and keep the rest in a dict of the node"
+        )
     return text
 
 

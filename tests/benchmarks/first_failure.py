@@ -31,7 +31,7 @@ class Bug(NamedTuple):
     name: str
     system: System
     kinds: list
-    workload: object        # a function of a random generator and a number, or None for each side's default
+    workload: object  # a function of a random generator and a number, or None for each side's default
 
 
 class OutOfTimeError(Exception):
@@ -69,8 +69,9 @@ def search(bug, seed, runs, deadline):
             raise OutOfTimeError
 
     try:
-        found = find_failure(bug.system, runs, seed, UNTIL, bug.kinds, workload=bug.workload, shorten=False,
-                             progress=after_a_run)
+        found = find_failure(
+            bug.system, runs, seed, UNTIL, bug.kinds, workload=bug.workload, shorten=False, progress=after_a_run
+        )
     except OutOfTimeError:
         return len(lines), None
     return found.runs, found.verdict.name if found.result == "violated" else None
@@ -112,30 +113,49 @@ def measure(method, bug, seeds, runs, seconds):
             properties.add(broken)
         else:
             misses.append(cost)
-    return {"found": len(hits), "of": len(seeds), "hits": hits, "misses": misses, "properties": sorted(properties),
-            "median of hits": [round(median(column), 3) for column in zip(*hits)]}
+    return {
+        "found": len(hits),
+        "of": len(seeds),
+        "hits": hits,
+        "misses": misses,
+        "properties": sorted(properties),
+        "median of hits": [round(median(column), 3) for column in zip(*hits)],
+    }
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", help="models, variants, or the beginning of a name, such as vsr or raft/")
     for flag, default, text in (
-            ("--first-seed", 1, "the others follow it"), ("--seeds", 10, "for each model"),
-            ("--variant-seeds", 3, "for each variant"), ("--runs", 1000, "most runs for each seed"),
-            ("--loop-seconds", 3.0, "for the loop on a model, for each seed"),
-            ("--variant-seconds", 1.5, "for each side on a variant, for each seed")):
+        ("--first-seed", 1, "the others follow it"),
+        ("--seeds", 10, "for each model"),
+        ("--variant-seeds", 3, "for each variant"),
+        ("--runs", 1000, "most runs for each seed"),
+        ("--loop-seconds", 3.0, "for the loop on a model, for each seed"),
+        ("--variant-seconds", 1.5, "for each side on a variant, for each seed"),
+    ):
         parser.add_argument(flag, type=type(default), default=default, help=f"{text} (default: {default})")
     options, report = parser.parse_args(), {"pairs": ["runs", "CPU s"]}
-    for group, count, limits in ((models, options.seeds, (float("inf"), options.loop_seconds)),
-                                 (variants, options.variant_seeds, [options.variant_seconds] * 2)):
+    for group, count, limits in (
+        (models, options.seeds, (float("inf"), options.loop_seconds)),
+        (variants, options.variant_seeds, [options.variant_seconds] * 2),
+    ):
         seeds, rows = range(options.first_seed, options.first_seed + count), {}
         for bug in group():
             if options.names and group.__name__ not in options.names and not bug.name.startswith(tuple(options.names)):
                 continue
-            rows[bug.name] = {method.__name__: measure(method, bug, seeds, options.runs, seconds)
-                              for method, seconds in zip((search, loop), limits)}
-            print(f"{bug.name:40}", *(f"{side} {row['found']}/{count} {row['median of hits']!s:18}"
-                                      for side, row in rows[bug.name].items()), file=sys.stderr)
+            rows[bug.name] = {
+                method.__name__: measure(method, bug, seeds, options.runs, seconds)
+                for method, seconds in zip((search, loop), limits)
+            }
+            print(
+                f"{bug.name:40}",
+                *(
+                    f"{side} {row['found']}/{count} {row['median of hits']!s:18}"
+                    for side, row in rows[bug.name].items()
+                ),
+                file=sys.stderr,
+            )
         found = {side: sum(row[side]["found"] for row in rows.values()) for side in ("search", "loop")}
         ratio = round(found["search"] / found["loop"], 2) if found["loop"] else None
         report[group.__name__] = {"found": found, "of": count * len(rows), "ratio": ratio, "bugs": rows}

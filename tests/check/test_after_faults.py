@@ -77,10 +77,19 @@ def test_an_earlier_leader_does_not_hide_the_deadlock_of_pre_votes(server, statu
         assert judged(electing(server), LAG_THEN_CRASH, until).status == "not yet"
 
 
-@pytest.mark.parametrize("fault", [
-    at(0, "partition", groups=[["n1"]]), at(0, "cut", source="n1", target="n2"), at(0, "pause", node="n1"),
-    at(0, "link", source="*", target="*", loss=1), at(0, "link", source="n1", target="*", latency=900),
-    at(0, "skew", node="n1", rate=0.01), at(0, "crash", node="n1"), at(0, "crash_after", node="n1", messages=0)])
+@pytest.mark.parametrize(
+    "fault",
+    [
+        at(0, "partition", groups=[["n1"]]),
+        at(0, "cut", source="n1", target="n2"),
+        at(0, "pause", node="n1"),
+        at(0, "link", source="*", target="*", loss=1),
+        at(0, "link", source="n1", target="*", latency=900),
+        at(0, "skew", node="n1", rate=0.01),
+        at(0, "crash", node="n1"),
+        at(0, "crash_after", node="n1", messages=0),
+    ],
+)
 def test_nothing_is_decided_until_a_fault_ends(fault):
     system = electing(small_raft.PreVote, patience=1000)
     schedule = [at(0, "crash", node="n3"), fault]

@@ -37,6 +37,7 @@ def test_with_symmetry_only_the_number_of_running_timers_counts():
 def test_a_counterexample_replays(symmetry):
     def no_ring(world):
         return {node.last for node in world.nodes.values()} != {"n1", "n2", "n3"}
+
     system = System(Noter, 3, always=[no_ring])
     system.interchangeable = (("n1", "n2", "n3"),)
     case = explore(system, timeouts=3, symmetry=symmetry).case

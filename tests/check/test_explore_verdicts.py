@@ -52,6 +52,7 @@ class Retrying(Race):
 def done(node):
     def is_done(world):
         return world.nodes[node].done
+
     return is_done
 
 
@@ -70,8 +71,17 @@ def test_eventually_passes_and_tells_of_runs_that_end_without_it():
     assert "in some run." in explore(System(Retrying, 2, eventually=[done("n2")])).text
 
 
-@pytest.mark.parametrize("how", [{}, {"search": "depth-first"}, {"search": "random walk", "states": 200},
-                                 {"symmetry": True}, {"copying": "deepcopy"}, {"duplicates": 1}])
+@pytest.mark.parametrize(
+    "how",
+    [
+        {},
+        {"search": "depth-first"},
+        {"search": "random walk", "states": 200},
+        {"symmetry": True},
+        {"copying": "deepcopy"},
+        {"duplicates": 1},
+    ],
+)
 @pytest.mark.parametrize("wide", [1, 10**9])
 def test_every_search_finds_the_dead_end_and_none_in_the_repair(how, wide):
     made = partial(System, nodes=3, after_faults=[all_done], interchangeable=[["n2", "n3"]])
@@ -83,8 +93,10 @@ def test_every_search_finds_the_dead_end_and_none_in_the_repair(how, wide):
 def test_a_dead_end_has_numbered_steps():
     found = explore(System(Race, 2, after_faults=[all_done]))
     assert found.text.splitlines()[1:] == [
-        "   1. Enter from n1 to n2 arrives.", "   2. Unlock from n1 to n2 arrives.",
-        "This is a dead end after 2 actions: somebody is not done, and nothing more can happen."]
+        "   1. Enter from n1 to n2 arrives.",
+        "   2. Unlock from n1 to n2 arrives.",
+        "This is a dead end after 2 actions: somebody is not done, and nothing more can happen.",
+    ]
 
 
 def test_retrying_in_vain_is_a_dead_end():
@@ -123,8 +135,11 @@ class AnswersOnce(Node):
 
 
 def test_a_lost_reply_that_is_never_repeated_is_found():
-    search = partial(explore, System(AnswersOnce, 1, clients=1, after_faults=[every_request_is_answered]),
-                     requests=[{"command": "x=1"}, {"command": "x=2"}])
+    search = partial(
+        explore,
+        System(AnswersOnce, 1, clients=1, after_faults=[every_request_is_answered]),
+        requests=[{"command": "x=1"}, {"command": "x=2"}],
+    )
     assert search().passed
     found = search(losses=1)
     assert replays(found) and "to c1 is lost" in found.text
@@ -152,6 +167,7 @@ def test_dead_ends_agree_with_reachability_in_a_graph(seed):
 
     def within(steps, places):
         return within(steps - 1, places.union(*(edges[place] for place in places))) if steps else places
+
     system = System(Walker, 1, options={"edges": edges}, after_faults=[lambda world: world.servers[0].place == 5])
     stuck = any(5 not in within(6, {place}) for place in within(2, {0}))
     assert (explore(system, timeouts=2).result == "violated") == stuck
@@ -185,6 +201,7 @@ def test_a_status_of_its_own_is_kept_apart():
 def test_a_status_that_is_not_shown_does_not_pass_in_silence():
     class Hiding(Replica):
         shows = ("done",)
+
     with pytest.warns(UserWarning, match="ambiguous"):
         explore(System(Hiding, 2, always=[lambda world: world.nodes["n2"].status != "changing"]))
 
@@ -199,6 +216,7 @@ def test_a_search_in_stages_finds_a_dead_end():
 def test_ordinary_python_gets_true_verdicts():
     def never_open(world):
         assert not world.nodes["n2"].open, "n2 is open"
+
     race = System(Race, 2)
     assert explore(race, always=[never_open]).verdict.violation.text == "n2 is open"
     assert not explore(System(Race, 2, eventually=[done("n1"), done("n2")])).passed
@@ -222,6 +240,7 @@ def test_noting_the_time_is_harmless_until_an_answer_depends_on_it():
     def is_quick(world):
         notes(world)
         return world.time_us - world.memory.get("opened", world.time_us) < 60e6
+
     found = explore(System(Race, 2, always=[notes]))
     assert found.passed and "always 0 for notes" in found.text
     assert list(explore(System(Race, 2, always=[notes, is_quick])).not_evaluable) == ["is_quick"]
@@ -279,8 +298,10 @@ class TwoTimers(Node):
         self.rang = self.ticks
 
 
-@pytest.mark.parametrize(("first", "wrong", "flagged"), [
-    ((10, 99), [0], True), ((10, 100), [0], False), ((10, 10), [0, 1], False), ((101, 200), [1], True)])
+@pytest.mark.parametrize(
+    ("first", "wrong", "flagged"),
+    [((10, 99), [0], True), ((10, 100), [0], False), ((10, 10), [0, 1], False), ((101, 200), [1], True)],
+)
 def test_only_a_timer_that_matters_contradicts_a_run(first, wrong, flagged):
     system = System(TwoTimers, 1, options={"first": first}, always=[lambda world: world.servers[0].rang not in wrong])
     found = explore(system, timeouts=2)
@@ -309,7 +330,7 @@ class Metronome(TwoTimers):
 @pytest.mark.parametrize(("period", "fewest"), [(10, 3), (10, 9), (10, 11), (200, 1), (200, 2)])
 def test_a_run_with_a_periodic_timer_is_flagged_only_if_the_simulator_does_not_fail(period, fewest):
     system = System(Metronome, 1, options={"period": period}, always=[lambda w: w.servers[0].rang not in range(fewest)])
-    verdict, = check_trace(simulate(system, seed=1, until=200))
+    (verdict,) = check_trace(simulate(system, seed=1, until=200))
     assert ("contradicts" in explore(system, timeouts=1).text) == (verdict.status == "held")
 
 
@@ -320,8 +341,10 @@ def test_a_run_too_long_for_the_check_of_timers_says_so():
 
 def test_repaired_redlock_is_flagged_and_real_bugs_are_not():
     assert "contradicts" in explore(redlock.system(False), timeouts={"try": 2, "expiry": 4}).text
-    for found in (explore(redlock.system(True), timeouts={"try": 2}, crashes=1, restarts=1),
-                  explore(three_phase.system(True), timeouts=2)):
+    for found in (
+        explore(redlock.system(True), timeouts={"try": 2}, crashes=1, restarts=1),
+        explore(three_phase.system(True), timeouts=2),
+    ):
         assert found.result == "violated" and "contradicts" not in found.text
 
 
@@ -329,4 +352,6 @@ def test_every_verb_has_a_sentence_and_the_trace_supplies_names():
     assert SENTENCES.keys() == VERBS.keys()
     schedule = [at(1, "timeout", node="n1"), at(1200, "partition", groups=[["n2"]])]
     assert numbered_steps(schedule, simulate(System(Retrying, 3), seed=1, schedule=schedule, until=2)) == [
-        "   1. At 1 ms, n1's timer `again` runs out.", "   2. At 1,200 ms, the network splits into {n2} and {n1, n3}."]
+        "   1. At 1 ms, n1's timer `again` runs out.",
+        "   2. At 1,200 ms, the network splits into {n2} and {n1, n3}.",
+    ]

@@ -93,16 +93,24 @@ def runs_of(system, kinds):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "seed"),        # seeds that are quick; the benchmark tries ten
-                         [("three-phase", 2), ("kip-101", 1), ("redlock", 7), ("vsr", 5), ("membership", 4)])
+@pytest.mark.parametrize(
+    ("name", "seed"),  # seeds that are quick; the benchmark tries ten
+    [("three-phase", 2), ("kip-101", 1), ("redlock", 7), ("vsr", 5), ("membership", 4)],
+)
 def test_a_published_bug_is_found_and_its_repair_passes(name, seed):
     found = hunt(name, True, runs=1_000, seed=seed, shorten=False)
     assert not found and broken(MODELS[name]["system"](True), found.case) == [found.verdict]
     assert hunt(name, False, runs=16, cases=[found.case])
 
 
-@pytest.mark.parametrize("system", [local_reads.cluster(3, clients=2).expecting(linearizable()),
-                                    System(Counter, 1, clients=1, always=[once]), three_phase.system(True)])
+@pytest.mark.parametrize(
+    "system",
+    [
+        local_reads.cluster(3, clients=2).expecting(linearizable()),
+        System(Counter, 1, clients=1, always=[once]),
+        three_phase.system(True),
+    ],
+)
 def test_the_defaults_find_a_short_case_that_fails_on_the_given_system(system):
     found = find_failure(system)
     assert not found and found.verdict in broken(system, found.case)
@@ -143,8 +151,10 @@ def test_minimise_returns_a_case_that_fails_on_the_given_system():
 
 @pytest.mark.slow
 def test_the_deadlock_of_pre_vote_is_found():
-    stuck, right = (System(server, 3, after_faults=[small_raft.has_leader], patience=1_500)
-                    for server in (small_raft.OwnTermPreVote, small_raft.PreVote))
+    stuck, right = (
+        System(server, 3, after_faults=[small_raft.has_leader], patience=1_500)
+        for server in (small_raft.OwnTermPreVote, small_raft.PreVote)
+    )
     found = find_failure(stuck)
     assert found.verdict.kind == "after faults" and broken(stuck, found.case)
     assert broken(stuck, minimise(stuck, found.case, "has_leader", runs=10).case)
@@ -160,10 +170,16 @@ def test_only_the_given_kind_occurs(kind):
             assert used <= set(words.split())
 
 
-@pytest.mark.parametrize("shape", [
-    {"nodes": 1}, {"nodes": 4, "absent": ["n1"]}, {"topology": {"a": ["b"], "b": ["c"], "c": []}},
-    {"nodes": 2, "network": Network(0)}, {"nodes": 3, "network": Network(Exponential(0.5), fifo=True), "disk": 2},
-])
+@pytest.mark.parametrize(
+    "shape",
+    [
+        {"nodes": 1},
+        {"nodes": 4, "absent": ["n1"]},
+        {"topology": {"a": ["b"], "b": ["c"], "c": []}},
+        {"nodes": 2, "network": Network(0)},
+        {"nodes": 3, "network": Network(Exponential(0.5), fifo=True), "disk": 2},
+    ],
+)
 def test_the_schedule_repeats_the_run_in_every_shape_of_system(shape):
     system = System(Beating, clients=2, after_faults=[anything], patience=300, **shape)
     for case, trace, error, *_ in runs_of(system, ALL_KINDS):
@@ -174,6 +190,7 @@ def test_the_schedule_repeats_the_run_in_every_shape_of_system(shape):
 def test_a_subclass_gets_the_kinds_of_the_offer():
     class Mine(raft.Server):
         pass
+
     assert "reboot and timeout.\nNot tried: pause" in find_failure(raft.cluster(3, server=Mine), 9, until=1_000).text
 
 
@@ -203,11 +220,17 @@ def test_a_pass_says_what_it_rests_on():
         assert words in found.text
 
 
-@pytest.mark.parametrize(("properties", "result"), [
-    ({}, "inconclusive"), ({"eventually": [lambda world: False]}, "not reached"),
-    *[({kind: [lambda world: world.servers[0].sen]}, "not evaluable")
-      for kind in ("always", "eventually", "after_faults")],
-])
+@pytest.mark.parametrize(
+    ("properties", "result"),
+    [
+        ({}, "inconclusive"),
+        ({"eventually": [lambda world: False]}, "not reached"),
+        *[
+            ({kind: [lambda world: world.servers[0].sen]}, "not evaluable")
+            for kind in ("always", "eventually", "after_faults")
+        ],
+    ],
+)
 def test_what_was_not_judged_does_not_pass(properties, result):
     found = find_failure(System(Counter, 1, **properties), 3)
     assert not found and found.result == result
@@ -217,6 +240,7 @@ def test_a_failure_outside_the_assumptions_is_only_counted():
     @assumes(NO_CRASH)
     def all_run(world):
         return world.time_us == 0 or all(server.status != "crashed" for server in world.servers)
+
     found = find_failure(System(Beating, 2, always=[all_run]), 9, until=300, kinds=["crash", "restart"])
     assert found and found.excused and "outside the protocol's assumptions" in found.text
 
@@ -225,8 +249,10 @@ def test_an_error_in_a_handler_is_a_failure_and_the_workload_is_obeyed():
     class Divider(Counter):
         def on_client_request(self, sender, m):
             self.send(sender, ClientReply(m.number, True, 1 / (m.command - 3)))
-    found = find_failure(System(Divider, 2, clients=2),
-                         workload=lambda random, number: {"command": number, "client": "c2", "to": "n2"})
+
+    found = find_failure(
+        System(Divider, 2, clients=2), workload=lambda random, number: {"command": number, "client": "c2", "to": "n2"}
+    )
     assert "ZeroDivisionError" in found.text
     assert found.case.schedule == [at(0, "request", command=3, client="c2", to="n2")]
     assert found.lab().trace().until_us == found.verdict.time_us
@@ -236,6 +262,7 @@ def test_work_is_bounded_and_a_storm_does_not_pass():
     class Storm(Beating):
         def on_beat(self, sender, m):
             self.broadcast(m)
+
     storm = find_failure(System(Storm, 3, always=[anything]), events=1_000)
     assert (storm.result, storm.runs, storm.cut_short) == ("inconclusive", 1, 1)
     assert "limit of 1,000 events" in find_failure(System(Beating, 2, always=[anything]), events=1_000).text
@@ -246,18 +273,27 @@ def test_ctrl_c_keeps_what_was_found(stage, result):
     def interrupt(line):
         if line.startswith(stage):
             raise KeyboardInterrupt
+
     found = find_failure(three_phase.system(True), progress=interrupt)
     assert not found and found.result == result and "Ctrl-C" in found.text
 
 
-@pytest.mark.parametrize(("wrong", "remedy"), [
-    ({"kinds": ["crashes"]}, "did you mean 'crash'"), ({"kinds": "crash"}, "must be a list"),
-    ({"runs": 0}, "at least 1"), ({"until": float("nan")}, "number of ms"), ({"workload": "x"}, "list of commands"),
-    ({"workload": lambda number: 1}, "lambda random, number"), ({"workload": [{"command": 1, "to": "n9"}]}, "one of"),
-    ({"workload": ["x"], "kinds": []}, '"request" among'), ({"cases": Case("one", "", [], 1)}, "list of Case"),
-    ({"workload": [at(5, "request", command="x")]}, 'leave "at" out'),
-    ({"workload": [{"command": 1, "by": "c1"}]}, "the workload's request .* no argument 'by'"),
-])
+@pytest.mark.parametrize(
+    ("wrong", "remedy"),
+    [
+        ({"kinds": ["crashes"]}, "did you mean 'crash'"),
+        ({"kinds": "crash"}, "must be a list"),
+        ({"runs": 0}, "at least 1"),
+        ({"until": float("nan")}, "number of ms"),
+        ({"workload": "x"}, "list of commands"),
+        ({"workload": lambda number: 1}, "lambda random, number"),
+        ({"workload": [{"command": 1, "to": "n9"}]}, "one of"),
+        ({"workload": ["x"], "kinds": []}, '"request" among'),
+        ({"cases": Case("one", "", [], 1)}, "list of Case"),
+        ({"workload": [at(5, "request", command="x")]}, 'leave "at" out'),
+        ({"workload": [{"command": 1, "by": "c1"}]}, "the workload's request .* no argument 'by'"),
+    ],
+)
 def test_a_wrong_argument_gets_a_remedy(wrong, remedy):
     with pytest.raises(DslabError, match=remedy):
         find_failure(System(Counter, 1, clients=1, always=[once]), **wrong)

@@ -37,13 +37,15 @@ def test_an_ambiguous_status_is_never_held_in_silence():
     assert verdict.status == "not evaluable" and "world.status_of(node)" in verdict.violation.text
     with pytest.warns(UserWarning, match="is ambiguous"):
         assert judged(Reticent, always=[one_leader])[0].status == "violated"
-    for server, prop in [(Replica, lambda world: world.servers[0].status != UP),
-                         (Replica, lambda world: world.servers[0].status == "normal"),
-                         (Replica, lambda world: world.servers[0].traitor == ["n1"]),
-                         (Replica, lambda world: world.servers[0].status != "crashed"),
-                         (Replica, lambda world: vars(world.servers[0])["status"] != "normal"),
-                         (Reticent, lambda world: world.servers[0].status not in ("normal", "crashed")),
-                         (Reticent, lambda world: world.servers[0].status != "normal")]:
+    for server, prop in [
+        (Replica, lambda world: world.servers[0].status != UP),
+        (Replica, lambda world: world.servers[0].status == "normal"),
+        (Replica, lambda world: world.servers[0].traitor == ["n1"]),
+        (Replica, lambda world: world.servers[0].status != "crashed"),
+        (Replica, lambda world: vars(world.servers[0])["status"] != "normal"),
+        (Reticent, lambda world: world.servers[0].status not in ("normal", "crashed")),
+        (Reticent, lambda world: world.servers[0].status != "normal"),
+    ]:
         with pytest.warns(UserWarning, match="is ambiguous"):
             assert judged(server, always=[prop])[0].status == "held"
 
@@ -118,10 +120,16 @@ def test_namesakes_partials_and_objects_are_judged_apart():
 
     properties = [partial(at_most, 1), partial(at_most, 2), Never()]
     plain = System(Replica, 2)
-    for lab in (Lab(System(Replica, 2, always=properties)), Lab(plain.expecting(*properties)),
-                Lab(plain, properties=properties)):
+    for lab in (
+        Lab(System(Replica, 2, always=properties)),
+        Lab(plain.expecting(*properties)),
+        Lab(plain, properties=properties),
+    ):
         assert [(verdict.name, verdict.status) for verdict in lab.verdicts()] == [
-            ("at_most", "violated"), ("at_most_2", "held"), ("Never", "violated")]
+            ("at_most", "violated"),
+            ("at_most_2", "held"),
+            ("Never", "violated"),
+        ]
 
 
 def test_a_sentence_or_a_failed_assert_means_no():
@@ -131,15 +139,29 @@ def test_a_sentence_or_a_failed_assert_means_no():
     def leads(world):
         assert world.nodes["n2"].leads
 
-    verdicts = judged(always=[follows], eventually=[follows, lambda world: "not done yet", lambda world: "n1"],
-                      after_faults=[follows, leads])
+    verdicts = judged(
+        always=[follows],
+        eventually=[follows, lambda world: "not done yet", lambda world: "n1"],
+        after_faults=[follows, leads],
+    )
     assert [verdict.status for verdict in verdicts] == [
-        "violated", "not yet", "not yet", "reached", "violated", "not evaluable"]
+        "violated",
+        "not yet",
+        "not yet",
+        "reached",
+        "violated",
+        "not evaluable",
+    ]
     assert verdicts[0].violation.text == "n2 leads" and "return True" in verdicts[-1].violation.text
 
 
-@pytest.mark.parametrize("prop, remedy", [(lambda world: world.messages, "trace.messages"),
-                                          (lambda world: world.servers[0].quorum(), "function of the node")])
+@pytest.mark.parametrize(
+    "prop, remedy",
+    [
+        (lambda world: world.messages, "trace.messages"),
+        (lambda world: world.servers[0].quorum(), "function of the node"),
+    ],
+)
 def test_what_a_property_cannot_see_has_a_remedy(prop, remedy):
     assert remedy in judged(always=[prop])[0].violation.text
 
@@ -158,9 +180,18 @@ def test_the_failed_verdicts_of_a_trace_are_true_and_warn():
         assert judged(always=[lambda world: False])
 
 
-@pytest.mark.parametrize("wrong", [
-    {"interchangeable": ["n1", "n2"]}, {"interchangeable": [["n1", "n9"]]}, {"interchangeable": [["n1", "c1"]]},
-    {"patience": 0}, {"tolerates": -1}, {"after_faults": len}, {"always": [None]}])
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"interchangeable": ["n1", "n2"]},
+        {"interchangeable": [["n1", "n9"]]},
+        {"interchangeable": [["n1", "c1"]]},
+        {"patience": 0},
+        {"tolerates": -1},
+        {"after_faults": len},
+        {"always": [None]},
+    ],
+)
 def test_wrong_arguments_are_refused(wrong):
     with pytest.raises(ScheduleError):
         System(Replica, 2, clients=1, **wrong)

@@ -8,7 +8,7 @@ import pytest
 
 from dslab.commands.main import main
 
-SILENT = '''
+SILENT = """
 from dslab import Node, System, every_request_is_answered
 print("loading")
 
@@ -20,7 +20,7 @@ def make():
     return System(Server, 2, clients=1, after_faults=[every_request_is_answered])
 
 silent = make()
-'''
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -32,11 +32,14 @@ def _in_a_users_folder(tmp_path, monkeypatch):
     Path("mine.json").write_text("[]", "utf-8")
 
 
-@pytest.mark.parametrize(("system", "flags", "says"), [
-    ("chain --variant head-answers", "--until 1000", "violated"),
-    ("queue.py:silent", "--request ask{n}@n2", "has no answer to `ask"),
-    ("queue.py:make", "--request boom", "AssertionError"),
-])
+@pytest.mark.parametrize(
+    ("system", "flags", "says"),
+    [
+        ("chain --variant head-answers", "--until 1000", "violated"),
+        ("queue.py:silent", "--request ask{n}@n2", "has no answer to `ask"),
+        ("queue.py:make", "--request boom", "AssertionError"),
+    ],
+)
 def test_a_saved_case_fails_again(system, flags, says, capsys):
     assert main(f"find-failure {system} {flags} --json --case case.json".split()) == 1
     assert json.loads(capsys.readouterr().out) == json.loads(Path("case.json").read_text("utf-8"))
@@ -51,19 +54,22 @@ def test_a_right_protocol_passes_and_saves_nothing():
     assert not Path("case.json").exists()
 
 
-@pytest.mark.parametrize(("command", "advice"), [
-    ("find-failure queue.py", "choose from queue.py:silent"),
-    ("find-failure faulty.py", "faulty.py, line 2: ZeroDivisionError"),
-    ("find-failure nowhere.py", "takes a Python file"),
-    ("find-failure queue.py:silent --nodes 4", "takes no --nodes"),
-    ("find-failure queue.py:silent --set size=4", "FILE.py:NAME"),
-    ("explore queue.py", "choose from queue.py:silent"),
-    ("find-failure raft --kinds crashes", "reboot"),
-    ("find-failure raft --request x@n9", "n9"),
-    ("find-failure raft --variant hasty", "choose from"),
-    ("find-failure raft --case mine.json", "mine.json"),
-    ("run raft --case mine.json", "holds no case"),
-])
+@pytest.mark.parametrize(
+    ("command", "advice"),
+    [
+        ("find-failure queue.py", "choose from queue.py:silent"),
+        ("find-failure faulty.py", "faulty.py, line 2: ZeroDivisionError"),
+        ("find-failure nowhere.py", "takes a Python file"),
+        ("find-failure queue.py:silent --nodes 4", "takes no --nodes"),
+        ("find-failure queue.py:silent --set size=4", "FILE.py:NAME"),
+        ("explore queue.py", "choose from queue.py:silent"),
+        ("find-failure raft --kinds crashes", "reboot"),
+        ("find-failure raft --request x@n9", "n9"),
+        ("find-failure raft --variant hasty", "choose from"),
+        ("find-failure raft --case mine.json", "mine.json"),
+        ("run raft --case mine.json", "holds no case"),
+    ],
+)
 def test_a_wrong_argument_is_explained_and_loses_nothing(command, advice, capsys):
     assert main(command.split()) == 2
     assert advice in capsys.readouterr().err and Path("mine.json").read_text("utf-8") == "[]"

@@ -14,8 +14,9 @@ from dslab import find_failure
 from dslab.protocols.offers import names, offer
 from tests.inputs.library import isr, redlock, small_raft, three_phase, vsr
 
-MODELS = {name: model for module in (three_phase, redlock, isr, vsr, small_raft)
-          for name, model in module.MODELS.items()}
+MODELS = {
+    name: model for module in (three_phase, redlock, isr, vsr, small_raft) for name, model in module.MODELS.items()
+}
 NAMES = [*names(), *MODELS]
 
 

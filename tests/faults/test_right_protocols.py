@@ -42,14 +42,17 @@ def without(server, method):
     return type("Stalling", (server,), {method: lambda self, *arguments: None})
 
 
-@pytest.mark.parametrize(("system", "goal"), [
-    (raft.cluster(3, server=without(raft.Server, "on_vote")), "somebody_leads"),
-    (ring.cluster(3, server=without(ring.Server, "answer")), "election_ends"),
-    (total_order.cluster(server=without(total_order.Server, "acknowledge")), "all_delivered"),
-    (causal_delivery.group(peer=without(causal_delivery.Peer, "on_line")), "all_delivered"),
-    (crdt.cluster(server=without(crdt.GCounterReplica, "on_state")), "updates_arrive"),
-    (abd.cluster(server=without(abd.Server, "again")), "operations_finish"),
-])
+@pytest.mark.parametrize(
+    ("system", "goal"),
+    [
+        (raft.cluster(3, server=without(raft.Server, "on_vote")), "somebody_leads"),
+        (ring.cluster(3, server=without(ring.Server, "answer")), "election_ends"),
+        (total_order.cluster(server=without(total_order.Server, "acknowledge")), "all_delivered"),
+        (causal_delivery.group(peer=without(causal_delivery.Peer, "on_line")), "all_delivered"),
+        (crdt.cluster(server=without(crdt.GCounterReplica, "on_state")), "updates_arrive"),
+        (abd.cluster(server=without(abd.Server, "again")), "operations_finish"),
+    ],
+)
 def test_a_subclass_that_stalls_misses_the_goal_of_its_offer(system, goal):
     found = find_failure(system, runs=30, shorten=False)
     assert (found.result, found.verdict.name) == ("violated", goal)
@@ -77,6 +80,7 @@ def test_crashes_of_servers_that_are_down_do_not_spoil_an_excuse():
 
 def test_pbft_recovers_from_a_full_log_whose_checkpoints_were_lost():
     """Replicas forget checkpoint messages in a restart, their own too. With n1 down, a quorum needs all three."""
+
     class Forgetful(pbft.Replica):
         def on_checkpoint(self, sender, m):
             if self.now > 1_000:

@@ -15,6 +15,7 @@ def sender_of(name):
 
         def on_view_timeout(self):
             pass
+
     return Sender
 
 
@@ -29,6 +30,7 @@ def test_a_handler_may_replace_a_hook_that_never_runs():
     class Member(sender_of("Join")):
         def on_join(self, sender, m):
             self.joined = sender
+
     trace = simulate(System(Member, 2), seed=1)
     assert trace.state_at(len(trace) - 1)["n1"]["joined"] == "n2"
 
@@ -37,6 +39,7 @@ def test_a_handler_in_the_place_of_on_start_is_explained():
     class Starter(Node):
         def on_start(self, sender, m):
             pass
+
     with pytest.raises(NodeError, match=r"runs when the node starts.*rename the message"):
         simulate(System(Starter, 2), seed=1)
 

@@ -98,21 +98,25 @@ def test_other_text_has_no_arguments(text):
     assert split_timer(text) == (text, ())
 
 
-@pytest.mark.parametrize("timer, words", [
-    (("retry", "n2"), r"write `def on_retry_timeout\(self, argument\):`"),
-    (("silenc", "n2"), "did you mean 'silence'"),
-    (("beat", 1, 2), r"does not fit .* `def on_beat_timeout\(self, argument1, argument2\):`"),
-    ("silence", r"set_timer\(\(name, argument\)"),
-    (("silence", (1, [2])), "cannot carry"),
-    (("silence", float("inf")), "cannot carry"),
-    (("silence", namedtuple("Ballot", "round")(1)), "cannot carry"),
-    (("silence", "x" * 300), "short key"),
-    ((1, "silence"), "begins with its name"),
-])
+@pytest.mark.parametrize(
+    "timer, words",
+    [
+        (("retry", "n2"), r"write `def on_retry_timeout\(self, argument\):`"),
+        (("silenc", "n2"), "did you mean 'silence'"),
+        (("beat", 1, 2), r"does not fit .* `def on_beat_timeout\(self, argument1, argument2\):`"),
+        ("silence", r"set_timer\(\(name, argument\)"),
+        (("silence", (1, [2])), "cannot carry"),
+        (("silence", float("inf")), "cannot carry"),
+        (("silence", namedtuple("Ballot", "round")(1)), "cannot carry"),
+        (("silence", "x" * 300), "short key"),
+        ((1, "silence"), "begins with its name"),
+    ],
+)
 def test_a_wrong_timer_names_the_remedy(timer, words):
     class Wrong(Watcher):
         def on_start(self):
             self.set_timer(timer, after=5)
+
     with pytest.raises(NodeError, match=words):
         simulate(System(Wrong, 2), seed=1)
 
@@ -128,6 +132,7 @@ def test_a_caption_leaves_out_arguments_that_it_cannot_show(value, name):
         def on_start(self):
             super().on_start()
             self.set_timer(("silence", value), between=(5, 10))
+
     start, end = narrate(read(simulate(System(Server, 1), seed=1))).values()
     assert "the shortest silence timer" in start[1]
     assert end[0] == f"n1's {name} timer runs out"

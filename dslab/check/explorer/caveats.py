@@ -44,7 +44,7 @@ def _allowed(space: Space, kind: str) -> int | None:
     if kind == LOSS and isinstance(space.flights, Queues) and space.system.network.loss:
         return None
     if kind == LOSS and space.bounds.kept:
-        return 0        # a message that is kept can only be late
+        return 0  # a message that is kept can only be late
     return space.ledger.limits[kind]
 
 

@@ -24,9 +24,9 @@ from .levels.tables import Parents
 from .space import Space
 from .symmetry import Symmetry
 
-STATES_AHEAD = 300      # that are searched beyond the bounds, from one state
-ALL_AHEAD = 20_000      # from all states together
-MOST_ENDS = 20_000      # that are looked at for a remark, which decides nothing
+STATES_AHEAD = 300  # that are searched beyond the bounds, from one state
+ALL_AHEAD = 20_000  # from all states together
+MOST_ENDS = 20_000  # that are looked at for a remark, which decides nothing
 
 
 def states_at_rest(space: Space, states: Mapping[int, Any], tolerates: int) -> Iterator[int]:
@@ -36,8 +36,11 @@ def states_at_rest(space: Space, states: Mapping[int, Any], tolerates: int) -> I
     if not flights.kept:
         for message, (_, target, _) in enumerate(flights.messages):
             inboxes[space.index[target]] |= flights.first_bit(message)
-    awaited = sum(inbox for inbox, name, locals_ in zip(inboxes, space.names, space.locals)
-                  if name not in space.system.absent and (not tolerates or all(local.up for local in locals_[1:])))
+    awaited = sum(
+        inbox
+        for inbox, name, locals_ in zip(inboxes, space.names, space.locals)
+        if name not in space.system.absent and (not tolerates or all(local.up for local in locals_[1:]))
+    )
     quiet = states.without(awaited) if isinstance(states, Parents) else (at for at in states if not at & awaited)
     joining = {join["node"] for join in bounds.joins}
     for state in quiet:
@@ -52,8 +55,11 @@ def states_at_rest(space: Space, states: Mapping[int, Any], tolerates: int) -> I
             elif name in joining:
                 break
         else:
-            if (len(faulty) <= tolerates and space.ledger.has_made_all_requests((state & space.low) >> space.used_shift)
-                    and _ignores_messages(space, state)):
+            if (
+                len(faulty) <= tolerates
+                and space.ledger.has_made_all_requests((state & space.low) >> space.used_shift)
+                and _ignores_messages(space, state)
+            ):
                 yield state
 
 
@@ -64,7 +70,7 @@ def _ignores_messages(space: Space, state: int) -> bool:
         local = space.number(state, i)
         try:
             outcomes = arrivals[local] if arrivals and local in arrivals else space.arrival(message, local, state)
-        except (DslabError, OrderMatters):      # in a state that the budget left unexpanded
+        except (DslabError, OrderMatters):  # in a state that the budget left unexpanded
             return False
         if any(outcome.delta or outcome.sends & ~state for outcome in outcomes):
             return False
@@ -78,14 +84,14 @@ def has_timers(space: Space, state: int) -> bool:
 
 def missed_goals(space: Space, states: Mapping[int, Any]) -> list[str]:
     """Returns the names of the search's goals without which some run ends. It looks at the first ends only."""
-    if space.flights.kept:      # every state may be an end, and none can be ruled out by its bits
+    if space.flights.kept:  # every state may be an end, and none can be ruled out by its bits
         states = dict.fromkeys(islice(states, MOST_ENDS))
     ends = [state for state in islice(states_at_rest(space, states, 0), MOST_ENDS) if not has_timers(space, state)]
     missed = []
     for goal in space.judge.goals:
         judge = Judge(space.system, [], [goal], space.judge.kept)
         for state in ends:
-            history = judge.adopt(space.judge.notes(space.memory(state))[:len(judge.always)])
+            history = judge.adopt(space.judge.notes(space.memory(state))[: len(judge.always)])
             _, met = judge.judge(space.views(state), space.names[0], history)
             if not met and not judge.follows_events and not judge.unjudged():
                 missed.append(goal.__name__)
@@ -95,16 +101,18 @@ def missed_goals(space: Space, states: Mapping[int, Any]) -> list[str]:
 
 def as_observer(goal: Callable[..., Any]) -> Callable[..., None]:
     """Returns a safety property that never breaks, and notes whether the goal holds, or why it cannot be judged."""
+
     @wraps(goal)
     def observe(world: World) -> None:
         notes = world.memory
         world.memory = notes.setdefault("own", {})
         try:
             notes[HOLDS] = has_recovered(goal(world))
-        except Exception as error:      # as on a trace, it counts only at the end
+        except Exception as error:  # as on a trace, it counts only at the end
             outcome = outcome_of_error(goal, False, error)
             notes[HOLDS] = outcome[1].text if outcome else False
         world.memory = notes
+
     return observe
 
 
@@ -124,7 +132,7 @@ class Goal:
         self.has_held = False
         self.undecided: set[int] = set()
         self._beyond: Space | None = None
-        self._hopeful: set[int] = set()         # states of `_beyond` that lead to the goal
+        self._hopeful: set[int] = set()  # states of `_beyond` that lead to the goal
         self._left = ALL_AHEAD
 
     def holds(self, space: Space, state: int) -> bool | str | None:
@@ -153,8 +161,10 @@ class Goal:
             for first, second in combinations(group, 2):
                 mirrored = symmetry.rename(state, {first: second, second: first})
                 if self._asked_again(state) != self._asked_again(mirrored):
-                    raise ScheduleError(f"symmetry: {self.function.__name__} tells {first} from {second}, so they are "
-                                        "not interchangeable; search without symmetry")
+                    raise ScheduleError(
+                        f"symmetry: {self.function.__name__} tells {first} from {second}, so they are "
+                        "not interchangeable; search without symmetry"
+                    )
 
     def _asked_again(self, state: int) -> bool:
         with suppress(Broken):
@@ -176,7 +186,7 @@ class Goal:
             try:
                 with self.space.helped_by(beyond):
                     following = [new for new in dict.fromkeys(beyond.successors(queue[0])) if new not in seen]
-            except (Broken, DslabError, OrderMatters):       # what goes wrong beyond the bounds is not reported
+            except (Broken, DslabError, OrderMatters):  # what goes wrong beyond the bounds is not reported
                 break
             seen.update(following)
             queue.popleft()

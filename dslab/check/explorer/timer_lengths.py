@@ -23,9 +23,9 @@ from .runtime import HandlerFailed
 from .space import Space
 from .steps import Deed, Timers
 
-MOST_STEPS = 200        # of a run that is examined
-MOST_TICKS = 100        # times that one overdue timer is made to run out
-Gaps = list[list[tuple[int, int]]]      # for each step: (another step, how many microseconds later it is at least)
+MOST_STEPS = 200  # of a run that is examined
+MOST_TICKS = 100  # times that one overdue timer is made to run out
+Gaps = list[list[tuple[int, int]]]  # for each step: (another step, how many microseconds later it is at least)
 
 
 class Timer(NamedTuple):
@@ -54,7 +54,7 @@ def overdue_timer(space: Space, deeds: Sequence[Deed], goal: Goal | None) -> Tim
         if postponed := _postponed(times, gaps, step):
             times = postponed
             continue
-        for ticks in range(1, MOST_TICKS + 1):      # how often it is due, if it sets itself again
+        for ticks in range(1, MOST_TICKS + 1):  # how often it is due, if it sets itself again
             gaps[step][-1] = timer.set_in, -(ticks + 1) * timer.high_us
             if _postponed(times, gaps, step):
                 break
@@ -71,8 +71,10 @@ def _constraints(space: Space, deeds: Sequence[Deed]) -> tuple[Gaps, list[tuple[
     """Returns the least gaps, and each (step, timer that runs until then). One more step stands for the failure."""
     end = len(deeds) + 1
     gaps: Gaps = [[(end, 0)] for _ in range(end)] + [[]]
-    running = {node: {name: Timer(node, name, 0, *length) for name, length in timers if length}
-               for node, timers in space.start_timers.items()}
+    running = {
+        node: {name: Timer(node, name, 0, *length) for name, length in timers if length}
+        for node, timers in space.start_timers.items()
+    }
     sent = [[space.flights.messages[number] for number in space.start_sent], *(deed.sent for deed in deeds)]
     latest: dict[str, int] = {}
     deadlines = []
@@ -87,8 +89,9 @@ def _constraints(space: Space, deeds: Sequence[Deed]) -> tuple[Gaps, list[tuple[
         if deed.timer is not None:
             gaps[timers[deed.timer].set_in].append((step, timers[deed.timer].low_us))
         deadlines += [(step, timer) for timer in timers.values()]
-        running[deed.node] = {name: Timer(deed.node, name, step, *length) if length else timers[name]
-                              for name, length in deed.timers}
+        running[deed.node] = {
+            name: Timer(deed.node, name, step, *length) if length else timers[name] for name, length in deed.timers
+        }
     return gaps, deadlines + [(end, timer) for timers in running.values() for timer in timers.values()]
 
 

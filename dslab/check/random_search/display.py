@@ -26,6 +26,7 @@ def progress_line(progress: bool | Progress) -> Iterator[Progress]:
         if write and time.monotonic() > shown_at + PAUSE_S:
             shown_at = time.monotonic()
             write(line)
+
     try:
         yield show
     finally:

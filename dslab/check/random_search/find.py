@@ -20,9 +20,19 @@ from .workload import WRITES_AND_READS, Workload, read_workload
 LONGEST_MS = 10_000_000
 
 
-def find_failure(system: System, runs: int = 500, seed: int = 1, until: float = 3000,
-                 kinds: Sequence[Kind] | None = None, *, workload: Workload | None = None, cases: Sequence[Case] = (),
-                 events: int | None = None, shorten: bool = True, progress: bool | Progress = True) -> SearchResult:
+def find_failure(
+    system: System,
+    runs: int = 500,
+    seed: int = 1,
+    until: float = 3000,
+    kinds: Sequence[Kind] | None = None,
+    *,
+    workload: Workload | None = None,
+    cases: Sequence[Case] = (),
+    events: int | None = None,
+    shorten: bool = True,
+    progress: bool | Progress = True,
+) -> SearchResult:
     """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
 
     The first run has no faults. A run that goes wrong outside the protocol's declared assumptions is no failure.
@@ -81,8 +91,9 @@ def find_failure(system: System, runs: int = 500, seed: int = 1, until: float = 
     return summarise(search, stopped=False)
 
 
-def _check_arguments(system: System, runs: int, seed: int, until: float, events: int | None,
-                     cases: Sequence[Case]) -> None:
+def _check_arguments(
+    system: System, runs: int, seed: int, until: float, events: int | None, cases: Sequence[Case]
+) -> None:
     if not isinstance(system, System):
         raise NodeError(f"a search needs a System, such as raft.cluster(3) or System(MyNode, nodes=3), not {system!r}")
     if system.by_hand:

@@ -15,10 +15,10 @@ class Judge:
 
     def __init__(self, system: System) -> None:
         self.system = system
-        self.goals = list(system.eventually)        # those that no run has reached
+        self.goals = list(system.eventually)  # those that no run has reached
         self.unreached: list[Verdict] = []
-        self.recoveries = 0                         # runs in which all of `after_faults` held
-        self.undecided: list[str] = []              # for each run in which that could not be told, why not
+        self.recoveries = 0  # runs in which all of `after_faults` held
+        self.undecided: list[str] = []  # for each run in which that could not be told, why not
 
     def recovery(self, sim: Simulation) -> list[Verdict]:
         """Judges `after_faults`. A run that seems stuck goes on for a while, because it may only be slow."""
@@ -37,7 +37,7 @@ class Judge:
     def verdict(self, trace: Trace, error: DslabError | None, recovery: list[Verdict]) -> Verdict | None:
         """The first thing that is wrong: a broken safety property, a handler's error, a stall or a faulty property."""
         verdicts = check_trace(trace, self.system.always, self.goals, to_first=True)
-        self.unreached = [verdict for verdict in verdicts[len(self.system.always):] if verdict.status != REACHED]
+        self.unreached = [verdict for verdict in verdicts[len(self.system.always) :] if verdict.status != REACHED]
         self.goals = [goal for goal in self.goals if any(goal.__name__ == verdict.name for verdict in self.unreached)]
         verdicts += [failed(error)] if error else recovery
         for status in (VIOLATED, NOT_EVALUABLE):
@@ -57,14 +57,21 @@ class Judge:
     def scope(self) -> list[str]:
         """Says what the runs have shown about each kind of property."""
         system = self.system
-        groups = {"Never broken": system.always,
-                  "Reached in some run": [goal for goal in system.eventually if goal not in self.goals],
-                  f"Held after the faults had ended, in {count(self.recoveries, 'run')}": system.after_faults}
-        lines = [f"{words}: " + listed(f'"{title_of(prop)}"' for prop in properties) + "."
-                 for words, properties in groups.items() if properties]
+        groups = {
+            "Never broken": system.always,
+            "Reached in some run": [goal for goal in system.eventually if goal not in self.goals],
+            f"Held after the faults had ended, in {count(self.recoveries, 'run')}": system.after_faults,
+        }
+        lines = [
+            f"{words}: " + listed(f'"{title_of(prop)}"' for prop in properties) + "."
+            for words, properties in groups.items()
+            if properties
+        ]
         if self.undecided:
-            lines.append(f"Progress could not be judged in {count(len(self.undecided), 'run')}. "
-                         f"In the first, {self.undecided[0]}.")
+            lines.append(
+                f"Progress could not be judged in {count(len(self.undecided), 'run')}. "
+                f"In the first, {self.undecided[0]}."
+            )
         if not system.after_faults:
             lines.append("A run that gets stuck was no failure, because the system has no `after_faults` property.")
         return lines

@@ -37,7 +37,7 @@ def measure_pace(trace: Trace, until: float) -> Pace:
 def timer_lengths(trace: Trace) -> dict[str, float]:
     """The timers that servers have set in a run, each with its greatest length in ms."""
     lengths: dict[str, float] = {}
-    for event, patch in trace._patches.items():         # `trace.events` would convert every value
+    for event, patch in trace._patches.items():  # `trace.events` would convert every value
         for change in patch:
             if change[0][0] == "@" and change[1] and trace._events[event][2] not in trace.clients:
                 name, (start, due, *_) = change[0][1:], change[1]
@@ -56,14 +56,22 @@ class Experience:
 class Nemesis:
     """The adversary of one run. It uses only the given kinds of action, and none at or after `until`."""
 
-    def __init__(self, sim: Simulation, random: Random, kinds: Sequence[Kind], commands: Commands, pace: Pace,
-                 until: float, experience: Experience) -> None:
+    def __init__(
+        self,
+        sim: Simulation,
+        random: Random,
+        kinds: Sequence[Kind],
+        commands: Commands,
+        pace: Pace,
+        until: float,
+        experience: Experience,
+    ) -> None:
         self.sim, self.system, self.random = sim, sim.system, random
         self.kinds, self.commands, self.pace, self.until = kinds, commands, pace, until
         self.servers, self.experience = sim.system.servers, experience
         self.now: float = 0
         self.requests = 0
-        self.grain = 1 if pace.delay >= 2 else 0.001       # whole ms are easier to read, if they are fine enough
+        self.grain = 1 if pace.delay >= 2 else 0.001  # whole ms are easier to read, if they are fine enough
 
     def allowed(self, *kinds: str) -> list[str]:
         """Those of the kinds that may occur."""
@@ -111,8 +119,12 @@ class Nemesis:
         contacts = [name for name in present if hasattr(self.system.classes[name], "on_client_request")] or present
         idle = [name for name in clients if not hosts[name].timers]
         self.requests += 1
-        request = {"at": 0, "do": "request", "client": self.random.choice(idle or clients),
-                   "to": to if to in contacts else self.random.choice(contacts)}
+        request = {
+            "at": 0,
+            "do": "request",
+            "client": self.random.choice(idle or clients),
+            "to": to if to in contacts else self.random.choice(contacts),
+        }
         given = self.commands(self.random, self.requests)
         try:
             [request] = check_schedule([request | as_request(given)], self.system)
@@ -151,7 +163,7 @@ class Nemesis:
         elif kind == "crash":
             self.do("crash", node=server)
             if "restart" in self.kinds:
-                self.do("restart", max(length, PAUSE_MS[0]), node=server)       # anything quicker is a "reboot"
+                self.do("restart", max(length, PAUSE_MS[0]), node=server)  # anything quicker is a "reboot"
         elif kind == "reboot" and ("restart" in self.kinds or self._is_up(server)):
             self.do("crash", node=server)
             self.do("restart", node=server)

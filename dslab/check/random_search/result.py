@@ -61,8 +61,13 @@ class SearchResult:
         case, verdict = self.case, self.verdict
         if case is None or verdict is None:
             raise DslabError("this search has no failing run to show; its `text` says what it tried")
-        lab = Lab(self.system, seed=case.seed, schedule=case.schedule, until=case.until,
-                  title=f"{verdict.title}: {self.result}")
+        lab = Lab(
+            self.system,
+            seed=case.seed,
+            schedule=case.schedule,
+            until=case.until,
+            title=f"{verdict.title}: {self.result}",
+        )
         end_us = lab.trace().until_us
         lab.seek((end_us if verdict.time_us is None else min(verdict.time_us, end_us)) / 1000)
         return lab
@@ -93,8 +98,13 @@ def summarise(search: Search, stopped: bool) -> SearchResult:
     elif 2 * search.cut_short > search.runs or search.cut_short + search.excused == search.runs:
         result, lines = "inconclusive", [f"The search made {runs}, but could judge too few of them to their end."]
     elif not (system.always or system.eventually or system.after_faults):
-        result, lines = "inconclusive", [f"No handler failed in {runs}, but the system has no property to check.",
-                                         "Give it one, as in System(..., always=[my_property])."]
+        result, lines = (
+            "inconclusive",
+            [
+                f"No handler failed in {runs}, but the system has no property to check.",
+                "Give it one, as in System(..., always=[my_property]).",
+            ],
+        )
     elif system.after_faults and not search.judge.recoveries:
         result, lines = "inconclusive", [f"The search made {runs}, but could judge `after_faults` in none."]
     elif search.judge.unreached and search.first_case:
@@ -106,8 +116,17 @@ def summarise(search: Search, stopped: bool) -> SearchResult:
     if not search.failure:
         lines += _grounds(search)
     case, verdict = failure or (None, None)
-    return SearchResult(result, "\n".join(lines), search.system, case, verdict, search.runs, search.events,
-                        search.excused, search.cut_short)
+    return SearchResult(
+        result,
+        "\n".join(lines),
+        search.system,
+        case,
+        verdict,
+        search.runs,
+        search.events,
+        search.excused,
+        search.cut_short,
+    )
 
 
 def _titles(verdicts: list[Verdict]) -> str:
@@ -137,8 +156,13 @@ def _failure_lines(search: Search, failure: Failure) -> list[str]:
 def _grounds(search: Search) -> list[str]:
     """What was judged and tried, and what was not."""
     system, tried = search.system, [kind for kind in ALL_KINDS if kind in search.tried]
-    lines = [(f"Each run had {count(len(system.servers), 'server')}, {count(len(system.clients), 'client')} and "
-              f"{search.until:,.12g} ms for its actions."), *search.judge.scope()]
+    lines = [
+        (
+            f"Each run had {count(len(system.servers), 'server')}, {count(len(system.clients), 'client')} and "
+            f"{search.until:,.12g} ms for its actions."
+        ),
+        *search.judge.scope(),
+    ]
     lines.append(f"Tried: {listed(tried) or 'no fault and no request'}.")
     untried = [kind for kind in ALL_KINDS if kind not in tried]
     lines.append(f"Not tried: {listed([*untried, 'lost disks', 'Byzantine servers'])}.")
@@ -150,8 +174,10 @@ def _grounds(search: Search) -> list[str]:
     if search.excused:
         lines.append(f"{count(search.excused, 'run')} went wrong outside the protocol's assumptions: no failure.")
     if search.cut_short:
-        lines.append(f"{count(search.cut_short, 'run')} had more than {search.budget:,} events, and ended there. "
-                     "Look for messages that multiply, or choose a lower `until`.")
+        lines.append(
+            f"{count(search.cut_short, 'run')} had more than {search.budget:,} events, and ended there. "
+            "Look for messages that multiply, or choose a lower `until`."
+        )
     if search.events >= search.most_events:
         lines.append(f"The search ended at its limit of {search.most_events:,} events.")
     return lines

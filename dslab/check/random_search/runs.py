@@ -26,11 +26,11 @@ from .nemesis import Experience, Nemesis, Pace, measure_pace, timer_lengths
 from .styles import STYLES, no_faults
 from .workload import Commands
 
-FIRST_BUDGET = 200_000          # events of the run without faults
-LEAST_BUDGET = 20_000           # of a later run, which may also have `GROWTH` times as many as the first
+FIRST_BUDGET = 200_000  # events of the run without faults
+LEAST_BUDGET = 20_000  # of a later run, which may also have `GROWTH` times as many as the first
 GROWTH = 20
 SHORTENING_EVENTS = 500_000
-CUTS = 100                      # attempts to cut a stretch of time out of a run
+CUTS = 100  # attempts to cut a stretch of time out of a run
 LINK_KINDS = {"loss": "loss", "duplicate": "duplicate", "latency": "slow"}
 
 Driver = Callable[[Simulation], object]
@@ -58,18 +58,19 @@ class Search:
 
     styles: Sequence[Callable[[Nemesis], None]] = STYLES
 
-    def __init__(self, judge: Judge, kinds: Sequence[Kind], commands: Commands, until: float,
-                 events: int | None = None) -> None:
+    def __init__(
+        self, judge: Judge, kinds: Sequence[Kind], commands: Commands, until: float, events: int | None = None
+    ) -> None:
         self.judge, self.system, self.kinds, self.commands, self.until = judge, judge.system, kinds, commands, until
         self.most_events, self.budget = events or sys.maxsize, events or FIRST_BUDGET
         self.spare_events = events or SHORTENING_EVENTS
         self.pace, self.experience = Pace(), Experience()
         self.failure: Failure | None = None
-        self.steps: list[list[Action]] = []     # of the failure, while it is shortened
+        self.steps: list[list[Action]] = []  # of the failure, while it is shortened
         self.first_case: Case | None = None
         self.runs = self.events = self.excused = self.cut_short = 0
         self.answered = False
-        self.hangs = False                      # a handler never returns, so each repetition would take seconds
+        self.hangs = False  # a handler never returns, so each repetition would take seconds
         self.tried: set[str] = set()
         self.timers_set: set[str] = set()
         self.timers_fired: set[str] = set()
@@ -115,7 +116,7 @@ class Search:
         if lose_servers and "crash" in self.kinds and "restart" in self.kinds:
             most = min(self.system.tolerates, len(nemesis.servers) - 1)
             lost = random.sample(nemesis.servers, random.randint(0, most))
-        for action in calmed(self.system, self._case_of(sim)).schedule[len(sim.schedule):]:
+        for action in calmed(self.system, self._case_of(sim)).schedule[len(sim.schedule) :]:
             if action["do"] != "restart" or "restart" in self.kinds and action["node"] not in lost:
                 sim.plan(action)
         for server in lost:
@@ -144,11 +145,18 @@ class Search:
 
     def _case_of(self, sim: Simulation) -> Case:
         schedule = sorted(sim.schedule, key=lambda action: action["at"])
-        return Case("found-by-search", "", schedule, whole_ms(sim.now_us / 1000), len(self.system.servers),
-                    len(self.system.clients), sim.seed)
+        return Case(
+            "found-by-search",
+            "",
+            schedule,
+            whole_ms(sim.now_us / 1000),
+            len(self.system.servers),
+            len(self.system.clients),
+            sim.seed,
+        )
 
     def _is_excused(self, run: Run, verdict: Verdict) -> bool:
-        run.trace.schedule = run.case.schedule          # in order of time, which the nemesis does not keep
+        run.trace.schedule = run.case.schedule  # in order of time, which the nemesis does not keep
         with captured():
             return self.judge.excuses(run.trace, run.error, verdict)
 
@@ -176,8 +184,10 @@ class Search:
             return
         case, verdict = self.failure
         if verdict.kind != AFTER_FAULTS and self._fails_alike(case, verdict) is None:
-            raise DeterminismError(f'a run broke "{verdict.title}", but not when it was repeated; look for state that '
-                                   "outlives a run, such as a global in a node or in a property")
+            raise DeterminismError(
+                f'a run broke "{verdict.title}", but not when it was repeated; look for state that '
+                "outlives a run, such as a global in a node or in a property"
+            )
         # A goal that needs a request also fails in an empty run, which would explain nothing.
         faults_matter = verdict.kind == AFTER_FAULTS and not self._fails_alike(without_faults(case), verdict)
         for candidate in self._shorter_cases():
@@ -205,7 +215,7 @@ class Search:
         if verdict.kind == AFTER_FAULTS:
             until = max((action["at"] for action in case.schedule), default=0) + self.system.patience
         else:
-            until = case.until + max(self.pace.timers)          # with fewer actions, it may fail a little later
+            until = case.until + max(self.pace.timers)  # with fewer actions, it may fail a little later
         self.judge.goals = [goal for goal in self.system.eventually if goal.__name__ == verdict.name]
         run = self._run(case.seed, case.schedule, lambda sim: sim.run(until), verdict.kind == AFTER_FAULTS)
         self.spare_events -= len(run.trace)

@@ -11,7 +11,7 @@ from dslab.sim import Simulation
 from .nemesis import LINK_FAULTS, Nemesis
 
 FAULTS = ("crash", "reboot", "pause", "partition", "timeout", "skew", "join", "leave", *LINK_FAULTS)
-MOST_STEPS = 100        # faults or phases of a run, so that a quick network does not make long schedules
+MOST_STEPS = 100  # faults or phases of a run, so that a quick network does not make long schedules
 
 
 def no_faults(nemesis: Nemesis) -> None:
@@ -75,7 +75,7 @@ def quick_phases(nemesis: Nemesis) -> None:
         if forced and any_timer:
             nemesis.fault("timeout", server, 0)
         elif forced:
-            nemesis.do("timeout", node=server)      # its oldest timer, which saves looking at the run
+            nemesis.do("timeout", node=server)  # its oldest timer, which saves looking at the run
         if nemesis.chance(0.7):
             nemesis.request(server, random.uniform(0, length))
         nemesis.wait(length)
@@ -108,7 +108,7 @@ def cued_phases(nemesis: Nemesis) -> None:
             nemesis.wait(random.uniform(0, random.choice([2, 6]) * pace.delay))
         target = watcher.witness if nemesis.chance(at_witness) else server
         if kinds == ["partition"]:
-            size = half + 1 if watcher.in_vain else random.choice(sizes)        # a majority gets things going again
+            size = half + 1 if watcher.in_vain else random.choice(sizes)  # a majority gets things going again
             nemesis.partition(nemesis.group_around(target, size), nemesis.chance(split))
         elif kinds:
             nemesis.fault(random.choice(kinds), target, patience)
@@ -135,9 +135,9 @@ class Watcher:
 
     def __init__(self, nemesis: Nemesis) -> None:
         self.nemesis, self.cue, self.read = nemesis, "time", 0
-        self.actor = self.witness = nemesis.some_server()       # who gave the cue, and whose message led to it
-        self.in_vain = False                                    # whether the last wait ended without its cue
-        self.eagerness = nemesis.random.choice([0.5, 1, 2])     # how often in a run each sort of step is a cue
+        self.actor = self.witness = nemesis.some_server()  # who gave the cue, and whose message led to it
+        self.in_vain = False  # whether the last wait ended without its cue
+        self.eagerness = nemesis.random.choice([0.5, 1, 2])  # how often in a run each sort of step is a cue
         nemesis.experience.runs += 1
         self.broadcasts: dict[str, frozenset[type]] = {}
 
@@ -150,13 +150,13 @@ class Watcher:
     def _is_cue(self, sim: Simulation) -> bool:
         assert sim.recorder is not None
         messages, events, clients = sim.recorder.messages, sim.recorder.events, sim.system.clients
-        fresh, self.read = messages[self.read:], len(messages)
+        fresh, self.read = messages[self.read :], len(messages)
         if not fresh or fresh[-1][0] in clients:
             return False
         server, _, _, event, *_ = fresh[-1]
         sent = [(target, m) for _, target, m, sent_in, *_ in fresh if sent_in == event]
         _, kind, _, cause, received, _ = events[event]
-        if kind == "write":                                     # the messages have waited for the disk
+        if kind == "write":  # the messages have waited for the disk
             _, kind, _, _, received, _ = events[cause]
         sender, _, heard, *_ = messages[received] if kind == "deliver" else (server, None, None)
         types = frozenset(type(m) for _, m in sent)

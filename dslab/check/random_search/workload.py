@@ -20,12 +20,15 @@ def read_workload(workload: Workload) -> Commands:
         try:
             inspect.signature(workload).bind(None, 1)
         except (TypeError, ValueError):
-            raise ScheduleError("a workload function takes a random generator and the number of the request, as in "
-                                'workload=lambda random, number: random.choice(["x", f"x={number}"])') from None
+            raise ScheduleError(
+                "a workload function takes a random generator and the number of the request, as in "
+                'workload=lambda random, number: random.choice(["x", f"x={number}"])'
+            ) from None
         return workload
     if isinstance(workload, str | bytes) or not isinstance(workload, Sequence) or not workload:
-        raise ScheduleError(f"workload must be a function or a list of commands, such as {list(WRITES_AND_READS)}, "
-                            f"not {workload!r:.60}")
+        raise ScheduleError(
+            f"workload must be a function or a list of commands, such as {list(WRITES_AND_READS)}, not {workload!r:.60}"
+        )
     requests = [as_request(item) for item in workload]
 
     def choose(random: Random, number: int) -> dict[str, Any]:
@@ -33,6 +36,7 @@ def read_workload(workload: Workload) -> Commands:
         if isinstance(request["command"], str):
             request["command"] = request["command"].replace("{n}", str(number))
         return request
+
     return choose
 
 
@@ -41,6 +45,8 @@ def as_request(item: Any) -> dict[str, Any]:
     if not isinstance(item, Mapping) or "command" not in item:
         return {"command": item}
     if "at" in item:
-        raise ScheduleError('the search chooses when to make a request, so leave "at" out of the workload; '
-                            "to try a fixed schedule, pass cases=[Case(...)]")
+        raise ScheduleError(
+            'the search chooses when to make a request, so leave "at" out of the workload; '
+            "to try a fixed schedule, pass cases=[Case(...)]"
+        )
     return dict(item)
