@@ -29,7 +29,7 @@ def timer_name(timer: Timer | list[Any]) -> str:
         if not _is_literal(argument):
             raise NodeError(
                 f"timer {name!r} cannot carry {brief(argument)}: give it text, a number, None or a plain "
-                "tuple of these, and keep the rest in a dict of the node under that key"
+                "tuple of these. Keep the rest in a dict of the node under that key"
             )
     text = f"{name}({', '.join(map(repr, arguments))})" if arguments else name
     if len(text) > LONGEST_NAME:

@@ -112,7 +112,7 @@ def test_messages_that_are_kept_hide_no_dead_end_and_make_none():
 
 def test_a_server_may_stay_down_only_if_the_system_tolerates_it():
     found = explore(System(Retrying, 3, after_faults=[all_done], tolerates=0), crashes=1)
-    assert found.passed and "tolerates=0" in found.text
+    assert found.passed and "`tolerates` (0)" in found.text
     assert replays(explore(System(Retrying, 3, after_faults=[all_done], tolerates=1), crashes=1))
     assert replays(explore(System(Race, 3, after_faults=[done("n2")], network=Network(fifo=True)), crashes=1))
 

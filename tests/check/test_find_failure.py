@@ -302,3 +302,15 @@ def test_a_wrong_argument_gets_a_remedy(wrong, remedy):
 def test_random_schedule_names_the_kind_that_was_meant():
     with pytest.raises(DslabError, match="did you mean 'crash'"):
         random_schedule(raft.cluster(3), 1, 1_000, ["crashes"])
+
+
+def test_a_timer_that_ran_out_with_another_argument_is_not_listed():
+    class Rounds(Node):
+        def on_start(self):
+            self.on_round_timeout(0)
+
+        def on_round_timeout(self, number):
+            self.set_timer(("round", number + 1), after=100)
+
+    found = find_failure(System(Rounds, 1, always=[anything]), 2, until=500, kinds=["pause"])
+    assert found and "never ran out" not in found.text

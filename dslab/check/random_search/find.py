@@ -71,6 +71,16 @@ def find_failure(
 
     _check_arguments(system, runs, seed, until, events, cases)
     offer = offer_of(system)
+    chosen, workload = _choose_actions(system, offer, kinds, workload)
+    commands = read_workload(workload)
+    judge = Judge(_with_promises(system, offer) if offer else system)
+    return _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
+
+
+def _choose_actions(
+    system: System, offer: Any, kinds: Sequence[Kind] | None, workload: Workload | None
+) -> tuple[tuple[Kind, ...], Workload]:
+    """Returns the kinds and the workload, with defaults for what was not given."""
     chosen = read_kinds(kinds if kinds is not None else ("request", *offer.faults) if offer else KINDS)
     if workload is None:
         workload = _usual_workload(system, offer)
@@ -78,9 +88,13 @@ def find_failure(
         raise ScheduleError('a workload needs "request" among the kinds, and a client: System(..., clients=1) adds one')
     if workload is None:
         chosen = tuple(kind for kind in chosen if kind != "request")
-    commands = read_workload(WRITES_AND_READS if workload is None else workload)
-    judge = Judge(_with_promises(system, offer) if offer else system)
-    search = Search(judge, chosen, commands, until, events)
+    return chosen, WRITES_AND_READS if workload is None else workload
+
+
+def _run_search(
+    search: Search, runs: int, seed: int, cases: Sequence[Case], shorten: bool, progress: bool | Progress
+) -> SearchResult:
+    """Searches and shortens. After Ctrl-C, the result has what was found so far."""
     try:
         with progress_line(progress) as show:
             search.find(runs, seed, cases, show)

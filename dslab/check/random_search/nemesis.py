@@ -119,7 +119,7 @@ class Nemesis:
         contacts = [name for name in present if hasattr(self.system.classes[name], "on_client_request")] or present
         idle = [name for name in clients if not hosts[name].timers]
         self.requests += 1
-        request = {
+        request: dict[str, Any] = {
             "at": 0,
             "do": "request",
             "client": self.random.choice(idle or clients),
