@@ -701,4 +701,4 @@ Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, title="Your b
 #
 # - Bailis and Kingsbury, "The Network is Reliable" (2014). It collects reports of real partitions.
 # - The documents of Maelstrom, `doc/03-broadcast`. They go on to the number of messages that a broadcast needs.
-# - After section 3, you can write a whole store as a program in the workshop [whole-quorum](whole-quorum.ipynb).
+# - After section 3, you can write a whole store as a program in [another workshop](whole-quorum.ipynb).

@@ -39,9 +39,9 @@ progress("your-own-protocol")
 
 # %% name="cache-setup"
 import questions.your_own_protocol as dslab_questions  # only the prediction and the exercise's check
-from dslab import Case, ClientReply, HistoryChart, Lab, Node, Prediction, System, at, message
-from dslab import check_history, check_trace, every_request_is_answered, explore, find_failure, linearizable
-from dslab import minimise, random_schedule, show_counterexample, simulate, start, yours_or
+from dslab import ClientReply, HistoryChart, Lab, Node, Prediction, System, at, message, start, yours_or
+from dslab import check_history, every_request_is_answered, explore, find_failure, linearizable, show_counterexample
+from dslab import Case, check_trace, minimise, random_schedule, simulate  # noqa: F401  (for cells of your own)
 
 
 @message
