@@ -114,6 +114,7 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
         "d": "server,score,points",
         "e": "order,email,total",
         "f": "username,op" + "\nu1,get\nu2,put" * 3,
+        "g": "login,sheet,result" + "\ns1,1,7\ns2,1,5" * 3,
     }
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
     assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f"]

@@ -85,6 +85,7 @@ _LINES = {  # in lower case: a word that is quick to look for, and patterns that
 _ANSWER_CELL = re.compile(rb"-- +(?:exercise: +[a-z0-9-]+ +\\?\(write +your|model +answer: +[a-z0-9-]+ +-)")
 _RECORD = re.compile(rb'{"kind": "[^"]*", "of": "[^"]*", "key": "')
 _STUDENT = re.compile(rb"student([ _]?(id|number|name))?|matrikel\w*|id number|maximum grade|semester total")
+_OF_A_TRACE = re.compile(rb"op|operation|event|request|key")
 _PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|login|(sur|last |full |nach)name")
 _MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
 
@@ -161,8 +162,7 @@ def _is_gradebook(text: bytes) -> bool:
         return False
     if any(map(_STUDENT.fullmatch, headings)):
         return True
-    people = re.findall(rb"\n([^,;\t\r\n]+)", start)
-    if _PERSON.fullmatch(headings[0]) and 2 * len(set(people)) >= len(people):  # a trace has its users again and again
+    if _PERSON.fullmatch(headings[0]) and not any(map(_OF_A_TRACE.fullmatch, headings)):
         return True
     personal = list(filter(_PERSON.fullmatch, headings))
     return len(personal) > 1 or (bool(personal) and any(map(_MARK.search, headings)))
