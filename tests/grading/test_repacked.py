@@ -164,3 +164,11 @@ def test_a_project_counts_twice_only_if_its_copies_agree(tmp_path):
     assert project_in(teams["a"]).inside["store.py"].read(9) == b"a"
     with pytest.raises(ProjectError, match="both"):
         project_in(teams["b"])
+
+
+def test_a_scratch_notebook_at_the_top_does_not_take_the_works_place(course, tmp_path):
+    files = below("work/", work(course, "anna")) | {"Untitled.ipynb": '{"cells": [{"source": "seen.add(1)"}]}'}
+    data = {f"data/{number}.zip": zipped({}) for number in range(HAND_IN_ZIPS)}
+    (tmp_path / "in.zip").write_bytes(zipped({"anna.zip": zipped(files), "ben.zip": zipped(files | data)}))
+    anna, ben = find_hand_ins([tmp_path / "in.zip"], assignment="01-sums", exercises=["add"])
+    assert anna.entry.filename == "work/01-sums.ipynb" and "cannot be used" in ben.problem

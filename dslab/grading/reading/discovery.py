@@ -169,7 +169,7 @@ def _top_notebook(places: Iterable[PurePath]) -> PurePath | None:
     return notebooks[0] if len(notebooks) == 1 else None
 
 
-def _packed_files(path: Path) -> dict[PurePath, Found]:
+def _packed_files(path: Path, search: _Search) -> dict[PurePath, Found]:
     """Lists the files in a student's zip, and in the zips in it. Raises HandInError."""
     if os.path.islink(path):  # noqa: PTH114 - never raises
         raise HandInError(f"this is a link, not a file: {_ADVICE}")
@@ -189,7 +189,8 @@ def _packed_files(path: Path) -> dict[PurePath, Found]:
         sizes += [entry.file_size for place, entry in entries.items() if _is_notebook(place) or is_zip(place)]
         notebooks = sum(map(_is_notebook, files))
         if len(zips) > HAND_IN_ZIPS or notebooks > HAND_IN_NOTEBOOKS or sum(sizes) > HAND_IN_BYTES:
-            if top := _top_notebook(files):
+            top = _top_notebook(files)
+            if top and _relevance(files[top], search, is_top=True) >= (2 if search.exercises else 1):
                 return {top: files[top]}
             if notebooks != 1:
                 raise HandInError(_TOO_MUCH)
@@ -208,7 +209,8 @@ def _relevance(found: Found, search: _Search, is_top: bool) -> int:
     if without_ending(found.place).name == search.assignment:
         return 2
     data = _content(found)
-    signs = [exercise if is_top else f'"{exercise}-exercise"' for exercise in search.exercises]  # editors drop ids
+    forms = ('"{}-exercise"', "exercise: {}", '"{}"') if is_top else ('"{}-exercise"',)  # editors drop ids
+    signs = [form.format(exercise) for form in forms for exercise in search.exercises]
     return 2 if any(sign.encode() in data for sign in signs) else int(b'"dslab"' in data)
 
 
@@ -225,7 +227,7 @@ def _fullest_copy(top: PurePath, candidates: Mapping[PurePath, _Candidate], dist
 
 def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
     """Finds the notebook in a student's zip. No name in the zip says whose it is. Raises HandInError."""
-    candidates = _candidates(_packed_files(Path(upload.place)))
+    candidates = _candidates(_packed_files(Path(upload.place), search))
     if not candidates:
         raise HandInError(f"there is no .ipynb file in it: {_ADVICE}")
     top = _top_notebook(candidates)
