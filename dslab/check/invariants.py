@@ -221,7 +221,7 @@ def has_recovered(found: Any) -> bool:
     """
     if found is not None and _says_no(found):
         return False
-    if found != 1:          # True, and NumPy's too
+    if type(found).__name__ not in ("bool", "bool_"):       # NumPy has its own
         what = repr(found) if isinstance(found, str | int | None) else f"a {type(found).__name__}"
         raise NotRecorded(f"it returns {what}, which could mean yes or no; let it return True where its goal holds, "
                           "and else False or a sentence")

@@ -86,7 +86,7 @@ def test_each_cell_gets_its_warning():
     assert [warning.filename for warning in caught] == ["first", "second"]
 
 
-@pytest.mark.parametrize("answer", ["stuck", ["n2"], (False, "n2 waits"), iter([False])])
+@pytest.mark.parametrize("answer", ["stuck", 1, ["n2"], (False, "n2 waits"), iter([False])])
 def test_a_goal_after_faults_does_not_hold_by_a_value_that_may_mean_no(answer):
     [verdict] = judged(after_faults=[lambda world: answer])
     assert verdict.status == "not evaluable" and "return True" in verdict.violation.text

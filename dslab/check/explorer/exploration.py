@@ -164,7 +164,7 @@ class Exploration:
                              "search cannot tell whether they lead to it; try find_failure.")
         bounds, tolerates = self.space.bounds, self.space.system.tolerates
         if self.after_faults and bounds.crashes + len(bounds.traitors) > tolerates:
-            lines.append(f"Runs that end with more servers down than the system `tolerates` ({tolerates}) "
+            lines.append(f"Runs that end with more faulty servers than the system `tolerates` ({tolerates}) "
                          "count as no dead end.")
         return lines
 
