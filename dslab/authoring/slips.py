@@ -100,9 +100,11 @@ def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -
 def _start_of_another_cell(cell: SourceCell, lines: Sequence[str]) -> tuple[int, str] | None:
     """Find code that cannot belong to this cell. Return its line below the header, and what to do if it does belong."""
     seen: set[str] = set()
-    is_quoted = False
+    is_quoted = is_cut_out = False
     for at, (above, line) in enumerate(pairwise(["", *lines]), start=1):
         is_quoted ^= len(_QUOTES.findall(above)) % 2 == 1
+        if regions.words_of(regions.END if is_cut_out else regions.BEGIN) in line:
+            is_cut_out = not is_cut_out
         if is_quoted or above.startswith("@"):
             continue
         definition, imported = _DEFINITION.match(line), _IMPORT.match(line)
@@ -110,7 +112,7 @@ def _start_of_another_cell(cell: SourceCell, lines: Sequence[str]) -> tuple[int,
             return at, 'begin each line with "# "'
         found = imported if "check" in cell.tags else definition
         if found and {"check", "exercise"} & set(cell.tags):
-            if found[0] in seen:
+            if found[0] in seen and not is_cut_out:
                 return at, f'write "{found[0]}" only once'
             seen.add(found[0])
     return None
