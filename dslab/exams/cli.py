@@ -154,7 +154,8 @@ def _write(options: argparse.Namespace) -> int:
         if students[0].participant and is_group_worksheet(options.students):
             students = [student._replace(participant="") for student in students]
             print(f"{options.students}: in an assignment for groups, Moodle would give exams to the wrong students; "
-                  "for moodle-exams.zip, use the worksheet of an assignment without groups.", file=sys.stderr)
+                  "upload no moodle-exams.zip until you have given the worksheet of an assignment without groups.",
+                  file=sys.stderr)
         print(*how_read, sep="\n")
     inputs = [*filter(None, [options.students]), *options.midterm, *written.files_among(options.problems)]
     with exams_folder(options.out, inputs) as out:
