@@ -27,8 +27,7 @@ def test_what_both_searches_say_of_a_cache(answer, passes):
         exec(CELLS["cache-again"], names)
     assert names["tested"] is names["Repaired"]
     assert names["found"].passed == passes
-    if passes:
-        assert names["sampled"].passed
+    assert names["sampled"].passed == (answer != SILENT)
     if answer == SILENT:
         assert names["sampled"].verdict.name == "every_request_is_answered"
         weaker = System({"store": names["Store"], "cache": names["Repaired"]}, clients=2,

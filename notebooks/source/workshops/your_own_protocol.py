@@ -38,6 +38,8 @@ progress("your-own-protocol")
 # Clients never crash.
 
 # %% name="cache-setup"
+from random import Random  # noqa: F401  (for cells of your own)
+
 import questions.your_own_protocol as dslab_questions  # only the prediction and the exercise's check
 from dslab import ClientReply, HistoryChart, Lab, Node, Prediction, System, at, message, start, yours_or
 from dslab import check_history, every_request_is_answered, explore, find_failure, linearizable, show_counterexample
