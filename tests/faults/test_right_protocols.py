@@ -91,3 +91,23 @@ def test_pbft_recovers_from_a_full_log_whose_checkpoints_were_lost():
     schedule += [at(950, "crash", node="n1"), at(1_100, "request", command="x")]
     trace = simulate(pbft.cluster(4, server=Forgetful), seed=1, schedule=schedule, until=5_000)
     assert trace.history[8]["result"] == "7"
+
+
+def test_a_pbft_replica_that_only_joins_view_changes_asks_again_for_a_lost_state():
+    """The timer of n4 never ends. With n1 down, no checkpoint becomes stable until n4 has the state."""
+
+    class Patient(pbft.Replica):
+        def on_view_change_timeout(self):
+            if self.id != "n4":
+                super().on_view_change_timeout()
+
+        def on_snapshot(self, sender, m):
+            if self.view > 1:
+                super().on_snapshot(sender, m)
+
+    schedule = [at(0, "partition", groups=[["n4"]])]
+    schedule += [at(0, "request", command=f"x={number}", to="n1") for number in range(4)]
+    schedule += [at(900, "heal"), at(900, "crash", node="n1")]
+    schedule += [at(1_000, "request", command=f"x={number}") for number in range(4, 13)]
+    trace = simulate(pbft.cluster(4, server=Patient), seed=1, schedule=schedule, until=10_000)
+    assert trace.history[12]["result"] == "12"

@@ -152,8 +152,6 @@ class ViewChanges(Node):
             self.wait_for_progress()
 
     def on_view_change_timeout(self):
-        if self.last_executed < self.low_mark:
-            self.fetch(self.peers)               # no answer has come: without that state nothing can be executed here
         if self.changing and not self.company:
             self.demand_view()               # alone, going on to yet another view would only lead away from the others
         else:
@@ -165,6 +163,8 @@ class ViewChanges(Node):
         self.demand_view()
 
     def demand_view(self):
+        if self.last_executed < self.low_mark:
+            self.fetch(self.peers)               # no answer has come: without that state nothing can be executed here
         mine = ViewChange(self.view, self.stable, self.certificates(), self.id)
         self.set_timer("view_change", after=self.patience)
         self.broadcast(mine)  # R13
