@@ -210,6 +210,8 @@ def hold_for_newer_python(
         lost = [check for check in _failed_checks(entry) if check["exercise"] == answer.exercise]
         if not lost or answer.exercise not in merged.answers.keys() - merged.untouched:
             continue
+        if all(check["status"] == "memory" for check in lost):
+            continue  # a missing name or newer syntax does not fill the memory
         errors = _errors(assignment, answer.exercise, ran)
         features = _features(assignment, merged, modules, answer.exercise, errors, theirs)
         if theirs > NEWEST and _UNKNOWN.search(errors):
