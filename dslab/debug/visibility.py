@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ast
 import io
-import os
 import re
 import sys
 import tokenize
@@ -16,6 +15,8 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 from pathlib import PurePath, PureWindowsPath
+
+from dslab.host import notebook_path
 
 from .spoilers import BUILDS, IN_SECTIONS, IN_WORKSHOPS
 
@@ -60,8 +61,7 @@ def course_module(file: str) -> str | None:
 def _notebooks() -> frozenset[str]:
     """Returns the course's notebooks that this kernel serves, by its file's name and by the cells that have run."""
     names = vars(sys.modules["__main__"])
-    path = names.get("__session__") or names.get("__vsc_ipynb_file__") or os.environ.get("JPY_SESSION_NAME", "")
-    return _notebooks_named(str(path), tuple(names.get("_ih", ())))
+    return _notebooks_named(notebook_path(), tuple(names.get("_ih", ())))
 
 
 @lru_cache(maxsize=1)
