@@ -24,6 +24,11 @@ def current_host() -> Host:
     return "jupyter"
 
 
+def has_extension() -> bool:
+    """Whether this cell was run from a page with the course's extension, whose `announce.js` marks each request."""
+    return current_host() == "site" or "dslab_extension" in (current_request().get("metadata") or {})
+
+
 def current_request() -> dict[str, Any]:
     """Returns the message with which the host asked to run this cell; it is empty outside a kernel."""
     return getattr(_shell(), "parent_header", None) or {}

@@ -2,7 +2,7 @@
 //
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
-  const FEATURES = ["fresh", "check_button", "saved", "cards", "steps", "reveal", "terms",
+  const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms",
     "parts/index", "course/index", "hand_in/index", "restore"];
   // The site that `publishing/lab/` writes says so in its settings, and has more.
   const site = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}").dslabSite;
