@@ -13,7 +13,8 @@ const EVERYDAY = new Set(`accuracy agreement at-least-once at-most-once atomicit
   audience callback claim scope state subject token
   downgrade replay view lag offset partition session watch`.split(/\s+/));
 const STYLE = `
-::highlight(dslab-term) { text-decoration: underline dotted 1.5px var(--jp-ui-font-color2); text-underline-offset: 4px; }
+::highlight(dslab-term) { text-decoration-line: underline; text-decoration-style: dotted; text-decoration-thickness: 1.5px;
+  text-decoration-color: var(--jp-ui-font-color2); text-underline-offset: 4px; }
 .dslab-definition {
   position: fixed; z-index: 10000; box-sizing: border-box; width: min(30em, 100vw - 8px); max-height: 45vh; overflow: auto; padding: .6em .9em;
   border: 1px solid var(--jp-border-color1); border-radius: 8px; background: var(--jp-layout-color0); box-shadow: 0 8px 28px #0003;

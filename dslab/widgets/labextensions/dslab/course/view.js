@@ -11,6 +11,7 @@ export const STYLE = `
 #dslab-course summary { display: list-item; padding: 6px 10px; font-weight: 650; cursor: pointer; }
 #dslab-course summary small { display: inline; margin-left: 6px; }
 #dslab-course summary small:last-child { float: right; margin-top: 1px; }
+#dslab-course summary::after { content: ""; display: block; clear: right; }
 #dslab-course small { display: block; color: var(--jp-ui-font-color1); font-size: 0.88em; font-weight: 400; }
 #dslab-course :focus-visible { outline: 2px solid var(--jp-brand-color1); outline-offset: -2px; }
 #dslab-course nav button { display: flex; gap: 8px; width: 100%; padding: 5px 10px; border: 0; border-radius: 0; background: none;
