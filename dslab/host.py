@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import sys
+from importlib import import_module
+from pathlib import Path
 from typing import Any, Literal
 
 Host = Literal["jupyter", "site", "vscode", "colab"]
@@ -38,6 +41,28 @@ def notebook_path() -> str:
     """Returns the notebook's path as the host named it when the kernel started; "" if it named none."""
     names = vars(sys.modules["__main__"])
     return str(names.get("__vsc_ipynb_file__") or names.get("__session__") or os.environ.get("JPY_SESSION_NAME", ""))
+
+
+def colab_notebook() -> bytes:
+    """Returns the notebook that Colab shows, which is on no disk. Raises TimeoutError if its page does not answer."""
+    reply = import_module("google.colab._message").blocking_request("get_ipynb", timeout_sec=60)
+    if not reply:
+        raise TimeoutError("Colab did not send the notebook. Try again, or use File, Download, Download .ipynb")
+    return json.dumps(reply["ipynb"], indent=1).encode()
+
+
+def deliver_file(host: Host, path: Path, content: bytes) -> bool:
+    """Writes a file for the student, which Colab also downloads. Returns False where the page should download it.
+
+    VS Code would offer to save a download over the open notebook.
+    """
+    if host not in ("colab", "vscode"):
+        return False
+    path.parent.mkdir(exist_ok=True)
+    path.write_bytes(content)
+    if host == "colab":
+        import_module("google.colab.files").download(str(path))
+    return True
 
 
 def _shell() -> Any:

@@ -1,8 +1,9 @@
-"""Checks a notebook for the button *Hand in*, in a kernel that the extension's `hand_in/check.js` starts and ends."""
+"""Checks a notebook for the button *Hand in*: in a fresh kernel for the extension, or as a program for the card."""
 
+import json
 import os
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import chdir, redirect_stderr, redirect_stdout
 from functools import partial
 from inspect import isfunction
@@ -14,6 +15,7 @@ from IPython.display import display
 
 from dslab.check.exercises.tripwire import Tripwire
 from dslab.check.grading_mode import GRADING
+from dslab.children import end_with_input
 from dslab.grading.reading.cell_code import NoShell, names_in, without_magics
 from dslab.grading.reading.program_answers import names_program
 from dslab.grading.reading.support_files import write_beside
@@ -51,8 +53,8 @@ def _run_cell(student: Student, cell: Cell, text: str, asked: set[str]) -> dict[
     return {"checked": True}
 
 
-def _run_here(notebook: OwnNotebook, endless: Sequence[str], assignment: Assignment, answers: Mapping[str, str],
-              own: Sequence[str], **_: object) -> Ran:
+def _run_here(notebook: OwnNotebook, endless: Sequence[str], tell: Callable[..., None], assignment: Assignment,
+              answers: Mapping[str, str], own: Sequence[str], **_: object) -> Ran:
     """Does in this process what `run_answers` does in several. The page keeps the time."""
     student, ran = Student(None, list), Ran({}, {}, {}, "")  # type: ignore[arg-type]
     reached, lacking, places = list[str](), set[str](), watched_in(assignment)
@@ -68,7 +70,7 @@ def _run_here(notebook: OwnNotebook, endless: Sequence[str], assignment: Assignm
         elif cell.service in TITLES or (cell.program and names_program(text, cell.program, own)):
             notebook.not_run[cell.exercise] = "it is graded with real programs, which needs Linux or WSL 2"
         elif cell.role != "check" or cell.exercise not in notebook.not_run:
-            _tell(cell=cell.id)
+            tell(cell=cell.id)
             student.do_watch(list(places.get(cell.exercise, ())))
             note = _run_cell(student, cell, text, asked_names(assignment, cell.exercise))
         error, said = note.get("error", ""), " ".join(note.get("said", "").split())
@@ -86,16 +88,38 @@ def _run_here(notebook: OwnNotebook, endless: Sequence[str], assignment: Assignm
 
 def check(name: str, *endless: str) -> None:
     """Tells the page a notebook's files, each cell that begins, and the points. The `endless` cells are left out."""
-    notebook = OwnNotebook(Path(name).absolute())
-    _tell(files=notebook.files(), timed=CAN_FORK, cells=[[cell.id, cell.title] for cell in notebook.assignment.cells])
+    _check(OwnNotebook(Path(name).absolute()), endless, _tell)
+
+
+def _check(notebook: OwnNotebook, endless: Sequence[str], tell: Callable[..., None]) -> None:
+    tell(files=notebook.files(), timed=CAN_FORK, cells=[[cell.id, cell.title] for cell in notebook.assignment.cells])
     if CAN_FORK:
         try:
-            checks = notebook.grade(on_cell=lambda cell: _tell(cell=cell))
+            checks = notebook.grade(on_cell=lambda cell: tell(cell=cell))
         finally:
             worker.close()
     else:
         with TemporaryDirectory(ignore_cleanup_errors=True) as folder, chdir(folder):
             write_beside(notebook.beside.files, Path(folder))
-            checks = notebook.score(partial(_run_here, notebook, endless))
+            checks = notebook.score(partial(_run_here, notebook, endless, tell))
     summary = notebook.summary(checks) + ("" if CAN_FORK else _NO_LIMITS)
-    _tell(rows=notebook.rows(checks), summary=summary, remark=notebook.remark())
+    tell(rows=notebook.rows(checks), summary=summary, remark=notebook.remark())
+
+
+def main(path: str, snapshot: str, journal: str, *endless: str) -> None:
+    """As `check`, for a snapshot of the notebook at `path`. Each report is a line of JSON in the file `journal`."""
+    def tell(**news: object) -> None:
+        with open(journal, "a", encoding="utf-8") as file:
+            print(json.dumps(news), file=file)
+
+    end_with_input()
+    if not CAN_FORK:
+        sys.path.append("")     # as in a kernel, the set-up finds the modules that came with the assignment
+    try:
+        _check(OwnNotebook(Path(path), Path(snapshot)), endless, tell)
+    except Exception as error:
+        tell(error=str(error) or type(error).__name__)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

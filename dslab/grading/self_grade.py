@@ -99,10 +99,14 @@ def _lost_checks(assignment: Assignment) -> list[str]:
 
 
 class OwnNotebook:
-    """A student's notebook, which is both assignment and hand-in. Raises HandInError if it can't be graded."""
+    """A student's notebook, which is both assignment and hand-in. Raises HandInError if it can't be graded.
 
-    def __init__(self, path: Path) -> None:
-        self.path, self.notebook = path, read_notebook(path)
+    Args:
+        snapshot: a file that is read in the place of `path`, which then gives only the name and the folder.
+    """
+
+    def __init__(self, path: Path, snapshot: Path | None = None) -> None:
+        self.path, self.notebook = path, read_notebook(snapshot or path)
         if isinstance(about := self.notebook.metadata.get("dslab"), dict) and "exam" in about:
             raise HandInError("this is an exam, and only your lecturer has its keys: hand it in as it is")
         assignment = assignment_of(_as_given_out(self.notebook), path.stem, own=True)

@@ -25,6 +25,7 @@ from IPython.display import display
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.grading_mode import is_in_grader
 from dslab.contents import Exercise, Notebook, course_folder, read_contents, read_outline
+from dslab.host import has_extension
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE
 
@@ -57,6 +58,7 @@ class Progress:
         if notebook and notebook not in by_name:
             raise DslabError(f"there is no notebook {notebook!r} in this course: choose from {', '.join(by_name)}")
         self.notebook = notebook
+        self.shown_in = by_name.get(notebook, course[0])    # the card of the whole course is in its first notebook
         record = _record(folder, course, json.loads(screen)) if personal else Record()
         schedule = contents.schedule if contents.notebooks == course else {}
         self.card = Cards(course, record, by_name.get(notebook)).progress(schedule)
@@ -69,6 +71,8 @@ class Progress:
 def progress(notebook: str = "") -> None:
     """Shows which exercises you have done, and which one comes next.
 
+    Without the course's extension for JupyterLab, the button *Hand in* stands below the card.
+
     Args:
         notebook: its name, such as "02-consensus". Without one, the card shows the whole course.
 
@@ -78,8 +82,13 @@ def progress(notebook: str = "") -> None:
     name = str(notebook).removesuffix(".ipynb")
     if notebook_shell() is None:
         print(Progress(name).card.text)
-    else:
-        _shown[name] = display(Progress(name, personal=request_of_person() is not None), display_id=True)
+        return
+    shown = Progress(name, personal=request_of_person() is not None)
+    _shown[name] = display(shown, display_id=True)
+    if request_of_person() and not has_extension() and shown.shown_in.exercises:
+        from .hand_in import HandInButton  # a check needs no widgets
+
+        display(HandInButton(notebook_shell(), Path(shown.shown_in.place).name))
 
 
 def _record(folder: Path, course: list[Notebook], screen: dict[str, str]) -> Record:

@@ -38,15 +38,20 @@ export async function runFresh({ app, site }, { context, sessionContext }, code,
 }
 
 /** Returns the rows and the summary of a notebook. `onFiles` gets the answers' files before any answer runs. */
-export async function checkNotebook(lab, panel, view, onFiles) {
+export function checkNotebook(lab, panel, view, onFiles) {
+  const code = (endless) => python("dslab.grading.hand_in_button", "check", panel.context.localPath.split("/").at(-1), ...endless);
+  return followChecks((endless, signal, tell) => runFresh(lab, panel, code(endless), signal, tell), view, onFiles);
+}
+
+/** Shows the progress of `run`, which checks without the given endless cells, and starts it again after each such cell. */
+export async function followChecks(run, view, onFiles) {
   const endless = [];
   while (!view.signal.aborted) {
     const attempt = new AbortController(), stop = () => attempt.abort(), told = {};
     let timers = [];
     view.signal.addEventListener("abort", stop);
     view.progress("Starting a fresh kernel…");
-    const code = python("dslab.grading.hand_in_button", "check", panel.context.localPath.split("/").at(-1), ...endless);
-    await runFresh(lab, panel, code, attempt.signal, (news) => {
+    await run(endless, attempt.signal, (news) => {
       Object.assign(told, news);
       if (news.files) onFiles(news.files);
       const at = told.cells.findIndex(([id]) => id === news.cell);

@@ -28,6 +28,13 @@ dialog.dslab-hand-in {
 .dslab-hand-in button[name] { border: 0; font-weight: 600; background: var(--jp-ui-font-color0); color: var(--jp-layout-color0); }
 .dslab-hand-in :is(a, button):focus-visible { outline: 2px solid var(--jp-brand-color1); outline-offset: 2px; }`;
 
+export const ONLY_NOTEBOOK = "So far, the download is only the notebook. If an answer uses files of your own, hand those in too.";
+export const zipName = (name) => name.replace(/(\.ipynb)?$/, ".zip");
+export const describeZip = (names, isDownloaded) =>
+  `The zip file holds this notebook and ${names.join(", ")}.${isDownloaded ? " Your first download lacks these files." : ""}`;
+export const notChecked = (error) =>
+  `Your work was not checked: ${String(error.message).replace(/\.$/, "")}. You can still download it, or close this and try again.`;
+
 export const sum = (rows, key) => Number(rows.reduce((total, row) => total + (row[key] ?? 0), 0).toFixed(6));
 
 /** Lays out a check's message: a line for each label, and code as code. */
@@ -50,19 +57,31 @@ function partOf(part, rows, close) {
   return [element("h3", {}, part || "This notebook", score), element("ul", {}, ...items)];
 }
 
-/** Opens the dialog. Its `signal` is aborted when it closes. */
-export function openDialog(title) {
+/** Downloads a blob, and returns its name. A function in its place gives the blob, or the path at which it has saved it. */
+async function saveFile(name, content) {
+  const made = content instanceof Blob ? content : await content();
+  if (typeof made === "string") return made;
+  element("a", { href: URL.createObjectURL(made), download: name }).click();
+  return name;
+}
+
+/** Opens the dialog, above the page or inside `parent`. Its `signal` is aborted when it closes. */
+export function openDialog(title, parent = null) {
   const closed = new AbortController(), status = element("p", { role: "status" }), bar = element("progress", { ariaLabel: "Checks" });
   const parts = element("section", { tabIndex: 0, ariaLabel: "Results" }), contents = element("p");
   const upload = element("p", { ariaLive: "polite" }, "This uploads nothing. Download your work, and upload it where your lecturer asks.");
   const cancel = element("button", { autofocus: true, onclick: () => dialog.close() }, "Cancel");
-  const skip = element("button", { hidden: true }, "Skip this exercise"), footer = element("footer", {}, skip, cancel);
+  const skip = element("button", { hidden: true }), footer = element("footer", {}, skip, cancel);
   const dialog = element("dialog", { className: "dslab-hand-in", ariaLabel: title },
     element("h2", {}, title), status, bar, parts, contents, upload, footer);
-  dialog.dataset.lmSuppressShortcuts = "true";
   dialog.onclose = () => { closed.abort(); dialog.remove(); };
-  document.body.append(dialog);
-  dialog.showModal();
+  (parent ?? document.body).append(dialog);
+  if (parent) {
+    dialog.show();
+  } else {
+    dialog.dataset.lmSuppressShortcuts = "true";
+    dialog.showModal();
+  }
   return {
     signal: closed.signal,
     progress(text, fraction = 0) {
@@ -70,19 +89,17 @@ export function openDialog(title) {
       bar.value = fraction;
       skip.hidden = true;
     },
-    offerSkip: (onclick) => Object.assign(skip, { hidden: false, onclick }),
-    /** Offers these downloads in the place of the earlier ones. Each is a file's name and its content. */
+    offerSkip: (onclick, textContent = "Skip this exercise") => Object.assign(skip, { hidden: false, onclick, textContent }),
+    /** Offers these downloads in the place of the earlier ones. Each is a file's name and its content, as for `saveFile`. */
     offer(downloads, text, onDownload) {
       contents.textContent = text;
       const earlier = [...footer.querySelectorAll("[name]")], hadFocus = earlier.includes(document.activeElement);
       for (const button of earlier) button.remove();
-      for (const [name, blob] of downloads) {
-        const href = URL.createObjectURL(blob);
-        const onclick = () => {
-          element("a", { href, download: name }).click();
-          upload.replaceChildren(element("strong", {}, `You have not handed in yet. Now upload ${name}, as it is, where your lecturer asks.`));
+      for (const [name, content] of downloads) {
+        const onclick = () => saveFile(name, content).then((place) => {
+          upload.replaceChildren(element("strong", {}, `You have not handed in yet. Now upload ${place}, as it is, where your lecturer asks.`));
           onDownload();
-        };
+        }, ({ message }) => upload.replaceChildren(element("strong", {}, `Nothing was downloaded: ${message}.`)));
         footer.append(element("button", { name, onclick }, `Download ${name}`));
       }
       if (hadFocus) footer.lastChild.focus();
@@ -96,7 +113,7 @@ export function openDialog(title) {
       for (const part of new Set(rows.map((row) => row.part))) {
         parts.append(...partOf(part, rows.filter((row) => row.part === part), () => dialog.close()));
       }
-      footer.lastChild.focus();
+      if (!parent) footer.lastChild.focus(); // beside a card, the student may be typing
     },
   };
 }

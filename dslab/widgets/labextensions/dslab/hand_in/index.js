@@ -2,7 +2,7 @@
 import { python } from "../cells.js";
 import { answerOf, isCheck, sourceOf } from "../exercises.js";
 import { checkNotebook, runFresh } from "./check.js";
-import { STYLE, openDialog, sum } from "./dialog.js";
+import { ONLY_NOTEBOOK, STYLE, describeZip, notChecked, openDialog, sum, zipName } from "./dialog.js";
 import { encode, findProjects, projectFiles, readFiles } from "./files.js";
 import { queueSaves, saveForOtherTabs, saveWork } from "./save.js";
 import { zip } from "./zip.js";
@@ -18,11 +18,11 @@ async function handInAnswers({ lab, panel, view, folder, name, cells, notebook, 
   const pack = async (names) => {
     if (!names.length) return view.offer(alone, "", onDownload);
     const files = await readFiles(lab.app.serviceManager.contents, folder, names);
-    const text = `The zip file holds this notebook and ${names.join(", ")}.${isDownloaded ? " Your first download lacks these files." : ""}`;
+    const text = describeZip(names, isDownloaded);
     isDownloaded = false;
-    return view.offer([[name.replace(/(\.ipynb)?$/, ".zip"), zip([[name, notebook], ...files])]], text, onDownload);
+    return view.offer([[zipName(name), zip([[name, notebook], ...files])]], text, onDownload);
   };
-  view.offer(alone, "So far, the download is only the notebook. If an answer uses files of your own, hand those in too.", onDownload);
+  view.offer(alone, ONLY_NOTEBOOK, onDownload);
   requireSaved();
   const { rows, summary, remark } = await checkNotebook(lab, panel, view, (names) => { packed ??= pack(names); });
   await packed;
@@ -95,7 +95,7 @@ async function handIn(lab, panel) {
   try {
     return await way(work);
   } catch (error) {
-    return view.finish(`Your work was not checked: ${String(error.message).replace(/\.$/, "")}. You can still download it, or close this and try again.`);
+    return view.finish(notChecked(error));
   }
 }
 
