@@ -8,6 +8,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
+TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
 _PART = re.compile(r"^## ", re.MULTILINE)
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import is_workshop, notebook_place
+from dslab.authoring.links import without_fragments
 from dslab.authoring.parts import Definition, definitions_in, parts_of
 from dslab.authoring.source import read_source
 
@@ -34,7 +35,7 @@ def glossary_of(folder: Path) -> str | None:
         parts = {part.number: part.cells for part in parts_of(source)} or {f"{int(path.name[:2])}.1": source.cells}
         for number, part in parts.items():
             notes = next((cell.name for cell in part if "notes" in cell.tags), "")
-            link = f"[{number}]({notebook_place(path).as_posix()}#cell-id={notes})"
+            link = without_fragments(f"[{number}]({notebook_place(path).as_posix()}#cell-id={notes})")
             entries += [(term, link, one.text) for one in definitions_in(part) for term in one.terms]
     entries.sort(key=lambda entry: entry[0].casefold())
     lines = [_HEAD]

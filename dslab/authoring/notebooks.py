@@ -9,6 +9,7 @@ import nbformat
 from nbformat import NotebookNode
 
 from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.program_cells import program_cell
@@ -17,7 +18,8 @@ from dslab.marks.assignment import number, total
 from dslab.view.glossary import with_definitions
 
 _KERNEL = {"name": "python3", "display_name": "Python 3 (ipykernel)", "language": "python"}
-_FRAME = '<div class="dslab-algorithm" style="border: 2px solid #3b86b8; border-radius: 6px; padding: 12px 16px">'
+_FRAME = ('<div class="dslab-algorithm" style="box-sizing: border-box; '  # VS Code gives every div the full width
+          'border: 2px solid #3b86b8; border-radius: 6px; padding: 12px 16px">')
 
 # nbval does not run a cell with this tag, and neither does the build.
 SKIP_TAG = "nbval-skip"
@@ -90,11 +92,14 @@ def _metadata(cell: SourceCell) -> dict[str, Any]:
 
 def _notebook(source: Source, cells: list[NotebookNode], kind: str) -> NotebookNode:
     texts = {cell.name: cell for cell in source.cells if cell.kind == "markdown"}
+    anchors = anchors_of(source)
     for made in (made for made in cells if made.id in texts):
-        made.source = with_drawings(made.source, (texts[made.id].path or source.path).parent)
+        made.source = with_drawings(without_fragments(made.source), (texts[made.id].path or source.path).parent)
         if "algorithm" in texts[made.id].tags:
             heading, _, rules = made.source.partition("\n")
             made.source = f"{heading}\n\n{_FRAME}\n\n{rules.strip()}\n\n</div>"
+        if anchors.get(made.id):
+            made.source = f"{anchors[made.id]}\n\n{made.source}"
     metadata: dict[str, Any] = {"kernelspec": dict(_KERNEL), "language_info": {"name": "python"}}
     metadata["dslab"] = {"name": source.name, "kind": kind}
     if source.exercises:

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.cells import TASK, Source, SourceCell
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import notebook_name, notebook_place
 from dslab.authoring.parts import CLAIM, PROOF, Part, parts_in, parts_of, title_of
@@ -22,7 +22,6 @@ from dslab.grading.reading.program_cells import program_cell
 __all__ = ["OUTLINE", "TASK", "course_data_of", "notes_data", "notes_of", "outline_of", "title_of"]
 
 _DEFINED = re.compile(r"^(?:(?:async )?def|class) (\w+)|^(\w+) *=", re.MULTILINE)
-TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
 
 
 def outline_of(folder: Path) -> str | None:

@@ -18,6 +18,7 @@ from nbformat import NotebookNode
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.folders import is_workshop, notebook_name, notebook_place
+from dslab.authoring.links import without_fragments
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.outline import TASK, title_of
 from dslab.authoring.settings import read_text
@@ -125,6 +126,7 @@ def _cells(source: Source, handout: NotebookNode) -> Iterator[NotebookNode]:
 
     def made(kind: str, name: str, text: str, **metadata: object) -> NotebookNode:
         new = nbformat.v4.new_markdown_cell if kind == "markdown" else nbformat.v4.new_code_cell
+        text = without_fragments(text) if kind == "markdown" else text
         return new(text, id=f"model-{name}"[:64], metadata=metadata)
 
     title = title_of(source.cells[0]) or source.name

@@ -73,7 +73,7 @@ def check_links(folder, sections):
         anchors = ["", *re.findall('<a id="(.+?)"', texts[place]), *(f"cell-id={cell.name}" for cell in cells)]
         targets |= {(place, anchor) for anchor in anchors}
     for place, text in texts.items():
-        for file, anchor in re.findall(r"\]\(([\w./-]*)#?([^)\s:]*)\)", text):
+        for file, anchor in re.findall(r'\]\(([\w./-]*)(?: ")?#?([^)\s:"]*)"?\)', text):
             target = posixpath.normpath(posixpath.join(place, "..", file)) if file else place
             if target.endswith(".ipynb") and not anchor.startswith("lab-"):
                 assert (target, anchor) in targets, place

@@ -20,6 +20,8 @@ CELL = '\n# %% [markdown] name="words" tags=["explain"]\n# Look at\n# a [majorit
 @pytest.mark.parametrize("build", [student_notebook, instructor_notebook])
 def test_a_word_gets_its_definition_as_title(text, build):
     built = build(parse_source(PATH, text + CELL.format("quorum"))).cells[-1].source
+    anchor, _, built = built.partition("\n\n")
+    assert anchor.endswith('<a id="lab-quorum"></a>')
     assert built == f'Look at\na [majority](#lab-quorum "{DEFINED["quorum"]}") of [them](#raft).'
 
 
@@ -57,8 +59,8 @@ def test_the_glossary_has_each_term_of_the_definitions_and_nothing_else(text, tm
     (tmp_path / "source" / PATH).write_text(text)
     assert glossary_of(tmp_path) is None
     (tmp_path / "source" / PATH).write_text(text + NOTES)
-    entries = re.findall(r"^- (.*) \(\[1\.\d\]\(01-small-sum.ipynb#cell-id=sum-notes\)\): (.*)", glossary_of(tmp_path),
-                         re.MULTILINE)
+    entries = re.findall(r'^- (.*) \(\[1\.\d\]\(01-small-sum.ipynb "#cell-id=sum-notes"\)\): (.*)',
+                         glossary_of(tmp_path), re.MULTILINE)
     assert entries == [("**adding**, **Addition**", "*Addition* and *adding* give a *total*."),
                        ("**sum**", "A *sum* is $a * b * c$ or `x*y*z`, if one is careless."),
                        ("**total**", "*Addition* and *adding* give a *total*.")]

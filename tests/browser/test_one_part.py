@@ -216,6 +216,18 @@ def test_a_link_into_notes_that_are_not_folded_yet_leaves_them_open(page, open_s
     assert shown(page) == ["title", "why1", "code1", "notes", "model", "proof", "end1"]
 
 
+@pytest.mark.parametrize("link", ['[there]({} "#at4")', '<a href="{}" itemref="#cell-id=why4" title="#1">there</a>',
+                                  pytest.param("[there]({}#cell-id=why4)", marks=pytest.mark.thorough)])
+def test_a_link_from_another_file_reaches_its_cell(page, open_section, link):
+    path = open_section()
+    page.evaluate("([path, content]) => jupyterapp.serviceManager.contents.save(path, "
+                  "{ type: 'file', format: 'text', content })", [f"{path}.md", link.format(path)])
+    command(page, "markdownviewer:open", path=f"{path}.md")
+    page.locator(f"a[href*='/files/{path}']").click()
+    page.wait_for_function(IS_CURRENT, arg=path)
+    page.wait_for_function(AT_TOP, arg="why4")
+
+
 def test_another_notebook_is_left_alone(page, open_section):
     open_section(ours=False)
     expect(page.locator(".jp-Cell", has_text="value5")).to_be_attached()

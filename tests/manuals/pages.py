@@ -38,9 +38,9 @@ def blocks(text, language=None):
 
 
 def links(text):
-    """Where the links and pictures lead."""
-    return [token.attrs.get("href") or token.attrs["src"] for token in _tokens(text)
-            if token.type in ("link_open", "image")]
+    """Where the links and pictures lead. A link to a notebook has its fragment in its title."""
+    return [token.attrs.get("src") or token.attrs["href"] + "".join(re.findall(r"#\S+$", token.attrs.get("title", "")))
+            for token in _tokens(text) if token.type in ("link_open", "image")]
 
 
 def anchors(text):

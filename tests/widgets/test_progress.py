@@ -78,7 +78,7 @@ def test_an_exercise_is_done_when_each_of_its_checks_has_passed(passes):
     assert "Next part: About c." in passes("b", code='judge("second")\r\n')
     assert "Next: make &lt;a&gt;" in passes("c")
     assert "Next part: About b." in passes("a")
-    assert 'href="02-two.ipynb#cell-id=d-why"' in passes("c")
+    assert 'href="02-two.ipynb" itemref="#cell-id=d-why"' in passes("c")
     assert "You have finished the exercises of this notebook." in passes("d")
     assert "You have finished the exercises of the course." in says()
 

@@ -10,7 +10,7 @@ from urllib.parse import unquote
 from dslab.commands.course.files import Files, omitted_in
 
 _CODE_OR_LINK = re.compile(r'```.*?```|`[^`\n]*`|(?<!!)\[([^\[\]]*)\]\(([^\s():]{1,200})(?: "[^"]*")?\)', re.DOTALL)
-_NOTEBOOK_LINK = re.compile(r"\[[^\[\]]*\]\(([\w/-]+\.ipynb)(?:#([\w-]+))?\)")
+_NOTEBOOK_LINK = re.compile(r'\[[^\[\]]*\]\(([\w/-]+\.ipynb)(?:(?: ")?#([\w-]+)"?)?\)')
 _WORKED_PROJECTS = re.compile(r"notebooks/data/projects/(README\.md|auction\.py|strong/|fair/|weak/)")
 
 

@@ -178,7 +178,7 @@ export function render({ model, el }) {
   }));
   async function link(anchor, path, fragment) {
     const { resolver, linkHandler } = model.widget_manager?.rendermime ?? {};
-    anchor.href = path + fragment;
+    anchor.href = path; // with a fragment, VS Code would show empty cells
     if (resolver) linkHandler?.handleLink(anchor, decodeURIComponent(await resolver.resolveUrl(path)), fragment);
   }
   const practice = new Practice(el.firstElementChild, python && { send: python.send, link });

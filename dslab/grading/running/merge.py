@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 _WORD, _FROM_DSLAB = re.compile(r"\w+"), re.compile(r"^from dslab import (\w+(?:, \w+)*)$", re.MULTILINE)
 _PART = re.compile(r"^## ", re.MULTILINE)
-_SIGNPOST = re.compile(r"Go to \[part [\d.]+\]\(\.\./([\w-]{1,60}\.ipynb)#")  # as authoring/signposts.py writes it
+_SIGNPOST = re.compile(r"Go to \[part [\d.]+\]\(\.\./([\w-]{1,60}\.ipynb)[# ]")  # as authoring/signposts.py writes it
 OPEN = "dslab-open"  # id of the first cell of a merged notebook
 
 # Comments with which a cell tells nbval not to judge it; an answer's never reach nbval.

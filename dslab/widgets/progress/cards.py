@@ -115,9 +115,11 @@ class Cards:
         return self.record.next_open(self._required([exercise for book in later for exercise in book.exercises]), None)
 
     def _link(self, notebook: Notebook, cell: str) -> str:
+        """Return a link's attributes. In another notebook the cell is `itemref`, as a fragment breaks VS Code."""
         folder = posixpath.dirname(self.here.place) if self.here else ""
         path = "" if notebook is self.here else quote(posixpath.relpath(f"/{notebook.place}", f"/{folder}"))
-        return path + (f"#cell-id={quote(cell)}" if cell else "")
+        fragment = f"#cell-id={quote(cell)}" if cell else ""
+        return f'href="{path}" itemref="{fragment}"' if path and cell else f'href="{path}{fragment}"'
 
     def _course_rows(self, schedule: dict[str, Any], coming: Exercise | None) -> list[str]:
         """Return the rows of the sections by week, and then those of the workshops under their headings."""
@@ -139,7 +141,7 @@ class Cards:
             sign, name = _SQUARES[state][0], escape(f"{_named(one)}: {_SQUARES[state][1]}")
             if one.id in self.electives:
                 name, state = f"{name}, elective", f"{state} dc-elective"
-            squares.append(f'<a class="dc-square dc-{state}" href="{self._link(notebook, one.cell)}" title="{name}" '
+            squares.append(f'<a class="dc-square dc-{state}" {self._link(notebook, one.cell)} title="{name}" '
                            f'aria-label="{name}"><span>{sign}</span></a>')
         required = self._required(own)
         left = [one.minutes for one in required if not self.record.is_done(one)]
@@ -149,7 +151,7 @@ class Cards:
         if elective or (own and not required):
             time = "elective"
         return (f'<div class="dc-row{" dc-now" * (coming in own)}">'
-                f'<a class="dc-name" href="{self._link(notebook, cell)}">{escape(title)}{note}</a> '
+                f'<a class="dc-name" {self._link(notebook, cell)}>{escape(title)}{note}</a> '
                 f'<span class="dc-squares">{"".join(squares)}</span> <span class="dc-quiet">{time}</span></div>')
 
 

@@ -21,8 +21,8 @@ def words(head: str, small: str) -> str:
 
 
 def button(label: str, link: str) -> str:
-    """Without a link, nothing."""
-    return f' <a class="dc-button" href="{link}">{label}</a>' if link else ""
+    """A button with the attributes of a link; without them, nothing."""
+    return f' <a class="dc-button" {link}>{label}</a>' if link else ""
 
 
 def segments(filled: list[bool]) -> str:

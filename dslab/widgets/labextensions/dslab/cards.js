@@ -5,6 +5,13 @@ import { answersIn } from "./exercises.js";
 import { goToCell, views } from "./parts/view.js";
 
 const PAUSE_MS = 800; // in typing, after which the cards are asked for
+// The line of anchors from authoring/links.py takes no room.
+const ANCHORS = '.jp-RenderedMarkdown > p:has(> a:is([id^="cell-id="], [id^="lab-"], [data-jupyter-id^="cell-id="], [data-jupyter-id^="lab-"]))';
+const STYLE = `
+${ANCHORS} { margin: 0; }
+${ANCHORS} + :is(h1, h2, h3, h4) {
+  margin-top: calc(0.5 * var(--jp-content-heading-margin-top));
+}`;
 
 /** The answers of all open notebooks, as JSON. */
 const screen = (panels) => JSON.stringify(Object.fromEntries([...panels].flatMap(({ content }) => answersIn([...content.model?.cells ?? []]))));
@@ -51,7 +58,19 @@ function followLink(panel, event) {
   if (!id) return;
   event.preventDefault();
   event.stopPropagation();
-  openAtCell(panel, id);
+  if (!link.hash.startsWith("#lab-")) openAtCell(panel, id); // a lab's word only shows its definition
+}
+
+/**
+ * Gives links to other notebooks the fragments that their addresses lack for VS Code's sake. A card has it in `itemref`,
+ * and Markdown at the end of the title; the sanitiser would drop a data attribute.
+ */
+function restoreFragments(linkHandler) {
+  const handleLink = linkHandler.handleLink.bind(linkHandler);
+  linkHandler.handleLink = (link, path, fragment) => {
+    const kept = path.endsWith(".ipynb") && /#\S+$/.exec(link.getAttribute("itemref") ?? link.title)?.[0];
+    handleLink(link, path, fragment || kept || "");
+  };
 }
 
 /** Selects the cell with this id, if there is one, and holds it at the top. The notebook may have only just opened. */
@@ -62,7 +81,8 @@ export async function openAtCell(panel, id) {
 }
 
 /** @type {import("./cells.js").Feature} */
-export function activate({ app, NotebookActions, panels, onNotebook }) {
+export async function activate({ app, NotebookActions, load, panels, onNotebook, addStyle }) {
+  addStyle(STYLE);
   const hasRun = new WeakSet();
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
   const address = new URL(navigation?.name ?? location.href);
@@ -96,4 +116,7 @@ export function activate({ app, NotebookActions, panels, onNotebook }) {
     });
     refreshCards(panel, false, panels);
   });
+  const { IRenderMimeRegistry } = await load("@jupyterlab/rendermime");
+  const { linkHandler } = await app.resolveRequiredService(IRenderMimeRegistry);
+  if (linkHandler) restoreFragments(linkHandler);
 }

@@ -87,7 +87,7 @@ export function activate({ app, NotebookActions, onNotebook, addStyle }) {
     if (panel.isDisposed || model?.getMetadata("dslab")?.kind !== "student") return;
     for (const widget of widgets.filter((one) => one.model && !folded.has(one))) {
       folded.add(widget);
-      widget.toggleClass("dslab-notes", widget.model.type === "markdown" && sourceOf(widget.model).startsWith("### Notes: "));
+      widget.toggleClass("dslab-notes", widget.model.type === "markdown" && /^(<a id=.*\n+)?### Notes: /.test(sourceOf(widget.model)));
       if (onlyImports(widget.model)) fold(widget, "These imports run when you run a cell below them.");
       if (!isCheck(widget.model)) continue;
       const checks = checksOf([...model.cells], about(widget.model).exercise), at = checks.indexOf(widget.model);

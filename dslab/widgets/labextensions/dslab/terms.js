@@ -4,7 +4,7 @@ import { element } from "./cells.js";
 import { above, sourceOf } from "./exercises.js";
 
 const FILE = "glossary.md", VIEWER = "markdownviewer:open", REST_MS = 250;
-const ENTRY = /^- (\*\*.+?\*\*) \(\[([\d.]+)\]\((.+?)\.ipynb#cell-id=(.+?)\)\): (.*)$/gm; // as authoring/glossary.py writes it
+const ENTRY = /^- (\*\*.+?\*\*) \(\[([\d.]+)\]\((.+?)\.ipynb(?: ")?#cell-id=(.+?)"?\)\): (.*)$/gm; // as authoring/glossary.py writes it
 // These are also words of every day, so they are underlined only in the part that defines them.
 const EVERYDAY = new Set(`accuracy agreement at-least-once at-most-once atomicity blocking candidate certificate chain channel chosen
   client commit committed completeness concurrent conflict coordinator correct covers deliver distributed-system
