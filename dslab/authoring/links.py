@@ -15,6 +15,7 @@ def without_fragments(markdown: str) -> str:
 
     VS Code opens an address with a fragment as a notebook whose code cells are empty.
     """
+
     def moved(link: re.Match[str]) -> str:
         path, fragment, title = link.groups()
         title = f"{title} {fragment}" if title else fragment

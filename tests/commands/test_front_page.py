@@ -40,7 +40,7 @@ def read_page(name, data):
         shown = [
             "".join(output.get("data", {}).get("text/html", "")) for cell in cells for output in cell.get("outputs", ())
         ]
-        texts += [tag.replace('" itemref="', "") for html in shown for tag in re.findall(r"<a [^>]*>", html)]
+        texts += [tag.replace('" itemref="#', "#") for html in shown for tag in re.findall(r"<a [^>]*>", html)]
     return texts, places | {place for text in texts for place in re.findall('<a id="(.+?)"', text)}
 
 

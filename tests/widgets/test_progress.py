@@ -63,6 +63,7 @@ def says(notebook=""):
 
 def test_a_right_answer_says_what_is_known_and_what_comes_next(passes):
     assert says("01-one") == "3 exercises. First: make <a> (5 minutes)."
+    assert 'href="#cell-id=a-why" itemref="01-one.ipynb">Start' in show.Progress("").card.html
     card = passes("a")
     for words in ("Right. Now <code>a</code> is known.", "Two cases were tried.", "1 of 3", 'href="#cell-id=b-why"',
                   "Next part: About b."):

@@ -119,6 +119,8 @@ class Cards:
         folder = posixpath.dirname(self.here.place) if self.here else ""
         path = "" if notebook is self.here else quote(posixpath.relpath(f"/{notebook.place}", f"/{folder}"))
         fragment = f"#cell-id={quote(cell)}" if cell else ""
+        if cell and not self.here and notebook is self.course[0]:   # where the course's card usually is
+            return f'href="{fragment}" itemref="{path}"'
         return f'href="{path}" itemref="{fragment}"' if path and cell else f'href="{path}{fragment}"'
 
     def _course_rows(self, schedule: dict[str, Any], coming: Exercise | None) -> list[str]:

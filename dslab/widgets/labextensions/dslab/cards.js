@@ -52,13 +52,20 @@ function cellOf({ content }, fragment) {
 }
 
 /** Follows a link to a cell of its own notebook; the cell may not be on the page yet. */
-function followLink(panel, event) {
+async function followLink(app, panel, event) {
   const link = event.target.closest?.('.dslab-card a[href^="#cell-id="], .jp-RenderedMarkdown a[href^="#"]');
   const id = link && cellOf(panel, link.hash);
   if (!id) return;
   event.preventDefault();
   event.stopPropagation();
-  if (!link.hash.startsWith("#lab-")) openAtCell(panel, id); // a lab's word only shows its definition
+  if (link.hash.startsWith("#lab-")) return; // a lab's word only shows its definition
+  const home = link.getAttribute("itemref"); // of the course's card, which another notebook may show too
+  if (home && !panel.content.widgets.some(({ model }) => model.id === id)) {
+    const path = decodeURIComponent(await panel.context.urlResolver.resolveUrl(home));
+    await app.commands.execute("dslab:go-to", { path, cell: id });
+  } else {
+    await openAtCell(panel, id);
+  }
 }
 
 /**
@@ -98,7 +105,7 @@ export async function activate({ app, NotebookActions, load, panels, onNotebook,
     if (outputsOf(cell.model).some(({ metadata }) => metadata.dslab)) refresh();
   });
   onNotebook((panel) => {
-    panel.node.addEventListener("click", (event) => followLink(panel, event), true);
+    panel.node.addEventListener("click", (event) => followLink(app, panel, event), true);
     const setFragment = panel.setFragment.bind(panel); // a link from another file calls it
     panel.setFragment = async (fragment) => {
       await panel.context.ready;
