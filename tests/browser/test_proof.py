@@ -24,7 +24,7 @@ def test_a_line_is_red_only_while_it_is_false(page, write_notebook, run_notebook
     lab, red, status = (proof.locator(name) for name in (".dslab-lab", ".is-false", ".ds-proof-status"))
     expect(proof.get_by_role("switch", checked=False)).to_have_accessible_name("R5 Adopt reported value")
     expect(status).to_contain_text("No line is false yet")
-    expect(page.locator(".jp-OutputArea pre", has_text="fails")).to_be_hidden()
+    expect(page.locator(".jp-OutputArea pre", has_text="fails")).to_have_count(0)
     lab.get_by_role("button", name=re.compile("^Play(?! in reverse)")).first.click()
     expect(red).to_contain_text(re.compile(r"R5.*fails", re.DOTALL))
     assert proof.bounding_box()["height"] <= 529 and red.bounding_box()["x"] < lab.bounding_box()["x"]

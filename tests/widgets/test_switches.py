@@ -28,7 +28,16 @@ def test_the_bare_run_is_saved_and_recorded(shown):
     lab, widget = shown
     data, metadata = widget._repr_mimebundle_()
     assert data[WIDGET]["model_id"] == widget.model_id and metadata[SVG]["plays"]
-    assert [*playing(widget)] == [(lab.export_html(), data[SVG], data["text/plain"])]
+    assert [*playing(widget)] == [(lab.export_html(), data[SVG], data["text/plain"].split(f"{widget.verdict}\n")[1])]
+
+
+def test_a_notebook_gets_the_verdict_only_as_the_text_of_the_widget(capsys):
+    show_without(paxos.theory.PROOF, "R5")
+    verdict = capsys.readouterr().out
+    with patch("dslab.widgets.without.notebook_shell"), patch("dslab.widgets.without.display") as display:
+        show_without(paxos.theory.PROOF, "R5")._ipython_display_()
+    assert "fails" in verdict and capsys.readouterr().out == ""
+    assert display.call_args.args[0]._repr_mimebundle_()[0]["text/plain"].startswith(verdict)
 
 
 def test_each_branch_has_its_own_false_lines(shown):

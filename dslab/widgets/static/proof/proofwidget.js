@@ -3,20 +3,6 @@ import { reachPython } from "../shared/kernel.js";
 import { momentIn, watchMoment } from "./moment.js";
 import { createProof } from "./proofview.js";
 
-/** What the cell has printed is true of the first run only, and the proof says it again. The result shows it again. */
-function hidePrinted(root, printed) {
-  const output = root.closest(".jp-OutputArea-child")?.previousElementSibling;
-  if (!output) return () => {};
-  const hide = () => output.classList.toggle("dslab-retold", output.querySelector("pre")?.textContent.trim() === printed);
-  const observer = new MutationObserver(hide);      // JupyterLab may write the text later
-  observer.observe(output, { subtree: true, childList: true });
-  hide();
-  return () => {
-    observer.disconnect();
-    output.classList.remove("dslab-retold");
-  };
-}
-
 function startProof(model, el, root) {
   const notes = model.get("notes");
   const proof = createProof(root, notes, ask);
@@ -54,7 +40,7 @@ function startProof(model, el, root) {
     over = sentence;
     draw();
   });
-  return [watchMoment(root, draw), hidePrinted(root, notes.printed), proof.destroy, () => python?.stop(), () => model.off("change:wish change:run", draw)];
+  return [watchMoment(root, draw), proof.destroy, () => python?.stop(), () => model.off("change:wish change:run", draw)];
 }
 
 /** anywidget's entry. It waits until `el` stands in the page, beside the run. */
