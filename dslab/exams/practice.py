@@ -17,6 +17,7 @@ from dslab.exams.compose import PLANS, plan_for, practice_exam, practice_questio
 from dslab.exams.question import POINTS
 from dslab.exams.syllabus import NotInCourseError, Syllabus, read_syllabus
 from dslab.exams.templates import templates_of, topic_of
+from dslab.widgets.bundle import STATIC
 from dslab.widgets.note import show_note
 from dslab.widgets.onpage import InCell
 from dslab.widgets.shell import notebook_shell
@@ -29,7 +30,7 @@ class Practice(InCell, anywidget.AnyWidget):
     """Shows one question at a time, draws more on request, and keeps the scores. A saved notebook has the first."""
 
     _esm = pages.practice_script() + "export default { render };\n"
-    _css = pages.style() + pages.practice_style()
+    _css = pages.style() + pages.practice_style() + (STATIC / "host.css").read_text("utf-8")
     _ipython_display_ = None  # see OnPage
     body = traitlets.Unicode().tag(sync=True)
 

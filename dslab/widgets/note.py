@@ -91,6 +91,6 @@ def progress_bar(title: str, total: int) -> Iterator[Callable[[int], object]]:
 
 
 def _show(markup: str) -> Note:
-    note = Note(value=markup)
+    note = Note(value=markup, _dom_classes=["dslab-remark"])  # for static/host.css
     display({WIDGET: {"version_major": 2, "version_minor": 0, "model_id": note.model_id}}, raw=True)
     return note

@@ -62,6 +62,7 @@ def test_a_lab_carries_only_what_the_common_program_lacks(protocol):
     programs = [value for value in lab.get_state().values() if isinstance(value, bytes)]
     carried = b"".join(map(gzip.decompress, programs)).decode() + lab._esm
     own = set(bundle.modules_of(lab._parts)) - set(bundle.modules_of(()))
+    own.add("shared/host")      # the loader needs it before any program has come
     for module in bundle.modules_of():
         assert carried.count(read_module(bundle.file_of(module)).code) == int(module in own), module
 

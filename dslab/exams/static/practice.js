@@ -1,5 +1,6 @@
 // The views of practice: the given questions, an extra question, the topics, and a timed exam. ../practice.py draws new questions.
 import { reachPython } from "../../widgets/static/shared/kernel.js";
+import { holdControlKeys, linkToNotebook, watchTheme } from "../../widgets/static/shared/host.js";
 import { all } from "./exam.js";
 import { Questions } from "./questions.js";
 import { remembered, Scores, WEAK_BELOW } from "./scores.js";
@@ -162,29 +163,21 @@ export class Practice {
   }
 }
 
-/** Keeps plain keys from the notebook, where "d d" on an option would delete the cell. Saving and running still work. */
-function keepKeys(event) {
-  const isForNotebook = event.ctrlKey || event.metaKey || (event.shiftKey && ["Shift", "Enter"].includes(event.key));
-  event.target.toggleAttribute("data-lm-suppress-shortcuts", !isForNotebook);
-}
-
 /** Draws practice below a cell. */
 export function render({ model, el }) {
   el.innerHTML = model.get("body");
-  for (const kind of ["focusin", "keydown", "keyup"]) el.addEventListener(kind, keepKeys, true);
+  holdControlKeys(el);
+  const stopTheme = watchTheme(el.firstElementChild, null, () => {});
   const python = reachPython(model, (sentence) => queueMicrotask(() => {
     practice.ended = `${sentence} Until then, you get no new questions.`;
     practice.say(practice.ended);
   }));
-  async function link(anchor, path, fragment) {
-    const { resolver, linkHandler } = model.widget_manager?.rendermime ?? {};
-    anchor.href = path; // with a fragment, VS Code would show empty cells
-    if (resolver) linkHandler?.handleLink(anchor, decodeURIComponent(await resolver.resolveUrl(path)), fragment);
-  }
+  const link = (anchor, path, fragment) => linkToNotebook(model, anchor, path, fragment);
   const practice = new Practice(el.firstElementChild, python && { send: python.send, link });
   model.on("msg:custom", (message) => practice.receive(message));
   return () => {
     clearInterval(practice.timer);
+    stopTheme();
     python?.stop();
   };
 }

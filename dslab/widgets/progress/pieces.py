@@ -9,6 +9,8 @@ from pathlib import Path
 
 from dslab.view.colours import GREYS, LIGHT
 
+_SHEETS = ("host.css", "cards.css")
+
 
 def with_code(text: str) -> str:
     """Text as HTML, with `code` marked."""
@@ -39,9 +41,9 @@ def card(label: str, content: str) -> str:
 
 @cache
 def _style() -> str:
-    """A card follows JupyterLab's theme, and is light elsewhere."""
+    """A card follows the theme of JupyterLab, VS Code or Colab, and is light elsewhere."""
     back, fore = f"var(--jp-layout-color0, {LIGHT.background})", f"var(--jp-ui-font-color0, {LIGHT.foreground})"
     greys = "".join(f"--ds-{name}: color-mix(in srgb, var(--ds-fg) {share}%, var(--ds-bg)); "
                     for name, share in GREYS.items())
-    rules = (Path(__file__).parents[1] / "static" / "cards.css").read_text("utf-8")
+    rules = "".join((Path(__file__).parents[1] / "static" / name).read_text("utf-8") for name in _SHEETS)
     return f".dslab-card {{ --ds-bg: {back}; --ds-fg: {fore}; {greys}}}\n" + rules

@@ -1,5 +1,7 @@
 // What anywidget imports: it unpacks a widget's program and runs it. The Python side is in onpage.py.
 
+import { joinNotebook } from "./shared/host.js";
+
 // A page never forgets what it has imported, so all widgets of one program share it.
 const programs = (globalThis.dslabPrograms ??= {});
 const USUAL_HEIGHT = "560px";
@@ -36,61 +38,6 @@ async function commonProgram({ model, el }) {
   return copy();
 }
 
-/**
- * Keeps the keys that are pressed in a lab or chart from the notebook. JupyterLab ignores a key only if the focused
- * element itself says so, so each one is told to, and the focus stays inside when its element is gone.
- */
-function holdKeys(el) {
-  const doc = el.ownerDocument;
-  let held = null;
-  const rootOf = (inner) => inner.closest(".dslab-lab");
-  function catchFocus() {
-    if (!held || held.inner === doc.activeElement) return;
-    const { inner, root } = held;
-    held = null;
-    if (doc.activeElement === doc.body && (!inner.getClientRects().length || inner.disabled)) root.focus({ preventScroll: true });
-  }
-  function makeFocusable({ target }) {
-    const root = rootOf(target);
-    if (root && !root.hasAttribute("tabindex")) root.tabIndex = -1;
-    return root;
-  }
-  el.addEventListener("pointerdown", makeFocusable, true);
-  el.addEventListener("focusin", (event) => {
-    const root = makeFocusable(event);
-    held = root && { inner: event.target, root };
-    held?.inner.setAttribute("data-lm-suppress-shortcuts", "true");
-  }, true);
-  el.addEventListener("focusout", () => setTimeout(catchFocus));
-  new MutationObserver(catchFocus).observe(el, { childList: true, subtree: true });
-  el.addEventListener("keydown", passHostKey, true);
-}
-
-/** Saving and running stay the notebook's keys: they are repeated outside the widget. */
-function passHostKey(event) {
-  const { target, currentTarget: el, shiftKey } = event;
-  if (target === el || !target.closest("[data-lm-suppress-shortcuts]")) return;
-  const command = event.ctrlKey || event.metaKey;
-  const cell = event.key === "Enter" && (command || shiftKey) && !target.matches(".ds-st-stop") && el.closest(".jp-Cell");
-  if (!cell && !(command && event.keyCode === 83)) return;
-  if (cell) {
-    event.stopPropagation();
-    cell.focus({ preventScroll: true });
-  }
-  if (!(cell || el).dispatchEvent(new KeyboardEvent("keydown", event))) event.preventDefault();
-}
-
-/** Marks the widgets around a lab for lab.css, once it is on the page. Finding them by `:has()` slows the whole notebook. */
-function markHolders(el) {
-  el.classList.add("dslab-holder");
-  const observer = new ResizeObserver(() => {
-    if (!el.isConnected) return;
-    observer.disconnect();
-    for (let holder = el; holder; holder = holder.parentElement?.closest(".jupyter-widgets")) holder.classList.add("dslab-holder");
-  });
-  observer.observe(el);
-}
-
 /** Draws `widget` with the program that has this name. */
 export async function loadAndRender(name, widget) {
   if (!globalThis.DecompressionStream) {
@@ -98,8 +45,7 @@ export async function loadAndRender(name, widget) {
       + "open the notebook in Safari 16.4, Firefox 115, Chrome 111 or newer.";
     return undefined;
   }
-  if (widget.el.ownerDocument) holdKeys(widget.el);
-  if (globalThis.ResizeObserver) markHolders(widget.el);
+  if (widget.el.ownerDocument) joinNotebook(widget.el);
   // A lab takes about its height at once, so that the page below it does not jump when it is drawn.
   const { style } = widget.el;
   if (widget.model.get("_common")) style.minHeight = USUAL_HEIGHT;

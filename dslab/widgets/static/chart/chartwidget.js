@@ -3,7 +3,7 @@ import { createKeyList } from "../panels/keylist.js";
 import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, setAttrs } from "../shared/format.js";
-import { designPixel, layoutMode, watchRoom, watchTheme } from "../shared/host.js";
+import { designPixel, layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
@@ -59,7 +59,7 @@ export function renderChart({ model, el, presenting = false }) {
   let drawnFor = drawings ? 0 : chart.width;
   let early = Boolean(chart.asking);      // this is the run that was predicted, and the clock has not reached its outcome
   let asTable = false;
-  const root = h(doc, "div", { class: "ds dslab-lab dslab-chart ds-figure-frame", role: "group", tabindex: -1, "data-lm-suppress-shortcuts": "true", onkeydown });
+  const root = h(doc, "div", { class: "ds dslab-lab dslab-chart ds-figure-frame", role: "group", tabindex: -1, ...OWN_KEYS, onkeydown });
   const fill = createPresenter(root, { presenting, turn, changed: () => resized(room) });
   const panels = createChartPanels(root);
   const help = createKeyList(root, fill, () => chartKeyRows(chart, fill.isPresenting()));

@@ -73,7 +73,7 @@ function listenToWords(doc) {
       tappedAgain = event.pointerType === "touch" && wordAt(event) === active?.el;
     },
     click(event) {
-      const el = wordAt(event);
+      const el = event.composedPath()[0].closest?.(GLOSSARY_WORD);      // a text cell may be a shadow tree
       if (event.target !== tip) begin(tappedAgain ? null : el);
       if (!el) return;
       event.preventDefault();                    // the link leads nowhere

@@ -2,7 +2,7 @@
 
 import { createReveal } from "../chart/chartreveal.js";
 import { h, icon, setAttrs } from "../shared/format.js";
-import { layoutMode, watchRoom, watchTheme } from "../shared/host.js";
+import { layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker } from "../lab/shortcuts.js";
 import { isPresenting } from "../shared/presenter.js";
@@ -24,7 +24,7 @@ export function renderHistory({ model, el, presenting = false }) {
   const speaker = createSpeaker(live, win);
   const puzzle = () => Boolean(model.get("chart").table);
   const title = model.get("title");
-  const root = h(doc, "div", { class: `ds dslab-lab dslab-history${puzzle() ? " ds-puzzle" : ""}`, role: "group", tabindex: -1, "aria-label": title || "Operations", "data-lm-suppress-shortcuts": "true" });
+  const root = h(doc, "div", { class: `ds dslab-lab dslab-history${puzzle() ? " ds-puzzle" : ""}`, role: "group", tabindex: -1, "aria-label": title || "Operations", ...OWN_KEYS });
   const ctx = { doc, icon: (name) => icon(doc, name), say: (text) => speaker.say(text) };
   const chart = createHistoryChart(ctx, { select, place });
   const none = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: claim }, "No order fits");

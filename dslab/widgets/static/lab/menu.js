@@ -1,6 +1,7 @@
 // The Menu at the end of the row for time, in labs and in charts.
 
 import { h, icon, setAttrs } from "../shared/format.js";
+import { OWN_KEYS } from "../shared/host.js";
 
 /**
  * @typedef {object} MenuItem
@@ -111,7 +112,7 @@ function menuItemButton(doc, { name, label, key, icon: look, disabled, checked }
     tabindex: "-1",
     title: disabled,
     "data-control": name,
-    "data-lm-suppress-shortcuts": "true",
+    ...OWN_KEYS,
     "aria-checked": isSwitch && String(checked),
     "aria-disabled": disabled && "true",
     "aria-label": disabled && `${label} unavailable: ${disabled}`,
@@ -163,7 +164,7 @@ export function instructionsItem(root) {
 }
 
 /**
- * The items that give a widget the whole window. A slide has it for good.
+ * The items that give a widget the whole window. A slide has it for good, and some hosts have none to give.
  * @param {ReturnType<typeof import("../shared/presenter.js").createPresenter>} fill
  * @returns {MenuItem[]}
  */

@@ -1,9 +1,7 @@
 // "Save as a page": Python writes the page (widgets/export.py), and the browser downloads it.
 
-import { h } from "../shared/format.js";
+import { downloadBlob } from "../shared/host.js";
 /** @import { Session } from "../shared/session.js" */
-
-const DOWNLOAD_KEPT_MS = 60_000;
 
 /** What was on show when this page was saved: the `tab`, and what that view `kept` of Python's answers. */
 export const savedView = (spec) => JSON.parse(spec.saved ?? "{}");
@@ -12,12 +10,6 @@ export const savedView = (spec) => JSON.parse(spec.saved ?? "{}");
 export function keptBy(tab, spec) {
   const view = savedView(spec);
   return view.tab === tab ? view.kept : null;
-}
-
-function downloadPage(doc, name, html) {
-  const href = URL.createObjectURL(new Blob([html], { type: "text/html" }));
-  h(doc, "a", { href, download: name }).click();
-  doc.defaultView.setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEPT_MS);
 }
 
 /**
@@ -39,7 +31,7 @@ export function createSaver(doc, session, { pause, notice, view = () => ({}) }) 
     saving = false;
     const words = `${(spec.title ?? spec.system).slice(0, 60)} seed ${spec.seed}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);
     const name = `${words.join("-")}.html`;
-    if (reply.ok) downloadPage(doc, name, reply.html);
+    if (reply.ok) downloadBlob(doc, name, new Blob([reply.html], { type: "text/html" }));
     notice(reply.ok ? `Your browser downloads ${name}. It plays offline, from this moment.` : `The page was not saved. ${reply.error}`);
   }
 

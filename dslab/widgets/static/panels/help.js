@@ -1,6 +1,7 @@
 // What the key ? opens: the side panels Legend and Keys.
 import { createLegend } from "../glossary/legend.js";
 import { h } from "../shared/format.js";
+import { canFillWindow } from "../shared/host.js";
 import { parts } from "../shared/parts.js";
 import { PRESENTER_KEY_ROWS } from "../shared/presenter.js";
 import { keyTable, playKeyRows } from "./keytable.js";
@@ -12,9 +13,10 @@ const KEYS = [
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],
   ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["E", "code; there, ← and → step by line"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
-  ["V", "compare with the other branch; in presenter mode side by side"], ["T", "table view"],
-  ...PRESENTER_KEY_ROWS, ["1 to 9", "in presenter mode: open, close a panel"], ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
+  ["V", "compare with the other branch"], ["T", "table view"],
+  ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
 ];
+const PRESENTING_KEYS = [...PRESENTER_KEY_ROWS, ["1 to 9", "in presenter mode: open, close a panel"], ["V", "in presenter mode: two branches side by side"]];
 
 /**
  * @param {Context} ctx
@@ -23,7 +25,7 @@ const KEYS = [
 export function createHelp(ctx, dismiss) {
   const { doc, settings } = ctx;
   const legend = createLegend(ctx);
-  const rows = [...playKeyRows(), ...KEYS, ...Object.values(parts).flatMap((part) => part.keys?.(ctx.spec) ?? [])];
+  const rows = [...playKeyRows(), ...KEYS, ...(canFillWindow(doc) ? PRESENTING_KEYS : []), ...Object.values(parts).flatMap((part) => part.keys?.(ctx.spec) ?? [])];
   const keys = h(doc, "div", { class: "ds-help" },
     toggle("Single-letter keys", "shortcuts", settings.shortcuts), toggle("Reduced motion", "reduced_motion", settings.reducedMotion),
     keyTable(doc, rows));

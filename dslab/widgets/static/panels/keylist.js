@@ -1,5 +1,6 @@
 // The list of buttons and keys that "?" opens.
 import { h } from "../shared/format.js";
+import { canFillWindow } from "../shared/host.js";
 import { PRESENTER_KEY_ROWS } from "../shared/presenter.js";
 import { keyTable } from "./keytable.js";
 /** @import { KeyRow } from "./keytable.js" */
@@ -13,11 +14,12 @@ import { keyTable } from "./keytable.js";
 export function createKeyList(root, fill, rows) {
   const doc = root.ownerDocument;
   const el = h(doc, "div", { class: "ds-key-list", role: "region", "aria-label": "Buttons and keys", tabindex: 0, hidden: true });
+  const windowRows = canFillWindow(doc) ? [["", "fill the window", "fill"], ...PRESENTER_KEY_ROWS] : [];
 
   function toggle() {
     if (el.contains(doc.activeElement)) root.focus({ preventScroll: true });
     el.hidden = !el.hidden;
-    el.replaceChildren(keyTable(doc, [...rows(), ["", "fill the window", "fill"], ...PRESENTER_KEY_ROWS, ["?", "this list"], ["Esc", "close, then leave"]]));
+    el.replaceChildren(keyTable(doc, [...rows(), ...windowRows, ["?", "this list"], ["Esc", "close, then leave"]]));
   }
 
   function escape() {

@@ -1,11 +1,10 @@
 // Predict first: the question that keeps the run locked until an answer is recorded, then the answer beside the outcome.
 import { h, icon, markup, setText } from "../shared/format.js";
+import { OWN_KEYS } from "../shared/host.js";
 /** @import { Context } from "../shared/context.js" */
 
 // For confidence 1 to 3: on its button, after the answer, and before the count.
 const CONFIDENCE = [["A guess", "It was a guess.", "When you guessed"], ["Fairly sure", "You were fairly sure.", "When fairly sure"], ["Certain", "You were certain.", "When certain"]];
-// JupyterLab takes the arrow keys and Enter unless the focused element itself has this attribute.
-const OWN_KEYS = { "data-lm-suppress-shortcuts": "true" };
 const CODE_OR_STRESS = /(`[^`]*`|\B\*\b[^*`]+\b\*\B)/;
 
 /** An author's text, which may also stress *words*. */

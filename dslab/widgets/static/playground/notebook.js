@@ -1,12 +1,7 @@
 // A line of text in a notebook's playground. It also does what ipywidgets cannot: links, the clipboard, keys and labels.
 
 import { keepOneClock } from "./clock.js";
-
-/** Keeps plain keys from the notebook, where "d d" on a button would delete the cell. Saving and running still work. */
-function keepControlKeys(event) {
-  const isForNotebook = event.ctrlKey || event.metaKey || (event.shiftKey && ["Shift", "Enter"].includes(event.key));
-  event.target.toggleAttribute("data-lm-suppress-shortcuts", !isForNotebook);
-}
+import { holdControlKeys, linkToNotebook } from "../shared/host.js";
 
 /** Also locks the readouts, which would take a typed "10%" for 1000%. @param {HTMLElement} panel */
 function labelSliders(panel) {
@@ -36,7 +31,7 @@ function foldSettings(panel) {
 
 /** @param {HTMLElement} panel the controls above or below the labs */
 function preparePanel(panel) {
-  for (const kind of ["focusin", "keydown", "keyup"]) panel.addEventListener(kind, keepControlKeys, true);
+  holdControlKeys(panel);
   for (const kind of ["click", "keyup"]) panel.addEventListener(kind, assistRunField, true);
   new MutationObserver(() => labelSliders(panel)).observe(panel, { childList: true, subtree: true });
   labelSliders(panel);
@@ -45,12 +40,10 @@ function preparePanel(panel) {
   keepOneClock(panel.parentElement);
 }
 
-/** Makes a link that JupyterLab opens in its own window. */
+/** Makes a link that the host opens in its own window. */
 function lessonLink(model, { title, path, cell }) {
-  const fragment = cell && `#cell-id=${cell}`;
-  const anchor = Object.assign(document.createElement("a"), { textContent: title, href: path + fragment });
-  const { resolver, linkHandler } = model.widget_manager?.rendermime ?? {};
-  resolver?.resolveUrl(path).then((url) => linkHandler?.handleLink(anchor, decodeURIComponent(url), fragment));
+  const anchor = Object.assign(document.createElement("a"), { textContent: title });
+  linkToNotebook(model, anchor, path, cell && `#cell-id=${cell}`);
   return anchor;
 }
 

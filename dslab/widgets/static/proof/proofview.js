@@ -1,13 +1,12 @@
 // The switches and the text of a proof. The run is their neighbour in `root`, and proof.css places all three.
 import { h, markup, plainText, setAttrs } from "../shared/format.js";
-import { designPixel, watchTheme } from "../shared/host.js";
+import { designPixel, OWN_KEYS, watchTheme } from "../shared/host.js";
 import { failedBy } from "./moment.js";
 import { lineKey, proofLines, proofSwitches } from "./prooftext.js";
 import { prose } from "./prose.js";
 /** @import { Notes } from "./prooftext.js" */
 
 const BESIDE_FROM_PX = 830;
-const OWN_KEYS = { "data-lm-suppress-shortcuts": "true" };
 
 function switchButton(doc, { label, name, caption, event, words, happens }, onclick) {
   const sentence = words || (happens && `When off: ${happens}`);

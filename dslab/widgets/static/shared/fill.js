@@ -2,6 +2,7 @@
 // page holds back, and stays where it is in the document. While it fills, its root has the class `is-filling`; see lab.css.
 
 import { h, icon, setAttrs } from "./format.js";
+import { canFillWindow } from "./host.js";
 
 /**
  * The `button`, which the caller places, switches; Escape leaves. A key that the widget has used itself
@@ -12,15 +13,16 @@ import { h, icon, setAttrs } from "./format.js";
  */
 export function createFill(root, { fixed = false, left = () => {} } = {}) {
   const doc = root.ownerDocument;
+  const isOffered = !fixed && canFillWindow(doc);
   const button = h(doc, "button", {
-    type: "button", class: "ds-btn ds-fill", "aria-label": "Fill the window", title: "Fill the window", "aria-pressed": "false", hidden: fixed,
+    type: "button", class: "ds-btn ds-fill", "aria-label": "Fill the window", title: "Fill the window", "aria-pressed": "false", hidden: !isOffered,
     onclick: () => toggle(),
   }, icon(doc, "fill"));
   const gap = h(doc, "div");       // keeps the widget's place, so that the page behind it does not move
   const isOn = () => root.classList.contains("is-filling");
 
   function toggle(on = !isOn()) {
-    if (fixed || on === isOn()) return;
+    if (!isOffered || on === isOn()) return;
     const focused = /** @type {HTMLElement} */ (root.contains(doc.activeElement) ? doc.activeElement : root);
     gap.style.height = `${root.offsetHeight}px`;
     if (on) root.after(gap);

@@ -1,4 +1,5 @@
-// What the page around the widget decides: theme, room, motion, whether anybody can see it.
+// What the page around the widget decides: theme, room, keys, links, whether anybody can see it.
+// Only this script tells JupyterLab, VS Code and Colab apart. Their colours are in host.css.
 
 export const PLAY_EVENT = "dslab-play";
 const DESIGN_FONT_PX = 13;
@@ -6,6 +7,21 @@ const AIR_PX = 12;               // a lab is so much lower than what scrolls aro
 const SWITCHES_PX = 54;          // above the run of a proof; see proof.css
 const TITLE_PX = 26;             // above a lab that has a neighbour; see row.css
 const PRINTED_PX = 96;           // five printed lines, or a note and four
+const OUR_OUTPUTS = ".dslab-lab, .dslab-proof, .dslab-playground, .dslab-practice, .dslab-card";
+const DOWNLOAD_KEPT_MS = 60_000;
+
+/** JupyterLab takes every key, unless the focused element itself has this attribute. */
+export const OWN_KEYS = { "data-lm-suppress-shortcuts": "true" };
+
+const isJupyterLab = (doc) => Boolean(doc.getElementById("jupyter-config-data"));
+
+/** VS Code hides its frame by making it its own parent. */
+const isInFrame = (doc) => doc.defaultView.parent !== doc.defaultView || "vscodeThemeKind" in doc.body.dataset;
+
+/** False in a frame that grows with what it holds, as in VS Code, Colab and the notes: nobody sees that as a window. */
+export function canFillWindow(doc) {
+  return !["output", "embedded"].includes(doc.documentElement.dataset.framed);
+}
 
 /** "wide", "one" (column) or "small" by the width in em; the same limits as the container queries of lab.css. */
 export function layoutMode(widthEm) {
@@ -62,7 +78,7 @@ export function watchTheme(root, given, changed) {
   apply();
   const observer = new win.MutationObserver(apply);
   for (const element of [doc.documentElement, doc.body]) {
-    observer.observe(element, { attributes: true, attributeFilter: ["class", "style", "data-jp-theme-light", "data-jp-theme-name"] });
+    observer.observe(element, { attributes: true, attributeFilter: ["class", "style", "theme", "data-jp-theme-light", "data-jp-theme-name"] });
   }
   const query = win.matchMedia?.("(prefers-color-scheme: dark)");
   query?.addEventListener?.("change", apply);
@@ -117,7 +133,7 @@ export function watchRoom(root, changed) {
     }
     const inNotebook = notebook?.clientHeight && notebook.clientHeight - printedHeight(above) - (controls?.offsetHeight ?? 0) - (inProof ? SWITCHES_PX * designPixel(root) : 0);
     // A frame may grow with what it holds, so only its page can say how much room there is; see exported.js.
-    const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || Number(root.ownerDocument.body.dataset.room) || (win.parent === win ? win.innerHeight : Infinity);
+    const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || Number(root.ownerDocument.body.dataset.room) || (isInFrame(root.ownerDocument) ? Infinity : win.innerHeight);
     const title = root.matches(".dslab-row > :not(:only-child) > :not(.is-filling)") ? TITLE_PX : 0;
     const pixel = designPixel(root);
     const width = (root.clientWidth || 1198) / pixel;
@@ -165,4 +181,132 @@ export function onePlays(root, pause) {
     announce: () => root.dispatchEvent(new doc.defaultView.CustomEvent(PLAY_EVENT, { bubbles: true })),
     destroy: () => doc.removeEventListener(PLAY_EVENT, heard),
   };
+}
+
+/** Prepares the element that a notebook has given to a lab, chart or proof. */
+export function joinNotebook(el) {
+  prepareOtherHost(el.ownerDocument);
+  holdKeys(el);
+  if (globalThis.ResizeObserver) markHolders(el);
+}
+
+/** Keeps plain keys from the notebook, where "d d" on one of these controls would delete the cell. Saving and running still work. */
+export function holdControlKeys(controls) {
+  function mark(event) {
+    const isForNotebook = event.ctrlKey || event.metaKey || (event.shiftKey && ["Shift", "Enter"].includes(event.key));
+    event.target.toggleAttribute("data-lm-suppress-shortcuts", !isForNotebook);
+  }
+  prepareOtherHost(controls.ownerDocument);
+  for (const kind of ["focusin", "keydown", "keyup"]) controls.addEventListener(kind, mark, true);
+}
+
+/** Prepares, once, the document in which any host but JupyterLab shows outputs. */
+function prepareOtherHost(doc) {
+  if (isJupyterLab(doc) || doc.dslabPrepared) return;
+  doc.dslabPrepared = true;
+  if (isInFrame(doc)) doc.documentElement.dataset.framed = "output";
+  stopKeysAtBody(doc);
+}
+
+/**
+ * VS Code takes each key that reaches the window for a command. The output that was used last keeps the keys even
+ * without the focus, which a click on its text does not give it, and which it loses when a button goes.
+ * An Escape for which it has no use ends that.
+ */
+function stopKeysAtBody(doc) {
+  let held = [];      // what was used last, and all around it
+  function follow(event) {
+    const { type, target } = event;
+    if (target.closest?.(OUR_OUTPUTS)) held = event.composedPath();
+    else if (type === "pointerdown" || !held.includes(target)) held = [];
+  }
+  for (const kind of ["pointerdown", "focusin", "keydown"]) doc.addEventListener(kind, follow, true);
+  doc.body.addEventListener("keydown", (event) => {
+    if (event.key === "Escape" && !event.defaultPrevented) held = [];
+    if (held.length && !isHostCommand(event)) event.stopPropagation();
+  });
+}
+
+/** Whether a key is for the host even in a widget, such as those that save and run. On a Mac, ⌘⌫ would delete the cell. */
+function isHostCommand({ key, ctrlKey, metaKey, altKey, shiftKey, defaultPrevented }) {
+  if (defaultPrevented || key === "Delete" || key === "Backspace") return false;
+  return ctrlKey || metaKey || altKey || (shiftKey && key === "Enter") || /^F\d+$/.test(key);
+}
+
+/**
+ * Keeps the keys that are pressed in a lab or chart from the notebook. JupyterLab ignores a key only if the focused
+ * element itself says so, so each one is told to, and the focus stays inside when its element is gone.
+ */
+function holdKeys(el) {
+  const doc = el.ownerDocument;
+  let held = null;
+  const rootOf = (inner) => inner.closest(".dslab-lab");
+  function catchFocus() {
+    if (!held || held.inner === doc.activeElement) return;
+    const { inner, root } = held;
+    held = null;
+    if (doc.activeElement === doc.body && (!inner.getClientRects().length || inner.disabled)) root.focus({ preventScroll: true });
+  }
+  function makeFocusable({ target }) {
+    const root = rootOf(target);
+    if (root && !root.hasAttribute("tabindex")) root.tabIndex = -1;
+    return root;
+  }
+  el.addEventListener("pointerdown", makeFocusable, true);
+  el.addEventListener("focusin", (event) => {
+    const root = makeFocusable(event);
+    held = root && { inner: event.target, root };
+    held?.inner.setAttribute("data-lm-suppress-shortcuts", "true");
+  }, true);
+  el.addEventListener("focusout", () => setTimeout(catchFocus));
+  new MutationObserver(catchFocus).observe(el, { childList: true, subtree: true });
+  el.addEventListener("keydown", passHostKey, true);
+}
+
+/** Saving and running stay the notebook's keys: they are repeated outside the widget. */
+function passHostKey(event) {
+  const { target, currentTarget: el, shiftKey } = event;
+  if (!isJupyterLab(el.ownerDocument)) return;      // any other host hears the key itself
+  if (target === el || !target.closest("[data-lm-suppress-shortcuts]")) return;
+  const command = event.ctrlKey || event.metaKey;
+  const cell = event.key === "Enter" && (command || shiftKey) && !target.matches(".ds-st-stop") && el.closest(".jp-Cell");
+  if (!cell && !(command && event.keyCode === 83)) return;
+  if (cell) {
+    event.stopPropagation();
+    cell.focus({ preventScroll: true });
+  }
+  if (!(cell || el).dispatchEvent(new KeyboardEvent("keydown", event))) event.preventDefault();
+}
+
+/** Marks the widgets around a lab for lab.css, once it is on the page. Finding them by `:has()` slows the whole notebook. */
+function markHolders(el) {
+  el.classList.add("dslab-holder");
+  const observer = new ResizeObserver(() => {
+    if (!el.isConnected) return;
+    observer.disconnect();
+    for (let holder = el; holder; holder = holder.parentElement?.closest(".jupyter-widgets")) holder.classList.add("dslab-holder");
+  });
+  observer.observe(el);
+}
+
+/** The attributes with which a button runs the cell around `root`. Only JupyterLab offers that; elsewhere null. */
+export function runsCell(root) {
+  return root.closest(".jp-Notebook") && { "data-commandlinker-command": "notebook:run-cell" };
+}
+
+/** Lets `anchor` open a notebook. Only JupyterLab gets the fragment, with which VS Code would show empty cells. */
+export async function linkToNotebook(model, anchor, path, fragment) {
+  const { resolver, linkHandler } = model.widget_manager?.rendermime ?? {};
+  anchor.href = isJupyterLab(anchor.ownerDocument) ? path + fragment : path;
+  if (resolver) linkHandler?.handleLink(anchor, decodeURIComponent(await resolver.resolveUrl(path)), fragment);
+}
+
+/** Gives the reader a file. VS Code saves it only if it hears the click, so the link stands in the page. */
+export function downloadBlob(doc, name, blob) {
+  const href = URL.createObjectURL(blob);
+  const anchor = Object.assign(doc.createElement("a"), { href, download: name });
+  doc.body.append(anchor);
+  anchor.click();
+  anchor.remove();
+  doc.defaultView.setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEPT_MS);
 }

@@ -1,6 +1,7 @@
 // The way to Python: opened where anywidget has given it up, and known to be closed once nobody answers any more.
 
 import { h, icon } from "./format.js";
+import { runsCell } from "./host.js";
 
 const RESTARTED = "The kernel was restarted";
 const SAID = { restarting: RESTARTED, autorestarting: RESTARTED, dead: "The kernel has ended" };
@@ -72,5 +73,6 @@ export function reachPython(model, ended) {
 /** A button that runs the cell around `root`, where the host is JupyterLab. */
 export function runButton(root) {
   const doc = root.ownerDocument;
-  return root.closest(".jp-Notebook") && h(doc, "button", { type: "button", class: "ds-btn ds-solid", "data-commandlinker-command": "notebook:run-cell" }, icon(doc, "play"), "Run");
+  const runs = runsCell(root);
+  return runs && h(doc, "button", { type: "button", class: "ds-btn ds-solid", ...runs }, icon(doc, "play"), "Run");
 }

@@ -3,6 +3,7 @@
 // so the room is at least 764 by 430 design pixels on every screen.
 
 import { createFill } from "./fill.js";
+import { canFillWindow } from "./host.js";
 import { keyIsTaken } from "../lab/shortcuts.js";
 
 const POINTER_RESTS_MS = 3000;
@@ -40,6 +41,7 @@ export function createPresenter(root, { turn, presenting = false, changed = () =
   }
 
   function present() {
+    if (!canFillWindow(doc)) return;
     fill.toggle(true);
     mark(true);
     if (doc.activeElement.checkVisibility?.() === false || !root.contains(doc.activeElement)) root.focus({ preventScroll: true });

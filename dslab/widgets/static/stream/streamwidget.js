@@ -5,7 +5,7 @@ import { createChartPanels, followMarks } from "../chart/chartpanels.js";
 import { createReveal } from "../chart/chartreveal.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, icon } from "../shared/format.js";
-import { watchRoom, watchTheme } from "../shared/host.js";
+import { OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { isPresenting } from "../shared/presenter.js";
 import { createSpeaker } from "../lab/shortcuts.js";
@@ -42,7 +42,7 @@ export function renderStream({ model, el, presenting = false }) {
   const question = questionInTrait(doc, model, (text) => speaker.say(text));
   const [head, sent, read, servers] = ["ds-say", null, null, "ds-stream-servers"].map((name) => h(doc, "div", { class: name }));
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
-  const root = h(doc, "div", { class: "ds dslab-lab dslab-stream ds-figure-frame", role: "group", tabindex: -1, style: `--ds-bytes: ${size}`, "data-lm-suppress-shortcuts": "true" });
+  const root = h(doc, "div", { class: "ds dslab-lab dslab-stream ds-figure-frame", role: "group", tabindex: -1, style: `--ds-bytes: ${size}`, ...OWN_KEYS });
   const steps = () => (model.get("chart").read ? 2 + model.get("chart").servers.length : 0);      // one for each row after the first
   const panels = createChartPanels(root);
   const reveal = createReveal(root, presenting, steps, uncover, panels.items);
