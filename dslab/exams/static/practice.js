@@ -1,6 +1,6 @@
 // The views of practice: the given questions, an extra question, the topics, and a timed exam. ../practice.py draws new questions.
 import { reachPython } from "../../widgets/static/shared/kernel.js";
-import { holdControlKeys, linkToNotebook, watchTheme } from "../../widgets/static/shared/host.js";
+import { holdControlKeys, linkToNotebook, scrollToTop, watchTheme } from "../../widgets/static/shared/host.js";
 import { all } from "./exam.js";
 import { Questions } from "./questions.js";
 import { remembered, Scores, WEAK_BELOW } from "./scores.js";
@@ -82,7 +82,7 @@ export class Practice {
     this.drawScores();
     if (!focus) return;
     this.box(view).querySelector(":scope > h2, section:not(.other) h2")?.focus({ preventScroll: true });
-    this.root.scrollIntoView({ block: "start" });
+    scrollToTop(this.root);
   }
 
   say(text) {

@@ -1,5 +1,6 @@
 // Presenter mode for a picture that has no time: a clock uncovers it in steps.
 import { keyAction, keyIsTaken } from "../lab/shortcuts.js";
+import { canFillWindow } from "../shared/host.js";
 import { createPresenter } from "../shared/presenter.js";
 import { CHART_ARROWS, createChartClock } from "./chartclock.js";
 import { createChartRow } from "./chartrow.js";
@@ -29,9 +30,11 @@ export function createReveal(root, presenting, steps, draw, items = () => []) {
     event.preventDefault();
     action();
   });
+  const row = createChartRow(root, { clock: { ...clock, items: () => (presenter.isPresenting() ? clock.items() : []) }, fill: presenter, items });
+  row.hidden = !canFillWindow(root.ownerDocument);      // its Menu would be empty
   return {
     update,
-    row: createChartRow(root, { clock: { ...clock, items: () => (presenter.isPresenting() ? clock.items() : []) }, fill: presenter, items }),
+    row,
     now: () => (presenter.isPresenting() ? clock.now() : steps()),
     destroy() {
       clock.destroy();

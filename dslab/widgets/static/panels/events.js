@@ -1,6 +1,7 @@
 // Events in words, the full event log as a table, and the table that stands in for the cluster diagram.
 import { countUpTo } from "../shared/causality.js";
 import { clockText, countText, durationText, h, lineName, menuOf, plainText, setAttrs, valueText } from "../shared/format.js";
+import { downloadBlob } from "../shared/host.js";
 import { clusterName, nodeView } from "../stage/glyphs.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -227,9 +228,7 @@ export function createEventsView(ctx) {
 
   function download(form) {
     const type = form === "csv" ? "text/csv" : "application/json";
-    const url = doc.defaultView.URL.createObjectURL(new doc.defaultView.Blob([eventsFile(trace, ids, form)], { type }));
-    h(doc, "a", { href: url, download: `${spec.system}-${store.branch.id}-events.${form}` }).click();
-    doc.defaultView.setTimeout(() => doc.defaultView.URL.revokeObjectURL(url), 1000);
+    downloadBlob(doc, `${spec.system}-${store.branch.id}-events.${form}`, new Blob([eventsFile(trace, ids, form)], { type }));
   }
 
   function update(frame) {

@@ -14,9 +14,10 @@ const DOWNLOAD_KEPT_MS = 60_000;
 export const OWN_KEYS = { "data-lm-suppress-shortcuts": "true" };
 
 const isJupyterLab = (doc) => Boolean(doc.getElementById("jupyter-config-data"));
+const isVsCode = (doc) => "vscodeThemeKind" in doc.body.dataset;
 
 /** VS Code hides its frame by making it its own parent. */
-const isInFrame = (doc) => doc.defaultView.parent !== doc.defaultView || "vscodeThemeKind" in doc.body.dataset;
+const isInFrame = (doc) => doc.defaultView.parent !== doc.defaultView || isVsCode(doc);
 
 /** False in a frame that grows with what it holds, as in VS Code, Colab and the notes: nobody sees that as a window. */
 export function canFillWindow(doc) {
@@ -297,8 +298,13 @@ export function runsCell(root) {
 /** Lets `anchor` open a notebook. Only JupyterLab gets the fragment, with which VS Code would show empty cells. */
 export async function linkToNotebook(model, anchor, path, fragment) {
   const { resolver, linkHandler } = model.widget_manager?.rendermime ?? {};
-  anchor.href = isJupyterLab(anchor.ownerDocument) ? path + fragment : path;
+  anchor.href = path;
   if (resolver) linkHandler?.handleLink(anchor, decodeURIComponent(await resolver.resolveUrl(path)), fragment);
+}
+
+/** Scrolls `el` to the top of the window, except in VS Code, where the outputs would slide away from their code cells. */
+export function scrollToTop(el) {
+  if (!isVsCode(el.ownerDocument)) el.scrollIntoView({ block: "start" });
 }
 
 /** Gives the reader a file. VS Code saves it only if it hears the click, so the link stands in the page. */
