@@ -2,8 +2,12 @@
 
 import sys
 
+from dslab.commands import colab, pins
 from dslab.commands.environment import Environment
+from dslab.extras import COLAB_MARK
 
 if __name__ == "__main__":
-    reason = Environment(tell=lambda line: None).add_extra(sys.argv[1])
+    environment, name = Environment(tell=lambda line: None), sys.argv[1]
+    on_colab = COLAB_MARK.exists()
+    reason = colab.install(pins.for_extra(environment.metadata(), name)) if on_colab else environment.add_extra(name)
     sys.stdout.buffer.write((reason or "").encode("utf-8", "replace"))

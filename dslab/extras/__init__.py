@@ -1,7 +1,7 @@
 """The packages that the first start leaves out, because they are large or do not exist for every system.
 
-`provide` installs one at its first use, but only into the course's own `.venv`. In any other environment, such as
-a hub's, it changes nothing and names the command. `commands/environment.py` does the installing.
+`provide` installs one at its first use, but only into the course's own `.venv` or on Colab. Elsewhere, such as
+on a hub, it changes nothing and names the command. `commands/environment.py` does the installing.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from typing import NamedTuple
 from dslab.places import ROOT
 
 VENV = ROOT / ".venv"
+COLAB_MARK = Path(sys.prefix, "dslab-colab.installed")  # made by the first cell of a notebook for Colab
 NO_WHEEL = "the package index has no ready-made version for this system and this Python"
 _PLACEHOLDERS = Path(__file__).resolve().with_name("first_import")
 
@@ -50,8 +51,9 @@ _failures: dict[str, str] = {}
 
 
 def can_install() -> bool:
-    """True if this Python is that of the course's `.venv`, and the pins are beside it."""
-    return Path(sys.prefix).resolve() == VENV.resolve() and (ROOT / "requirements.txt").is_file()
+    """True if this Python is that of the course's `.venv` or was set up on Colab, and the pins are here."""
+    is_ours = Path(sys.prefix).resolve() == VENV.resolve() or COLAB_MARK.exists()
+    return is_ours and (ROOT / "requirements.txt").is_file()
 
 
 def unfinished_mark(venv: Path, name: str) -> Path:

@@ -363,6 +363,8 @@ def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
     assert Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
     dslab("release --course COURSE --binder https://github.com/NAME/COURSE")
     assert "https://mybinder.org/v2/gh/NAME/COURSE/HEAD" in Path("COURSE/README.md").read_text("utf-8")
+    dslab("release --course COURSE --colab https://github.com/NAME/COURSE")
+    assert Path("COURSE/colab/07-lab-kafka.ipynb").exists()
     dslab("release --course COURSE --withdraw 07-lab-kafka")
     assert not Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
 

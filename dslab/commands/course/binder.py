@@ -9,6 +9,23 @@ from dslab.commands.course.files import CourseError
 
 FIRST_PAGE = "?urlpath=lab/tree/notebooks/00-start-here.ipynb"
 LABEL = "Launch this course on Binder"
+_GITHUB = ("github.com", "www.github.com")
+
+
+def public_address(text: str, flag: str) -> str:
+    """Return the web address of a Git repository, without a query. Raises CourseError if the flag's text is none."""
+    address = re.sub(r"^git@([\w.-]+):", r"https://\1/", text.strip())
+    if not (found := re.fullmatch(r"(https?://[\w.-]+(:\d+)?(/[\w.~%+-]+)+)/?([?#].*)?", address)):
+        raise CourseError(f"{flag} takes the public address of the release's Git repository, without a user or"
+                          " password, such as https://github.com/NAME/COURSE; or `none`, to remove the link")
+    return found[1]
+
+
+def split_branch(address: str) -> tuple[str, str]:
+    """Return the repository and the branch, or "", in an address on GitHub, GitLab or Gitea."""
+    elsewhere = "/-/tree/" if "/-/tree/" in address else "/src/branch/"
+    repository, _, branch = address.partition("/tree/" if urlsplit(address).hostname in _GITHUB else elsewhere)
+    return repository, branch
 
 
 def launch_link(address: str) -> str:
@@ -19,21 +36,15 @@ def launch_link(address: str) -> str:
     Raises:
         CourseError: Binder could not use the address, or it holds a password.
     """
-    address = re.sub(r"^git@([\w.-]+):", r"https://\1/", address.strip())
-    if not re.fullmatch(r"https?://[\w.-]+(:\d+)?(/[\w.~%+-]+)+/?([?#].*)?", address):
-        raise CourseError("--binder takes the public address of the release's Git repository, without a user or"
-                          " password, such as https://github.com/NAME/COURSE; or `none`, to remove the link")
-    parts = urlsplit(address)
-    server, path = f"{parts.scheme}://{parts.netloc}", parts.path.strip("/")
-    if re.search(r"(^|/)v2/(gh|gl|git)/", path):
-        return f"{server}/{path}{FIRST_PAGE}"
-    on_github = parts.hostname in ("github.com", "www.github.com")
-    before_branch = "/tree/" if on_github else "/-/tree/" if "/-/tree/" in path else "/src/branch/"
-    repository, _, branch = path.partition(before_branch)
-    if not on_github:
-        source = f"git/{quote(f'{server}/{repository}', safe='')}"
-    elif repository.count("/") == 1:
-        source = f"gh/{repository.removesuffix('.git')}"
+    address = public_address(address, "--binder")
+    if re.search(r"/v2/(gh|gl|git)/", address):
+        return address + FIRST_PAGE
+    repository, branch = split_branch(address)
+    parts = urlsplit(repository)
+    if parts.hostname not in _GITHUB:
+        source = f"git/{quote(repository, safe='')}"
+    elif parts.path.count("/") == 2:
+        source = f"gh{parts.path.removesuffix('.git')}"
     else:
         raise CourseError(f"{address} is not a repository: give --binder https://github.com/NAME/COURSE")
     return f"https://mybinder.org/v2/{source}/{quote(branch, safe='%') or 'HEAD'}{FIRST_PAGE}"

@@ -18,6 +18,7 @@ Files = dict[str, bytes]  # by their paths in the course's folder, with forward 
 SOURCES = "notebooks/source/"
 COURSE_FILE = "notebooks/data/course.json"  # written by `build`
 RELEASED = ".given.json"  # the fingerprints of a release
+COLAB = "colab"  # a release's folder of notebooks for Colab
 STATE = ".dslab"
 BACKUPS = "before-update"
 DRAFT = ".dslab-draft"
@@ -62,7 +63,7 @@ def names_below(folder: Path, part: str = "") -> Iterator[str]:
 
 def parts_for_students(package: bool) -> tuple[str, ...]:
     """The files and folders at the top of a course from which students receive something."""
-    return _FOR_ALL + (_FOR_LAPTOPS if package else ())
+    return _FOR_ALL + ((*_FOR_LAPTOPS, COLAB) if package else ())
 
 
 def is_for_students(name: str, package: bool) -> bool:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from dslab.commands.course.cells import fingerprint, has_name, is_answered, parse
-from dslab.commands.course.files import STATE, Files, is_notebook, private_folder, read, write
+from dslab.commands.course.files import COLAB, STATE, Files, is_notebook, private_folder, read, write
 from dslab.commands.course.git import git
 
 Given = set[tuple[str, str]]  # (path of a file, its hash) and (id of a cell, its fingerprint)
@@ -24,7 +24,8 @@ def file_hash(data: bytes) -> str:
 def given_in(files: Files) -> Given:
     """The fingerprints of a course. Answers and added cells never count, because a student may have committed them."""
     given = {(name, file_hash(data)) for name, data in files.items()}
-    for notebook in filter(None, (parse(data) for name, data in files.items() if is_notebook(name))):
+    notebooks = (parse(data) for name, data in files.items() if is_notebook(name) or name.startswith(f"{COLAB}/"))
+    for notebook in filter(None, notebooks):
         given |= {(one["id"], fingerprint(one)) for one in notebook["cells"] if has_name(one) and not is_answered(one)}
     return given
 

@@ -9,7 +9,9 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.commands.course.binder import launch_link, link_in, starting_at, with_link
+from dslab.commands.course.colab import ADDRESS, LINKS, copy_of, git_address, with_colab
 from dslab.commands.course.files import (
+    COLAB,
     RELEASED,
     CourseError,
     Files,
@@ -82,14 +84,14 @@ def release_course(root: Path, folder: Path, package: bool, solutions: Solutions
 
 def _selected(root: Path, package: bool) -> Selection:
     """The package is read even if it stays here, because a handout may quote it."""
-    selection = select(root, [part for part in parts_for_students(package=True) if part != RELEASED])
+    selection = select(root, [part for part in parts_for_students(package=True) if part not in (RELEASED, COLAB)])
     selection.keep_to(parts_for_students(package))
     selection.files = for_students(selection.files, package)
     return selection.check()
 
 
 def _release(selection: Selection, root: Path, folder: Path, package: bool, solutions: Solutions | None,
-             binder: str | None) -> Files:
+             binder: str | None, colab: str | None = None) -> Files:
     files = dict(selection.files)
     if any(folder.resolve().is_relative_to(root / part) for part in ("notebooks", "dslab")) or folder.resolve() == root:
         raise CourseError(f"{folder} is a part of the course itself: name a folder outside it")
@@ -98,6 +100,9 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
             files |= _model_answers(solutions or Solutions.asked(root), folder)
             files = with_front_page(files, root, folder, package)
             selection.check_made({"README.md": files.get("README.md", b"")})
+            address = (read(folder / ADDRESS) or b"").decode(errors="replace").strip() if colab is None else colab
+            if address not in ("", "none") and package:
+                files = with_colab(files, git_address(address))
             _refuse_changed_leaks(selection, files, folder)
             link = link_in(read(folder / "README.md") or b"") if binder is None else binder
             if link and package:
@@ -113,7 +118,8 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
 
 def _model_answers(solutions: Solutions, folder: Path) -> Files:
     earlier = from_json(read(folder / RELEASED))
-    for place in (solutions.places[name] for name in sorted(solutions.withdraw | solutions.omitted)):
+    leaving = [solutions.places[name] for name in sorted(solutions.withdraw | solutions.omitted)]
+    for place in (*leaving, *map(copy_of, leaving)):
         if (data := read(folder / place)) is not None and (place, file_hash(data)) not in earlier:
             raise CourseError(f"{folder / place} was changed after its release: move it away yourself to withdraw it")
     files = solutions.files({name for name, _ in earlier} & set(names_below(folder, "notebooks")))
@@ -181,19 +187,24 @@ def main(argv: Sequence[str]) -> int:
         parser.add_argument(flag, nargs="+", action="extend", default=[], metavar="NAME", help=words)
     parser.add_argument("--binder", metavar="ADDRESS",
                         help="where you will publish the release with Git: its README gets a link to Binder; or `none`")
+    parser.add_argument("--colab", metavar="ADDRESS",
+                        help="where you will publish the release with Git: it gets notebooks for Colab; or `none`")
     options = parser.parse_args(argv)
     link = None
     if options.binder is not None:
         link = "" if options.binder == "none" else launch_link(options.binder)
     if link and options.notebooks_only:
         parser.error("Binder needs the package: leave out --notebooks-only or --binder")
+    colab = options.colab if options.colab in (None, "none") else git_address(options.colab)
+    if colab not in (None, "none") and options.notebooks_only:
+        parser.error("Colab needs the package: leave out --notebooks-only or --colab")
     if not Environment().can_be_made():
         raise CourseError("An installed package cannot release the course: run this command in the course's folder")
     try:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw)
         selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
-        files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link)
+        files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
         warnings = [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]
     except OSError as error:
         place = error.filename or options.course
@@ -205,4 +216,7 @@ def main(argv: Sequence[str]) -> int:
         print(line)
     if link := link_in(files.get("README.md", b"")):
         print(f"Push {options.course}, not your repository with its solutions. Then this link launches it:\n  {link}")
+    if ADDRESS in files:
+        print(f"For Colab, push {options.course}, not your repository with its solutions, to"
+              f" {files[ADDRESS].decode().strip()}\n  The links for students are in {options.course / LINKS}")
     return 0
