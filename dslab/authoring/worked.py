@@ -31,7 +31,7 @@ _INTRODUCTION = """# Model answers: {title}
 This notebook has a model answer to each exercise of [{title}]({name}.ipynb), with its explanation. Other answers can be
 just as right. Where a task speaks of a lab or of code that is not here, follow the link above that task.
 
-Choose *Run → Run All Cells* to check the model answers. Then change a line, and see what the check says.
+Run all cells to check the model answers. Then change a line, and see what the check says.
 Nothing that you do here changes your own answers or your progress. Don't hand in this notebook."""
 
 

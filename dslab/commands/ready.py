@@ -9,11 +9,27 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
+from dslab.host import current_host, current_request, has_extension
 from dslab.places import ROOT
 
 NEEDED = ("anywidget", "ipywidgets", "matplotlib", "networkx", "numpy")
 VERSION = "notebooks/.version"  # the package's version, where notebooks travel without pyproject.toml
 _OUR_VERSION = re.compile(rb'^name = "dslab-courseware".*?^version = "([\w.+-]+)"', re.MULTILINE | re.DOTALL)
+_WITH_BUTTONS = 'Use "Check my answer" and "Restore this cell" below a cell, and "Hand in" in the toolbar.'
+_WITHOUT_BUTTONS = """Run:     Shift+Enter runs a cell. Begin each part with its first code cell, also after a restart.
+Check:   Run your answer's cell after every change, and then the check below it.
+Restore: Run `import dslab; dslab.restore("start-echo")` in a new cell, with the name of an exercise or a notebook.
+Hand in: Run the cell with the progress card, save, and press "Hand in" below the card. Then upload the file."""
+_WHERE = {
+    "jupyter": "You are in Jupyter or another editor, without the course's extension.",
+    "vscode": "You are in VS Code. Choose this kernel in each notebook, and allow the download of the widgets' script.",
+    "colab": 'You are in Colab, which forgets your ticks and files. To keep answers, choose "Save a copy in Drive".',
+}
+_INSTALL = "Close this and run `python3 -m dslab lab` in the course's folder; it installs everything."
+_INSTALL_IN = {
+    "vscode": "Run `python3 -m dslab lab` once in the course's folder, and then choose its .venv as the kernel.",
+    "colab": "Open your lecturer's link for Colab, and run the notebook's first cell.",
+}
 
 
 def course_around(here: Path) -> Path | None:
@@ -75,15 +91,20 @@ def missing() -> list[str]:
     return old + [name for name in NEEDED if importlib.util.find_spec(name) is None]
 
 
+def _host_advice() -> str:
+    """Names the host, and says how to work there."""
+    if current_host() == "site":
+        return f"Python runs in your browser, and only this browser keeps your work.\n{_WITH_BUTTONS}"
+    if has_extension():
+        return f"You are in JupyterLab with the course's extension.\n{_WITH_BUTTONS}"
+    return f"{_WHERE[current_host()]}\n{_WITHOUT_BUTTONS}"
+
+
 def ready() -> None:
-    """Says in one line whether everything is here, and what to do if not."""
-    lacking = missing()
-    if lacking:
-        print(
-            f"Not here: {', '.join(lacking)}. Close this and run `python3 -m dslab lab` in the course's "
-            "folder; it installs everything."
-        )
-    elif advice := _upgrade_advice():
-        print(advice)
-    else:
-        print("Ready: this Python has everything that the notebooks need.")
+    """Says whether everything is here, and how to run, check, restore and hand in with this editor."""
+    if lacking := missing():
+        print(f"Not here: {', '.join(lacking)}. {_INSTALL_IN.get(current_host(), _INSTALL)}")
+        return
+    print(_upgrade_advice() or "Ready: this Python has everything that the notebooks need.")
+    if current_request().get("content", {}).get("allow_stdin"):  # a person asks: a build's output names no host
+        print(_host_advice())

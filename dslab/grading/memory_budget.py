@@ -10,7 +10,7 @@ from dslab.limits import MB
 from dslab.marks.results import Check
 from dslab.services.idle import describe_stopped, make_room
 
-ADVICE = "For more room, choose 'Shut Down All Kernels' in the Kernel menu"
+ADVICE = "For more room, end other kernels: in JupyterLab, choose 'Shut Down All Kernels' in the Kernel menu"
 NO_ROOM = "your server has too little free memory"
 
 _GRADER_BYTES = 150 * MB  # its kernel, and the processes of the answers

@@ -14,6 +14,14 @@ from dslab.protocols import raft
 Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
 
 # %% [markdown] name="start-seen" tags=["explain"]
+# <details><summary>If you see "No module named 'dslab'", or must choose a kernel</summary>
+#
+# Run `python3 -m dslab lab` in a terminal in the course's folder. It installs the course into `.venv`, and opens
+# JupyterLab. In VS Code, open that folder, press *Select Kernel* in each notebook, and choose `.venv`. On a hub or in
+# Colab, use your lecturer's link. Do not run `pip install dslab`, which is somebody else's package.
+#
+# </details>
+#
 # You stopped the leader without warning. Such a sudden stop is called a *crash*. The other two servers no longer
 # heard from the leader, so one asked for votes and took over. Each request and each vote travelled as a *message*,
 # a piece of data sent over the network.
@@ -29,8 +37,8 @@ Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
 #
 # Make `echo_back` return the `command` that it receives. A server will use your function to answer messages.
 #
-# Replace the line that begins with `raise`. Then press *Check my answer*, or run the cell and the check below it. Your
-# attempts are not counted, so try a wrong answer first, such as `return "hello"`.
+# Replace the line that begins with `raise`. Then press *Check my answer*. Without that button, run the cell and the
+# check below it. Your attempts are not counted, so try a wrong answer first, such as `return "hello"`.
 
 # %% name="start-echo-exercise" tags=["exercise"] points=1 learned="Your function ran inside a server and answered every message."
 def echo_back(command):
@@ -70,11 +78,12 @@ dslab.verify("start-echo", echo_back, dslab.echo.echoing, like=dslab.echo.cluste
 # If your answer is wrong, the check says what went wrong and asks you a question. It often offers more hints, and
 # opens the failing run in a lab. A right answer gets a tick, which holds until you change the answer.
 #
-# To start again, press *Restore this cell* below a code cell that you have changed. Your version is kept below it.
+# To start again in JupyterLab, press *Restore this cell* below a code cell that you have changed. Your version is kept.
 #
 # Grading also uses cases that you have not seen, but they test the same rules.
 #
-# Run the next cell to test your installation.
+# Run the next cell to test your installation. If you lack the buttons, as in VS Code or Colab, it tells you how to
+# check, restore and hand in.
 
 # %% name="start-ready" tags=["explain"]
 from dslab import ready
@@ -86,6 +95,7 @@ ready()
 #
 # When you save, your notebook is stored on the computer that runs it. Binder deletes your files after some minutes
 # without activity. If you work there, choose *File → Download* before you take a break.
+# In Colab, choose *File → Save a copy in Drive* before you begin.
 #
 # If you see *Download this notebook* above, Python runs in your browser, and only this browser keeps your work.
 # A browser can delete it, so download each notebook that you have changed.
@@ -100,15 +110,16 @@ ready()
 # %% [markdown] name="start-next" tags=["reading"]
 # ## Where to go
 #
-# The card below shows the whole course, with one square for each exercise. So does the panel *Course*, under the cap
-# icon on the left. Its button *Continue* takes you back to where you stopped. Your files are under the folder icon.
+# The card below shows the whole course, with one square for each exercise. A part keeps its number in every course,
+# so your course may skip some numbers, or have them in another order.
 #
-# A section's notebook shows one part at a time. Go on with *Next part*, or choose a part or *Show all* in the toolbar.
-# A part keeps its number in every course, so your course may skip some numbers, or have them in another order.
+# In JupyterLab, the panel *Course* shows the same, under the cap icon on the left. Its button *Continue* takes you back
+# to where you stopped. Your files are under the folder icon. JupyterLab shows one part of a section at a time.
+# Go on with *Next part*, or choose a part or *Show all* in the toolbar.
 #
-# The card and the panel say which notebooks to hand in. Press *Hand in* in a notebook's toolbar to see your points
-# and download one file. **Then upload that file where your lecturer asks.** An *elective* part does not count towards
-# your mark, and no exam asks about it.
+# The card says which notebooks to hand in. Press *Hand in* to see your points and get one file.
+# **Then upload that file where your lecturer asks.** If the toolbar lacks this button, run the cell with the notebook's
+# card. An *elective* part does not count towards your mark, and no exam asks about it.
 #
 # A numbered part usually ends with folded notes: definitions, a proof and problems. The [glossary](glossary.md)
 # has all their terms. In JupyterLab, you can also right-click a term to look it up.

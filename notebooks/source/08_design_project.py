@@ -478,8 +478,8 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # ### What to hand in
 #
 # Hand in one zip file with your code, `claims.toml`, `design.md`, your failing run and any tests. The button *Hand in*
-# in the toolbar makes it from your project's folder, and you upload it. It shows no points, so first try several new
-# seeds. If a guarantee still breaks, repair your design or state less.
+# in the toolbar makes it from your project's folder, and you upload it. Without that button, zip the folder yourself.
+# You see no points, so first try several new seeds. If a guarantee still breaks, repair your design or state less.
 #
 # You get a report that plays a failing run for each broken guarantee. If the search found that run, you can also open
 # it in a lab. Give the guarantee and the report's file, as in

@@ -146,3 +146,8 @@ def test_without_the_extension_the_kernel_says_what_it_judged_or_lacks(student: 
     student.run("start-echo-exercise", "def echo_back(command):\n    return 0\n1 / 0")
     expect(student.run("start-echo-check")).to_contain_text("stopped with ZeroDivisionError")
     expect(student.run("start-ready", "missing")).to_contain_text("Traceback")
+
+
+def test_ready_knows_of_the_extension(student):
+    student.open(ROOT / "notebooks" / "00-start-here.ipynb")
+    expect(student.run("start-ready")).to_contain_text("JupyterLab with the course's extension")

@@ -1,6 +1,10 @@
 """The one line that tells people without the set-up command where they stand."""
 
-from dslab import ready
+from types import SimpleNamespace
+
+import pytest
+
+from dslab import host, ready
 from dslab.commands import ready as module
 
 
@@ -25,3 +29,26 @@ def test_is_not_ready_for_newer_notebooks(tmp_path, capsys, monkeypatch):
     ready()
     (said,) = capsys.readouterr().out.splitlines()
     assert said.startswith("These notebooks need dslab 2999.1")
+
+
+@pytest.mark.parametrize(
+    ("metadata", "name"),
+    [
+        ({"cellId": "start-ready", "dslab_extension": True}, "JupyterLab with"),
+        ({"cellId": "start-ready", "dslab": {"role": "demo"}}, "without the course's extension"),
+        ({"cellId": "vscode-notebook-cell:/00.ipynb#W1"}, "VS Code"),
+        ({"colab": {"cell_id": "a"}}, "Colab"),
+    ],
+)
+def test_names_the_host_to_a_person_only(metadata, name, capsys, monkeypatch):
+    monkeypatch.setenv("VSCODE_PID", "1")
+    monkeypatch.setenv("TERM_PROGRAM", "vscode")
+    request = {"metadata": metadata, "content": {"allow_stdin": True}}
+    monkeypatch.setattr(host, "_shell", lambda: SimpleNamespace(parent_header=request))
+    ready()
+    said = capsys.readouterr().out
+    assert name in said
+    assert ("toolbar" in said) == ("dslab_extension" in metadata) != ("dslab.restore(" in said)
+    request["content"]["allow_stdin"] = False
+    ready()
+    assert capsys.readouterr().out == "Ready: this Python has everything that the notebooks need.\n"

@@ -28,6 +28,7 @@ The notebooks need the course's package, which is installed there and is not in 
 _ROUTINE = """## Hand in
 
 Press *Hand in* in a notebook's toolbar, and download the file. **Then upload it where your lecturer asks.**
+If the toolbar lacks the button, as in VS Code, run the cell with the progress card: the button appears below it.
 
 ## Get corrections
 

@@ -8,7 +8,8 @@ export function activate({ onNotebook }) {
       const kernel = sessionContext.session?.kernel;
       if (!kernel) return;
       const send = kernel.requestExecute.bind(kernel);
-      kernel.requestExecute = (content, disposeOnDone, metadata) => send(content, disposeOnDone, { ...metadata, dslab_extension: true });
+      kernel.requestExecute = (content, disposeOnDone, metadata) =>
+        send(content, disposeOnDone, { ...metadata, dslab_extension: true });
     };
     sessionContext.kernelChanged.connect(mark);
     mark();

@@ -1,0 +1,96 @@
+"""Shows the course's code cells for copying, where the extension's *Restore this cell* is missing.
+
+It changes no cell: an editor would overwrite a changed file, and the grader would prefer the old answer to a new cell.
+"""
+
+from __future__ import annotations
+
+from difflib import get_close_matches
+from html import escape
+from pathlib import Path, PureWindowsPath
+from typing import Any
+
+from IPython.display import display
+
+from dslab.contents import CELLS, Exercise, Notebook, course_folder, read_data, read_outline
+from dslab.sim import DslabError
+
+from ..shell import notebook_shell
+from .answers import last_run, normalized, saved_answer
+
+Groups = dict[str, list[str]]  # the texts of cells, by a heading
+_HOW = (
+    "Copy a cell's text from below, and paste it over the text of your cell. If you have deleted that cell, paste it "
+    'into a new code cell. To keep your version, first copy it into a new text cell, without the line "exercise: …".'
+)
+_BOX = "user-select: all; -webkit-user-select: all; white-space: pre-wrap; border: 1px solid; padding: 8px; margin: 8px"
+
+
+def restore(name: str = "") -> None:
+    """Shows code cells as the course gave them, so that you can copy them. It changes nothing in your notebook.
+
+    Args:
+        name: of an exercise, such as "start-echo", or of a notebook, such as "02-consensus".
+
+    Raises:
+        DslabError: the course has nothing of this name, or lacks its file of cells.
+    """
+    groups = _groups_named(PureWindowsPath(str(name).strip()).name.removesuffix(".ipynb"))
+    text, html = _HOW, f"<p>{escape(_HOW)}</p>"
+    for number, (heading, sources) in enumerate(groups.items()):
+        text += "\n\n".join(["", f"{heading}:", *sources])
+        boxes = "".join(f'<pre style="{_BOX}">{escape(source)}</pre>' for source in sources)
+        html += f"<details{'' if number else ' open'}><summary>{escape(heading)}</summary>{boxes}</details>"
+    if notebook_shell() is None:
+        print(text)
+    else:
+        display({"text/plain": text, "text/html": html}, raw=True)
+
+
+def _groups_named(name: str) -> Groups:
+    folder = course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
+    course, cells = read_outline(folder), read_data(folder, CELLS)
+    if not course or any(notebook.name not in cells for notebook in course):
+        raise DslabError("the course's folder `data` is incomplete: get it back with `python -m dslab update`")
+    groups: Groups = {}
+    known = []
+    for notebook in course:
+        known += [notebook.name, *(exercise.id for exercise in notebook.exercises)]
+        for exercise in notebook.exercises:
+            if exercise.id == name:
+                groups |= _exercise_groups(exercise, cells[notebook.name], folder / notebook.place)
+        if notebook.name == name:
+            groups |= _part_groups(notebook, cells[name])
+    if not groups:
+        example = (get_close_matches(name, known) or known)[0]
+        raise DslabError(
+            f"{name!r} names no exercise or notebook. Give the name at the top of the answer's cell, "
+            f'or that of the notebook, as in restore("{example}").'
+        )
+    return groups
+
+
+def _exercise_groups(exercise: Exercise, cells: list[dict[str, Any]], file: Path) -> Groups:
+    """Returns the skeleton, the checks, and the student's answer, whose cell may have been deleted by accident."""
+    groups: Groups = {}
+    for cell in cells:
+        about = cell.get("metadata", {}).get("dslab", {})
+        if about.get("exercise") == exercise.id:
+            heading = "The skeleton" if about["role"] == "answer" else "The checks"
+            groups.setdefault(heading, []).append(cell["source"])
+    run = last_run(notebook_shell(), exercise.id, exercise.names)
+    own = run.code if run else saved_answer(file, exercise.id)
+    if own and normalized(own) not in map(normalized, groups.get("The skeleton", [])):
+        groups["Your version that ran last" if run else "Your saved version"] = [own]
+    return groups
+
+
+def _part_groups(notebook: Notebook, cells: list[dict[str, Any]]) -> Groups:
+    headings = {part.cell: f"{part.number} {part.title}".strip() for part in notebook.parts}
+    groups: Groups = {}
+    heading = "At the top"
+    for cell in cells:
+        heading = headings.get(cell["id"], heading)
+        if "source" in cell:
+            groups.setdefault(heading, []).append(cell["source"])
+    return groups
