@@ -37,6 +37,12 @@ def current_request() -> dict[str, Any]:
     return getattr(_shell(), "parent_header", None) or {}
 
 
+def cell_id(request: dict[str, Any]) -> str:
+    """Returns the id of the cell that a request runs, or "". VS Code's is an address, and not the id in the file."""
+    about_cell = request.get("metadata") or {}
+    return str(about_cell.get("cellId") or about_cell.get("colab", {}).get("cell_id") or "")
+
+
 def notebook_path() -> str:
     """Returns the notebook's path as the host named it when the kernel started; "" if it named none."""
     names = vars(sys.modules["__main__"])

@@ -22,6 +22,7 @@ from IPython.display import clear_output, display
 from dslab.places import PACKAGE
 from dslab.sim import watchdog
 from dslab.widgets.needed import Cell
+from dslab.widgets.shell import cell_errors, watch_cells
 
 from . import browser, recorded
 from .elsewhere import NotHere, Refusals
@@ -70,7 +71,7 @@ class Runner:
             told += self._lacks(cell, result.error_in_exec)
             if told[earlier:]:
                 self._go_on_without(cell, before, told[earlier])
-                getattr(self._shell.history_manager, "exceptions", {}).pop(result.execution_count, None)
+                cell_errors.pop((len(self._shell.history_manager.input_hist_raw) - 1, raw_cell.rstrip("\n")), None)
         return result
 
     def _lacks(self, cell: Cell, error: BaseException | None) -> list[str]:
@@ -124,6 +125,7 @@ def start() -> None:
     runner = Runner(shell)
     shell.kernel.run, shell.run_cell, shell.get_parent = runner.run, runner.run_cell, shell.kernel.get_parent
     shell.Completer.use_jedi = False    # the site leaves it out
+    watch_cells()
     runner.refusals.guard_calls()
     sys.meta_path.insert(0, OnDemand(runner.refusals))
     sys.path[:] = [*filter(None, sys.path), ""]     # each look into the working folder is a question to the page

@@ -32,7 +32,8 @@ def make_control(control: Control) -> Any:
     label = f"{control.label} ({control.unit})" if control.unit else control.label
     if control.kind == "button":
         return ipywidgets.Button(description=label, tooltip=control.help)
-    traits = {"description": label, "tooltip": control.help, "value": control.value}
+    tooltip = "tooltip" if hasattr(ipywidgets.DOMWidget, "tooltip") else "description_tooltip"  # in ipywidgets 7
+    traits = {"description": label, tooltip: control.help, "value": control.value}
     if control.kind == "choice":
         return ipywidgets.Dropdown(options=[(title, value) for value, title in control.options], **traits)
     if control.kind == "switch":

@@ -42,6 +42,11 @@ def module_name(frame: FrameType) -> str:
     return str(frame.f_globals.get("__name__"))
 
 
+def is_cell(file: str) -> bool:
+    """Whether this names a cell's text. That has no time of change, except in IPython 7, which lists its cells."""
+    return linecache.cache.get(file, ())[1:2] == (None,) or file in getattr(linecache, "_ipython_cache", ())
+
+
 def is_own_frame(frame: FrameType) -> bool:
     """Whether the user has written this code. Generated methods, such as those of a dataclass, have no source."""
     return is_own(module_name(frame)) and not (frame.f_code.co_filename.startswith("<")

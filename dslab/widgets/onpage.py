@@ -11,6 +11,8 @@ import ipywidgets
 import traitlets
 from IPython.core.interactiveshell import InteractiveShell
 
+from dslab.host import cell_id
+
 from .bundle import loader
 
 MISSED = {"do": "missed"}  # a page says this if it was too busy to listen when the widget opened
@@ -103,10 +105,10 @@ class OnPage(InCell, anywidget.AnyWidget):
 
 
 def _running() -> tuple[str, str]:
-    """The cell that runs now and the id of this run, as JupyterLab names them; elsewhere two empty texts."""
+    """The cell that runs now and the id of this run, as the host names them; empty texts if it does not."""
     shell = InteractiveShell.instance() if InteractiveShell.initialized() else None
     message = shell.get_parent() if shell and hasattr(shell, "get_parent") else {}
-    return message.get("metadata", {}).get("cellId", ""), message.get("header", {}).get("msg_id", "")
+    return cell_id(message), message.get("header", {}).get("msg_id", "")
 
 
 def _leave_page(_result: Any) -> None:

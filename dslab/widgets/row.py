@@ -53,7 +53,8 @@ class Row(InCell, ipywidgets.Box):
         locked = all(about[SVG].get("locked") for _, about in bundles)
         view = {"application/vnd.jupyter.widget-view+json":
                 {"version_major": 2, "version_minor": 0, "model_id": self.model_id}}
-        return saved(view, words, _stacked([data[SVG] for data, _ in bundles]), locked)
+        for_host = bundles[0][1]    # by which Colab knows that the output needs its manager of custom widgets
+        return saved((view, for_host), words, _stacked([data[SVG] for data, _ in bundles]), locked)
 
 
 def _stacked(pictures: list[str]) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import linecache
 import re
 import textwrap
 import traceback
@@ -14,7 +13,7 @@ from dslab import places
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
 from dslab.sim.feedback import Fact, Verbatim, feedback_lines
-from dslab.sim.frames import prepare_post_mortem, stack_lines
+from dslab.sim.frames import is_cell, prepare_post_mortem, stack_lines
 from dslab.sim.schedule import call
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import count
@@ -242,7 +241,7 @@ def _exception_line(error: DslabError) -> str:
         return sentence(cause)
     what = f"{type(cause).__name__}: {cause}".rstrip(": ")
     last = next((frame for frame in reversed(frames) if frame.filename in importer.paths), frames[-1])
-    if linecache.cache.get(frames[-1].filename, ())[1:2] == (None,):    # a cell, and not a library
+    if is_cell(frames[-1].filename):    # and not a library
         last = frames[-1]
     file = importer.paths.get(last.filename, "your answer")
     return f"line {last.lineno} of {file}, `{last.line}`, stops with {what}."

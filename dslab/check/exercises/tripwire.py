@@ -10,7 +10,6 @@ that is handed in, is the student's.
 from __future__ import annotations
 
 import inspect
-import linecache
 import sys
 import threading
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -23,6 +22,7 @@ from typing import Any
 
 from dslab.places import PACKAGE
 from dslab.sim import Client, Node
+from dslab.sim.frames import is_cell
 
 from .importer import importer
 
@@ -151,7 +151,7 @@ def _is_executed_text(function: FunctionType) -> bool:
     file, module = function.__code__.co_filename, sys.modules.get(str(function.__globals__.get("__name__")))
     if getattr(module, "__dict__", None) is function.__globals__ and file == getattr(module, "__file__", None):
         return not function.__globals__["__name__"].startswith("dslab.") and file not in importer.paths
-    return file == "<string>" or linecache.cache.get(file, ())[1:2] != (None,)  # a cell has no time of change
+    return file == "<string>" or not is_cell(file)
 
 
 @cache

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import hashlib
 import json
 import re
@@ -13,9 +12,11 @@ from typing import Any, NamedTuple
 
 from dslab.moved import NEW_NAME
 
+from ..shell import cell_errors
+
 
 class Run(NamedTuple):
-    """A cell that a kernel has run; `error` is the last line of what stopped it, or ""."""
+    """A cell that a kernel has run; `error` is the last line of what stopped it, `UNKNOWN_END`, or ""."""
 
     code: str
     error: str
@@ -40,7 +41,7 @@ def last_run(shell: Any, exercise: str, names: Sequence[str] = ()) -> Run | None
     wanted = re.compile("|".join(ways), re.MULTILINE)
     for number, code in reversed(list(enumerate(getattr(history, "input_hist_raw", ())))):
         if wanted.search(code) and "yours_or(" not in code:
-            return Run(code, _error(shell, number, code))
+            return Run(code, cell_errors.get((number, code), ""))
     return None
 
 
@@ -61,15 +62,3 @@ def is_model_answer(code: str) -> bool:
 
 def _marker(exercise: str) -> str:
     return rf"^[ \t]*(?:#|//) -+ exercise: {re.escape(exercise)}(?![\w-])"
-
-
-def _error(shell: Any, number: int, code: str) -> str:
-    """IPython keeps each cell's exception from version 9 on; in an older one, only a wrong syntax can be found."""
-    if hasattr(shell.history_manager, "exceptions"):
-        error = shell.history_manager.exceptions.get(number)
-        return re.sub(r"\(\d+\.py, line", "(line", f"{error['ename']}: {error['evalue']}".rstrip(": ")) if error else ""
-    try:
-        compile(shell.transform_cell(code), "answer", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
-    except SyntaxError as error:
-        return f"{type(error).__name__}: {error.msg} (line {error.lineno})"
-    return ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import builtins
 import json
 import re
 import sys
@@ -39,6 +40,7 @@ from dslab.check.exercises.modules import (
 )
 from dslab.check.exercises.own_work import BUILDS
 from dslab.contents import Exercise, Notebook, course_folder, read_outline
+from dslab.host import cell_id, current_request
 from dslab.sim.bytecode import is_own, reached_from
 from dslab.sim.wording import listed
 
@@ -47,6 +49,7 @@ from .answers import digest
 from .libraries import foreign_libraries
 
 _MARKER = re.compile(r"^[ \t]*(?:#|//) -+ (?:exercise|model answer): ([\w-]+)", re.MULTILINE)
+_MAY_DEFINE_ANYTHING = re.compile(r"import +\*|%run |%store |\bexec\(|\bglobals\(")
 
 
 class CodeCell(NamedTuple):
@@ -178,7 +181,7 @@ class Workspace:
 
     def _before_cell(self, info: Any) -> None:
         """Reloads an answer before a cell, such as a check or a lab, looks up its name."""
-        cell = CodeCell(info.raw_cell, getattr(info, "cell_id", None) or "")
+        cell = CodeCell(info.raw_cell, cell_id(current_request()) if info.store_history else "")
         self.ran = [old for old in self.ran if old.code != cell.code and not (cell.id and old.id == cell.id)] + [cell]
         if self._loaded and find_modules(self._loaded[0], self._read) != self._loaded[1]:
             self._serve(NO_MODULES)
@@ -207,7 +210,8 @@ class Workspace:
         """Returns the answer to an exercise, if its cell has run."""
         saved = _saved_cells(self.folder / Path(notebook.place).name)
         ids = dict(saved)
-        ran = [CodeCell(cell.code, cell.id or ids.get(cell.code, "")) for cell in self.ran]
+        ran = [cell if cell.id and ":" not in cell.id else CodeCell(cell.code, ids.get(cell.code, cell.id))
+               for cell in self.ran]        # VS Code sends an address in place of the id
         own: CodeCell | None = None
         for cell in ran:
             has_its_cell = own and own.exercise and own.id and (not saved or own.id in ids.values())
@@ -232,6 +236,22 @@ class Workspace:
         texts = [code, *(find_modules([code], self._read).files.values() if starred(code) else ())]
         return any(name in text and name in _names(text)[0] and not changing_line(text, name)
                    for text in texts for name in names)
+
+    def removed_name(self, answer: str, exercise: Exercise) -> str:
+        """Returns a name that the check or the answer needs, and that only a cell's earlier text defined; else ""."""
+        is_marked = CodeCell(answer, "").exercise == exercise.id
+        present = {cell.code.strip() for cell in self.ran
+                   if not (is_marked and cell.exercise == exercise.id) or cell.code.strip() == answer.strip()}
+        for name in sorted({*exercise.names, *_names(answer)[1]} & self.shell.user_ns.keys() - vars(builtins).keys()):
+            for code in reversed(self.shell.history_manager.input_hist_raw):
+                if _MAY_DEFINE_ANYTHING.search(code) or re.search(rf"(?:\A\s*%%(?s:.*)|global .*)\b{name}\b", code):
+                    break
+                if name in code and name in _names(code)[0] and "yours_or(" not in code:
+                    is_own_code = re.search(rf"^(?:(?:async +)?def|class) +{name}\b|^{name} *[:=]", code, re.MULTILINE)
+                    if is_own_code and code.strip() not in present:
+                        return name
+                    break
+        return ""
 
     def refusal(self, notebook: Notebook, exercise: Exercise) -> str:
         """Reloads an answer if its files have changed. Returns why it must not be judged, or ""."""

@@ -25,11 +25,11 @@ from IPython.display import display
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.grading_mode import is_in_grader
 from dslab.contents import Exercise, Notebook, course_folder, read_contents, read_outline
-from dslab.host import has_extension
+from dslab.host import cell_id, has_extension
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE
 
-from ..shell import notebook_shell, request_of_person
+from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
 from .answers import Run, digest, is_model_answer, last_run, normalized, saved_answer
 from .cards import Cards
 from .files import Workspace, with_files
@@ -152,9 +152,15 @@ class _Check:
     def refuse_failed_answer(self) -> None:
         if not (self.run and self.run.error.startswith(("SyntaxError", "IndentationError"))):
             self.refuse_unusable_answer()       # which reads the cell's imports
+        if self.run and self.run.error == UNKNOWN_END:
+            raise NotJudged(f"{self.name}: A cell stopped with an error before `import dslab` ran, and it may have "
+                            "been your answer's. Run your answer's cell, and check again.") from None
         if self.run and self.run.error:
             raise NotJudged(f"{self.name}: Your answer's cell stopped with `{self.run.error}`. "
                             "Correct that, run the cell, and check again.") from None
+        if _workspace and self.exercise and (name := _workspace.removed_name(self.code, self.exercise)):
+            raise NotJudged(f"{self.name}: Your answer does not define `{name}` any more, but that name is still "
+                            "needed. Define it, run that cell, and check again.") from None
 
     def passed(self, tried: str) -> str:
         """Notes it, and gives the card."""
@@ -189,8 +195,8 @@ class _Check:
 
 
 def _which_check(exercise: Exercise, request: dict[str, Any], name: str) -> str | None:
-    """JupyterLab tells the id of the running cell. Other editors don't, so its text is the second clue."""
-    cell = request.get("metadata", {}).get("cellId")
+    """Not every host tells the id of the running cell, so its text is the second clue."""
+    cell = cell_id(request)
     text = hashlib.sha256("".join(request["content"].get("code", "").split()).encode()).hexdigest()
     for check, start in exercise.checks.items():
         if check == cell or text.startswith(start) or (name and len(exercise.checks) == 1):
@@ -316,3 +322,4 @@ def _handle_exceptions(shell: Any) -> None:
 # Every check imports this module before its cell looks up the answer's name.
 if hasattr(_shell := notebook_shell(), "custom_exceptions"):
     _handle_exceptions(_shell)
+    watch_cells()       # if dslab was imported before the kernel had started
