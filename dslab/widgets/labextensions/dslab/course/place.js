@@ -36,7 +36,23 @@ export function followReader(app, panel, isReloading, moved) {
   for (const kind of ["wheel", "touchmove", "pointerdown", "keydown"]) {
     content.node.addEventListener(kind, () => { hasScrolled = true; }, { capture: true, passive: true });
   }
-  content.outerNode.addEventListener("scrollend", () => hasScrolled && note(cellInSight(content)));
+  afterScrolling(content.outerNode, () => hasScrolled && panel.isVisible && note(cellInSight(content)));
+}
+
+/**
+ * Calls `listener` whenever scrolling ends. Safari before 26.2 has no event for that, so there a pause counts.
+ * @param {HTMLElement} scroller @param {() => unknown} listener
+ */
+function afterScrolling(scroller, listener) {
+  if (scroller.onscrollend !== undefined) {
+    scroller.addEventListener("scrollend", listener);
+    return;
+  }
+  let timer;
+  scroller.addEventListener("scroll", () => {
+    clearTimeout(timer);
+    timer = setTimeout(listener, 200);
+  });
 }
 
 /**
