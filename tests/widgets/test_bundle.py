@@ -106,4 +106,4 @@ def test_a_browser_that_cannot_unpack_the_program_says_so():
     """Safari before 16.4."""
     node = ["node", "--input-type=module", "-e", RENDER, Lab(raft.cluster(3), until=20)._esm]
     done = subprocess.run(node, text=True, capture_output=True, check=False)
-    assert done.stdout.startswith("This browser is too old") and "Safari 16.4" in done.stdout, done.stderr
+    assert done.stdout.startswith("This browser is too old") and "Safari 17.6" in done.stdout, done.stderr

@@ -42,7 +42,7 @@ async function commonProgram({ model, el }) {
 export async function loadAndRender(name, widget) {
   if (!globalThis.DecompressionStream) {
     widget.el.textContent = "This browser is too old to unpack the widget (it has no DecompressionStream): "
-      + "open the notebook in Safari 16.4, Firefox 115, Chrome 111 or newer.";
+      + "open the notebook in Safari 17.6, Firefox 128, Chrome 123 or newer.";
     return undefined;
   }
   if (widget.el.ownerDocument) joinNotebook(widget.el);
