@@ -109,7 +109,7 @@ def _check(notebook: OwnNotebook, endless: Sequence[str], tell: Callable[..., No
 def main(path: str, snapshot: str, journal: str, *endless: str) -> None:
     """As `check`, for a snapshot of the notebook at `path`. Each report is a line of JSON in the file `journal`."""
     def tell(**news: object) -> None:
-        with open(journal, "a", encoding="utf-8") as file:
+        with Path(journal).open("a", encoding="utf-8") as file:
             print(json.dumps(news), file=file)
 
     end_with_input()

@@ -53,6 +53,11 @@ class HandInButton(OnPage):
     def __repr__(self) -> str:
         return "Run this cell to get the button Hand in."
 
+    def close(self) -> None:
+        """Also ends its check."""
+        self.do_stop()
+        super().close()
+
     def _reply(self, _widget: Any, request: dict[str, Any], _buffers: Any) -> None:
         try:
             reply = {"value": getattr(self, f"do_{request['do']}")(*request["values"])}

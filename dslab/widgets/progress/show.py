@@ -84,11 +84,15 @@ def progress(notebook: str = "") -> None:
         print(Progress(name).card.text)
         return
     shown = Progress(name, personal=request_of_person() is not None)
-    _shown[name] = display(shown, display_id=True)
+    button = None
     if request_of_person() and not has_extension() and shown.shown_in.exercises:
         from .hand_in import HandInButton  # a check needs no widgets
 
-        display(HandInButton(notebook_shell(), Path(shown.shown_in.place).name))
+        button = HandInButton(notebook_shell(), Path(shown.shown_in.place).name)
+    _shown[name] = display(shown, display_id=True)
+    if button:
+        # VS Code clears a cell's old output late, and then forgets its last display id. That must not be the card's.
+        display(button, display_id=True)
 
 
 def _record(folder: Path, course: list[Notebook], screen: dict[str, str]) -> Record:
