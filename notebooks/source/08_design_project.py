@@ -478,7 +478,8 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # ### What to hand in
 #
 # Hand in one zip file with your code, `claims.toml`, `design.md`, your failing run and any tests. The button *Hand in*
-# in the toolbar makes it from your project's folder, and you upload it. Without that button, zip the folder yourself.
+# in the toolbar makes it from your project's folder, and you upload it. Without that button, run
+# `!python -m zipfile -c my-project.zip my-project` in a cell.
 # You see no points, so first try several new seeds. If a guarantee still breaks, repair your design or state less.
 #
 # You get a report that plays a failing run for each broken guarantee. If the search found that run, you can also open

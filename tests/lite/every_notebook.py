@@ -19,6 +19,7 @@ from playwright.sync_api import sync_playwright
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
+from dslab.commands.ready import _WITH_BUTTONS
 from dslab.grading.reading import regions
 from dslab.publishing.lab.site import FIRST
 from tests.lite import firefox
@@ -79,6 +80,8 @@ def differences(cells, saved):
         before, tags = saved[cell["id"]], cell["metadata"].get("tags", ())
         is_card = any(one.get("metadata", {}).get("dslab") for one in cell["outputs"])
         now, then = text_of(cell["outputs"]).split(), text_of(before["outputs"]).split()
+        if cell["id"] == "start-ready":     # a person is also told about the host
+            then += f"Python runs in your browser, and only this browser keeps your work. {_WITH_BUTTONS}".split()
         if not is_card and now != then and not any(tag.startswith("nbval-") for tag in tags):
             yield f"{cell['id']} says {' '.join(now)[:300]!r}, and not {' '.join(then)[:300]!r}"
 

@@ -20,8 +20,8 @@ from .answers import last_run, normalized, saved_answer
 
 Groups = dict[str, list[str]]  # the texts of cells, by a heading
 _HOW = (
-    "Copy a cell's text from below, and paste it over the text of your cell. If you have deleted that cell, paste it "
-    'into a new code cell. To keep your version, first copy it into a new text cell, without the line "exercise: …".'
+    'To keep your version, first copy it into a new text cell, without the line "exercise: …". Then copy a text from '
+    "below, and paste it over that of your code cell. If you have deleted that cell, paste it into a new one."
 )
 _BOX = "user-select: all; -webkit-user-select: all; white-space: pre-wrap; border: 1px solid; padding: 8px; margin: 8px"
 

@@ -8,8 +8,10 @@ export function activate({ onNotebook }) {
       const kernel = sessionContext.session?.kernel;
       if (!kernel) return;
       const send = kernel.requestExecute.bind(kernel);
-      kernel.requestExecute = (content, disposeOnDone, metadata) =>
+      /** @type {(content: object, disposeOnDone?: boolean, metadata?: object) => any} */
+      const sendMarked = (content, disposeOnDone, metadata) =>
         send(content, disposeOnDone, { ...metadata, dslab_extension: true });
+      kernel.requestExecute = sendMarked;
     };
     sessionContext.kernelChanged.connect(mark);
     mark();
