@@ -3,7 +3,7 @@ import { createKeyList } from "../panels/keylist.js";
 import { playKeyRows } from "../panels/keytable.js";
 import { questionInTrait } from "../panels/standalone.js";
 import { h, setAttrs } from "../shared/format.js";
-import { designPixel, layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
+import { canFillWindow, designPixel, layoutMode, OWN_KEYS, watchRoom, watchTheme } from "../shared/host.js";
 import { reachPython, runButton } from "../shared/kernel.js";
 import { createSpeaker, keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
@@ -102,6 +102,8 @@ export function renderChart({ model, el, presenting = false }) {
 
   function menuItems() {
     const usable = chart.height > 0 && !chart.asking;
+    const isEmpty = !usable && !canFillWindow(doc);
+    if (isEmpty) return [{ name: "table", label: "Table view", icon: "table", disabled: "the chart is not shown yet", run: toggleTable }];
     return [
       usable && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
       ...panels.items(),
