@@ -84,7 +84,9 @@ def prepare_post_mortem(shown: BaseException, error: BaseException | None) -> No
     for entry in reversed(own_stack(error)[1]):
         traceback = TracebackType(traceback, entry.tb_frame, entry.tb_lasti, entry.tb_lineno)
     if traceback is not None and getattr(sys, "last_value", None) is shown:
-        shown.__traceback__ = sys.last_traceback = traceback
+        shown.__traceback__ = traceback
+        # An older IPython reads this one, and drops the first frame as its own.
+        sys.last_traceback = TracebackType(traceback, traceback.tb_frame, traceback.tb_lasti, traceback.tb_lineno)
 
 
 def stack_lines(error: BaseException | None) -> list[str]:

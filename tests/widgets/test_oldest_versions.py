@@ -136,6 +136,7 @@ def test_a_verdict_is_about_the_answer_that_ran_last(kernel):
     assert "line 3 of your answer, `return 1 / 0`" in kernel.check(MARKER + "def echo_back(command):\n    return 1 / 0")
 
 
+@pytest.mark.parametrize("kernel", ["oldest", only_thorough("IPython 8")], indirect=True)
 def test_labs_show_and_follow_the_page(kernel):
     kernel.host = "Colab"
     assert PASSED in kernel.check(MARKER + "hello", MARKER + RIGHT), (
