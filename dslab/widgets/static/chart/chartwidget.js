@@ -102,8 +102,7 @@ export function renderChart({ model, el, presenting = false }) {
 
   function menuItems() {
     const usable = chart.height > 0 && !chart.asking;
-    const isEmpty = !usable && !canFillWindow(doc);
-    if (isEmpty) return [{ name: "table", label: "Table view", icon: "table", disabled: "the chart is not shown yet", run: toggleTable }];
+    if (!usable && !canFillWindow(doc)) return [{ name: "table", label: "Table view", icon: "table", disabled: "the chart is not shown yet", run: toggleTable }];
     return [
       usable && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
       ...panels.items(),
