@@ -16,6 +16,9 @@ install_debian_packages() {
     has nc.openbsd || packages+=(netcat-openbsd)
     has etcd || packages+=(etcd-server)
     has haproxy || has /usr/sbin/haproxy || packages+=(haproxy)
+    has firefox-esr || has firefox || packages+=(firefox-esr)
+    has WebKitWebDriver || packages+=(webkit2gtk-driver)
+    has Xvfb || packages+=(xvfb)
     fc-list 2>/dev/null | grep -i dejavu >/dev/null || packages+=(fontconfig fonts-dejavu-core)
 
     if [ ${#packages[@]} -eq 0 ]; then return; fi
@@ -66,6 +69,20 @@ install_python() {
     fi && touch "$folder/installed"
 }
 
+# Debian has no package of Firefox's driver.
+install_geckodriver() {
+    local folder=$TOOLS/geckodriver
+    export PATH=$PATH:$folder/bin
+    if geckodriver --version >/dev/null 2>&1; then return; fi
+    if ! has micromamba; then
+        echo "The test in Firefox will fail until you install geckodriver, or micromamba to fetch it." >&2
+        return
+    fi
+    echo "Installing geckodriver"
+    rm -rf "$folder"
+    micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge geckodriver
+}
+
 # pyenv builds Python without profile-guided optimisation. conda-forge's build of the same version runs the tests sooner.
 # If this makes no .venv, the test command makes one from python3.
 install_optimised_environment() {
@@ -80,6 +97,7 @@ install_optimised_environment() {
 install_test_programs() {
     local version
     install_debian_packages
+    install_geckodriver
     install_uv
     install_command nbgrader 0.9.6  # our grader must agree with it, and it pins other versions
     install_command sslyze 6.3.1    # scans our TLS server; it is under the AGPL, and is only called as a command

@@ -30,9 +30,11 @@ jobs:
       - name: Allow the grader's sandbox
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # Ubuntu's Chromium is a snap, which the sandbox can't run. This image is Debian 12 with a recent Node.js.
+      # Debian has no geckodriver, so the runner lends its own.
       - name: Run the stage
         run: |
           docker run --rm --init --shm-size 2g --env CI --volume "$PWD":/checkout:ro \
+            --volume "$GECKOWEBDRIVER/geckodriver":/usr/local/bin/geckodriver:ro \
             --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
             --security-opt systempaths=unconfined node:22-bookworm bash -ec '
               apt-get update -qq

@@ -13,8 +13,8 @@ from pathlib import Path
 import websocket
 
 # It looks up no name, so it reaches only addresses that are written as numbers.
-_SETTINGS = {"network.dns.disabled": True, "network.proxy.type": 0, "network.trr.mode": 5,
-             "network.captive-portal-service.enabled": False, "network.connectivity-service.enabled": False}
+OFFLINE = {"network.dns.disabled": True, "network.proxy.type": 0, "network.trr.mode": 5,
+           "network.captive-portal-service.enabled": False, "network.connectivity-service.enabled": False}
 _APPEARS = """async (selector) => {
   for (let tries = 0; !document.querySelector(selector)?.checkVisibility(); tries++) {
     if (tries > 1200) throw new Error(`${selector} does not appear`);
@@ -80,7 +80,7 @@ class Page:
 @contextlib.contextmanager
 def opened(profile, screen):
     """As `opened` in visit.py."""
-    lines = (f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in _SETTINGS.items())
+    lines = (f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in OFFLINE.items())
     Path(profile, "user.js").write_text("".join(lines))
     program = shutil.which("firefox-esr") or "firefox"
     command = [program, "--headless", "--remote-debugging-port=0", "--profile", profile]
