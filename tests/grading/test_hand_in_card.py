@@ -1,4 +1,4 @@
-"""*Hand in* below the progress card gives out what it has checked, and the class grader gives the points that it shows."""
+"""*Hand in* below the progress card gives out what it has checked, and the class grader gives the shown points."""
 
 import json
 import sys

@@ -61,7 +61,7 @@ class HandInButton(OnPage):
     def _reply(self, _widget: Any, request: dict[str, Any], _buffers: Any) -> None:
         try:
             reply = {"value": getattr(self, f"do_{request['do']}")(*request["values"])}
-        except Exception as error:      # the page would otherwise wait for ever
+        except Exception as error:  # the page would otherwise wait for ever
             reply = {"error": str(error) or type(error).__name__}
         self.send({"id": request["id"], **reply})
 
@@ -76,8 +76,10 @@ class HandInButton(OnPage):
         if self._host == "colab":
             return {"name": self._path.name}
         if not self._path.is_file():
-            raise DslabError(f"there is no file {self._path}. If you have renamed or moved the notebook, save it, "
-                             "shut down its kernel, and run this cell again")
+            raise DslabError(
+                f"there is no file {self._path}. If you have renamed or moved the notebook, save it, "
+                "shut down its kernel, and run this cell again"
+            )
         return {"name": self._path.name, "saved": self._path.stat().st_mtime}
 
     def do_snapshot(self) -> None:
@@ -92,8 +94,16 @@ class HandInButton(OnPage):
         snapshot, self._journal = scratch / "snapshot", scratch / "journal"
         snapshot.write_bytes(self._notebook)
         self._journal.touch()
-        self._process = start_module("dslab.grading.hand_in_button", self._path, snapshot, self._journal, *endless,
-                                     cwd=self._path.parent, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
+        self._process = start_module(
+            "dslab.grading.hand_in_button",
+            self._path,
+            snapshot,
+            self._journal,
+            *endless,
+            cwd=self._path.parent,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+        )
         self._cleanup.enter_context(self._process)
         self._cleanup.callback(self._process.kill)
 
@@ -112,7 +122,7 @@ class HandInButton(OnPage):
     def do_download(self, name: str) -> dict[str, str]:
         """Gives out the snapshot. Returns the `path` to which it was written, or the `content` for the browser."""
         sources = _sources(self._notebook)
-        ran = self._shell.history_manager.input_hist_raw[self._cells_run:]
+        ran = self._shell.history_manager.input_hist_raw[self._cells_run :]
         new_code = {tuple(code.split()) for code in ran} - {tuple(code.split()) for code in sources}
         if new_code or _sources(self._read_notebook()) != sources or self._read_files([*self._files]) != self._files:
             raise DslabError("your work has changed since it was checked. Close this, and press Hand in again")

@@ -72,7 +72,7 @@ export function openDialog(title, parent = null) {
   const upload = element("p", { ariaLive: "polite" }, "This uploads nothing. Download your work, and upload it where your lecturer asks.");
   const cancel = element("button", { autofocus: true, onclick: () => dialog.close() }, "Cancel");
   const skip = element("button", { hidden: true }), footer = element("footer", {}, skip, cancel);
-  const dialog = element("dialog", { className: "dslab-hand-in", ariaLabel: title },
+  const dialog = element("dialog", { className: "dslab-hand-in", ariaLabel: title, tabIndex: -1 },
     element("h2", {}, title), status, bar, parts, contents, upload, footer);
   dialog.onclose = () => { closed.abort(); dialog.remove(); };
   (parent ?? document.body).append(dialog);
@@ -87,6 +87,7 @@ export function openDialog(title, parent = null) {
     progress(text, fraction = 0) {
       status.textContent = text;
       bar.value = fraction;
+      if (document.activeElement === skip) dialog.focus();
       skip.hidden = true;
     },
     offerSkip: (onclick, textContent = "Skip this exercise") => Object.assign(skip, { hidden: false, onclick, textContent }),
