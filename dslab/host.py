@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 Host = Literal["jupyter", "site", "vscode", "colab"]
+COLAB_LINKS: dict[str, str] = {}  # what opens the other notebooks, by their places; filled by commands/colab.py
 
 
 def current_host() -> Host:

@@ -84,12 +84,16 @@ def test_pip_keeps_jupyter_is_not_asked_for_our_name_and_runs_until_it_succeeds(
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(subprocess, "run", pip)
     monkeypatch.setattr(sys, "path", sys.path.copy())
+    monkeypatch.setattr(colab, "COLAB_LINKS", {})
+    monkeypatch.setattr(colab, "address_in", lambda _: "https://github.com/uni/ds")
     monkeypatch.setattr(colab, "COLAB_MARK", tmp_path / "mark")
     with pytest.raises(RuntimeError, match="no index"):
         colab.set_up(shell, START)
     for _ in range(2):
         colab.set_up(shell, "notebooks/workshops/rings.ipynb")
     assert Path.cwd() == Path(shell.starting_dir) == ROOT / "notebooks/workshops"
+    assert colab.COLAB_LINKS["02-consensus.ipynb"] == f"{OPENS}/HEAD/colab/02-consensus.ipynb"
+    assert "workshops/rings.ipynb" not in colab.COLAB_LINKS
 
 
 def test_the_copies_follow_later_releases(give, tmp_path):

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.commands.course.binder import launch_link, link_in, starting_at, with_link
-from dslab.commands.course.colab import ADDRESS, LINKS, copy_of, git_address, with_colab
+from dslab.commands.course.colab import LINKS, address_in, copy_of, git_address, with_colab
 from dslab.commands.course.files import (
     COLAB,
     RELEASED,
@@ -100,7 +100,7 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
             files |= _model_answers(solutions or Solutions.asked(root), folder)
             files = with_front_page(files, root, folder, package)
             selection.check_made({"README.md": files.get("README.md", b"")})
-            address = (read(folder / ADDRESS) or b"").decode(errors="replace").strip() if colab is None else colab
+            address = address_in(folder) if colab is None else colab
             if address not in ("", "none") and package:
                 files = with_colab(files, git_address(address))
             _refuse_changed_leaks(selection, files, folder)
@@ -216,7 +216,7 @@ def main(argv: Sequence[str]) -> int:
         print(line)
     if link := link_in(files.get("README.md", b"")):
         print(f"Push {options.course}, not your repository with its solutions. Then this link launches it:\n  {link}")
-    if ADDRESS in files:
+    if LINKS in files:
         print(f"For Colab, push {options.course}, not your repository with its solutions, to"
-              f" {files[ADDRESS].decode().strip()}\n  The links for students are in {options.course / LINKS}")
+              f" {address_in(options.course)}\n  The links for students are in {options.course / LINKS}")
     return 0

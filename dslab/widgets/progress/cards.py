@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from dslab.contents import Exercise, Notebook
+from dslab.host import COLAB_LINKS, current_host
 from dslab.sim.wording import count
 
 from .pieces import button, card, segments, words
@@ -116,6 +117,9 @@ class Cards:
 
     def _link(self, notebook: Notebook, cell: str) -> str:
         """Return a link's attributes. In another notebook the cell is `itemref`, as a fragment breaks VS Code."""
+        if current_host() == "colab":   # an output's frame lies in no folder, and cannot scroll the notebook
+            link = COLAB_LINKS.get(notebook.place)
+            return f'href="{escape(link)}#scrollTo={quote(cell)}" target="_blank"' if link else "data-unlinked"
         folder = posixpath.dirname(self.here.place) if self.here else ""
         path = "" if notebook is self.here else quote(posixpath.relpath(f"/{notebook.place}", f"/{folder}"))
         fragment = f"#cell-id={quote(cell)}" if cell else ""
