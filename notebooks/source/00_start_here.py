@@ -4,8 +4,8 @@
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Click the picture below, or run its cell with
-# <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Run the cell below with
+# <kbd>Shift</kbd>+<kbd>Enter</kbd>, or in JupyterLab click its picture. Then do what the lab asks.
 
 # %% name="start-play" tags=["play"]
 from dslab import Lab
@@ -119,7 +119,7 @@ ready()
 #
 # The card says which notebooks to hand in. Press *Hand in* to see your points and get one file.
 # **Then upload that file where your lecturer asks.** If the toolbar lacks this button, run the cell with the notebook's
-# card. An *elective* part does not count towards your mark, and no exam asks about it.
+# card, and look below it. An *elective* part does not count towards your mark, and no exam asks about it.
 #
 # A numbered part usually ends with folded notes: definitions, a proof and problems. The [glossary](glossary.md)
 # has all their terms. In JupyterLab, you can also right-click a term to look it up.

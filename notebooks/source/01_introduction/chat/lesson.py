@@ -197,7 +197,8 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # Messages from Ada to Cem are slow this time.
 #
 # 1. Press play, and watch Cem's window.
-# 2. Choose *Fill the window* in the *Menu*. Then open the tab *Space-time*, which shows the timestamp of each event.
+# 2. Open the tab *Space-time*, which shows the timestamp of each event. If the *Menu* offers *Fill the window*,
+#    choose it for more room.
 
 # %% name="chat-own" tags=["play"] done=["end", ""]
 Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,
