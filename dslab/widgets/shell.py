@@ -64,10 +64,13 @@ def watch_cells() -> None:
 
 
 def _record_error(result: Any) -> None:
-    if result and not result.success and (shell := notebook_shell()):
-        cells = shell.history_manager.input_hist_raw
-        if result.info.raw_cell.strip() in cells[-1]:       # `%%capture` runs its body as another cell
-            cell_errors[len(cells) - 1, cells[-1]] = _error_of(result)
+    if not result or (shell := notebook_shell()) is None:
+        return
+    cells = shell.history_manager.input_hist_raw
+    if len(cells) <= 1:     # `%reset` has emptied the history, whose places will be used again
+        cell_errors.clear()
+    elif not result.success and result.info.raw_cell.strip() in cells[-1]:  # `%%capture` runs its body as a cell
+        cell_errors[len(cells) - 1, cells[-1]] = _error_of(result)
 
 
 def _error_of(result: Any) -> str:

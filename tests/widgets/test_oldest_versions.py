@@ -133,6 +133,17 @@ def test_a_verdict_is_about_the_answer_that_ran_last(kernel):
     kernel.run(MARKER + WITH_HELPER, "start-echo-exercise")
     kernel.run("def same(value):\n    return value", "moved")
     assert PASSED in kernel.check(MARKER + "def echo_back(command):\n    return same(command)")
+    for code in ("def same(value):\n    return value", "pass"):
+        kernel.run(code, "copy")
+    assert PASSED in kernel.check(), "a copy of the helper was overwritten, but its own cell is still there"
+    kernel.host = "JupyterLab"
+    kernel.run(RIGHT, "start-echo-exercise")
+    kernel.run(MARKER + "import copy", "upper-half")
+    assert PASSED in kernel.check(), "the answer's cell was split"
+    for setup, said in [("pass", "stopped with `NameError"), ("late = 1", PASSED)]:
+        kernel.run("%reset -f")
+        kernel.run(setup)
+        assert said in kernel.check(MARKER + "late\n" + RIGHT)
     assert "line 3 of your answer, `return 1 / 0`" in kernel.check(MARKER + "def echo_back(command):\n    return 1 / 0")
 
 

@@ -151,6 +151,7 @@ class Workspace:
         self.shell, self.folder = shell, Path(getattr(shell, "starting_dir", None) or Path.cwd())
         self.ran = [CodeCell(code, "") for code in shell.history_manager.input_hist_raw]
         self._given: set[str] = set()       # the lecturer's packages, which are neither reloaded nor refused
+        self._text_by_id: dict[str, str] = {}   # of two cells with the same text, `ran` has only the later
         self._loaded: tuple[list[str], Modules] | None = None
         self._error = ""        # with which loading that has stopped
         self._packages: set[str] = set()    # that were ever loaded; their files may be gone
@@ -183,6 +184,8 @@ class Workspace:
         """Reloads an answer before a cell, such as a check or a lab, looks up its name."""
         cell = CodeCell(info.raw_cell, cell_id(current_request()) if info.store_history else "")
         self.ran = [old for old in self.ran if old.code != cell.code and not (cell.id and old.id == cell.id)] + [cell]
+        if cell.id:
+            self._text_by_id[cell.id] = cell.code.strip()
         if self._loaded and find_modules(self._loaded[0], self._read) != self._loaded[1]:
             self._serve(NO_MODULES)
         if not self.has_modules():
@@ -239,9 +242,9 @@ class Workspace:
 
     def removed_name(self, answer: str, exercise: Exercise) -> str:
         """Returns a name that the check or the answer needs, and that only a cell's earlier text defined; else ""."""
-        is_marked = CodeCell(answer, "").exercise == exercise.id
-        present = {cell.code.strip() for cell in self.ran
-                   if not (is_marked and cell.exercise == exercise.id) or cell.code.strip() == answer.strip()}
+        present = {cell.code.strip() for cell in self.ran} | set(self._text_by_id.values())
+        if exercise.id in _MARKER.findall(answer):      # the marker tells earlier texts where a host sends no ids
+            present = {code for code in present if code == answer.strip() or exercise.id not in _MARKER.findall(code)}
         for name in sorted({*exercise.names, *_names(answer)[1]} & self.shell.user_ns.keys() - vars(builtins).keys()):
             for code in reversed(self.shell.history_manager.input_hist_raw):
                 if _MAY_DEFINE_ANYTHING.search(code) or re.search(rf"(?:\A\s*%%(?s:.*)|global .*)\b{name}\b", code):

@@ -163,8 +163,8 @@ class _Check:
             raise NotJudged(f"{self.name}: Your answer's cell stopped with `{self.run.error}`. "
                             "Correct that, run the cell, and check again.") from None
         if _workspace and self.exercise and (name := _workspace.removed_name(self.code, self.exercise)):
-            raise NotJudged(f"{self.name}: Your answer does not define `{name}` any more, but that name is still "
-                            "needed. Define it, run that cell, and check again.") from None
+            raise NotJudged(f"{self.name}: `{name}` is still needed, but the cell that it came from does not define "
+                            f"`{name}` any more. Run a cell that defines it, and check again.") from None
 
     def passed(self, tried: str) -> str:
         """Notes it, and gives the card."""
