@@ -59,7 +59,7 @@ def test_colab_hands_in_the_screen_and_its_modules_for_the_shown_points(button_i
         button.do_download("ours.zip")
 
 
-@pytest.mark.parametrize("change", ["saved", "run"])
+@pytest.mark.parametrize("change", ["saved", "moved", "run"])
 def test_an_answer_that_changed_after_the_check_stops_the_download(button_in, tmp_path, change):
     (path := tmp_path / "renamed.ipynb").write_text(start_here(RIGHT))
     button = button_in("vscode", str(path), ran := ["an_old_attempt"])
@@ -68,6 +68,8 @@ def test_an_answer_that_changed_after_the_check_stops_the_download(button_in, tm
     assert Path(button.do_download(path.name)["path"]).read_bytes() == path.read_bytes()
     if change == "saved":
         path.write_text(start_here(CALLS))
+    elif change == "moved":
+        path.rename(tmp_path / NAME)
     else:
         ran.append(CALLS)
     with pytest.raises(DslabError, match="changed since"):

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path, PureWindowsPath
 from tempfile import TemporaryDirectory
 from typing import Any
-from zipfile import ZipFile
+from zipfile import ZipFile, ZipInfo
 
 import traitlets
 
@@ -71,6 +71,17 @@ class HandInButton(OnPage):
     def _read_files(self, names: list[str]) -> dict[str, bytes]:
         return {name: (self._path.parent / name).read_bytes() for name in names}
 
+    def _has_changed(self) -> bool:
+        """Whether the student has saved or run other code since the snapshot. New outputs do not count."""
+        sources = _sources(self._notebook)
+        ran = self._shell.history_manager.input_hist_raw[self._cells_run :]
+        if {tuple(code.split()) for code in ran} - {tuple(code.split()) for code in sources}:
+            return True
+        try:
+            return _sources(self._read_notebook()) != sources or self._read_files(list(self._files)) != self._files
+        except FileNotFoundError:
+            return True
+
     def do_find(self) -> dict[str, Any]:
         """Returns the file's name, and the time at which it was saved. Colab needs no saving."""
         if self._host == "colab":
@@ -121,16 +132,13 @@ class HandInButton(OnPage):
 
     def do_download(self, name: str) -> dict[str, str]:
         """Gives out the snapshot. Returns the `path` to which it was written, or the `content` for the browser."""
-        sources = _sources(self._notebook)
-        ran = self._shell.history_manager.input_hist_raw[self._cells_run :]
-        new_code = {tuple(code.split()) for code in ran} - {tuple(code.split()) for code in sources}
-        if new_code or _sources(self._read_notebook()) != sources or self._read_files([*self._files]) != self._files:
+        if self._has_changed():
             raise DslabError("your work has changed since it was checked. Close this, and press Hand in again")
         content = self._notebook
         if name.endswith(".zip"):
             with ZipFile(packed := io.BytesIO(), "w") as archive:
                 for member, data in {self._path.name: content, **self._files}.items():
-                    archive.writestr(member, data)
+                    archive.writestr(ZipInfo(member), data)
             content = packed.getvalue()
         path = self._path.parent / "hand-in" / Path(name).name
         if deliver_file(self._host, path, content):

@@ -81,6 +81,7 @@ async function runProcess(ask, endless, signal, tell) {
   await ask("start", ...endless);
   for (let known = 0; !signal.aborted; await pause()) {
     const { news, ended } = await ask("poll", known);
+    if (signal.aborted) return; // late news would have the wrong cell skipped
     known += news.length;
     for (const report of news) {
       if (report.error) throw new Error(report.error);
