@@ -80,8 +80,6 @@ class Recording:
             widget = WIDGET in data and widget_serialization["from_json"](f"IPY_MODEL_{data[WIDGET]['model_id']}", None)
             if isinstance(widget, Switches):
                 failures = widget.text.run["failures"]
-                printed += widget.verdict + "\n"
-                data["text/plain"] = data["text/plain"].removeprefix(widget.verdict + "\n")
                 widget = widget if hasattr(widget.children[1], "export_html") else None
             if isinstance(widget, HTML):
                 notes += [] if "<progress" in widget.value else [_text_of(widget.value)]

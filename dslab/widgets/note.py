@@ -10,7 +10,7 @@ from IPython.display import display
 from ipywidgets import HTML
 
 from .onpage import InCell
-from .shell import notebook_shell
+from .shell import notebook_shell, request_of_person
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 
@@ -41,6 +41,15 @@ def print_above_lab(verdict: str, details: Sequence[str]) -> None:
         display({"text/plain": verdict}, raw=True)
     else:
         print(verdict, *details, sep="\n")
+
+
+def print_erasable(text: str) -> Callable[[], None]:
+    """Prints text, and returns a function that erases it. It stays if a program, such as the build, ran the cell."""
+    if request_of_person() is None:
+        print(text)
+        return lambda: None
+    handle = display({"text/plain": text}, raw=True, display_id=True)
+    return lambda: handle.update({"text/plain": ""}, raw=True)
 
 
 def changing_note(text: str) -> Callable[[str], None]:

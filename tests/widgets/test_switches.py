@@ -28,16 +28,19 @@ def test_the_bare_run_is_saved_and_recorded(shown):
     lab, widget = shown
     data, metadata = widget._repr_mimebundle_()
     assert data[WIDGET]["model_id"] == widget.model_id and metadata[SVG]["plays"]
-    assert [*playing(widget)] == [(lab.export_html(), data[SVG], data["text/plain"].split(f"{widget.verdict}\n")[1])]
+    assert [*playing(widget)] == [(lab.export_html(), data[SVG], data["text/plain"])]
 
 
-def test_a_notebook_gets_the_verdict_only_as_the_text_of_the_widget(capsys):
-    show_without(paxos.theory.PROOF, "R5")
-    verdict = capsys.readouterr().out
-    with patch("dslab.widgets.without.notebook_shell"), patch("dslab.widgets.without.display") as display:
-        show_without(paxos.theory.PROOF, "R5")._ipython_display_()
-    assert "fails" in verdict and capsys.readouterr().out == ""
-    assert display.call_args.args[0]._repr_mimebundle_()[0]["text/plain"].startswith(verdict)
+@pytest.mark.parametrize("by_person", [True, False])
+def test_the_verdict_stays_until_a_person_sees_the_proof(by_person, capsys):
+    with patch("dslab.widgets.shell.notebook_shell") as shell, patch("dslab.widgets.note.display") as display:
+        shell().parent_header = {"content": {"allow_stdin": by_person}}
+        lab = show_without(paxos.theory.PROOF, "R5")
+    assert "fails" in (display.call_args.args[0]["text/plain"] if by_person else capsys.readouterr().out)
+    assert not display.return_value.update.called
+    with patch("dslab.widgets.without.display"):
+        lab._ipython_display_()
+    assert display.return_value.update.called == by_person
 
 
 def test_each_branch_has_its_own_false_lines(shown):
