@@ -1,5 +1,6 @@
 """`release --colab`: the copies and their links, the first cell, and what it asks of pip."""
 
+import json
 import subprocess
 import sys
 from importlib import metadata
@@ -13,7 +14,9 @@ from dslab.commands import colab, pins
 from dslab.commands.course.cells import exercise_of, new_cell, parse, to_bytes
 from dslab.commands.course.colab import git_address, with_colab
 from dslab.commands.course.files import CourseError
+from dslab.grading.self_grade import OwnNotebook
 from dslab.places import ROOT
+from dslab.widgets.progress.hand_in import with_metadata_of
 from tests.commands.test_solutions import ADD, START, WITHDRAW
 from tests.commands.test_solutions import give as give
 from tests.commands.test_solutions import root as root
@@ -120,3 +123,13 @@ def test_update_keeps_the_first_cell_and_the_answer_and_doubles_nothing(give, tm
     texts = [cell["source"] for cell in parse((tmp_path / "student" / START).read_bytes())["cells"]]
     assert texts[0] == notebook["cells"][0]["source"] and answer["source"] in texts
     assert len(texts) == len(notebook["cells"])
+
+
+def test_hand_in_finds_the_checks_if_colab_keeps_only_its_own_metadata(tmp_path):
+    files = with_colab({START: (ROOT / START).read_bytes()}, "https://github.com/uni/ds")
+    notebook = json.loads(files["colab/00-start-here.ipynb"]) | {"metadata": {}, "nbformat_minor": 0}
+    for cell in notebook["cells"]:
+        cell["metadata"] = {"id": cell.pop("id")}
+    (tmp_path / "shown").write_bytes(with_metadata_of(ROOT / START, json.dumps(notebook).encode()))
+    assignment = OwnNotebook(ROOT / START, tmp_path / "shown").assignment
+    assert [check.cell_id for check in assignment.checks] == ["start-echo-check"]

@@ -216,7 +216,9 @@ def main(argv: Sequence[str]) -> int:
         print(line)
     if link := link_in(files.get("README.md", b"")):
         print(f"Push {options.course}, not your repository with its solutions. Then this link launches it:\n  {link}")
-    if LINKS in files:
+    if LINKS in files and address_in(options.course).startswith("file:"):
+        print("The notebooks for Colab fetch from a local folder, as a trial: give --colab the public address next.")
+    elif LINKS in files:
         print(f"For Colab, push {options.course}, not your repository with its solutions, to"
               f" {address_in(options.course)}\n  The links for students are in {options.course / LINKS}")
     return 0

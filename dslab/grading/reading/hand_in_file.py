@@ -197,7 +197,7 @@ def _cell(raw: Any) -> HandInCell | None:
         return None
     metadata = _mapping(raw.get("metadata"))
     grade_id = _mapping(metadata.get("nbgrader")).get("grade_id")
-    cell_id = raw.get("id")
+    cell_id = raw.get("id", metadata.get("id"))  # the second is Colab's place for it
     return HandInCell(
         kind=kind,
         source=source,

@@ -27,6 +27,19 @@ def _sources(notebook: bytes) -> list[str]:
     return ["".join(cell["source"]) for cell in json.loads(notebook)["cells"]]
 
 
+def with_metadata_of(original: Path, shown: bytes) -> bytes:
+    """Returns Colab's notebook with the original's metadata, which marks answers and checks. Colab need not keep it."""
+    if not original.is_file():
+        return shown
+    given, notebook = json.loads(original.read_bytes()), json.loads(shown)
+    by_id = {cell["id"]: cell["metadata"] for cell in given["cells"] if "id" in cell}
+    for cell in notebook["cells"]:
+        kept = cell.get("metadata", {})
+        cell["metadata"] = by_id.get(cell.get("id") or kept.get("id"), {}) | kept
+    notebook["metadata"] = given["metadata"] | notebook.get("metadata", {})
+    return json.dumps(notebook, indent=1).encode()
+
+
 class HandInButton(OnPage):
     """Takes a snapshot of the notebook, has a fresh process check it, and gives out that same snapshot.
 
@@ -66,7 +79,7 @@ class HandInButton(OnPage):
         self.send({"id": request["id"], **reply})
 
     def _read_notebook(self) -> bytes:
-        return colab_notebook() if self._host == "colab" else self._path.read_bytes()
+        return with_metadata_of(self._path, colab_notebook()) if self._host == "colab" else self._path.read_bytes()
 
     def _read_files(self, names: list[str]) -> dict[str, bytes]:
         return {name: (self._path.parent / name).read_bytes() for name in names}
