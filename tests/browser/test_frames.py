@@ -105,3 +105,9 @@ def test_labs_and_cards_follow_a_switch_of_the_theme(page, host):
     for name in (".dslab-lab", ".dslab-card"):
         expect(frame.locator(name)).to_have_css("background-color", "rgb(17, 19, 23)")
     expect(frame.locator(".cell-output-ipywidget-background")).to_have_css("background-color", "rgba(0, 0, 0, 0)")
+
+
+def test_a_lab_fits_between_the_bars_of_a_low_vs_code_window(page):
+    frame = framed(page, "vscode")
+    frame.evaluate("outerHeight = 650; dispatchEvent(new Event('resize'))")
+    frame.wait_for_function("document.querySelector('.dslab-lab').offsetHeight <= 510")  # measured in VS Code

@@ -7,6 +7,7 @@ const AIR_PX = 12;               // a lab is so much lower than what scrolls aro
 const SWITCHES_PX = 54;          // above the run of a proof; see proof.css
 const TITLE_PX = 26;             // above a lab that has a neighbour; see row.css
 const PRINTED_PX = 96;           // five printed lines, or a note and four
+const VS_CODE_BARS_PX = 140;     // its title, tabs, path, toolbar and status bar
 const OUR_OUTPUTS = ".dslab-lab, .dslab-proof, .dslab-playground, .dslab-practice, .dslab-card";
 const DOWNLOAD_KEPT_MS = 60_000;
 
@@ -110,6 +111,13 @@ function printedHeight(above) {
   return height;
 }
 
+/** The height that is seen outside JupyterLab. In VS Code it is an estimate, less what the widget's controls have `taken`. */
+function windowRoom(doc, taken) {
+  const { innerHeight, outerHeight } = doc.defaultView;
+  if (isVsCode(doc) && outerHeight) return outerHeight - VS_CODE_BARS_PX - taken;
+  return isInFrame(doc) ? Infinity : innerHeight;
+}
+
 /**
  * Report {mode, width, height, task} in design pixels whenever the room changes. `task` is the height of the row with
  * the steps, which labextensions/dslab/steps.js puts into the root when it hears "dslab-placed".
@@ -132,9 +140,10 @@ export function watchRoom(root, changed) {
       steps = root.querySelector(":scope > .ds-task");
       if (steps) observer?.observe(steps);
     }
-    const inNotebook = notebook?.clientHeight && notebook.clientHeight - printedHeight(above) - (controls?.offsetHeight ?? 0) - (inProof ? SWITCHES_PX * designPixel(root) : 0);
+    const taken = (controls?.offsetHeight ?? 0) + (inProof ? SWITCHES_PX * designPixel(root) : 0);
+    const inNotebook = notebook?.clientHeight && notebook.clientHeight - printedHeight(above) - taken;
     // A frame may grow with what it holds, so only its page can say how much room there is; see exported.js.
-    const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || Number(root.ownerDocument.body.dataset.room) || (isInFrame(root.ownerDocument) ? Infinity : win.innerHeight);
+    const seen = root.classList.contains("is-filling") ? win.innerHeight + AIR_PX : inNotebook || Number(root.ownerDocument.body.dataset.room) || windowRoom(root.ownerDocument, taken);
     const title = root.matches(".dslab-row > :not(:only-child) > :not(.is-filling)") ? TITLE_PX : 0;
     const pixel = designPixel(root);
     const width = (root.clientWidth || 1198) / pixel;
