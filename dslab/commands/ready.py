@@ -18,8 +18,9 @@ _OUR_VERSION = re.compile(rb'^name = "dslab-courseware".*?^version = "([\w.+-]+)
 _WITH_BUTTONS = 'Use "Check my answer" and "Restore this cell" below a cell, and "Hand in" in the toolbar.'
 _WITHOUT_BUTTONS = """Run:     Shift+Enter runs a cell. Begin each part with its first code cell, also after a restart.
 Check:   Run your answer's cell after every change, and then the check below it.
-Restore: Run `import dslab; dslab.restore("start-echo")` in a new cell, with the name of an exercise or a notebook.
-Hand in: Run the cell with the progress card, save, and press "Hand in" below the card. Then upload the file."""
+Restore: Run `import dslab; dslab.restore("start-echo")` in a new cell,
+         with the name of an exercise or a notebook.
+Hand in: Run the progress card's cell, press "Hand in" below the card, and upload the file."""
 _WHERE = {
     "jupyter": "You are in Jupyter or another editor, without the course's extension.",
     "vscode": "You are in VS Code. Choose this kernel in each notebook, and allow the download of the widgets' script.",
