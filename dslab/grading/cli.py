@@ -83,6 +83,12 @@ def _parser() -> Parser:
         "--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="from build --instructor, or for nbgrader"
     )
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where the reports go")
+    add_grading_options(parser)
+    return parser
+
+
+def add_grading_options(parser: Parser) -> None:
+    """Adds the options that say how a class is graded."""
     places = parser.add_mutually_exclusive_group()
     places.add_argument(
         "--workers", type=whole, metavar="N", help="hand-ins at the same time (default: by processors and memory)"
@@ -98,7 +104,6 @@ def _parser() -> Parser:
     parser.add_argument(
         "--again", action="append", default=[], metavar="EXERCISE", help="grade only this one again, after a repair"
     )
-    return parser
 
 
 @contextmanager
@@ -149,10 +154,10 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     for check in assignment.checks:
         if check.points and cannot_fail(check):
             words = f'nobody can fail the check "{check.title}" ({points_text(check.points)} points)'
-            print(f"{options.assignment}: {words}: it has no assert", file=sys.stderr)
+            print(f"{options.source}: {words}: it has no assert", file=sys.stderr)
     exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
     if unknown := [one for one in options.again if one not in exercises]:
-        raise UsageError(f'{options.assignment} has no exercise "{unknown[0]}": give one of {", ".join(exercises)}')
+        raise UsageError(f'{options.source} has no exercise "{unknown[0]}": give one of {", ".join(exercises)}')
     inputs = [options.assignment, *options.hand_ins, *(one.path for one in found if not one.problem)]
     if why := why_exposed([*inputs, options.out]):
         raise UsageError(why)
@@ -190,7 +195,7 @@ def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
     checks = [check for result in graded.results for check in result["json"]["checks"]]
     if version := max((check.get("needs_python", "") for check in checks), default=""):
         print(f"Some marks wait for a newer Python; integrity.csv names the answers. Install Python {version}, delete "
-              f"the course's folder .venv, and run:\n    python{version} -m dslab grade {shlex.join(arguments)}\n"
+              f"the course's folder .venv, and run:\n    python{version} -m dslab {shlex.join(arguments)}\n"
               "Or give their points by hand, with `gradebook --marks`.")
 
 
@@ -250,11 +255,11 @@ def _class(options: argparse.Namespace) -> int:
             raise UsageError("there is no .ipynb file in what was given: name the hand-ins' folder")
         return _graded(options, found)
     except HandInError as error:
-        print(f"{options.assignment}: {error}", file=sys.stderr)
+        print(f"{options.source}: {error}", file=sys.stderr)
     except (UsageError, ClassroomError, OutputError) as error:
         print(error, file=sys.stderr)
     except OwnAnswersError as error:
-        print(f"{error} (mend that in {options.assignment}, or give --grade-anyway)", file=sys.stderr)
+        print(f"{error} (mend that in {options.source}, or give --grade-anyway)", file=sys.stderr)
     except OSError as error:
         why = f"{options.out}: no reports can be written there ({error.strerror or error})"
         print(why_no_room(error) or why, file=sys.stderr)
@@ -306,7 +311,13 @@ def main(argv: Sequence[str] | None = None) -> int:
     """
     arguments = list(sys.argv[1:] if argv is None else argv)
     arguments = arguments[1:] if arguments[:1] == ["grade"] else arguments
-    options = _parser().parse_args(arguments, argparse.Namespace(arguments=arguments))
+    options = _parser().parse_args(arguments, argparse.Namespace(arguments=["grade", *arguments]))
+    options.source = options.assignment
+    return run(options)
+
+
+def run(options: argparse.Namespace) -> int:
+    """As `main`, with parsed options. Messages quote their `arguments`, and name their `source` as the file to mend."""
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
         print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)
         return 2

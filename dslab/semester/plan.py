@@ -20,7 +20,7 @@ from dslab.pasted import parse_toml, pasted_hint
 
 _LATE = ("due", "late_penalty", "grace")
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
-               "drop", *_LATE)
+               "drop", "assignment", *_LATE)
 _OF_TABLE = ("column", "max_points")
 _SOURCE = ("reports", "table", *_OF_REPORTS, *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
@@ -236,8 +236,8 @@ class Plan:
         return any(one is not None for one in (self.pass_mark, *minimums))
 
 
-def read_plan(path: Path) -> Plan:
-    """The plan in a file."""
+def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
+    """The plan in a file. Without `check_paths`, its folders and tables of points need not be there yet."""
     text = text_in(read_bytes(path), str(path))[0].lstrip("\ufeff")
     try:
         values = parse_toml(text, parse_float=Decimal)
@@ -256,7 +256,8 @@ def read_plan(path: Path) -> Plan:
     if "grade_column" in top and not plan.scale:
         raise top.error("`grade_column` needs grades; add a [scale]")
     _add_resits(plan)
-    _check_paths(plan.sittings)
+    if check_paths:
+        _check_paths(plan.sittings)
     _check_sources(plan.sittings)
     named = {key(group.name): group.works for group in groups} | {key(one.name): [one] for one in plan.sittings}
     names = list(dict.fromkeys([*(work.name for work in plan.sittings), *(group.name for group in groups)]))
@@ -364,13 +365,14 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
         raise section.error(f"`{kind}` is empty; write a path")
     if kind == "table":
         section.need("max_points", "20")
-        if not path.is_file():
-            raise section.error(f"there is no file {path}; correct `table`")
     return Source(section.text("name") or path.stem, section, path, due, penalty, grace)
 
 
 def _check_paths(works: list[Work]) -> None:
-    """Name all missing folders at once."""
+    """Name a missing table, or all missing folders at once."""
+    for source in (source for work in works for source in work.sources):
+        if "table" in source.section and not source.path.is_file():
+            raise source.section.error(f"there is no file {source.path}; correct `table`")
     folders = [source for work in works for source in work.sources if "reports" in source.section]
     if missing := [source for source in folders if not source.path.is_dir()]:
         paths = ", nor ".join(dict.fromkeys(str(source.path) for source in missing))

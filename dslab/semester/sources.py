@@ -29,6 +29,7 @@ from dslab.semester.people import Class, People, in_our_words, roster_in, told_a
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 
 Data = dict[str, Any]
+WEEKLY_EXTENSIONS = "export/semester-extensions.csv"  # what `week` made of [[extension]]; the file may be newer
 GRADED, ABSENT, EXCUSED, OPEN = "graded", "not handed in", "excused", "not graded yet"
 # Why points are not final: what the student reads, and what the instructor can do. An adjustment can end a doubt.
 _WAITS = {
@@ -231,6 +232,7 @@ class _Reports:
         for what in section.texts("drop"):
             export.drop(what)
         rules = export.rules
+        rules.extensions = [table for table in rules.extensions if table["source"] != WEEKLY_EXTENSIONS]
         if source.due and source.late_penalty is None and not rules.due:
             raise section.error("`due` needs a `late_penalty`, in per cent of the points for each day begun; add one")
         given = {"due": source.due and source.due.isoformat(" ", "minutes"),

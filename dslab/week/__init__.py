@@ -1,0 +1,1 @@
+"""The command `week`, which joins `build --instructor`, `grade` and `gradebook`."""

@@ -1,0 +1,155 @@
+"""`python -m dslab week`: from a class's hand-ins to the files to upload."""
+
+from __future__ import annotations
+
+import argparse
+import io
+import sys
+from collections.abc import Sequence
+from contextlib import redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from dslab.arguments import Parser
+from dslab.authoring import cli as build
+from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, notebook_place
+from dslab.disk_space import why_no_room
+from dslab.grading import cli as grade
+from dslab.marks.export_record import Export
+from dslab.marks.platforms.tables import GradebookError
+from dslab.marks.reports import read_results
+from dslab.marks.results import unmarked
+from dslab.marks.text import some
+from dslab.outputs import OutputError
+from dslab.semester.plan import nearest, quoted
+from dslab.semester.weekly import Week, plain_name, read_week
+from dslab.week.export import FILLED, WeeklyExport
+from dslab.week.trust import lies_in, refuse_handed_in, refuse_unpacked
+
+_SEMESTER = Path("semester.toml")
+_OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final": "`grade`"}
+
+
+def _parser() -> Parser:
+    parser = Parser(
+        prog="python -m dslab week",
+        description="Grades a class and fills the gradebook. Repeat it after a late hand-in, and after marking.",
+    )
+    add = parser.add_argument
+    add("name", metavar="NAME", help="a section such as 02-consensus, or a workshop")
+    add("hand_ins", nargs="+", type=Path, metavar="HAND_INS", help="the platform's zip file, or a folder")
+    add("--semester", type=Path, metavar="FILE.toml", help="class and deadlines (default: semester.toml, if any)")
+    add("--out", type=Path, metavar="REPORTS", help="where the reports go (default: as in that file, or reports/NAME)")
+    add("--gradebook", type=Path, metavar="EXPORTED.csv", help="your platform's table (default: as in that file)")
+    add("--column", metavar="NAME", help="where the points go (default: the work's name)")
+    add("--due", metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
+    add("--late-penalty", metavar="PERCENT", help="of all points, for each day begun")
+    for flag, text in (("--extensions", "tables of later deadlines"), ("--marks", "marks that do not lie in REPORTS")):
+        add(flag, type=Path, nargs="+", action="extend", default=[], metavar="FILE", help=text)
+    add = parser.add_mutually_exclusive_group().add_argument
+    add("--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="grade with this file, and not with the sources")
+    add("--notebooks", type=Path, default=NOTEBOOKS, metavar="FOLDER", help="another course's folder, with source/")
+    grade.add_grading_options(parser)
+    return parser
+
+
+def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
+    """Return the instructor's notebook if one is named, or else the notebook's source."""
+    given: Path | None = options.assignment
+    if given and name != plain_name(given.name):
+        raise OutputError(f"{given} is not the notebook {quoted(options.name)}: correct the name, or --assignment")
+    if notebook := given or week.assignment:
+        return notebook
+    sources = {plain_name(source.stem): source for source in all_sources_in(options.notebooks)}
+    if not sources:
+        raise OutputError(
+            f"{options.notebooks} has no sources, so it lacks the hidden checks: run `week` in the course's "
+            "repository, or give --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
+        )
+    if command := _OTHER_COMMANDS.get(name.lstrip("0123456789-")):
+        raise OutputError(f"{name} is no weekly work: use {command}, as exams.md and project.md in dslab/docs explain")
+    if name not in sources:
+        similar = [known for known in sources if name in known]
+        raise OutputError(f"there is no notebook {quoted(options.name)}; {nearest(name, similar or sources)}")
+    return sources[name]
+
+
+def _find_week(options: argparse.Namespace, name: str) -> Week:
+    file = options.semester or _SEMESTER
+    if not (options.semester or file.exists()):
+        return Week(options.out or Path("reports", name), name, notes=[f"there is no {file} here, so none was used"])
+    refuse_handed_in([file], options.hand_ins)
+    if not options.semester:
+        refuse_unpacked(file, options.hand_ins)
+    return read_week(file, name, options.out)
+
+
+def _grade(options: argparse.Namespace, source: Path) -> int:
+    """Grade with a temporary instructor's notebook, which can neither go stale nor be given out by mistake."""
+    options.source = source
+    if options.assignment:
+        return grade.run(options)
+    with TemporaryDirectory(prefix="dslab-week-") as folder:
+        with redirect_stdout(io.StringIO()):
+            status = build.main([notebook_name(source), f"--instructor={folder}", f"--notebooks={options.notebooks}"])
+        options.assignment = folder / notebook_place(source)
+        return max(status, 2) if status else grade.run(options)
+
+
+def _graded_names(reports: Path) -> set[str]:
+    try:
+        return {hand_in["name"] for hand_in in read_results(reports)[1]}
+    except GradebookError:
+        return set()
+
+
+def _print_next_steps(week: Week, export: WeeklyExport) -> None:
+    reports, students = week.reports, Export(week.reports).last.get("students")
+    archives = sorted(reports.glob("*-feedback.zip"))
+    print("", *week.notes, sep="\n")
+    if any(row["unmarked"] for row in students) if students else any(map(unmarked, read_results(reports)[1])):
+        print(f"before you upload: mark the written answers, put the saved files into {reports}, and run this again")
+    if reports / "moodle-feedback.zip" in archives and not (export.roster and export.roster.participants):
+        print("Moodle takes points in its grading worksheet, which also has the times: give that with --gradebook")
+    print(f"open: {reports / 'index.html'}")
+    if export.table:
+        print(f"upload: {reports / FILLED}")
+    else:
+        print(f"points: {reports / 'grades.csv'} (--gradebook fills your platform's table)")
+    print("\n".join(f"upload: {archive}" for archive in archives) or f"give back: the pages in {reports / 'students'}")
+
+
+def _run(options: argparse.Namespace) -> int:
+    name = plain_name(options.name)
+    for path in options.hand_ins:
+        if not (path.is_dir() or (path.is_file() and path.suffix.lower() == ".zip")):
+            raise OutputError(f"{path} is no folder or zip file: give the one with the hand-ins of the whole class")
+    week = _find_week(options, name)
+    source = _find_source(options, week, name)
+    options.assignment = options.assignment or week.assignment
+    refuse_handed_in([source, week.reports], options.hand_ins)
+    if lies_in(week.reports, options.notebooks) or lies_in(week.reports, NOTEBOOKS):
+        raise OutputError(f"{week.reports} lies among the notebooks, which students get: choose a place with --out")
+    export, earlier = WeeklyExport(week, options), _graded_names(week.reports)
+    options.out = week.reports
+    if status := _grade(options, source):
+        return status
+    if gone := earlier - _graded_names(week.reports):
+        week.notes.append(f"graded before, but not among these hand-ins: {some(sorted(gone))}; give the whole class")
+    if status := export.run():
+        print("Upload nothing yet: mend this and run `week` again. What is graded is kept.", file=sys.stderr)
+        return status
+    _print_next_steps(week, export)
+    return 0
+
+
+def main(argv: Sequence[str] | None = None) -> int:
+    """Grade a week. Return 0; 1 if the machine fails; 2 if a file cannot be used; 130 after Ctrl-C."""
+    arguments = list(sys.argv[1:] if argv is None else argv)
+    try:
+        return _run(_parser().parse_args(arguments, argparse.Namespace(arguments=["week", *arguments])))
+    except (GradebookError, OutputError) as error:
+        print(error, file=sys.stderr)
+    except OSError as error:
+        print(why_no_room(error) or f"{error.filename}: {error.strerror}; correct that path", file=sys.stderr)
+    return 2
