@@ -35,6 +35,7 @@ from dslab.grading.scoring.points import unreadable
 from dslab.marks import journal
 from dslab.marks.assignment import Assignment, Cell, Points, number, total
 from dslab.marks.file_names import file_names
+from dslab.marks.front_page import front_page_in
 from dslab.marks.items import items_csv
 from dslab.marks.platforms.class_list import roster_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER
@@ -298,5 +299,5 @@ def main(argv: Sequence[str]) -> int:
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
     if folder.written:
         print(f"written answers, which these points leave out: {options.out / 'by-hand.html'}")
-    print(f"reports: {options.out / 'summary.html'}")
+    print(f"reports: {front_page_in(options.out)}")
     return 0

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import re
 import sys
 from collections.abc import Sequence
@@ -11,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from dslab.arguments import Parser
-from dslab.marks.after_marking import FILES, PAGE, write_after_marking
+from dslab.marks.after_marking import FILES, write_after_marking
 from dslab.marks.export_record import FILE, Export, unrecorded
 from dslab.marks.file_names import file_names
+from dslab.marks.front_page import front_page_in, write_front_page
 from dslab.marks.gradebook_column import filled
 from dslab.marks.gradebook_rows import Rules, Settled
 from dslab.marks.journal import FOLDER, kept_result
@@ -111,7 +113,7 @@ def _minutes(text: str) -> float:
     return span.total_seconds() / 60
 
 
-def _parser() -> Parser:
+def _parser(files_per_option: int | str = "+") -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
         description="Fills the points of graded hand-ins into the gradebook that a learning platform exported.",
@@ -121,14 +123,14 @@ def _parser() -> Parser:
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv", help="as your platform exported it")
     parser.add_argument("--column", required=True, metavar="NAME", help="where the points go")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="the filled gradebook")
-    parser.add_argument("--marks", type=Path, action="append", default=[], metavar="MARKS.csv",
-                        help='by-hand.csv, or students with a "bonus", a "deduction" or a "new total"; several times')
+    parser.add_argument("--marks", type=Path, action="extend", nargs=files_per_option, default=[], metavar="MARKS.csv",
+                        help='saved marks, or students with a "bonus", a "deduction" or a "new total"; one or more')
     parser.add_argument("--attempt", choices=("last", "best"), help="which one counts (default: last)")
     parser.add_argument("--due", type=_time, metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
     parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="of all points, for each day begun")
     parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="by which every deadline is moved")
-    parser.add_argument("--extensions", type=Path, action="append", default=[], metavar="FILE.csv",
-                        help='students with a time "until", or "extra days"; several times')
+    parser.add_argument("--extensions", type=Path, action="extend", nargs=files_per_option, default=[],
+                        metavar="FILE.csv", help='students with a time "until", or "extra days"; one or more')
     parser.add_argument("--rows-for", metavar="NAME", help='what a column "assignment" in your tables calls this one')
     parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
                         help="strike out 3, 3b, a template of questions.csv, TEMPLATE:b or a check; several times")
@@ -137,6 +139,23 @@ def _parser() -> Parser:
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
                         help="forget a table or a struck-out question; or marks, extensions, strike, grace, due or all")
     return parser
+
+
+def _options(arguments: Sequence[str]) -> argparse.Namespace:
+    """Reads the command line. One file to an option is tried first, so that the folder may follow `--marks FILE`."""
+    options, left_over = _parser(files_per_option=1).parse_known_args(arguments)
+    if left_over:
+        options = _parser().parse_args(arguments)
+    for paths in (options.marks, options.extensions):
+        paths[:] = [file for path in paths for file in _matching_files(path)]
+    return options
+
+
+def _matching_files(path: Path) -> list[Path]:
+    """Expands marks/*.json, which the shells of Windows pass on as it is."""
+    if "*" not in path.name or os.path.lexists(path):
+        return [path]
+    return sorted(path.parent.glob(re.sub(r"\*+", "*", path.name))) or [path]
 
 
 def _change_rules(export: Export, options: argparse.Namespace) -> None:
@@ -160,7 +179,7 @@ def _change_rules(export: Export, options: argparse.Namespace) -> None:
 
 def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) -> tuple[list[str], list[Path]]:
     """Nothing is written until all is read. Returns notes and zip files."""
-    assignment, results, _ = read_results(out.path)
+    assignment, results, waiting = read_results(out.path)
     export = Export(out.path, afresh="all" in options.drop)
     _change_rules(export, options)
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
@@ -168,7 +187,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     text, settled = filled(text, results, options.column, export.to_apply(assignment, options.column), book["name"])
     content = text.encode(encoding, "replace")
     others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]
-    others += [out.path / name for name in FILES]
+    others += [out.path / name for name in (*FILES, front_page_in(out.path).name)]
     check_file(options.out, inputs=inputs, others=others, receipt=True, ours=lambda file: (
         file.stat().st_size == len(content) and file.read_bytes() == content))
     out.check([FILE])
@@ -184,17 +203,22 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     else:
         print("nobody's points have changed since the last export")
     archives = _write_again(out, assignment, settled)
-    export.save(out, assignment, options.column, book, settled)
+    export.save(out, assignment, options.column, book, settled, options.out)
     write_file(options.out, content, inputs=inputs, receipt=True)
-    if any(hand_in.get("checks") for hand_in in results):
+    settled.notes[:0] = export.notes
+    if waiting or any(hand_in.get("checks") for hand_in in results):
         settled.notes += write_after_marking(out, assignment, settled)
-        print(f"report: {out.path / PAGE}")
-    return [*export.notes, *settled.notes], archives
+        try:
+            write_front_page(out, assignment, list(settled.entries.values()), waiting, settled)
+            print(f"report: {front_page_in(out.path)}")
+        except OutputError as error:
+            settled.notes.append(f"the front page is not up to date ({error}).")
+    return settled.notes, archives
 
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Fills a gradebook; returns 0, or 2 if one of the files cannot be used."""
-    options = _parser().parse_args(sys.argv[1:] if argv is None else argv)
+    options = _options(sys.argv[1:] if argv is None else argv)
     inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
     try:
         if not inputs[0].is_file():

@@ -200,7 +200,12 @@ class Export:
         return lines + [f"{visible(settled.roster.called(row), 120)}: {before[row]} before, {_shown(one)} now"
                         for row, one in now.items() if self.last and before[row] != _shown(one)]
 
-    def save(self, out: Output, assignment: str, column: str, gradebook: dict[str, str], settled: Settled) -> None:
+    def is_outdated(self, settled: Settled) -> bool:
+        """Whether the rows of the last export's gradebook would get other points now."""
+        return list(map(_shown, self.last.get("students", ()))) != list(map(_shown, _students(settled)))
+
+    def save(self, out: Output, assignment: str, column: str, gradebook: dict[str, str], settled: Settled,
+             filled_file: Path | None = None) -> None:
         """Writes the copies, and then export.json."""
         for name, data in self._new.items():
             out.write(name, data)
@@ -209,6 +214,7 @@ class Export:
         out.write(FILE, json.dumps({
             "schema": SCHEMA, "assignment": assignment, "max_points": settled.most, "results_sha256": results,
             "column": column, "gradebook": gradebook, "rules": asdict(self.rules), "students": _students(settled),
+            "filled": self._source(filled_file) if filled_file else "",
             "times": {name: time.isoformat(" ") for name, time in settled.times.items()},
             "granted": {name: time and time.isoformat(" ") for name, time in settled.granted.items()},
         }, indent=1, ensure_ascii=False) + "\n")
@@ -274,12 +280,8 @@ def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
     return notes
 
 
-def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry]) -> tuple[dict[str, Entry], list[Data]]:
-    """Applies the rules of the last export from this folder to newly graded hand-ins, or says that it can't.
-
-    Returns:
-        The hand-ins by name, and `Settled.apart`.
-    """
+def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry]) -> Settled | None:
+    """Applies the rules of the last export from this folder to newly graded hand-ins, or says that it can't."""
     folder = out.path
     try:
         if (export := Export(folder)).last:
@@ -293,10 +295,11 @@ def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry]) -> tupl
                   sep="\n", file=sys.stderr)
             for note in write_after_marking(out, assignment, settled):
                 print(note, file=sys.stderr)
-            return settled.entries, settled.apart
+            settled.notes[:0] = export.notes
+            return settled
         for note in unrecorded(out, hand_ins):
             print(note, file=sys.stderr)
     except GradebookError as error:
         print(f"grades.csv, the students' pages and the feedback now lack the marks and penalties of the last export "
               f"({error}). Run gradebook again before you upload.", file=sys.stderr)
-    return {one["name"]: one for one in hand_ins}, []
+    return None

@@ -80,6 +80,7 @@ class Settled:
         routine: those of the lines that only give a written answer its mark.
         notes: a sentence for each thing that the instructor should look at.
         on_rules: those of the notes that are about the tables, the struck-out questions and the worksheet.
+        on_states: those that only say who is late, missing, unmarked or the like, as the front page does itself.
         extended: by hand-in, its own deadline.
 
     Raises:
@@ -108,6 +109,7 @@ class Settled:
         self._scope = Scope(self._find, rules.names, rules.rows_for, shared, rules.accepted)
         self._ledger = Ledger(rules.accepted)
         self.on_rules: list[str] = []
+        self.on_states: set[str] = set()
         marks = sorted(self._read_marks(), key=lambda numbered: self._turn(*numbered))
         self._give_marks(marks, written=True)
         self.notes[:0] = strike_notes(list(self.hand_ins.values()), rules.strike)
@@ -260,6 +262,10 @@ class Settled:
         self.notes += notes
         self.on_rules += notes
 
+    def _note_state(self, note: str) -> None:
+        self.notes.append(note)
+        self.on_states.add(note)
+
     def _marked(self, whose: object, hand_in: Data, table: int, mark: Mark, about: str) -> Data:
         note = self._ledger.enter(whose, hand_in, table, mark)
         before, (hand_in, said) = hand_in, with_mark(hand_in, mark)
@@ -313,18 +319,18 @@ class Settled:
         for name, one in self.hand_ins.items():
             shown, (rows, student, clear) = visible(name, 120), self.matches[name]
             if not has_points(one) and "on_paper" in one:
-                self.notes.append(f"{shown}: there is no hand-in and no mark for an answer on paper, and the cell is "
-                                  "as it was.")
+                self._note_state(f"{shown}: there is no hand-in and no mark for an answer on paper, and the cell is "
+                                 "as it was.")
             elif not has_points(one) and waiting_for_python(one):
-                self.notes.append(f"{shown}: no points were filled in ({visible(one['problem'], 400)}).")
+                self._note_state(f"{shown}: no points were filled in ({visible(one['problem'], 400)}).")
             elif not has_points(one):
                 instead = "another file of this student counts" if student in graded else "no points were filled in"
-                self.notes.append(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
+                self._note_state(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
             elif not rows and self.roster.participants and self.roster.find(self.origins[name].names, ["words"]):
                 self.notes.append(f"{shown}: the gradebook has this name with another participant's number, so it "
                                   "seems to be another assignment's worksheet; download the one of this assignment.")
             elif not rows:
-                self.notes.append(f"{shown}: no row of the gradebook has this id, login, e-mail address or name.")
+                self._note_state(f"{shown}: no row of the gradebook has this id, login, e-mail address or name.")
             elif not clear:
                 where = " and ".join(str(row + 1) for row in rows)
                 self.notes.append(f"{shown}: rows {where} of the gradebook both match, and neither was filled.")
@@ -386,7 +392,7 @@ class Settled:
             if "late" in one:
                 how = f"{days} day{'s' * (days > 1)} late" if time else "marked as late, which counts as one day"
                 taken = points_text(one["late"]["penalty"])
-                self.notes.append(f"{visible(name, 120)}: {how}; points taken off: {taken}.")
+                self._note_state(f"{visible(name, 120)}: {how}; points taken off: {taken}.")
             elif not time and origin.platform != "canvas" and not one.get("problem") and match.rows:
                 unknown.append(name)
         self._note_on_rules(*notes, *deadline_slips(deadline, lateness, list(self.times.values())))
@@ -417,7 +423,7 @@ class Settled:
                     self.hand_ins[name] = self.hand_ins[name] | {"replaced_by": counted}
             if len(names) > 1:
                 which = "last" if not best and len({self.origins[name].time for name in names}) > 1 else "best"
-                self.notes.append(f"{visible(counted, 120)}: it counts as the {which} of {len(names)} hand-ins.")
+                self._note_state(f"{visible(counted, 120)}: it counts as the {which} of {len(names)} hand-ins.")
 
     def _note_submissions(self) -> None:
         """Names the hand-ins that count although they were not submitted, or perhaps not for the right students."""
@@ -459,7 +465,8 @@ class Settled:
         }
         for words, applies in concerns.items():
             if names := [one["name"] for one in counted if applies(one)]:
-                self.notes.append(f"{_some(names)}: {words}.")
+                add_note = self._note_state if applies is is_unread else self.notes.append
+                add_note(f"{_some(names)}: {words}.")
         self.notes += [f"{visible(self.roster.called(row), 120)}: with the marks, there are more points than the "
                        "assignment has." for row, one in self.counted.items() if one["points"] > (self.most or math.inf)
                        and one["points"] != self.hand_ins.get(one["name"], {}).get("points")]
@@ -473,6 +480,8 @@ class Settled:
         note = f"row {row + 1}, {visible(self.roster.label(row), 120)}: there is no hand-in, and the cell is as it was."
         if self.roster.worksheet.has_submission(row):
             note += " Moodle lists a submission; if it came after your download, download and grade again."
+        else:
+            self.on_states.add(note)
         return note
 
 

@@ -14,6 +14,7 @@ from dslab.marks.assignment import Assignment, total
 from dslab.marks.export_record import as_exported, student_ids
 from dslab.marks.feedback_text import adjustments, first_thing, replay
 from dslab.marks.file_names import file_names
+from dslab.marks.front_page import front_page_in, write_front_page
 from dslab.marks.platforms.feedback import write_feedback
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, csv_text, no_formula, read_rows
@@ -308,7 +309,7 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
 
     def each(folder: Output) -> Iterator[Result]:
         for result in results:
-            result = result | {"json": settled[result["json"]["name"]]}
+            result = result | {"json": entries[result["json"]["name"]]}
             answers[result["json"]["name"]] = result["answers"]
             common.add(result)
             if xml := junit_xml(result["junit"], hidden):
@@ -318,10 +319,12 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
     with reports_folder(out, assignment.name) as folder:
         files = file_names([one["name"] for one in hand_ins], folder.path)
         check_reports(folder, files)
-        for outdated in (*after_marking.FILES, mistakes.PAGE):
+        for outdated in (front_page_in(folder.path).name, *after_marking.FILES, mistakes.PAGE):
             folder.remove(outdated)
-        settled, apart = as_exported(folder, assignment.name, hand_ins)
-        archives = write_for_students(assignment.name, each(folder), folder, list(settled.values()), apart)
+        settled = as_exported(folder, assignment.name, hand_ins)
+        entries = settled.entries if settled else {hand_in["name"]: hand_in for hand_in in hand_ins}
+        apart = settled.apart if settled else []
+        archives = write_for_students(assignment.name, each(folder), folder, list(entries.values()), apart)
         without_pages = [result_for(one) | {"answers": answers[one["name"]]} for one in hand_ins]
         alike = similarity.copy_flags(assignment, answers)  # they name other students, so no student's page has them
         flagged = [result_for(one | {"flags": [*one["flags"], *alike[one["name"]]]}) for one in hand_ins]
@@ -335,4 +338,5 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
             folder.write(mistakes.PAGE, common.page(assignment.name))
         folder.write("summary.html", summary_page(assignment.name, assignment.total, _checks(assignment),
                                                   hand_ins, files, isolation, seconds or {}, bool(common.counts)))
+        write_front_page(folder, assignment.name, list(entries.values()), waiting, settled)
     return archives

@@ -11,6 +11,7 @@ from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
+from dslab.marks.front_page import front_page_in
 from dslab.marks.report_pages import student_page
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry
@@ -186,7 +187,7 @@ def _class(options: argparse.Namespace) -> int:
     with (reports_folder(options.out, NAME, inputs=inputs) as out,
           Examiner(options.seed, sandbox=True, quiet=True) as examiner):
         unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking, briefs)
-    print(f"marking {marking}; reports: {options.out / 'summary.html'}; for the class: {options.out / 'class.html'}")
+    print(f"marking {marking}; reports: {front_page_in(options.out)}; for the class: {options.out / 'class.html'}")
     if copied:
         print(f"Decide before you publish: {', '.join(copied)} chose a service that worked examples solve.",
               file=sys.stderr)

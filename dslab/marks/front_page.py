@@ -1,0 +1,141 @@
+"""Writes the front page of a folder of reports. It names the whole class, so no student's page links to it."""
+
+import html
+import os
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from dslab.marks.export_record import COPIES, Export
+from dslab.marks.file_names import file_names
+from dslab.marks.gradebook_rows import Settled
+from dslab.marks.marking.answers import answers_in
+from dslab.marks.overrides import has_points
+from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
+from dslab.marks.platforms.origins import origins
+from dslab.marks.platforms.tables import GradebookError, read_rows
+from dslab.marks.report_pages import TEMPLATES, page_from
+from dslab.marks.results import by_hand, unmarked, waiting_for_python
+from dslab.outputs import Output, record_of
+
+HandIns = Sequence[Mapping[str, Any]]
+Data = dict[str, Any]
+
+SMALLEST_CLASS = 4  # in a smaller one, it says little about a check that all fail it
+RARELY_PASSED = 0.1  # as a share of the class
+
+
+def front_page_in(reports: Path) -> Path:
+    """Returns the path of the front page: index.html, or index-2.html if that is the lecturer's own file."""
+    record = record_of(reports)
+    paths = (reports / ("index.html" if number == 1 else f"index-{number}.html") for number in count(1))
+    return next(path for path in paths if (record and path.name in record.files) or not os.path.lexists(path))
+
+
+def _state(hand_in: Data) -> str:
+    if hand_in.get("excused"):
+        return "excused"
+    if "replaced_by" in hand_in:
+        return "does not count"
+    if "points" not in hand_in or waiting_for_python(hand_in):
+        return "waiting"
+    if not has_points(hand_in):
+        return "no hand-in" if "on_paper" in hand_in else "not graded"
+    return "graded"
+
+
+def _rows(folder: Path, hand_ins: HandIns, waiting: HandIns, settled: Settled | None) -> Iterator[Data]:
+    """Yields what the page says of each hand-in, and then of each student who has none."""
+    files = file_names([hand_in["name"] for hand_in in hand_ins], folder)
+    sources, claimed = origins([*hand_ins, *waiting]), set[int]()
+    for hand_in in map(dict, [*hand_ins, *waiting]):
+        name, origin = hand_in["name"], sources[hand_in["name"]]
+        row = hand_in | {"state": _state(hand_in), "label": (*origin.names, name)[0], "student": origin.student}
+        if name in files and (folder / "students" / f"{files[name]}.html").is_file():
+            row["page"] = f"students/{files[name]}.html"
+        if row["state"] not in ("excused", "does not count") and (open_ids := set(unmarked(hand_in))):
+            answers = answers_in(hand_in)
+            row["to_mark"] = sum(any(check["id"] in open_ids for check in answer.checks) for answer in answers)
+        if settled:
+            match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
+            claimed.update(match.rows)
+            row["is_unknown"] = not (match.rows and match.clear)
+            if not row["is_unknown"]:
+                row |= {"label": "; ".join(_name(settled, place) for place in match.rows), "student": str(match.rows)}
+        yield row
+    if settled:
+        for place in sorted(set(settled.roster.students) - claimed):
+            state = "excused" if place in settled.excused else "graded" if place in settled.counted else "no hand-in"
+            yield settled.counted.get(place, {}) | {"label": _name(settled, place), "state": state}
+
+
+def _name(settled: Settled, place: int) -> str:
+    return settled.roster.person(place)[3] or settled.roster.called(place)
+
+
+def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
+    """Yields the title of each check that nearly all fail, how many passed it, and of how many."""
+    outcomes = defaultdict(list)
+    for row in rows:
+        for check in row.get("checks", ()) if row["state"] == "graded" and "on_paper" not in row else ():
+            if check["max_points"] and not by_hand(check) and check["id"] not in row.get("struck_points", ()):
+                outcomes[check["id"], check.get("title", check["id"])].append(check["status"] == "passed")
+    for (_, title), passed in outcomes.items():
+        if len(passed) >= SMALLEST_CLASS and sum(passed) <= RARELY_PASSED * len(passed):
+            yield title, sum(passed), len(passed)
+
+
+def _other_notes(settled: Settled) -> list[str]:
+    """Returns the export's notes without those that the page has a heading for. A newer file of marks is routine."""
+    return [note for note in settled.notes if note not in settled.on_states and " takes the place of " not in note]
+
+
+def _integrity(folder: Path) -> dict[str, list[str]]:
+    """Returns the texts of integrity.csv by hand-in. Only that file has the lines on similar code."""
+    texts = defaultdict(list)
+    with suppress(GradebookError, ValueError):
+        for name, _, _, text in read_rows(folder / "integrity.csv")[1:]:
+            texts[name.removeprefix("'")].append(text)
+    return dict(texts)
+
+
+def _missing_isolation(folder: Path) -> str:
+    """Reads the sandbox's missing layers from summary.html, since results.json is the same on every machine."""
+    with suppress(OSError, ValueError):
+        if found := re.search("<p>isolation: reduced: ([^<]*)", (folder / "summary.html").read_text("utf-8")):
+            return html.unescape(found[1])
+    return ""
+
+
+def write_front_page(
+    out: Output, assignment: str, hand_ins: HandIns, waiting: HandIns, settled: Settled | None
+) -> None:
+    """Writes the page, after the reports that it leads to. `settled` is None until a gradebook has been filled."""
+    folder, export = out.path, Export(out.path, afresh=True)
+    rows = sorted(_rows(folder, hand_ins, waiting, settled), key=lambda row: row["label"].casefold())
+    attempts = Counter(row["student"] for row in rows if "student" in row)
+    filled = str(export.last.get("filled", ""))
+    page = page_from(
+        TEMPLATES,
+        "index.html",
+        (TEMPLATES / "index.css").read_text("utf-8"),
+        assignment=assignment,
+        rows=rows,
+        repeated=[row for row in rows if attempts[row.get("student")] > 1],
+        hard_checks=list(_hard_checks(rows)),
+        integrity=_integrity(folder),
+        missing_isolation=_missing_isolation(folder),
+        has_class_list=settled is not None,
+        notes=_other_notes(settled) if settled else [],
+        rules=export.rules,
+        is_outdated=export.is_outdated(settled) if settled else any(f"{COPIES}/" in name for name in out.record.files),
+        filled=filled if (folder / filled).is_file() else "",
+        files={name for name in out.record.files if "/" not in name and (folder / name).is_file()},
+        platforms=PLATFORMS,
+        moodle_order=MOODLE_ORDER,
+    )
+    out.write(front_page_in(folder).name, page)
