@@ -7,21 +7,31 @@ import re
 from dslab.authoring.cells import TASK, Source
 from dslab.view.glossary import LINK
 
-_CODE_OR_LINK = re.compile(r'(?s:```.*?```)|`[^`\n]*`|\]\(([^\s():#]+\.ipynb)(#[^\s()"]+)(?:\s+"([^"]*)")?\)')
+_CODE = r"(?s:```.*?```|~~~.*?~~~)|`[^`\n]*`"
+_ADDRESS = r"""(?P<path>[^\s()<>":#]+\.ipynb)(?P<fragment>#[^\s()<>"]+?)"""
+_TITLE = r"""(?:\s+(?P<quote>["'])(?P<title>[^"\n]{0,500}?)(?P=quote))?"""
+_BEFORE_ADDRESS = r"\]\(|^ {0,3}\[[^\]\n]+\]:\s*"  # in a link, or in the definition of a reference
+_MARKDOWN_LINK = re.compile(rf"{_CODE}|(?P<start>{_BEFORE_ADDRESS}){_ADDRESS}{_TITLE}(?= *(?:\)|$))", re.MULTILINE)
+_HTML_LINK = re.compile(rf"""{_CODE}|(?P<start><a\s[^<>]*?href=)(?P<quote>["']){_ADDRESS}(?P=quote)""", re.IGNORECASE)
 
 
 def without_fragments(markdown: str) -> str:
-    """Move the fragment of each link to a notebook to the end of its title, where the extension's cards.js finds it.
+    """Move the fragment of each link to a notebook to the end of its title, or in HTML to `itemref`.
 
-    VS Code opens an address with a fragment as a notebook whose code cells are empty.
+    VS Code opens an address with a fragment as a notebook whose code cells are empty. The extension's cards.js puts
+    the fragment back.
     """
 
-    def moved(link: re.Match[str]) -> str:
-        path, fragment, title = link.groups()
+    def into_title(link: re.Match[str]) -> str:
+        start, path, fragment, title = link.group("start", "path", "fragment", "title")
         title = f"{title} {fragment}" if title else fragment
-        return f']({path} "{title}")' if path else link[0]
+        return f'{start}{path} "{title}"' if path else link[0]
 
-    return _CODE_OR_LINK.sub(moved, markdown)
+    def into_itemref(link: re.Match[str]) -> str:
+        start, path, fragment = link.group("start", "path", "fragment")
+        return f'{start}"{path}" itemref="{fragment}"' if path else link[0]
+
+    return _HTML_LINK.sub(into_itemref, _MARKDOWN_LINK.sub(into_title, markdown))
 
 
 def anchors_of(source: Source) -> dict[str, str]:

@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
+from markdown_it import MarkdownIt
 
 from dslab.authoring.course import read_course
 from dslab.authoring.links import without_fragments
@@ -19,6 +20,22 @@ def test_a_fragment_moves_into_the_title():
     assert moved == '[a\n`b`](../c.ipynb "#d") [e](f.ipynb "See #cell-id=g")'
     kept = f"{moved} [a](#b) [a](b.md#c) [a](https://a.example/b.ipynb#c) `[a](b.ipynb#c)`\n```\n[a](b.ipynb#c)\n```"
     assert without_fragments(kept) == kept
+
+
+@pytest.mark.parametrize(
+    ("link", "attributes"),
+    [
+        ("[a][r]\n\n[r]: b.ipynb#cd\n[s]: e.md", 'title="#cd"'),
+        ('[a]\n\n  [a]:\n  b.ipynb#cd\n  "Raft\'s log" ', 'title="Raft\'s log #cd"'),
+        ("[a](b.ipynb#cd 'See')", 'title="See #cd"'),
+        ('<a href="b.ipynb#cd">a</a>', 'itemref="#cd"'),
+        ("<a href='b.ipynb#cd' title='See'>a</a>", "itemref=\"#cd\" title='See'"),
+    ],
+)
+def test_references_and_html_lose_their_fragments_too(link, attributes):
+    assert MarkdownIt().render(without_fragments(link)) == f'<p><a href="b.ipynb" {attributes}>a</a></p>\n'
+    for kept in without_fragments(link), f"~~~\n{link}\n~~~", link.replace("b.ipynb", "https://a.example/b.ipynb"):
+        assert without_fragments(kept) == kept
 
 
 @pytest.mark.slow
