@@ -1,0 +1,121 @@
+"""Makes the files of a sample class from the course's model answers and mutants, as Moodle would deliver them."""
+
+from __future__ import annotations
+
+import base64
+import csv
+import io
+import tomllib
+import zipfile
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from pathlib import Path
+
+import nbformat
+
+from dslab.authoring.beside import files_beside
+from dslab.authoring.cells import BuildError, Source, SourceCell
+from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.notebooks import instructor_notebook, student_notebook
+from dslab.authoring.source import read_source
+from dslab.grading.reading.regions import as_model_answer, with_marker
+
+SAMPLE = NOTEBOOKS / "source" / "demo"
+SECTION = NOTEBOOKS / "source" / "02_consensus"
+ASSIGNMENT, HAND_INS, SEMESTER = "02-consensus", "hand-ins.zip", "semester.toml"
+REPORTS = f"reports/{ASSIGNMENT}"
+_EXERCISES = 3
+
+
+@dataclass(frozen=True)
+class Student:
+    """A student of sample.toml, which explains the fields."""
+
+    name: str
+    handed_in: datetime | None = None
+    mutants: Sequence[int] = ()
+    written: str = ""
+    truncated: bool = False
+
+
+def sample_files(section: Path = SECTION) -> dict[str, bytes]:
+    """Return the sample's files by their paths. Raises BuildError if the section's source has a mistake."""
+    sample = tomllib.loads((SAMPLE / "sample.toml").read_text("utf-8"))
+    students = [Student(**fields) for fields in sample["student"]]
+    source = _assignment(section, sample["question"])
+    return {
+        **{f"instructor/{name}": data for name, data in files_beside(source).files},
+        f"instructor/{ASSIGNMENT}.ipynb": nbformat.writes(instructor_notebook(source)).encode(),
+        "class.csv": _worksheet(students, source.points),
+        HAND_INS: _download(students, source),
+        SEMESTER: (SAMPLE / SEMESTER).read_bytes(),
+    }
+
+
+def _assignment(section: Path, question: dict[str, str]) -> Source:
+    """Return the section's first exercises, also if the course omits them, and then the written question."""
+    source = read_source(section, whole=True)
+    exercises = [exercise for exercise in source.exercises if source.tagged("mutant", exercise)][:_EXERCISES]
+    if not exercises:
+        raise BuildError(section, 1, "the sample needs an exercise with a mutant here: run `demo` in a fresh clone")
+    cells = []
+    for part in source.parts:
+        if any(cell.exercise in exercises for cell in part):
+            cells += [cell for cell in part if cell.begins_part or not cell.tags or cell.exercise in exercises]
+    keys = {"title": question["title"]}
+    cells.append(SourceCell("markdown", question["name"], question["text"], 1, ("written",), keys=keys))
+    return replace(source, cells=tuple(replace(cell, elective=False) for cell in cells))
+
+
+def _hand_in(student: Student, source: Source) -> bytes:
+    """Return the handout with a student's answers in it."""
+    notebook = student_notebook(source)
+    cells = {cell.id: cell for cell in notebook.cells}
+    for model, choice in zip(source.tagged("exercise"), student.mutants, strict=False):
+        _heading, _, solution = as_model_answer(model.exercise, model.text).partition("\n")
+        answers = [solution, *(mutant.text for mutant in source.tagged("mutant", model.exercise))]
+        cells[model.name].source = with_marker(model.exercise, answers[choice])
+    page = notebook.cells[-1]
+    page.source = student.written or page.source
+    if "attachment:sketch.png" in student.written:
+        page.attachments = {
+            "sketch.png": {"image/png": base64.b64encode((SAMPLE / "sketch.png").read_bytes()).decode()}
+        }
+    data: bytes = nbformat.writes(notebook).encode()
+    return data[: len(data) // 2] if student.truncated else data
+
+
+def _download(students: Sequence[Student], source: Source) -> bytes:
+    """Return the zip file of Moodle's "Download all submissions"."""
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        for number, student in enumerate(students, start=1):
+            if student.handed_in:
+                name = f"{student.name}_{number}_assignsubmission_file/{ASSIGNMENT}.ipynb"
+                archive.writestr(zipfile.ZipInfo(name, student.handed_in.timetuple()[:6]), _hand_in(student, source))
+    return data.getvalue()
+
+
+def _worksheet(students: Sequence[Student], max_points: float) -> bytes:
+    """Return Moodle's grading worksheet, which lists the class and says when each hand-in came."""
+    rows = [
+        {
+            "Identifier": f"Participant {number}",
+            "Full name": student.name,
+            "Email address": f"s{number}@example.org",
+            "Status": "Submitted for grading" if student.handed_in else "No submission",
+            "Grade": "",
+            "Maximum grade": f"{max_points:.2f}",
+            "Grade can be changed": "Yes",
+            "Last modified (submission)": f"{student.handed_in:%Y-%m-%d %H:%M}" if student.handed_in else "-",
+            "Last modified (grade)": "-",
+            "Feedback comments": "",
+        }
+        for number, student in enumerate(students, start=1)
+    ]
+    text = io.StringIO()
+    writer = csv.DictWriter(text, list(rows[0]))
+    writer.writeheader()
+    writer.writerows(rows)
+    return text.getvalue().encode()
