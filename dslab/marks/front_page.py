@@ -19,7 +19,7 @@ from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.report_pages import TEMPLATES, page_from
-from dslab.marks.results import by_hand, unmarked, waiting_for_python
+from dslab.marks.results import MACHINE, by_hand, unmarked, waiting_for_python
 from dslab.outputs import Output, record_of
 
 HandIns = Sequence[Mapping[str, Any]]
@@ -43,9 +43,11 @@ def _state(hand_in: Data) -> str:
         return "does not count"
     if "points" not in hand_in or waiting_for_python(hand_in):
         return "waiting"
-    if not has_points(hand_in):
-        return "no hand-in" if "on_paper" in hand_in else "not graded"
-    return "graded"
+    if has_points(hand_in):
+        return "graded"
+    if hand_in["problem"].startswith(MACHINE):
+        return "waiting"
+    return "no hand-in" if "on_paper" in hand_in else "not graded"
 
 
 def _rows(folder: Path, hand_ins: HandIns, waiting: HandIns, settled: Settled | None) -> Iterator[Data]:
@@ -63,7 +65,8 @@ def _rows(folder: Path, hand_ins: HandIns, waiting: HandIns, settled: Settled | 
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(match.rows)
-            row["is_unknown"] = not (match.rows and match.clear)
+            is_left_out = row["state"] == "graded" and settled.counted.keys().isdisjoint(match.rows)
+            row["is_unknown"] = is_left_out or not (match.rows and match.clear)
             if not row["is_unknown"]:
                 row |= {"label": "; ".join(_name(settled, place) for place in match.rows), "student": str(match.rows)}
         yield row
@@ -94,13 +97,15 @@ def _other_notes(settled: Settled) -> list[str]:
     return [note for note in settled.notes if note not in settled.on_states and " takes the place of " not in note]
 
 
-def _integrity(folder: Path) -> dict[str, list[str]]:
-    """Returns the texts of integrity.csv by hand-in. Only that file has the lines on similar code."""
+def _odd_rows(folder: Path, rows: list[Data]) -> list[Data]:
+    """Returns the hand-ins in integrity.csv with its texts. Only that file has the lines on similar code."""
     texts = defaultdict(list)
     with suppress(GradebookError, ValueError):
         for name, _, _, text in read_rows(folder / "integrity.csv")[1:]:
-            texts[name.removeprefix("'")].append(text)
-    return dict(texts)
+            texts[name].append(text)
+    by_name = {row.get("name"): row for row in rows}
+    odd = [by_name.get(name, {"label": name}) | {"oddities": oddities} for name, oddities in texts.items()]
+    return [row for row in odd if row.get("state") != "not graded"]
 
 
 def _missing_isolation(folder: Path) -> str:
@@ -127,7 +132,7 @@ def write_front_page(
         rows=rows,
         repeated=[row for row in rows if attempts[row.get("student")] > 1],
         hard_checks=list(_hard_checks(rows)),
-        integrity=_integrity(folder),
+        odd=_odd_rows(folder, rows),
         missing_isolation=_missing_isolation(folder),
         has_class_list=settled is not None,
         notes=_other_notes(settled) if settled else [],

@@ -71,7 +71,7 @@ def test_runs_of_two_protocols_play_in_one_page(page: Page, tmp_path: Path):
 @pytest.mark.needs("node")
 @pytest.mark.parametrize(("theme", "width"), [("light", 400), ("dark", 1240),
                                               only_thorough("dark", 400), only_thorough("light", 1240)])
-@pytest.mark.parametrize("name", ["students/anna.html", "summary.html", "mistakes.html"])
+@pytest.mark.parametrize("name", ["students/anna.html", "summary.html", "mistakes.html", "index.html"])
 def test_axe_finds_nothing(browser: Browser, reports: Path, axe: Path, name: str, theme: str, width: int):
     """Both themes, narrow and wide; and nothing sticks out at the side."""
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)

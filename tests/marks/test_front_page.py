@@ -46,7 +46,7 @@ def test_it_follows_marking_lateness_and_grading_again(folder):
 
 
 def test_an_old_interrupted_folder_gets_all_its_concerns(assignment, results, tmp_path):
-    results.append(hand_in(EVIL, passed()))
+    results.append(hand_in(EVIL, passed(), flags=results[1]["json"]["flags"]))
     write_reports(assignment, results, tmp_path, isolation="reduced: no Landlock", waiting=[{"name": "dan"}])
     assert front(tmp_path).concerns == ["waiting", "not-graded", "integrity", "isolation"]
     for name in ("index.html", RECORD):
@@ -55,6 +55,7 @@ def test_an_old_interrupted_folder_gets_all_its_concerns(assignment, results, tm
     page = front(tmp_path)
     assert page.concerns[:6] == ["waiting", "not-graded", "unknown", "missing", "integrity", "isolation"]
     assert "1 student without a hand-in" in page.text and "dan waiting eve no hand-in finn excused" in page.text
+    assert "2 hand-ins with something odd" in page.text
     assert not any("index.html" in path.read_text("utf-8") for path in tmp_path.glob("students/*"))
 
 
@@ -70,6 +71,12 @@ def test_a_check_that_nearly_all_fail(assignment, tmp_path, right, wrong, concer
     works = [hand_in(f"student{at}", passed() if at < right else failed()) for at in range(right + wrong)]
     write_reports(assignment, works, tmp_path, isolation="full")
     assert front(tmp_path).concerns == concerns
+
+
+def test_two_hand_ins_that_claim_one_row_count_for_nobody(tmp_path):
+    report(tmp_path, {"anna": 6, "Anna Ek": 5})
+    assert fill(tmp_path, book="login,name,Grade\nanna,Anna Ek,\n") == [""]
+    assert front(tmp_path).concerns == ["to-mark", "unknown", "notes"]
 
 
 def test_a_lecturers_own_index_stays(tmp_path):
