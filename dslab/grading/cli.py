@@ -31,6 +31,7 @@ from dslab.grading.running.executors import ClassroomError, Here, Machine
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.self_grade import standing
 from dslab.limits import ANSWER_SECONDS, MB
+from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
@@ -186,9 +187,14 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         archives = write_reports(assignment, results, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting)
-    status = _said(graded, options.out, len(found), bool(options.again), archives)
+    _print_points(graded, bool(options.again))
+    if options.arguments[0] == "grade" or graded.stopped:  # `week` names the files when it has finished them
+        _print_files(graded, options.out, archives)
     _advise_newer_python(graded, options.arguments)
-    return status
+    if graded.stopped:
+        print(f"{graded.stopped}: {len(graded.results)} of {len(found)} hand-ins are in the reports", file=sys.stderr)
+        return 130 if graded.interrupted else 1
+    return 0
 
 
 def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
@@ -205,7 +211,7 @@ def _progress(total: int) -> tqdm[Any]:
     return tqdm(total=total, unit="hand-in", file=sys.stderr, **lines)
 
 
-def _said(graded: Graded, out: Path, count: int, again: bool, archives: Sequence[Path]) -> int:
+def _print_points(graded: Graded, again: bool) -> None:
     results = sorted((result["json"] for result in graded.results), key=lambda one: one["name"])
     for result in results:
         points = f"{points_text(result['points'])} of {points_text(result['max_points'])}"
@@ -218,17 +224,16 @@ def _said(graded: Graded, out: Path, count: int, again: bool, archives: Sequence
         print(f"points have changed for {len(changed)} of the {len(graded.before)} hand-ins that were graded again")
         for one in changed:
             print(f"  {one['name']}: from {points_text(graded.before[one['name']])} to {points_text(one['points'])}")
+
+
+def _print_files(graded: Graded, out: Path, archives: Sequence[Path]) -> None:
     if (moodle := out / "moodle-feedback.zip") in archives:
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
-    if any("version" in check for one in results for check in one["checks"]):
+    if any("version" in check for result in graded.results for check in result["json"]["checks"]):
         print(f"written pages, which these points leave out: {out / 'by-hand.html'}")
     if (mistakes := out / "mistakes.html").exists():
         print(f"the commonest mistakes, for the next lecture: {mistakes}")
-    print(f"reports: {out / 'summary.html'}")
-    if graded.stopped:
-        print(f"{graded.stopped}: {len(graded.results)} of {count} hand-ins are in the reports", file=sys.stderr)
-        return 130 if graded.interrupted else 1
-    return 0
+    print(f"reports: {front_page_in(out)}")
 
 
 def _exercises(assignment: Path) -> list[str]:

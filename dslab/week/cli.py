@@ -16,6 +16,8 @@ from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, no
 from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.marks.export_record import Export
+from dslab.marks.front_page import front_page_in
+from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import read_results
 from dslab.marks.results import unmarked
@@ -109,9 +111,10 @@ def _print_next_steps(week: Week, export: WeeklyExport) -> None:
     print("", *week.notes, sep="\n")
     if any(row["unmarked"] for row in students) if students else any(map(unmarked, read_results(reports)[1])):
         print(f"before you upload: mark the written answers, put the saved files into {reports}, and run this again")
-    if reports / "moodle-feedback.zip" in archives and not (export.roster and export.roster.participants):
-        print("Moodle takes points in its grading worksheet, which also has the times: give that with --gradebook")
-    print(f"open: {reports / 'index.html'}")
+    if reports / "moodle-feedback.zip" in archives:
+        advice = "Moodle takes points in its grading worksheet, which also has the times: give that with --gradebook"
+        print(MOODLE_ORDER if export.roster and export.roster.participants else advice)
+    print(f"open: {front_page_in(reports)}")
     if export.table:
         print(f"upload: {reports / FILLED}")
     else:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import csv
 import io
+from contextlib import redirect_stdout
 from pathlib import Path
 
 from dslab.marks import cli as gradebook
@@ -21,6 +22,7 @@ from dslab.semester.weekly import Week, extension_rows
 from dslab.week.trust import refuse_handed_in
 
 FILLED = "gradebook.csv"
+_CLOSING = ("report: ", "filled: ", "feedback to upload: ")  # `week` has its own last lines
 _STUDENTS = "export/students.csv"  # takes the place of a gradebook
 
 
@@ -42,7 +44,8 @@ class WeeklyExport:
         if week.plan:
             course, top = Class(week.plan.section), week.plan.section
             self.table = self.table or top.path("gradebook") or (top.path("class") if course.book else None)
-            self.roster = course.people
+            columns = [column for column in zip(*course.people.rows, strict=True) if any(column[1:])]
+            self.roster = Roster([list(row) for row in zip(*columns, strict=True)], 0)
         if self.table:
             self.roster = Book(text_in(read_bytes(self.table), str(self.table))[0], str(self.table)).roster
         self.extensions = extension_rows(week, self.roster) if self.roster else []
@@ -62,6 +65,7 @@ class WeeklyExport:
         path = (self.week.reports / table["source"]).resolve()
         if self.week.plan and is_same(path, self.week.plan.section.paths("class")[0]):
             return None
+        self.week.notes.append(f"{table['name']} was filled, as last time; give a newer download with --gradebook")
         return path if path.is_file() else self.week.reports / table["copy"]
 
     def run(self) -> int:
@@ -78,7 +82,10 @@ class WeeklyExport:
         if not table:
             table = self._write(_STUDENTS, self.roster.rows if self.roster else read_rows(reports / "grades.csv"))
             filled = reports / "export/filled.csv"
-        return gradebook.main([*flags, f"--out={filled}", "--", str(reports), str(table)])
+        with redirect_stdout(io.StringIO()) as printed:
+            status = gradebook.main([*flags, f"--out={filled}", "--", str(reports), str(table)])
+        print(*(line for line in printed.getvalue().splitlines() if not line.startswith(_CLOSING)), sep="\n")
+        return status
 
     def _write(self, name: str, rows: Rows) -> Path:
         text = io.StringIO()

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from dslab.commands.main import main
+from dslab.marks.marking.answers import answers_in
 from dslab.semester.weekly import read_week
 from dslab.week.trust import lies_in
 
@@ -95,6 +96,7 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
     add_to_zip("Student One_1_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     said = week("sums all.zip --gradebook worksheet.csv")
     assert "before you upload: mark" in said
+    assert said.count("index.html") == said.count("moodle-feedback.zip") == said.count("gradebook.csv") == 1
     assert said.splitlines()[-3:] == [
         "open: graded/sums/index.html",
         "upload: graded/sums/gradebook.csv",
@@ -121,11 +123,16 @@ def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     Path("semester.toml").unlink()
     command = "sums in --assignment own/sums.ipynb"
     assert "points: reports/sums/grades.csv" in week(command)
-    mark_sheet("reports/sums/by-hand.csv", 3)
+    (answer,) = answers_in(json.loads(Path("reports/sums/results.json").read_bytes())["hand_ins"][0])
+    marks = {answer.id: {"at": 1, "scheme": answer.scheme, "rows": [0.75], "done": True}}
+    saved = {"format": "dslab-marks", "schema": 1, "assignment": "sums", "marker": "A", "marks": marks}
+    write("reports/sums/marks-sums-A.json", json.dumps(saved))
     week(command)
     assert list(map(float, points("score", "reports/sums/grades.csv"))) == [9]
-    write("reports/sums/marks-sums-A (1).json", '{"format": "dslab-marks"}')
-    assert "marks-sums-A (1).json: it is damaged" in week(command, 2)
+
+    write("semester.toml", SEMESTER + EXTENSION)
+    write("class.csv", "u1\nu2\n")  # a list without headings is no gradebook
+    assert "u2: there is no hand-in" in week("sums in --out reports/sums")
 
 
 @pytest.mark.slow
