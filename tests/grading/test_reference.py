@@ -82,7 +82,7 @@ def test_an_assignment_with_files_beside_it(folder, capsys):
     assert grade(folder) == 0
     said = capsys.readouterr()
     assert lines_with_points(said.out) == ["anna: 4 of 6", "ben: 4 of 6", "cleo: 0 of 6", "dan: 0 of 6"]
-    assert all(page in said.out for page in ("by-hand.html", "mistakes.html", "summary.html"))
+    assert all(page in said.out for page in ("by-hand.html", "mistakes.html", "index.html"))
     assert said.err == "" and (folder / "table.csv").read_text() == "1\n2\n3\n"
     assert len(json.loads((folder / "out" / "results.json").read_text())["hand_ins"]) == 4
 
