@@ -9,6 +9,14 @@ const { document } = window;
 const choices = (count) => [["", "anybody"], ...Array.from({ length: count }, (_, i) => [`n${i + 1}`])];
 const texts = (menu) => [...menu.options].map((option) => option.text);
 
+// After each option that comes or goes, jsdom looks through all for the chosen one, which takes minutes here.
+// It does not in a menu with `multiple`, and does so once when that attribute goes.
+window.HTMLSelectElement.prototype.replaceChildren = function (...options) {
+  this.multiple = true;
+  window.Element.prototype.replaceChildren.apply(this, options);
+  this.multiple = false;
+};
+
 test("a short menu has all its options, and a value is its own text where there is no other", () => {
   const menu = menuOf(document, { "aria-label": "Node" }, choices(3));
   assert.deepEqual(texts(menu), ["anybody", "n1", "n2", "n3"]);
