@@ -22,6 +22,8 @@ import pytest
 MISSING = [name for name in ("dslab", "hypothesis", "pytest_timeout", "xdist") if not find_spec(name)]
 TIMEOUT_SECONDS = 300
 ALL_SLOW = re.compile(rb"(?m)^pytestmark = \[?\s*pytest\.mark\.(slow|needs)\b")
+ONLY_KAFKA = ("kafka", "not thorough and kafka")
+MARKS_KAFKA = re.compile(rb'mark\.kafka|needs\([^)]*"kafka"|each_notebook\(')
 QUICK_BY_DEFAULT = pytest.StashKey[bool]()
 
 if MISSING:
@@ -97,7 +99,9 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Spare the quick run the import of files whose tests are all slow."""
+    """Spare the quick run the import of files whose tests are all slow, and Kafka's run those that have none for it."""
+    if config.option.markexpr in ONLY_KAFKA and collection_path.match("test_*.py"):
+        return None if MARKS_KAFKA.search(collection_path.read_bytes()) else True
     if MISSING or config.option.markexpr != QUICK:
         return None
     if collection_path == Path(__file__).with_name("browser"):
@@ -130,6 +134,8 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker(pytest.mark.needs("chromium"))
     if "kafka" in _arguments(item, "needs"):
         item.add_marker("kafka")
+    if item.get_closest_marker("kafka") and not MARKS_KAFKA.search(item.path.read_bytes()):
+        raise pytest.UsageError(f"Kafka's run would overlook {item.nodeid}: write `pytest.mark.kafka` in its file")
     if any(mark.name in ("needs", "kafka") for mark in item.iter_markers()):
         item.add_marker("slow")
     if item.get_closest_marker("public_data") and (reason := why_missing("shared-data")):

@@ -40,6 +40,13 @@ def sample(tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
+def test_a_marker_that_kafkas_run_would_overlook_fails_the_other_runs(sample, tmp_path, capfd):
+    (tmp_path / "test_sample.py").write_text(SAMPLE.replace('"python3.99"', '"KAFKA".lower()'), "utf-8")
+    assert command.pytest("pytest", [*sample, "-m", "not kafka"], strict=True).status == "failed"
+    assert "would overlook test_sample.py::test_with_a_missing_part" in capfd.readouterr().err
+
+
+@pytest.mark.slow
 def test_a_missing_part_is_left_out_with_its_reason(sample, capfd):
     """The reason stands at the end of the output, with the name of the test."""
     outcome = command.pytest("pytest", sample, strict=False)
