@@ -97,6 +97,7 @@ install_optimised_environment() {
 install_test_programs() {
     local version
     install_debian_packages
+    if has npm; then "$PYTHON" -c 'from dslab.commands.test import install_packages; install_packages()'; fi
     install_geckodriver
     install_uv
     install_command nbgrader 0.9.6  # our grader must agree with it, and it pins other versions

@@ -20,7 +20,7 @@ from dslab.commands.components import find, why_missing
 from dslab.commands.environment import ROOT, SetupError, say
 from dslab.commands.outcomes import Outcome, print_slowest, read_report, summary
 from dslab.commands.outcomes import first_and_count as first_and_count  # released under this module's name too
-from dslab.commands.stages import paths_of
+from dslab.commands.stages import paths_of, workers_of
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 
 JS_TESTS = ROOT / "tests" / "js"
@@ -193,11 +193,10 @@ def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict:
     checkers: list[Step] = [partial(tool, "mypy", "mypy")]
     if changed is None or any(file.endswith(IN_BROWSER) or file.startswith("tests/js/") for file in changed):
         checkers += [partial(npm_script, "lint"), partial(npm_script, "types"), javascript]
-    # Kafka's tests run apart, because on a busy machine brokers give each other up. Many of the others wait for a
-    # browser or a service, so two workers would leave a third of two processors idle.
+    # Kafka's tests run apart, because on a busy machine brokers give each other up.
     tests: list[Step] = [brokers] if stage in (None, "kafka") else []
     if stage not in ("checks", "kafka"):
-        arguments = ["-n", "3", *chosen, "-m", f"{marks}not kafka", *paths_of(stage)]
+        arguments = ["-n", str(workers_of(stage)), *chosen, "-m", f"{marks}not kafka", *paths_of(stage)]
         tests.append(partial(pytest, stage or "pytest", arguments, strict, reports))
     return _side_by_side(checkers if stage in (None, "checks") else [], tests)
 
