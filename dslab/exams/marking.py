@@ -37,6 +37,7 @@ from dslab.marks.assignment import Assignment, Cell, Points, number, total
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import front_page_in
 from dslab.marks.items import items_csv
+from dslab.marks.marking.sketches import Sketches, add_sketches
 from dslab.marks.platforms.class_list import roster_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.origins import origins
@@ -137,7 +138,7 @@ class Marking:
         return name if rows or origin.platform else f"{entry['student'].called}/{name}"
 
     def mark(self, found: Found) -> tuple[Entry, str]:
-        """The hand-in as results.json has it; and what `result` needs of its answers, as JSON, which is small."""
+        """The hand-in as results.json has it; and what `result` needs of its answers, as JSON."""
         try:
             hand_in = notebook_of(found.read())
             if (entry := self.entries.get(code_in(hand_in))) is None:
@@ -183,6 +184,9 @@ class Marking:
         data: Entry = {"name": name, "points": total(check["points"] for check in checks),
                        "max_points": self.assignment.total, "checks": checks, "flags": [*hand_in.flags, *flags],
                        "exam": entry["code"], "written_for": entry["student"].known_as}
+        sketches = {count: Sketches() for count, _ in problems_of(exam)}
+        for count, text in texts_in(hand_in, exam, sketches).items():  # the versions above are of the text as typed
+            given[count - 1] = {"text": visible(text, LONGEST_PAGE), "sketches": sketches[count].found}
         return data, json.dumps(given)
 
     def result(self, data: Entry, answers: str) -> tuple[Result, str]:
@@ -200,8 +204,10 @@ class Marking:
         result["page"] = pages.review_page(exam, given, POINTS_HERE)
         if not self.written:
             return result, appeal
-        texts = {f"question-{count}": given[count - 1]["text"] for count, _ in problems_of(exam)}
-        return result | {"answers": texts, "appeal": appeal}, ""
+        for cell, answer in zip(self.written, given[-len(self.written):], strict=True):
+            result["answers"][cell.exercise] = answer["text"]
+            add_sketches(result, cell.exercise, answer["text"], answer["sketches"])
+        return result | {"appeal": appeal}, ""
 
 
 def _flag_shared(hand_ins: Sequence[Entry]) -> None:

@@ -13,6 +13,7 @@ from dslab.exams.question import POINTS
 from dslab.grading.reading.hand_in_file import HandIn
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.written_pages import text_of
+from dslab.marks.marking.sketches import Sketches
 
 Data = Mapping[str, Any]
 HOW = {  # to answer a part, by its form
@@ -162,13 +163,13 @@ def written_in(hand_in: HandIn) -> dict[str, Sequence[str]]:
     return dict(written)
 
 
-def texts_in(hand_in: HandIn, exam: Data) -> dict[int, str]:
+def texts_in(hand_in: HandIn, exam: Data, sketches: dict[int, Sketches] | None = None) -> dict[int, str]:
     """By number, the answer to each written problem: its cell, and those that the student has added around it."""
     tasks = {number: fingerprint(_task(number, problem)) for number, problem in problems_of(exam)}
     ours = {*tasks.values(), *(f"{name}-{number}" for name in ("question", "answers", "written")
                                for number in range(1, max(tasks, default=0) + 1))}
-    return {number: text_of(f"written-{number}", task, hand_in.cells, ours).replace(STUB, "").strip()
-            for number, task in tasks.items()}
+    return {number: text_of(f"written-{number}", task, hand_in.cells, ours, (sketches or {}).get(number))
+            .replace(STUB, "").strip() for number, task in tasks.items()}
 
 
 def stray_line(hand_in: HandIn, number: int, question: Data) -> str:

@@ -16,6 +16,7 @@ from jinja2 import Environment
 from markupsafe import Markup
 
 from dslab.joiner import join
+from dslab.limits import MB, PAGE_SKETCH_BYTES
 from dslab.marks.assignment import Assignment
 from dslab.marks.feedback_text import adjustments, exercise_title, first_thing, replay, second_run, shown
 from dslab.marks.marking.answers import Answer, answers_in, digest, is_oral
@@ -45,6 +46,7 @@ TEMPLATES = Path(__file__).parent / "templates"
 _IN_SCRIPT = re.compile(r"[<>&\u2028\u2029]")
 _PLAYER = re.compile(r'<script type="module">(.*?)</script>', re.DOTALL)
 _MARK = "<the player>"  # with a sign that no text in the page keeps
+_WHY_BLANK = {"on_paper": "no notebook", "typed": "paper", "exam": "notebook"}  # by the first field that an entry has
 
 LONGEST_LINE = 300
 MOST_LINES = 1000  # of an answer
@@ -81,7 +83,8 @@ def page_from(folder: Path, template: str, more_style: str = "", scripts: Sequen
         policy += f"script-src {' '.join(map(_hash, scripts))}; style-src 'unsafe-inline'"
     else:
         policy += f"style-src {_hash(style)}"
-    policy += "; img-src data:" * bool(values.get("schemes"))
+    if values.get("schemes") or values.get("sketches"):
+        policy += "; img-src data:"
     return _environment(folder).get_template(template).render(policy=policy, style=style, **values)
 
 
@@ -144,6 +147,7 @@ def exercises(result: Entry, answers: Mapping[str, str]) -> list[Data]:
         groups.setdefault(check["exercise"], []).append(check)
     return [
         {
+            "id": name,
             "name": exercise_title(name, checks) or "Other checks",
             "second_run": second_run(checks, result["checks"]),
             "checks": [shown(check) for check in checks],
@@ -231,6 +235,7 @@ def student_page(assignment: str, result: Result) -> str:
         adjustments=adjustments(data),
         first=first_thing(data),
         exercises=exercises(data, result["answers"]),
+        sketches=result.get("sketches", {}),
         flags=[one for one in _flags(data) if one["kind"] not in ("ready-solution", "inherited-design")],  # said above
         failing_runs=result.get("failing_runs", ""),
         **playable(runs),
@@ -251,14 +256,26 @@ def _answer(answer: Answer, result: Result) -> Data:
     is_build = "page" in check and "written" not in check
     text = texts.get(DESIGN, texts.get(check["exercise"], ""))
     text, code = visible(text, len(text)), hand_in.get("exam", "")
+    sketches = result.get("sketches", {}).get(DESIGN if DESIGN in texts else check["exercise"], [])
+    blank = next((reason for field, reason in _WHY_BLANK.items() if field in hand_in), "empty")
     if is_oral(hand_in, check):
-        text, code = "", visible(hand_in["name"])
+        text, code, blank, sketches = "", visible(hand_in["name"]), "oral", []
     programs = dict.fromkeys(other["exercise"] for other in hand_in["checks"] if is_build and "page" not in other)
     source = "\n\n".join(texts[name] for name in programs if name in texts)
     rendered = html_of(text) if (is_build or DESIGN in texts) and len(text) <= LONGEST_PAGE else ""
     return {"id": answer.id, "question": answer.question, "version": check.get("version", ""), "text": text,
             "html": rendered, "words": words_in(text) if rendered else len(text.split()), "code": "" if text else code,
-            "source": visible(source, len(source))}
+            "source": visible(source, len(source)), "blank": blank, "sketches": list(map(dict, sketches)),
+            "sketched": check.get("sketches", "")}
+
+
+def _drop_largest(sketches: Sequence[Data]) -> None:
+    """Leaves out the largest pictures if a browser could not open a page with all."""
+    room = PAGE_SKETCH_BYTES
+    for sketch in sorted(sketches, key=lambda sketch: len(sketch["uri"])):
+        room -= len(sketch["uri"])
+        if room < 0:
+            sketch.update(uri="", problem=f"the pictures of the class have more than {PAGE_SKETCH_BYTES // MB} MB")
 
 
 def marking_page(assignment: Assignment | str, results: Sequence[Result], key: str | Mapping[str, str] = "",
@@ -284,12 +301,13 @@ def marking_page(assignment: Assignment | str, results: Sequence[Result], key: s
                 guide = "\n\n".join(dict.fromkeys(guides.get(check["id"], "") for check in answer.checks))
                 questions[answer.question] = _question(answer, (schemes or {}).get(answer.title), guide)
             answers[answer.question][answer.id] = _answer(answer, result)
+    _drop_largest([sketch for by_id in answers.values() for entry in by_id.values() for sketch in entry["sketches"]])
     data = {"format": "dslab-marking", "schema": 1, "assignment": assignment.name, "key": digest(assignment.name, key),
             "questions": list(questions.values()),
             "answers": [by_id[name] for by_id in answers.values() for name in sorted(by_id, key=digest)]}
     style = "\n".join(path.read_text("utf-8") for path in sorted(TEMPLATES.glob("marking/*.css")))
     script = _marking_script()
-    return page_from(TEMPLATES, "by-hand.html", style, [script], assignment=assignment.name, schemes=schemes,
+    return page_from(TEMPLATES, "by-hand.html", style, [script], assignment=assignment.name, sketches=True,
                      data=Markup(_escaped_json(data)), script=Markup(script))
 
 

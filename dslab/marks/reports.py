@@ -305,12 +305,14 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
     results, hand_ins = _in_order(results, hand_ins)
     hidden = [check.id for check in assignment.checks if check.hidden]
     answers: dict[str, dict[str, str]] = {}
+    sketches: Data = {}
     common = mistakes.Mistakes()
 
     def each(folder: Output) -> Iterator[Result]:
         for result in results:
             result = result | {"json": entries[result["json"]["name"]]}
             answers[result["json"]["name"]] = result["answers"]
+            sketches[result["json"]["name"]] = result.get("sketches", {})
             common.add(result)
             if xml := junit_xml(result["junit"], hidden):
                 folder.write(f"junit/{files[result['json']['name']]}.xml", xml)
@@ -325,7 +327,8 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
         entries = settled.entries if settled else {hand_in["name"]: hand_in for hand_in in hand_ins}
         apart = settled.apart if settled else []
         archives = write_for_students(assignment.name, each(folder), folder, list(entries.values()), apart)
-        without_pages = [result_for(one) | {"answers": answers[one["name"]]} for one in hand_ins]
+        without_pages = [result_for(one) | {"answers": answers[one["name"]], "sketches": sketches[one["name"]]}
+                         for one in hand_ins]
         alike = similarity.copy_flags(assignment, answers)  # they name other students, so no student's page has them
         flagged = [result_for(one | {"flags": [*one["flags"], *alike[one["name"]]]}) for one in hand_ins]
         folder.write("integrity.csv", integrity_csv(flagged))

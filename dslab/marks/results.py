@@ -57,6 +57,7 @@ class Check(_Check, total=False):
     markers: dict[str, float]   # the points that each marker or sheet gave it
     sums: dict[str, float]      # in an answer's first check: what each of them gave the whole answer
     other: float                # and the answer's points that belong to no row of its rubric
+    sketches: str               # the fingerprint of the answer's pictures, if it has any
     first_weight: float         # of a rubric's row, before any marker changed it
     disputed: bool              # they disagree, so it has no mark yet
     earned: list[list[float]]   # points and weight of each row of its scheme
@@ -117,6 +118,13 @@ class Entry(_Entry, Submission, total=False):
     replaced_by: str
 
 
+class Sketch(TypedDict):
+    """A picture in a written answer: its data URI, or else why it is not shown."""
+
+    uri: str
+    problem: str
+
+
 class Result(TypedDict):
     """A graded hand-in, with all that its reports need."""
 
@@ -124,6 +132,7 @@ class Result(TypedDict):
     answers: dict[str, str]     # the student's text, by exercise
     runs: dict[str, str]        # by check, the page that plays its failing run
     junit: str                  # XML
+    sketches: NotRequired[dict[str, list[Sketch]]]  # the pictures of the `answers`
     page: NotRequired[str]      # an exam brings its own
     appeal: NotRequired[str]    # and with written problems, the page for an appeal
     why: NotRequired[str]       # of the instructor's own answers: why points are missing, or ""

@@ -6,16 +6,20 @@ import hashlib
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
+from pathlib import PurePosixPath
+from urllib.parse import unquote
 
 from dslab.disk_space import why_no_room, why_no_scratch
 from dslab.grading.reading.submission_metadata import described
 from dslab.grading.scoring.newer_python import hold_project
+from dslab.limits import ANSWER_SKETCH_BYTES
 from dslab.live.keeper import ServiceError
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result
+from dslab.marks.marking.sketches import Sketches, add_sketches
 from dslab.marks.report_pages import table_page
 from dslab.marks.reports import check_reports, write_reports
-from dslab.marks.results import MACHINE, Entry, Result
+from dslab.marks.results import DESIGN, MACHINE, Entry, Result
 from dslab.marks.text import points_text
 from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
@@ -62,6 +66,22 @@ def default_marking(teams: Mapping[str, Place]) -> int:
 
 def _key(name: str, team: Team, journal: Journal) -> str:
     return journal.key(name, ascii((team.brief.name, team.brief.version, *team[1:])).encode())
+
+
+def _with_sketches(result: Result, place: Place) -> Result:
+    """Adds the pictures of design.md: those in its text, and the files that it names in the project's folder."""
+    def read(address: str) -> bytes:
+        try:
+            file = project_in(place)
+            for name in PurePosixPath(unquote(address)).parts:
+                file = file.inside[name]
+            return file.read(ANSWER_SKETCH_BYTES + 1) if file.is_file else b""
+        except (ProjectError, OSError):
+            raise LookupError(address) from None
+
+    sketches = Sketches()
+    add_sketches(result, DESIGN, sketches.take(result["answers"].get(DESIGN, ""), read), sketches.found)
+    return result
 
 
 def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, journal: Journal,
@@ -132,13 +152,13 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
             if "problem" in result["json"]:
                 keep_result(out, files[name], result)
             unmarked += [name] * ("machine" in result)
-            hand_ins.append({**result["json"], **about[name]})
+            hand_ins.append({**_with_sketches(result, place)["json"], **about[name]})
             on_judged(result["json"])
 
     def with_its_runs(one: Entry) -> Result:
         if (kept := kept_result(out.path / FOLDER, files[one["name"]], one["name"])) is None:
             raise OutputError(f"{out.path / FOLDER}: the result of {one['name']} is gone; run the command again")
-        return kept | {"json": one}
+        return _with_sketches(kept, teams[one["name"]]) | {"json": one}
 
     write_reports(assignment, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
     out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names, marking))

@@ -133,3 +133,14 @@ def test_a_page_is_shown_as_markdown_that_loads_and_hides_nothing():
         "<h4>Why</h4>\n<pre><code>if a &lt; b:\n\n    return\n</code></pre>\n"
         "<p>![a](b.png) [c](javascript:d) &lt;i&gt;e&lt;/i&gt; &amp;#x202e; - <code>f</code></p>\n")
     assert words_in(page) == 6
+
+
+def test_a_page_that_is_only_a_large_sketch_reaches_marker_and_student(text, tmp_path, monkeypatch):
+    source, uri = source_of(text), "data:image/png;base64,iVBORw0K" + "A" * 2_000_000
+    monkeypatch.chdir(tmp_path)
+    nbformat.write(instructor_notebook(source), "sum.ipynb")
+    nbformat.write(answered(source, f"![image.png]({uri})"), "anna.ipynb")
+    assert cli.main(["anna.ipynb", "--assignment", "sum.ipynb", "--out", "out", "--allow-reduced"]) == 0
+    for page in ("by-hand.html", "students/anna.html"):
+        assert Path("out", page).read_text("utf-8").count(f'"{uri}"') == 1
+    assert ",[Sketch 1]," in Path("out/by-hand.csv").read_text("utf-8")

@@ -157,7 +157,7 @@ def test_a_pile_of_papers_is_marked_by_code(page: Page, tmp_path: Path):
     ada.press("3 p 9")
     page.click("[data-command=finish]")
     ada.press("", said='"9" was not taken', progress="2 of 6")
-    page.once("dialog", lambda dialog: dialog.accept())
+    page.once("dialog", lambda dialog: dialog.accept("yes"))
     ada.press("m", said="Settled at 5")
     assert json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]["a0:q1:v1"]["settles"] == {}
 
@@ -208,3 +208,70 @@ def test_axe_finds_nothing(browser: Browser, tmp_path: Path, axe: Path, theme: s
             found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
             assert [f"{rule['id']}: {rule['nodes'][0]['html'][:160]}" for rule in found] == []
             assert page.evaluate("() => document.documentElement.scrollWidth") <= width
+
+
+STORED = """() => Object.keys(localStorage).sort().filter((key) => /"(marks|weights):/.test(key))
+  .map((key) => JSON.parse(localStorage[key]).record).filter((record) => record.points || record.done)"""
+TYPE = """(text) => {
+  for (const key of text) {
+    document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+  }
+}"""
+
+
+def test_a_stray_sentence_changes_no_mark(page: Page, tmp_path: Path):
+    page.add_init_script("Object.defineProperty(Event.prototype, 'timeStamp', { get: () => 0 })")  # no pauses
+    ada = Marker(page, write_page(tmp_path, made_up()), "Ada")
+    ada.press("1 Enter ArrowLeft")
+    before = page.evaluate(STORED)
+    for place in ("Answer a0", "Answer a1"):
+        for sentence in ["bad proof", "2 of 3", "are you", "x = 1", "unclear", "why 2", "P2 fails", "zero", "3rd line"]:
+            page.evaluate(TYPE, sentence)
+            ada.press("Enter 2 Enter Escape", said="You typed text", place=place)
+            assert page.evaluate(STORED) == before, sentence
+        ada.press("ArrowRight")
+    page.keyboard.type("2 is ok")
+    ada.press("Tab Enter", total="– of 10")
+    expect(page.locator("#remark")).to_have_value("2 is ok")
+    ada.press("ArrowLeft ArrowLeft a Enter", revised="You changed 1 finished mark: a0 from 2 to 10")
+    ada.press("u", total="2 of 10")
+    expect(page.locator("#revisions")).to_be_hidden()
+
+
+def test_an_absent_student_is_left_out_once(page: Page, tmp_path: Path):
+    data = made_up(2, questions=2)
+    for answer in data["answers"][::2]:
+        answer.update(text="", code="a0", blank="no notebook")
+    ada = Marker(page, write_page(tmp_path, data), "Ada")
+    ada.press("Delete Delete", said="This is only for", place="Answer a1")
+    ada.press("1 Enter 1 Enter", said="You gave 2 of 10. Your share is marked")
+    assert list(json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]) == ["a1:q0:v1", "a1:q1:v1"]
+
+
+def test_shares_are_even_unless_they_were_begun_otherwise(page: Page, tmp_path: Path):
+    path = write_page(tmp_path, made_up(3, questions=4))
+    Marker(page, path, "Ada").press("i Tab Tab Tab Tab Tab Tab 2 Enter 1 Enter", progress="1 of 6")
+    page.evaluate("""() => {
+      for (const key of Object.keys(localStorage)) localStorage[key] = localStorage[key].replace('"uneven":false,', '');
+    }""")
+    Marker(page, path).press("", progress="1 of 8", said="Your share is divided as on the earlier page")
+
+
+def test_a_sketch_is_a_picture_that_runs_and_fetches_nothing(page: Page, exam: Path, tmp_path: Path):
+    svg = ('<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 60" onload="console.log(1)">'
+           '<script>console.log(2)</script><style>@import "other.css";</style>'
+           '<path d="M0 0L90 60" stroke="#fff"/></svg>')
+    notebook = nbformat.read(path := tmp_path / "in" / "anna.ipynb", 4)
+    cell = next(cell for cell in notebook.cells if cell.id == "written-13")
+    cell.update(source="![](attachment:a.svg)", attachments={"a.svg": {"image/svg+xml": svg}})
+    nbformat.write(notebook, path)
+    assert run("grade", tmp_path / "in", "--assignment", tmp_path / "exams", "--out", tmp_path / "out") == 0
+    seen = []
+    page.on("console", lambda message: seen.append(message.text))
+    page.on("request", lambda request: seen.append(request.url))
+    ada = Marker(page, exam, "Ada")
+    ada.write("g", "Sketch")
+    expect(page.locator("#text img.light-ink")).to_be_visible()
+    assert seen == [exam.as_uri()]
+    ada.press("a Enter")
+    assert final_marks(tmp_path, ada.save(tmp_path))["anna"][1] == "final"

@@ -6,9 +6,11 @@ import json
 import os
 import re
 import stat
+from base64 import b64decode
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 from dslab.limits import HAND_IN_BYTES, HAND_IN_TEXT_BYTES, NESTING
 from dslab.marks.results import Flag, flag
@@ -40,6 +42,14 @@ class HandInCell:
     dslab: dict[str, Any] = field(default_factory=dict)
     grade_id: str | None = None
     raw: dict[str, Any] = field(default_factory=dict)
+
+    def attachment(self, address: str) -> bytes:
+        """Returns the picture at "attachment:NAME". Raises LookupError, or ValueError if it is damaged."""
+        name, attachments = address.removeprefix("attachment:"), _mapping(self.raw.get("attachments"))
+        for kind, content in _mapping(attachments.get(name) or attachments.get(unquote(name))).items():
+            if kind.startswith("image/") and (text := _text(content)):
+                return text.encode() if "<" in text else b64decode(text)  # editors save an SVG in either way
+        raise LookupError(name)
 
 
 @dataclass(frozen=True)

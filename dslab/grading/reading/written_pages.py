@@ -8,6 +8,7 @@ from itertools import takewhile
 
 from dslab.grading.reading import regions
 from dslab.grading.reading.hand_in_file import HandInCell
+from dslab.marks.marking.sketches import Sketches
 from dslab.moved import keep_names
 
 STUB = "*Double-click this cell, and write your page in place of this line.*"
@@ -21,7 +22,13 @@ def rubric_in(task: str) -> list[tuple[str, float]]:
     return [(re.sub(r"[*`]", "", words).strip(), float(points)) for words, points in _ROW.findall(task)]
 
 
-def text_of(page: str, task: str, cells: Sequence[HandInCell], ours: Collection[str]) -> str:
+def cell_text(cell: HandInCell, sketches: Sketches | None) -> str:
+    """Returns a cell's text. If `sketches` is given, the pictures go there and leave their labels."""
+    return sketches.take(cell.source, cell.attachment) if sketches and cell.kind != "code" else cell.source
+
+
+def text_of(page: str, task: str, cells: Sequence[HandInCell], ours: Collection[str],
+            sketches: Sketches | None = None) -> str:
     """What a student wrote: the page's cell, and the cells that were added around it.
 
     Args:
@@ -40,9 +47,9 @@ def text_of(page: str, task: str, cells: Sequence[HandInCell], ours: Collection[
 
     starts = {at + 1 for at, cell in enumerate(cells) if regions.fingerprint(cell.source) == task}
     starts |= {at for at, cell in enumerate(cells) if is_page(cell)}
-    found = {id(cell): f"````\n{cell.source}\n````" if is_code(cell) else cell.source
-             for at in sorted(starts) for cell in takewhile(is_theirs, cells[at:])}
-    return "\n\n".join(filter(None, (text.replace(STUB, "").strip() for text in found.values())))
+    found = {id(cell): cell for at in sorted(starts) for cell in takewhile(is_theirs, cells[at:])}
+    texts = [f"````\n{cell.source}\n````" if is_code(cell) else cell_text(cell, sketches) for cell in found.values()]
+    return "\n\n".join(filter(None, (text.replace(STUB, "").strip() for text in texts)))
 
 
 keep_names(__name__, {"dslab.marks.report_pages": "html_of words_in"})

@@ -19,7 +19,8 @@ from dslab.grading.reading.program_answers import Folders, described, names_prog
 from dslab.grading.scoring.shipped_solutions import watched_in
 from dslab.limits import ANSWER_SECONDS
 from dslab.marks.assignment import Assignment, Cell
-from dslab.marks.results import Flag, flag
+from dslab.marks.marking.sketches import Sketches, add_sketches
+from dslab.marks.results import Flag, Result, flag
 from dslab.marks.text import some
 from dslab.moved import with_new_names
 
@@ -226,19 +227,28 @@ def merge(assignment: Assignment, hand_in: HandIn) -> Merged:
     return Merged(answers, frozenset(untouched), tuple(flags), spare + _own(assignment, current, answers), spare)
 
 
-def _to_read(assignment: Assignment, check: Cell, cells: tuple[HandInCell, ...]) -> str:
+def with_sketches(result: Result, assignment: Assignment, hand_in: HandIn) -> Result:
+    """Adds the pictures of a hand-in's written answers to its result, and returns that."""
+    for exercise, check in {check.exercise: check for check in assignment.checks if check.by_hand}.items():
+        text = _to_read(assignment, check, hand_in.cells, sketches := Sketches())
+        add_sketches(result, exercise, text[:MAX_ANSWER], sketches.found)
+    return result
+
+
+def _to_read(assignment: Assignment, check: Cell, cells: Sequence[HandInCell], sketches: Sketches | None = None) -> str:
     """The text for which somebody gives the points of a check; nothing if it is missing."""
     if check.page:
-        return written_pages.text_of(check.exercise, check.below, cells, {*assignment.prose, *assignment.given})
+        ours = {*assignment.prose, *assignment.given}
+        return written_pages.text_of(check.exercise, check.below, cells, ours, sketches)
     mine = [
         i
         for i, one in enumerate(cells)
         if check.grade_id == one.grade_id is not None or check.cell_id == one.id is not None
     ]
     if not mine or not check.task:
-        return cells[mine[0]].source if mine else ""
+        return written_pages.cell_text(cells[mine[0]], sketches) if mine else ""
     below = takewhile(lambda cell: cell.grade_id is None and not cell.dslab, cells[mine[0] + 1 :])
-    return "\n\n".join(cell.source for cell in below)
+    return "\n\n".join(written_pages.cell_text(cell, sketches) for cell in below)
 
 
 def _own(assignment: Assignment, cells: tuple[HandInCell, ...], answers: Mapping[str, str]) -> tuple[str, ...]:

@@ -25,7 +25,7 @@ from dslab.grading.reading.exercise_dependencies import built_on, in_place_of, w
 from dslab.grading.reading.hand_in_file import HandIn
 from dslab.grading.reading.module_files import modules_of
 from dslab.grading.reading.program_answers import Folders
-from dslab.grading.running.merge import Merged, asked_names, merge, moved_answers
+from dslab.grading.running.merge import Merged, asked_names, merge, moved_answers, with_sketches
 from dslab.grading.running.outcome import NbvalError, Outcome, Ran
 from dslab.grading.running.outcome import culprit as culprit  # released under this module's name too
 from dslab.grading.running.outcome import read_feedback as read_feedback
@@ -338,7 +338,7 @@ def grade_notebook(
     result = _result(assignment, name, checks, flags + _solution_flags(assignment, ran, verdicts))
     if not assignment.trusted:
         hold_for_newer_python(result["json"], assignment, hand_in, merged, modules, ran)
-    return result | {"answers": to_read, "runs": pages, "junit": ran.junit}
+    return with_sketches(result | {"answers": to_read, "runs": pages, "junit": ran.junit}, assignment, hand_in)
 
 
 def _to_read(assignment: Assignment, merged: Merged, folders: Folders, modules: Modules) -> dict[str, str]:

@@ -132,6 +132,10 @@ class Combined:
     def _opinions(self, answer: Answer) -> list[Opinion]:
         """Returns them in an order that does not depend on that of the files."""
         done = {marker: saved for marker, saved in sorted(self._saved.marks[answer.id].items()) if saved.done}
+        for marker, saved in list(done.items()):
+            if saved.sketched not in ("", answer.checks[0].get("sketches")):
+                self._doubts[f"the mark in {done.pop(marker).file} for {answer.title} is not used, because a sketch "
+                             "has changed; mark it again in the new by-hand.html"].add(answer.hand_in)
         valid = {marker: saved for marker, saved in done.items()
                  if saved.scheme == answer.scheme and len(saved.rows) == len(answer.weights)}
         if any(is_on for _, is_on in self._saved.flags[answer.id].values()):

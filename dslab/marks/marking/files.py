@@ -29,6 +29,7 @@ class Decision(NamedTuple):
     marker: str
     file: str
     first: list[Decision]               # the marker's own mark from before settling, if there was one
+    sketched: str = ""                  # the fingerprint of the pictures that the marker saw
 
 
 def _number(value: Any, least: float = 0, most: float = 1e15) -> float:
@@ -43,7 +44,7 @@ def _decision(saved: dict[str, Any], rows: list[float], marker: str, file: str) 
     first = [_decision(own, [_number(own["rows"][at], 0, 1) for at in range(len(rows))], marker, file)] if own else []
     return Decision(_number(saved["at"]), saved["scheme"].strip(), rows, _number(saved.get("other", 0), -1e5, 1e5),
                     saved.get("remark", "").strip(), saved.get("done") is True, saved.get("settles") is not None,
-                    settles, marker, file, first)
+                    settles, marker, file, first, saved.get("sketched", "").strip())
 
 
 class Decisions:

@@ -42,6 +42,7 @@ export function finish(sitting, { overrule = sitting.settling, samePaper = false
 /** @param {Sitting} sitting */
 export function giveZero(sitting) {
   sitting.edit({ ...blankMark(sitting.question), remark: sitting.mark.remark, done: true });
+  say("You gave no points. Enter goes on.");
 }
 
 /** @param {Sitting} sitting */
@@ -75,11 +76,23 @@ export function toggleFlag(sitting) {
   say(on ? "Flagged. V lists the flagged answers." : "Your flag is removed.");
 }
 
+/** Leaves out all questions of a student who handed in nothing, or takes them in again. @param {Sitting} sitting */
+export function toggleAbsent(sitting) {
+  const { answer } = sitting;
+  if (answer.blank !== "no notebook") return say("This is only for an exam of which nothing came back.", { problem: true });
+  const on = !sitting.isAbsent(answer);
+  sitting.change("local", `absent:${labelOf(answer)}`, { on }, { on: false });
+  if (!on) return say(`The questions of ${answer.code} are open again.`);
+  sitting.show(sitting.nextIn(sitting.open) ?? answer);
+  say(`${answer.code} is left out as absent, in all questions. That gives no mark, not even 0. U undoes it.`);
+}
+
 /** Goes on without a decision. @param {Sitting} sitting */
 export function skip(sitting) {
   if (sitting.isBegun(sitting.answer)) say("Your ticks there are kept, but count only after Enter.");
   const settling = sitting.settling && sitting.disputed.size > 0;
-  sitting.show(sitting.nextIn(settling ? sitting.disputed : sitting.share), settling);
+  const present = new Set([...sitting.share].filter((answer) => !sitting.isAbsent(answer)));
+  sitting.show(sitting.nextIn(settling ? sitting.disputed : present) ?? sitting.answer, settling);
 }
 
 /** @param {Sitting} sitting */

@@ -1,5 +1,5 @@
 // The table of commands, from which keys, buttons and the help are served.
-import { adoptNext, finish, giveZero, score, showNextQuestion, showUnmarked, skip, toggleFlag, toggleRow, unmark } from "./actions.js";
+import { adoptNext, finish, giveZero, score, showNextQuestion, showUnmarked, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
 import { byId, element, say } from "./dom.js";
 import { openFiles, saveFile } from "./files_dialog.js";
 import { openFind } from "./find_dialog.js";
@@ -25,8 +25,10 @@ function finishAndGoOn(sitting, samePaper = false) {
 }
 
 function overruleOthers(sitting) {
-  const isMeant = confirm("Let your mark for this answer overrule by-hand.csv and the loaded markers?");
-  if (isMeant) finish(sitting, { overrule: true });
+  // A question that Enter alone answers would be answered by any sentence that begins with M.
+  const reply = prompt('Type "yes" to let your mark for this answer overrule by-hand.csv and the loaded markers.');
+  if (reply?.trim().toLowerCase() === "yes") finish(sitting, { overrule: true });
+  else say("Nothing is overruled.");
 }
 
 const typeRowPoints = (sitting) => overtype(byId("rows").children[sitting.row].querySelector(".points"));
@@ -47,6 +49,7 @@ export const COMMANDS = {
   finish: { key: "Enter", help: "Make the mark count, and go on", run: finishAndGoOn },
   paper: { key: "E", help: "The same, but stay with this student", run: (sitting) => finishAndGoOn(sitting, true) },
   clear: { key: "X", help: "Take your mark back", run: unmark },
+  absent: { key: "Delete", help: "Leave out a student with neither notebook nor paper", run: toggleAbsent },
   undo: { key: "U", help: "Undo", run: undoLast },
   flag: { key: "F", help: "Flag the answer, to look at it again", run: toggleFlag },
   program: { key: "C", help: "Show or fold the student's code", run: () => byId("program").toggleAttribute("open") },

@@ -59,7 +59,10 @@ async function loadFiles(sitting, files) {
   const lines = [];
   for (const file of files) {
     try {
-      lines.push(element("p", {}, `${file.name} is loaded, with the marks of ${await loadMarksFile(sitting.ledger, file)}.`));
+      const { marker, uneven = true } = await loadMarksFile(sitting.ledger, file);
+      const advice = uneven && sitting.settings.parts > 1 && !sitting.settings.uneven
+        ? ' It may have been begun with other shares. To go on with those, press I and tick "Keep the earlier division".' : "";
+      lines.push(element("p", {}, `${file.name} is loaded, with the marks of ${marker}.${advice}`));
     } catch (error) {
       lines.push(element("p", { className: "problem" }, `${file.name} was not loaded: ${error.message}`));
     }

@@ -9,7 +9,7 @@ const KEY_NAMES = { "ArrowUp": "↑", "ArrowDown": "↓", "ArrowLeft": "←", "A
 
 /** Names a key by its sign, or by its place where the layout has no digit or Latin letter there.
  * @param {KeyboardEvent} event @returns {string} */
-function keyName({ key = "", code = "" }) {
+export function keyName({ key = "", code = "" }) {
   if (/^[a-z0-9]$/i.test(key)) return key.toUpperCase();
   if (key in KEY_NAMES) return KEY_NAMES[key];
   const isByPlace = code.startsWith("Digit") || (code.startsWith("Key") && /^[\p{L}\p{M}]+$/u.test(key));
@@ -42,6 +42,7 @@ function typeRowNumber(sitting, digits) {
 export function connectKeyboard(sitting) {
   let digits = "";
   addEventListener("pointerdown", () => (digits = ""));
+  byId("stray").addEventListener("focusin", () => (digits = ""));
   addEventListener("keydown", (event) => {
     if (event.defaultPrevented || event.isComposing || event.altKey || event.key === "Shift") return;
     if (document.querySelector("dialog[open]")) return;

@@ -1,5 +1,5 @@
 // Says what all markers' records mean together: weights, points, flags and disagreements.
-import { fitsScheme, pointsOf, standing } from "./points.js";
+import { fitsScheme, fitsSketches, pointsOf, standing } from "./points.js";
 /** @import { Answer, Mark, Opinion, PageData, Question } from "./points.js" */
 /** @import { Store } from "./store.js" */
 
@@ -42,7 +42,8 @@ export class Ledger {
     const question = this.questionOf(answer);
     return this.store.names.flatMap((marker) => {
       const mark = this.store.get(marker, "marks", answer.id);
-      return fitsScheme(mark, question) && mark.done ? [{ marker, mark, points: this.points(question, mark) }] : [];
+      const counts = fitsScheme(mark, question) && fitsSketches(mark, answer) && mark.done;
+      return counts ? [{ marker, mark, points: this.points(question, mark) }] : [];
     });
   }
 

@@ -8,6 +8,7 @@ import { Ledger } from "./ledger.js";
 import { connectRemarks } from "./remarks.js";
 import { Sitting } from "./sitting.js";
 import { Store } from "./store.js";
+import { connectStrayText } from "./stray_text.js";
 import { draw } from "./view.js";
 
 /** Returns a function that runs `work` once for all calls that one event causes. @param {() => void} work */
@@ -48,6 +49,7 @@ function main() {
   const store = new Store(data.key);
   const sitting = new Sitting(new Ledger(data, store), batched(() => draw(sitting)));
   connectButtons(sitting);
+  connectStrayText(sitting);
   connectKeyboard(sitting);
   connectRemarks(sitting);
   connectFind(sitting);

@@ -14,6 +14,7 @@ function typedSettings() {
     parts: byId("parts").valueAsNumber,
     second: byId("second").checked,
     shortcuts: byId("shortcuts").checked,
+    uneven: byId("uneven").checked,
   };
 }
 
@@ -27,6 +28,7 @@ function fillSettings({ ledger }, settings) {
   }));
   for (const name of ["part", "parts"]) byId(name).value = settings[name];
   for (const name of ["second", "shortcuts"]) byId(name).checked = settings[name];
+  byId("uneven").checked = settings.uneven ?? settings.parts > 1;
 }
 
 /** @param {Sitting} sitting */
@@ -41,6 +43,7 @@ function startMarking(sitting) {
     problem.textContent = "This share has no answer. Choose another question or part.";
   } else {
     problem.textContent = "";
+    const before = sitting.marker;
     sitting.begin(typedName(), typedSettings());
     byId("marker").close();
     byId("desk").hidden = false;
@@ -48,6 +51,10 @@ function startMarking(sitting) {
     focusAnswer();
     say(sitting.open.size ? "Tick rows by their numbers, then press Enter. H gives half of a row, and P any part."
       : "This share is marked. To mark again what others have marked, press I and choose second marking.");
+    if (sitting.settings.uneven) say('Your share is divided as on the earlier page. All markers must tick "Keep the earlier division" under I.');
+    if (before && !sitting.isMe(before)) {
+      say(`You now mark as "${sitting.marker}". The marks of ${before} are kept; I changes the name back.`, { problem: true });
+    }
   }
 }
 
@@ -56,7 +63,10 @@ export function openMarker(sitting) {
   const { store } = sitting;
   const settingsOf = (marker) => store.get(marker, "local", "settings");
   const recent = store.names.filter(settingsOf).sort((first, second) => settingsOf(second).at - settingsOf(first).at);
-  const showSize = () => setText("share-size", `That is ${counted(shareSize(sitting), "answer")}.`);
+  const showSize = () => {
+    setText("share-size", `That is ${counted(shareSize(sitting), "answer")}.`);
+    byId("division").hidden = !(typedSettings().parts > 1);
+  };
   let isChosen = false;
   byId("name").value = sitting.marker || (recent[0] ?? "");
   setText("known", store.names.length ? `This browser has the work of ${store.names.join(", ")}.`

@@ -19,6 +19,7 @@ const IS_WELL_FORMED = {
 /** @param {Ledger} ledger @param {string} marker */
 export function marksFile({ data, store }, marker) {
   const content = { format: "dslab-marks", schema: 1, assignment: data.assignment, key: data.key, marker };
+  content.uneven = store.get(marker, "local", "settings")?.uneven;
   for (const kind of SAVED_KINDS) content[kind] = Object.fromEntries(store.recordsOf(marker)[kind]);
   const name = `marks-${data.assignment}-${marker}`.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-");
   return new File([JSON.stringify(content, null, 1)], `${name}.json`, { type: "application/json" });
@@ -44,8 +45,8 @@ async function checkedContent({ data }, file) {
   return content;
 }
 
-/** Loads a whole file and returns its marker, or throws the reason and loads nothing.
- * @param {Ledger} ledger @param {File} file @returns {Promise<string>} */
+/** Loads a whole file and returns its content, or throws the reason and loads nothing.
+ * @param {Ledger} ledger @param {File} file @returns {Promise<{marker: string, uneven?: boolean}>} */
 export async function loadMarksFile(ledger, file) {
   const { store } = ledger;
   const content = await checkedContent(ledger, file);
@@ -54,5 +55,5 @@ export async function loadMarksFile(ledger, file) {
     for (const [id, record] of Object.entries(content[kind])) store.merge(content.marker, kind, id, record);
   }
   if (!hadWork) store.noteSaved(content.marker);
-  return content.marker;
+  return content;
 }

@@ -4,10 +4,11 @@
  * @typedef {{id: string, title: string, max_points: number, scheme: string, task: string, solution: string,
  *   rows: {html: string, points: number}[]}} Question
  * @typedef {{id: string, question: string, text: string, html: string, words: number, code: string,
- *   source: string}} Answer
+ *   source: string, version: string, blank: string, sketches?: {uri: string, problem: string}[],
+ *   sketched?: string}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
  * @typedef {{assignment: string, key: string, questions: Question[], answers: Answer[]}} PageData
  * @typedef {{scheme: string, rows: number[], other: number, remark: string, done: boolean, at?: number,
- *   settles?: Record<string, number>, first?: Mark | null}} Mark `rows` has the earned share of each row, from 0 to 1,
+ *   settles?: Record<string, number>, first?: Mark | null, sketched?: string}} Mark `rows` has the earned share of each row, from 0 to 1,
  *   and `first` the marker's own mark from before settling.
  * @typedef {{marker: string, mark: Mark, points: number}} Opinion One marker's finished mark.
  */
@@ -46,6 +47,9 @@ export const givesPoints = (mark) => mark.rows.some(Boolean) || mark.other > 0;
 
 /** Whether a mark was made with the question's present scheme. @param {Mark} mark @param {Question} question */
 export const fitsScheme = (mark, question) => mark?.scheme === question.scheme && mark.rows.length === question.rows.length;
+
+/** Whether the pictures are still those that the marker saw, if any. @param {Mark} mark @param {Answer} answer */
+export const fitsSketches = (mark, answer) => !mark?.sketched || mark.sketched === answer.sketched;
 
 /** Returns the opinions that no settlement has overruled. @param {Opinion[]} opinions */
 export function standing(opinions) {

@@ -102,10 +102,11 @@ export function drawMark(sitting) {
   setText("state", sitting.stateOf(answer) + (ledger.flaggedBy(answer).length ? ", flagged" : ""));
   byId("state").classList.toggle("done", mark.done);
   const stored = sitting.store.get(sitting.marker, "marks", answer.id);
-  byId("outdated").hidden = !stored?.done || fitsScheme(stored, question);
+  byId("outdated").hidden = !stored?.done || stored === mark;
   if (stored) {
     const offer = stored.rows.length === mark.rows.length ? " T ticks the same." : "";
-    setText("outdated", `The scheme has changed, so mark this answer again. You had ticked ${ticksText(stored)}.${offer}`);
+    const changed = fitsScheme(stored, question) ? "A sketch" : "The scheme";
+    setText("outdated", `${changed} has changed, so mark this answer again. You had ticked ${ticksText(stored)}.${offer}`);
   }
   drawOpinions(sitting);
 }

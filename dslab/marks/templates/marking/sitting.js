@@ -1,5 +1,5 @@
 // One marker at work: the answer on the screen, what is left, and what can be undone.
-import { blankMark, fitsScheme, givesPoints, markerId, standing } from "./points.js";
+import { blankMark, fitsScheme, fitsSketches, givesPoints, labelOf, markerId, standing } from "./points.js";
 import { USUAL_SETTINGS, shareOf } from "./share.js";
 /** @import { Answer, Mark } from "./points.js" */
 /** @import { Ledger } from "./ledger.js" */
@@ -25,6 +25,10 @@ export class Sitting {
   #changes = [];
   /** @type {{answer: Answer, settling: boolean}[]} */
   #visited = [];
+  /** What was overwritten since the checkpoint. @type {{kind: Kind, id: string, before: any}[]} */
+  #overwritten = [];
+  /** The finished marks that were changed, as they were, until the marker has taken note. @type {Map<Answer, Mark>} */
+  revised = new Map();
 
   /** @param {Ledger} ledger @param {() => void} redraw */
   constructor(ledger, redraw) {
@@ -33,7 +37,7 @@ export class Sitting {
     this.redraw = redraw;
     this.places = new Map(ledger.data.answers.map((answer, place) => [answer, place]));
     this.store.onchange = (kind, id) => {
-      if (kind === "weights") this.recount();
+      if (kind === "weights" || id.startsWith("absent:")) this.recount();
       if (kind === "marks" && ledger.answers.has(id)) this.#count(ledger.answers.get(id));
       redraw();
     };
@@ -41,7 +45,10 @@ export class Sitting {
 
   /** Begins where this marker stopped. @param {string} marker @param {import("./share.js").Settings} settings */
   begin(marker, settings) {
-    if (!this.isMe(marker)) this.#changes = [];
+    if (!this.isMe(marker)) {
+      this.#changes = [];
+      this.revised.clear();
+    }
     this.marker = this.store.recordsOf(marker)?.name ?? marker;
     this.settings = settings;
     this.store.put(this.marker, "local", "settings", settings);
@@ -75,13 +82,19 @@ export class Sitting {
   markOf(answer) {
     const question = this.ledger.questionOf(answer);
     const stored = this.store.get(this.marker, "marks", answer.id);
-    return fitsScheme(stored, question) ? stored : { ...blankMark(question), remark: stored?.remark ?? "" };
+    if (fitsScheme(stored, question) && fitsSketches(stored, answer)) return stored;
+    return { ...blankMark(question), remark: stored?.remark ?? "" };
   }
 
   /** @param {Answer} answer */
   isBegun(answer) {
     const mark = this.markOf(answer);
     return !mark.done && (givesPoints(mark) || mark.remark !== "");
+  }
+
+  /** Whether this marker has found no paper of a student without a notebook. @param {Answer} answer */
+  isAbsent(answer) {
+    return answer.blank === "no notebook" && Boolean(this.store.get(this.marker, "local", `absent:${labelOf(answer)}`)?.on);
   }
 
   /** @param {Answer} answer */
@@ -92,6 +105,7 @@ export class Sitting {
     if (mark.done && !counting.some(({ marker }) => this.isMe(marker))) return "Overruled";
     if (mark.done) return mark.settles ? "Settled" : "Marked";
     if (this.isBegun(answer)) return "Begun, not done";
+    if (this.isAbsent(answer) && !counting.length) return "Absent";
     return counting.length && !this.settings.second ? `Marked by ${counting[0].marker}` : "Unmarked";
   }
 
@@ -104,7 +118,7 @@ export class Sitting {
     const isMarked = this.settings.second ? this.markOf(answer).done : this.ledger.opinions(answer).length > 0;
     this.open.delete(answer);
     this.disputed.delete(answer);
-    if (this.share.has(answer) && !isMarked) this.open.add(answer);
+    if (this.share.has(answer) && !isMarked && !this.isAbsent(answer)) this.open.add(answer);
     if (this.ledger.disagreement(answer)) this.disputed.add(answer);
   }
 
@@ -147,7 +161,35 @@ export class Sitting {
       const before = this.store.get(this.marker, kind, id) ?? blank;
       this.#changes.push({ kind, id, before, answer: this.answer, settling: this.settling, typing });
     }
+    this.#put(kind, id, record, blank);
+  }
+
+  #put(kind, id, record, blank) {
+    this.#overwritten.push({ kind, id, before: this.store.get(this.marker, kind, id) ?? blank });
+    const answer = kind === "marks" && this.ledger.answers.get(id);
+    if (answer && this.markOf(answer).done && !this.revised.has(answer)) this.revised.set(answer, this.markOf(answer));
     this.store.put(this.marker, kind, id, record);
+  }
+
+  /** Returns a function that takes back all that happens from now on, until the next checkpoint. */
+  checkpoint() {
+    const { answer, settling, row, codeInHand, marker, store } = this;
+    const changes = [...this.#changes];
+    const visited = [...this.#visited];
+    const revised = new Map(this.revised);
+    const saved = store.get(marker, "local", "saved");
+    this.#overwritten = [];
+    return () => {
+      const isInFile = saved !== store.get(marker, "local", "saved"); // Only a newer record outdates that file.
+      for (const { kind, id, before } of this.#overwritten.toReversed()) {
+        if (before.at && !isInFile) store.restore(marker, kind, id, before);
+        else store.put(marker, kind, id, before);
+      }
+      this.#changes = changes;
+      this.#visited = visited;
+      this.#move(answer, settling);
+      Object.assign(this, { row, codeInHand, revised });
+    };
   }
 
   /** Changes the mark on the screen. If nothing differs it keeps its time, which a settlement may name.
@@ -155,6 +197,7 @@ export class Sitting {
   edit(changes, { typing = false } = {}) {
     const mark = { ...this.mark, ...changes };
     if (JSON.stringify(mark) === JSON.stringify(this.mark)) return;
+    if (this.answer.sketched) mark.sketched = this.answer.sketched;
     if (this.settling && mark.first === undefined) mark.first = this.mark.done ? this.mark : null;
     this.change("marks", this.answer.id, mark, blankMark(this.question), typing);
   }
@@ -163,7 +206,7 @@ export class Sitting {
   undo() {
     const last = this.#changes.pop();
     if (!last) return false;
-    this.store.put(this.marker, last.kind, last.id, last.before);
+    this.#put(last.kind, last.id, last.before);
     this.show(last.answer, last.settling);
     return true;
   }

@@ -22,7 +22,7 @@ export class Store {
       for (const entry of Object.keys(storage)) this.#read(entry, storage.getItem(entry));
       storage.setItem("dslab-marking", "writable");
     });
-    addEventListener("storage", (event) => this.#read(event.key, event.newValue));
+    addEventListener("storage", (event) => this.#read(event.key, event.key && event.storageArea.getItem(event.key)));
   }
 
   get names() {
@@ -52,6 +52,13 @@ export class Store {
     if (!this.#remember(marker, kind, id, record)) return;
     const text = JSON.stringify({ marker, kind, id, record });
     this.#withStorage((storage) => storage.setItem(this.#prefixOf(marker) + `${kind}:${id}`, text));
+  }
+
+  /** Puts an earlier record back with its own time, which another marker's settlement may name.
+   * @param {string} marker @param {Kind} kind @param {string} id @param {{at: number}} record */
+  restore(marker, kind, id, record) {
+    this.recordsOf(marker)[kind].delete(id);
+    this.merge(marker, kind, id, record);
   }
 
   /** @param {string} marker */
@@ -93,6 +100,7 @@ export class Store {
     if (!entry?.startsWith(this.prefix) || !text) return;
     try {
       const { marker, kind, id, record } = JSON.parse(text);
+      if (!this.failed) this.recordsOf(marker)?.[kind].delete(id); // Another tab may have restored an earlier record.
       this.#remember(marker, kind, id, record);
     } catch {
       // A damaged entry leaves its answer unmarked, and must not hide the other entries.

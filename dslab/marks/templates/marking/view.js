@@ -2,8 +2,17 @@
 import { byId, counted, element, setText } from "./dom.js";
 import { labelOf } from "./points.js";
 import { buildScheme, drawMark } from "./scheme_view.js";
+import { placeSketches } from "./sketches.js";
 /** @import { Answer } from "./points.js" */
 /** @import { Sitting } from "./sitting.js" */
+
+const WHY_BLANK = {
+  "empty": "There is no answer to this question in the hand-in. Z gives no points.",
+  "notebook": "There is a notebook from this student, but this answer is empty. Z gives no points, unless the answer is on paper.",
+  "paper": "There is a paper with this code: its short answers were typed in. Mark this answer from the paper.",
+  "no notebook": "There is no notebook from this student. If a paper has this code, mark it. If none has, the student was absent.",
+  "oral": "There is no text, because this is the oral defence. Mark it from your notes, or skip it until it has been held.",
+};
 
 /** @param {Sitting} sitting */
 function drawQuestion(sitting) {
@@ -21,7 +30,7 @@ function answerBody(answer) {
   const { html, text, code } = answer;
   if (html) return element("div", { className: "written", innerHTML: html });
   if (text.trim()) return element("div", { className: "typed" }, text);
-  const lines = ["There is no text. Z gives no points; skip a student who was absent."];
+  const lines = [WHY_BLANK[answer.blank] ?? WHY_BLANK.empty];
   if (code === labelOf(answer)) {
     lines.push("For a pile of papers, press G and type the first signs of a code. "
       + "After your ticks, Enter asks for the next paper, and E goes on in the same one.");
@@ -34,7 +43,10 @@ function drawAnswer(answer) {
   setText("place", answer.code ? "Answer of" : `Answer ${labelOf(answer)}`);
   setText("about", answer.words ? counted(answer.words, "word") : "");
   setText("code", answer.code);
-  byId("text").replaceChildren(answerBody(answer));
+  const body = answerBody(answer);
+  placeSketches(answer, body);
+  byId("text").replaceChildren(body);
+  byId("absent").hidden = answer.blank !== "no notebook";
   byId("program").hidden = !answer.source;
   setText("source", answer.source.split("\n").map((line, index) => `${String(index + 1).padStart(4)}  ${line}`).join("\n"));
   byId("remarks").replaceChildren();
@@ -54,10 +66,28 @@ function drawWeightConflicts({ ledger }) {
   setText("weights-warning", conflicts.join(" "));
 }
 
+/** Names the finished marks that have changed. No sentence can dismiss this. @param {Sitting} sitting */
+function drawRevisions(sitting) {
+  const { ledger, revised } = sitting;
+  const changes = [...revised].flatMap(([answer, before]) => {
+    const [was, now] = [before, sitting.markOf(answer)]
+      .map((mark) => (mark.done ? ledger.points(ledger.questionOf(answer), mark) : "unmarked"));
+    return was === now ? [] : `${answer.code || labelOf(answer)} from ${was} to ${now}`;
+  });
+  byId("revisions").hidden = !changes.length;
+  const latest = changes.toReversed().slice(0, 3).join("; ") + (changes.length > 3 ? "; and more" : "");
+  setText("revised", changes.length ? `You changed ${counted(changes.length, "finished mark")}: ${latest}. U undoes your last step.` : "");
+  byId("revisions-seen").onclick = () => {
+    revised.clear();
+    sitting.redraw();
+  };
+}
+
 /** @param {Sitting} sitting */
 function drawProgress({ share, open, disputed, marker, store, settling, isBlind }) {
   Object.assign(byId("bar"), { max: share.size, value: share.size - open.size });
-  setText("progress", `${share.size - open.size} of ${share.size} marked`);
+  const hasAbsent = [...store.recordsOf(marker).local].some(([id, { on }]) => on && id.startsWith("absent:"));
+  setText("progress", `${share.size - open.size} of ${share.size} marked${hasAbsent ? " or absent" : ""}`);
   setText("marker-shown", marker);
   setText("disputes", isBlind ? "?" : String(disputed.size));
   setText("finish-label", settling ? "Settle, next" : "Done, next");
@@ -76,6 +106,8 @@ export function draw(sitting) {
   if (answer !== drawnAnswer) drawAnswer(answer);
   drawnAnswer = answer;
   drawMark(sitting);
+  setText("absent-label", sitting.isAbsent(answer) ? "Not absent after all" : "Absent: leave out all questions");
   drawProgress(sitting);
+  drawRevisions(sitting);
   drawWeightConflicts(sitting);
 }
