@@ -5,6 +5,7 @@ import select
 import shutil
 import subprocess
 from contextlib import ExitStack, contextmanager
+from pathlib import Path
 
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException
@@ -22,7 +23,10 @@ from .conftest import free_port
 PATIENCE_SECONDS = 240  # JupyterLab can take minutes to load on a busy machine
 WIDTH, HEIGHT = 1366, 900
 FIREFOX = "firefox-esr" if shutil.which("firefox-esr") else "firefox"
-PROGRAMS = {"firefox": (FIREFOX, "geckodriver"), "webkit": ("WebKitWebDriver", "Xvfb")}
+_CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+_CI_TOOLS = Path(os.environ.get("DSLAB_CI_TOOLS") or _CACHE / "dslab-ci")  # as in .ci/install.sh
+GECKODRIVER = shutil.which("geckodriver") or shutil.which(f"{_CI_TOOLS}/geckodriver/bin/geckodriver") or "geckodriver"
+PROGRAMS = {"firefox": (FIREFOX, GECKODRIVER), "webkit": ("WebKitWebDriver", "Xvfb")}
 
 _PREFERENCES = OFFLINE | {
     "services.settings.server": "data:,#remote-settings-dummy/v1",  # Mozilla's own value for "synchronise nothing"
@@ -130,7 +134,7 @@ def open_window(engine, home):
     }
     with ExitStack() as stack:
         if engine == "firefox":
-            command, options = ["geckodriver", "--websocket-port=0"], _firefox_options()
+            command, options = [GECKODRIVER, "--websocket-port=0"], _firefox_options()
             env["MOZ_REMOTE_SETTINGS_DEVTOOLS"] = "1"  # or it ignores services.settings.server
         else:  # WebKit's MiniBrowser has no updates or telemetry to turn off
             command, options = ["WebKitWebDriver"], webdriver.WebKitGTKOptions()

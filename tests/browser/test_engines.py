@@ -115,7 +115,7 @@ def test_a_student_crashes_cuts_looks_up_switches_and_checks(engine, notebook_ur
         run(window, "dslab.show_without(dslab.ring.theory.PROOF, 'M2')")
         switch_a_rule_off(window)
         run(window, CHECK.format("'hello'"))
-        window.find(".jp-OutputArea", "hello")
+        window.find(".jp-OutputArea", "Not right yet")
         run(window, CHECK.format("command"))
         window.find(".jp-OutputArea", "Right")
 
