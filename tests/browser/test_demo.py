@@ -1,0 +1,98 @@
+"""From `demo` to a student's feedback and a mark. All tests of the graded sample stand here, and share one run."""
+
+import csv
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser.marking import Marker
+from tests.grading.test_hand_in_button import needs_sandbox
+from tests.places import ROOT
+
+pytestmark = [needs_sandbox, pytest.mark.timeout(900)]
+REPORTS = Path("reports", "02-consensus")
+
+
+class Sample(NamedTuple):
+    folder: Path
+    printed: str
+
+
+def run(command, folder):
+    """Run a list of words, or a line for the shell. The browser only prints the address that it gets."""
+    variables = os.environ | {"PYTHONPATH": str(ROOT), "BROWSER": "echo opened %s"}
+    shell = isinstance(command, str)
+    done = subprocess.run(command, shell=shell, cwd=folder, env=variables, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def sample(tmp_path_factory):
+    """The result of `demo sample`. A test that changes it takes `own_sample`."""
+    home = tmp_path_factory.mktemp("demo")
+    return Sample(home / "sample", run([sys.executable, "-m", "dslab", "demo", "sample"], home))
+
+
+@pytest.fixture
+def own_sample(sample, tmp_path):
+    """A copy in tmp_path. It has the finished results, so `week` grades nothing again."""
+    return sample._replace(folder=shutil.copytree(sample.folder, tmp_path / "sample"))
+
+
+def grades(sample):
+    with (sample.folder / REPORTS / "gradebook.csv").open(encoding="utf-8-sig", newline="") as file:
+        return {row["Full name"].removeprefix("Student "): row["Grade"] for row in csv.DictReader(file)}
+
+
+def follow(page, link):
+    page.locator("nav").get_by_role("link", name=link, exact=True).click()
+
+
+def test_each_mutant_costs_its_exercise_and_a_late_day_a_tenth(sample):
+    """The exercises are worth 4, 5 and 10 points, and the unmarked question 6."""
+    assert grades(sample) == {"A": "19", "B": "9", "C": "4", "D": "10", "E": "6.5", "F": "0", "G": "", "H": ""}
+
+
+def test_the_page_that_opens_leads_to_marks_mistakes_and_feedback(page, sample):
+    (address,) = re.findall(r"(?m)^opened (\S+)$", sample.printed)
+    page.goto(address)
+    for concern, student in {"late": "E", "not-graded": "G", "missing": "H"}.items():
+        expect(page.locator(f"#attention #{concern}")).to_contain_text(f"Student {student}")
+    follow(page, "Marks")
+    expect(page.locator("body")).to_contain_text("6.5")
+    page.goto(address)
+    follow(page, "Common mistakes")
+    expect(page.get_by_role("row").filter(has_text="Leader Completeness")).to_contain_text("3 of 6")
+    page.goto(address)
+    page.locator("#students").get_by_role("link", name="Student B").click()
+    expect(page.locator("body")).to_contain_text("9 of 25 points")
+    page.get_by_text("Play the failing run").click()
+    expect(page.frame_locator("iframe").locator(".dslab-lab")).to_be_visible()
+
+
+def test_a_mark_for_the_sketch_counts_after_pasting_the_printed_command(page, own_sample):
+    reports, before = own_sample.folder / REPORTS, grades(own_sample)
+    page.goto((reports / "index.html").as_uri())
+    follow(page, "Marking")
+    expect(page).to_have_url((reports / "by-hand.html").as_uri())
+    marker, sketch = Marker(page, reports / "by-hand.html", "lecturer"), page.locator("#answer img")
+    for _ in before:
+        if not sketch.count():
+            marker.press("ArrowRight")
+    expect(sketch).to_have_js_property("naturalWidth", 460)
+    marker.press("1 2 3 Enter")
+    marker.save(reports)
+    (command,) = re.findall(r"(?m)^    (.* -m dslab week .*)$", own_sample.printed)
+    run(command, own_sample.folder.parent)
+    assert grades(own_sample) == before | {"A": "25"}
+    page.goto((reports / "index.html").as_uri())
+    page.locator("#students").get_by_role("link", name="Student A").click()
+    expect(page.locator("body")).to_contain_text("25 of 25 points")
