@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 
 from dslab.authoring.cells import BuildError
@@ -30,7 +31,7 @@ class PartFolder:
     def name(self) -> str:
         return self.path.name
 
-    @property
+    @cached_property
     def section(self) -> str:
         """The name of its notebook, such as "03-storage"."""
         return notebook_name(self.path.parent)
@@ -67,11 +68,13 @@ class Course:
 
     def parts_of(self, source: Path) -> list[PartFolder]:
         """Return the folders that it lists for a section."""
-        return [part for part in self.parts.values() if part.section == notebook_name(source)]
+        section = notebook_name(source)
+        return [part for part in self.parts.values() if part.section == section]
 
     def all_parts_of(self, source: Path) -> list[PartFolder]:
         """Return a section's folders that have a number, in the order of those."""
-        parts = [part for part in self.all_parts.values() if part.section == notebook_name(source) and part.number]
+        section = notebook_name(source)
+        parts = [part for part in self.all_parts.values() if part.section == section and part.number]
         return sorted(parts, key=lambda part: place_of(part.number))
 
     def section_in_the_way(self, source: Path) -> str | None:

@@ -101,9 +101,14 @@ class Settings:
         return [replace(self, keys=table, start=start) for table, start in zip(tables, starts, strict=True)]
 
     def _headers(self, key: str) -> list[int]:
-        text = with_plain_spaces(self.text)
-        found = re.finditer(rf"(?m)^[ \t]*\[+ *{re.escape(key)} *\]", text)
-        return [text.count("\n", 0, header.start()) + 1 for header in found]
+        return [line for name, line in _table_headers(self.text) if name == key]
+
+
+@lru_cache(maxsize=256)
+def _table_headers(text: str) -> tuple[tuple[str, int], ...]:
+    """Return the name and the line of each table's header."""
+    headers = [re.match(r"[ \t]*\[++([^\]]*)\]", line) for line in with_plain_spaces(text).split("\n")]
+    return tuple((header[1].strip(" "), at) for at, header in enumerate(headers, start=1) if header)
 
 
 def read_settings(path: Path) -> Settings:

@@ -52,6 +52,8 @@ def _plain(line: str) -> str:
 def refuse_near_headers(path: Path, text: str) -> None:
     """Raise BuildError at a line that is nearly a cell's header, since its cell may become part of the one above."""
     for at, line in enumerate(text.split("\n"), start=1):
+        if line.isascii() and "%" not in line and "name" not in line.lower() and "tags" not in line.lower():
+            continue
         is_header = line == "# %%" or line.startswith(("# %% ", "# %%\t"))
         if not is_header and not _NEAR_HEADER.search(re.sub(r"`[^`]+`", "code", _plain(line))):
             continue

@@ -8,7 +8,6 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-import jupytext
 from nbformat import ValidationError
 
 from dslab.authoring.build_titles import with_build_title
@@ -16,6 +15,7 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
 from dslab.authoring.omissions import without_dead_links, without_unneeded_cells
+from dslab.authoring.percent_format import split_cells
 from dslab.authoring.rules import check_header, first_mistake
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
@@ -31,7 +31,7 @@ _JUPYTEXT = ("lines_to_next_cell", "cell_marker")  # its own notes, not the auth
 
 def _headers(text: str) -> list[tuple[int, str]]:
     lines = enumerate(text.split("\n"), start=1)
-    return [(at, line) for at, line in lines if re.match(r"# %%(\s|$)", line)]
+    return [(at, line) for at, line in lines if line.startswith("# %%") and not line[4:5].strip()]
 
 
 def _with_program(path: Path, cell: SourceCell, lines: list[str], end: int) -> SourceCell:
@@ -86,17 +86,17 @@ def _with_exercises(cells: list[SourceCell]) -> tuple[SourceCell, ...]:
     )
 
 
-@lru_cache(maxsize=512)  # jupytext takes a tenth of a second for a section
+@lru_cache(maxsize=512)
 def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
     refuse_near_headers(path, text)
     try:
-        notebook = jupytext.reads(text.lstrip(), fmt="py:percent")
+        found = split_cells(text.lstrip())
     except ValidationError as error:
         line = next((at for at, line in _headers(text) if _BAD_TAGS.search(line)), 1)
         words = f'the tags are not a list: write tags=["check"] ({error.message})'
         raise BuildError(path, line, words) from None
-    lines = _header_lines(text, notebook.cells)
-    cells = [_cell(path, raw, line) for raw, line in zip(notebook.cells, lines, strict=True)]
+    lines = _header_lines(text, found)
+    cells = [_cell(path, raw, line) for raw, line in zip(found, lines, strict=True)]
     refuse_ignored_headers(path, text, cells)
     rows, ends = text.split("\n"), [*(line - 1 for line in lines[1:]), len(text)]
     for cell, end in zip(cells, ends):
