@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
-_PART = re.compile(r"^## ", re.MULTILINE)
 
 
 def short_name(path: Path) -> str:
@@ -44,7 +43,7 @@ class SourceCell:
 
     @property
     def begins_part(self) -> bool:
-        return self.kind == "markdown" and bool(_PART.search(self.text))
+        return self.kind == "markdown" and (self.text.startswith("## ") or "\n## " in self.text)
 
     def is_code(self, tag: str) -> bool:
         return self.kind == "code" and tag in self.tags

@@ -33,11 +33,11 @@ def _omitted_targets(course: Course) -> dict[str, str]:
     """Map each address that the course lacks, from the folder of notebooks, to the name of its part or notebook."""
     targets = {notebook_place(path).as_posix(): notebook_name(path) for path in course.omitted}
     for part in omitted_parts(course):
-        text = (part.path / LESSON).read_text("utf-8", "replace")
+        text = "\n" + (part.path / LESSON).read_text("utf-8", "replace")  # "^" would be tried at every character
         titles = [*part.settings.names("former_titles")]
-        titles += [f"{part.number} {title}" for title in re.findall(r"(?m)^# ## (.*)", text)]
+        titles += [f"{part.number} {title}" for title in re.findall(r"\n# ## (.*)", text)]
         anchors = [part.name, *ANCHOR.findall(text), *(title.replace(" ", "-") for title in titles)]
-        anchors += [f"cell-id={name}" for name in re.findall(r'(?m)^# %%.*?\bname="(.+?)"', text)]
+        anchors += [f"cell-id={name}" for name in re.findall(r'\n# %%.*?\bname="(.+?)"', text)]
         targets |= {f"{part.section}.ipynb#{anchor}": part.name for anchor in anchors}
     return targets
 
