@@ -140,15 +140,17 @@ def ask_version(program: Path, argument: str, **variables: str) -> str | None:
 def interpreters() -> Iterator[Path]:
     """Every Python program that may be on this machine: this one, those on PATH, pyenv's."""
     yield Path(sys.executable)
-    for version in ("2.7", *(f"3.{minor}" for minor in range(6, 20))):
-        path = shutil.which(f"python{version}")
-        if path:
-            yield Path(path)
     root = os.environ.get("PYENV_ROOT")
     if not root and shutil.which("pyenv"):
         answer = subprocess.run(["pyenv", "root"], capture_output=True, text=True, timeout=60)
         root = answer.stdout.strip() if answer.returncode == 0 else ""
     versions = Path(root or Path.home() / ".pyenv", "versions")
+    # pyenv's stubs lead to those versions, and each takes a third of a second to say so.
+    folders = [folder for folder in os.get_exec_path() if Path(folder) != versions.with_name("shims")]
+    for version in ("2.7", *(f"3.{minor}" for minor in range(6, 20))):
+        path = shutil.which(f"python{version}", path=os.pathsep.join(folders))
+        if path:
+            yield Path(path)
     if os.access(versions, os.R_OK):  # PYENV_ROOT may lie in the home of another user
         yield from sorted(versions.glob("[23].*/python.exe" if os.name == "nt" else "[23].*/bin/python"))
 
