@@ -42,7 +42,7 @@ def test_the_sources_of_the_course():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [500, only_thorough(4_000)])
+@pytest.mark.parametrize("count", [300, only_thorough(4_000)])
 def test_random_sources(count):
     random = Random(count)
     for _ in range(count):

@@ -111,6 +111,9 @@ def refuse_unclear_marks(text: str) -> None:
     Raises:
         RegionError: one is, such as `# begin solution`.
     """
+    lowered = text.lower()
+    if text.isascii() and not any(word in lowered for word in ("solution", "hidden", "scheme")):
+        return  # as for most cells, and much sooner than the pattern can tell
     for number, line in enumerate(text.split("\n"), start=1):
         if _ALIKE.search(line) and not any(words in line for words in _WORDS):
             known = f'"{BEGIN}", "{HIDDEN_MARKS[0]}" or "{SCHEME_MARKS[0]}"'
