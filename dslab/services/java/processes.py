@@ -14,6 +14,10 @@ from . import runtime
 from .installed import Installed, NotInstalledError, provide
 from .jars import Progress
 
+# A quarter of a start went into verifying the server's own classes, and into full collections while they load.
+_QUICK_START = ("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
+                "-XX:MetaspaceSize=96m")
+
 
 class JavaProcesses:
     """Each runs the class `main` with its own file of settings. `stack` gets what has to be closed."""
@@ -23,7 +27,7 @@ class JavaProcesses:
         self.folder = self._keeper.folder
         stack.callback(self._keeper.stop)
         self._java = [
-            str(installed.java.path), f"-Xmx{heap_mb}m", "-Xms16m", *runtime.SMALL, "-Djava.io.tmpdir=.",
+            str(installed.java.path), f"-Xmx{heap_mb}m", "-Xms16m", *runtime.SMALL, *_QUICK_START, "-Djava.io.tmpdir=.",
             "-Djava.net.preferIPv4Stack=true", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-cp", os.pathsep.join(map(str, installed.class_path)),
         ]  # fmt: skip
