@@ -77,6 +77,7 @@ def checked(request, forks, one_grader):
     """Runs `build --check` once for a source.
 
     Each notebook is run only once, by strict nbval, which compares its outputs. So the build takes the committed ones.
+    The files that are generated from the whole course are compared only once, with the first notebook.
     """
     thorough, in_grader = is_thorough(request), proofs._run_all
 
@@ -105,6 +106,7 @@ def checked(request, forks, one_grader):
                 patch.setattr(proofs, "_WITH_SERVICE", 1)
             if path != SOURCES[0]:  # the first is short, and its card depends on all other sources
                 patch.setattr(NotebookClient, "execute", with_outputs_of(path))
+                patch.setattr("dslab.authoring.cli._renew_contents", lambda *_: ([], True))
             found.status = main(["build", "--check", notebook_name(path)])
         found.said = said.getvalue()
         return found
