@@ -69,7 +69,7 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
             "repository, or give --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
         )
     if command := _OTHER_COMMANDS.get(name.lstrip("0123456789-")):
-        raise OutputError(f"{name} is no weekly work: use {command}, as exams.md and project.md in dslab/docs explain")
+        raise OutputError(f"{name} is no weekly work: use {command}; see dslab/docs/exams.md and dslab/docs/project.md")
     if name not in sources:
         similar = [known for known in sources if name in known]
         raise OutputError(f"there is no notebook {quoted(options.name)}; {nearest(name, similar or sources)}")
