@@ -79,6 +79,7 @@ def _serve():
         os.dup2(os.open(os.devnull, os.O_RDWR), stream)
     for name in LOADED:
         importlib.import_module(name)
+    importlib.import_module("nbformat.validator").get_validator()  # compiles the schema of notebooks
     gc.freeze()
     gc.set_threshold(20_000)
     with suppress(EOFError):
