@@ -52,7 +52,9 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:  # a shell's background jo
 
 # the files that take longest; a worker must not be left alone with one of them at the end
 LONGEST = ("notebooks/test_proofs.py", "notebooks/test_parts.py", "grading/test_hand_ins.py",
-           "grading/test_nbgrader.py", "browser/test_lesson.py", "grading/test_whole_class.py", "test_cli.py")
+           "grading/test_nbgrader.py", "publishing/test_publish.py", "lite/test_kernel.py", "lite/test_front.py",
+           "browser/test_hand_in.py", "lite/test_lesson.py", "browser/test_lesson.py", "grading/test_whole_class.py",
+           "semester/test_whole_semester.py", "project/test_judging.py", "test_cli.py", "test_setup.py")
 # Like mypy, these go through all sources, so any change can affect them.
 READ_EVERYTHING = ("tests/language/", "tests/test_layers.py", "tests/test_windows.py")
 
