@@ -17,7 +17,7 @@ from dslab.authoring.compare import first_difference
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.edits import digests_of, find_edit, keep_copy, last_built, record_built, write_built
 from dslab.authoring.execute import ExecutionError, execute
-from dslab.authoring.folders import NOTEBOOKS, folder_of, notebook_name, notebook_place
+from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.names import first_breach
@@ -25,9 +25,9 @@ from dslab.authoring.new_part import write_new_part
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.outline import OUTLINE
-from dslab.authoring.proofs import judged_mutants, prove, unprovable
+from dslab.authoring.proofs import error_place, judged_mutants, prove, unprovable
 from dslab.authoring.schedule import schedule_warnings
-from dslab.authoring.source import read_source
+from dslab.authoring.source import read_source, with_text_cells_named
 from dslab.authoring.style import advice
 from dslab.contents import COURSE_DATA, why_outdated
 from dslab.outputs import Output, OutputError
@@ -112,7 +112,8 @@ def _executed(source: Source, folder: Path) -> NotebookNode:
         return execute(notebook, folder)
     except ExecutionError as error:
         cell = next(cell for cell in source.cells if cell.name == error.cell)
-        words = f'the cell "{cell.name}" {error} in the handout, which must run to its end'
+        place = error_place(source, cell.name, error.traceback)
+        words = f'the cell "{cell.name}" {error}{place} in the handout, which must run to its end'
         for module in (cell.path or source.path).parent.glob("*.py"):
             if f"No module named {module.stem!r}" in words:
                 words += f": move {module.name} to {folder}, because students do not get the sources"
@@ -257,9 +258,21 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
     return showing_contents(course) if OUTLINE in outdated else [], True
 
 
+def _name_text_cells(sources: list[Path]) -> None:
+    """Write a name into the header of each new text cell, so that it stays when the text changes."""
+    for source in sources:
+        for path in [*source.glob(OPENING), *sorted(source.glob(f"*/{LESSON}"))] if source.is_dir() else [source]:
+            text = path.read_bytes().decode("utf-8", "surrogateescape")
+            if (named := with_text_cells_named(path, text)) != text:
+                write_built(path.resolve(), named.encode("utf-8", "surrogateescape"))
+                print(f"{path}: its new text cells now have names; reload it if it is open")
+
+
 def _prepare(options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Renew the contents. Return the sources to build, and whether all is well."""
     paths = _paths(options.notebooks, options.names)
+    if not options.check:
+        _name_text_cells(_paths(options.notebooks, []))
     if options.instructor is not None:
         return paths, True
     course = read_course(options.notebooks)

@@ -25,9 +25,10 @@ _ADDRESS = re.compile(r"\bat 0x[0-9a-fA-F]{6,}")
 class ExecutionError(Exception):
     """A cell of the handout did not run to its end; `.cell` is its id."""
 
-    def __init__(self, cell: str, text: str) -> None:
+    def __init__(self, cell: str, text: str, traceback: str = "") -> None:
         super().__init__(text)
         self.cell = cell
+        self.traceback = traceback
 
 
 def _strip(notebook: NotebookNode) -> None:
@@ -109,7 +110,7 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> Noteboo
         try:
             client.execute(env=clean_environment(private, grading=False), cwd=str(folder), cleanup_kc=True)
         except CellExecutionError as error:
-            raise ExecutionError(_last_cell(notebook), f"raises {error.ename}: {error.evalue}") from None
+            raise ExecutionError(_last_cell(notebook), f"raises {error.ename}: {error.evalue}", str(error)) from None
         except CellTimeoutError:
             raise ExecutionError(_last_cell(notebook), f"takes more than {timeout} seconds") from None
         except DeadKernelError:

@@ -28,7 +28,8 @@ def parts_start_alone(source: Source) -> Iterator[Mistake]:
             sets_up = not cell.tags or ("exercise" not in cell.tags and import_statements(cell.text))
             if sets_up and cell is not cells[0]:
                 words = f'the cell "{cell.name}" sets something up in the middle of a part'
-                yield cell, f"{words}: move its imports and definitions to {first}", 0
+                or_tag = "" if cell.tags else 'tag it "play" if it only shows something, or '
+                yield cell, f"{words}: {or_tag}move its imports and definitions to {first}", 0
             known |= defined
 
 

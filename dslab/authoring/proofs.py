@@ -15,7 +15,7 @@ from nbformat import NotebookNode
 from tqdm import tqdm
 
 from dslab.authoring import borrowed
-from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import assignment_of
@@ -24,6 +24,7 @@ from dslab.grading.reading.required_programs import lacking
 from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running import worker
 from dslab.grading.running.outcome import Outcome, Ran
+from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.scoring.points import message_of
 from dslab.marks.assignment import Assignment
@@ -50,6 +51,18 @@ class _Run(NamedTuple):
 def _said(outcome: Outcome) -> str:
     """What a failed cell said, in one line."""
     return " ".join(message_of(outcome).split()) if outcome.ename else outcome.what
+
+
+def error_place(source: Source, failed: str, traceback: str) -> str:
+    """Return the file and line at which the cell `failed` stopped, in brackets; "" if the traceback has none."""
+    cells = {cell.name: cell for cell in sorted(source.cells, key=lambda cell: cell.name != failed)}
+    code = {name: cell.text for name, cell in cells.items() if cell.kind == "code" and "mutant" not in cell.tags}
+    if not (found := error_line(traceback, code)):
+        return ""
+    name, line = found
+    if cell := cells.get(name):
+        name, line = short_name(cell.path or source.path), cell.line + line
+    return f" (at {name}, line {line})"
 
 
 def _squeezed(text: str) -> str:
@@ -135,7 +148,8 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
         if wanted == check.name or wanted.lower() in _said(outcome).lower():
             return None
         words = f'the mutant "{mutant.name}" must fail at "{wanted}"'
-        return f'{words} and fails at "{check.name}": {_said(outcome)}'
+        place = error_place(source, check.name, outcome.traceback)
+        return f'{words} and fails at "{check.name}": {_said(outcome)}{place}'
     return f'the mutant "{mutant.name}" passes every check: it must fail at "{wanted}"'
 
 
@@ -204,7 +218,8 @@ def prove(
         problems += borrowed.problems_of(run.part or assignment, run.exercises, ran)
     for name, outcome in right.items():
         if outcome.what != "passed":
-            problems.append(f'with the reference answers the cell "{name}" fails: {_said(outcome)}')
+            place = error_place(source, name, outcome.traceback)
+            problems.append(f'with the reference answers the cell "{name}" fails: {_said(outcome)}{place}')
     for check in assignment.checks:
         if check.exercise not in left_out and not check.by_hand and blank[check.id].what == "passed":
             problems.append(f'the check "{check.id}" passes with the untouched stub')

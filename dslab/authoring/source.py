@@ -6,12 +6,13 @@ import re
 from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
+from random import Random
 from typing import Any
 
 from nbformat import ValidationError
 
 from dslab.authoring.build_titles import with_build_title
-from dslab.authoring.cells import BuildError, Source, SourceCell
+from dslab.authoring.cells import BuildError, Source, SourceCell, short_name
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
 from dslab.authoring.omissions import without_dead_links, without_unneeded_cells
@@ -25,6 +26,7 @@ from dslab.authoring.slips import OFF, refuse_deleted_header, refuse_ignored_hea
 _SECTION = re.compile(r"\d\d(?:_[a-z0-9]+)+\.py")
 _WORKSHOP = re.compile(r"[a-z][a-z0-9]*(?:_[a-z0-9]+)*\.py")
 _BAD_TAGS = re.compile(r"\btags=(?!\[)")
+_UNNAMED_TEXT = re.compile(r"(?m)^\ufeff?# %% \[(?:markdown|md)\](?!.*(?:\bname\b|written|hints))")
 _PROGRAM = "# %%program"
 _JUPYTEXT = ("lines_to_next_cell", "cell_marker")  # its own notes, not the author's
 
@@ -66,8 +68,16 @@ def _header_lines(text: str, cells: list[Any]) -> list[int]:
     return found
 
 
+def with_text_cells_named(path: Path, text: str) -> str:
+    """Return a file's text with a name for each text cell that has none, except written pages and hints."""
+    numbers = Random(f"{short_name(path)} {text}".encode(errors="replace"))
+    return _UNNAMED_TEXT.sub(lambda header: f'{header[0]} name="text-{numbers.getrandbits(32):08x}"', text)
+
+
 def _cell(path: Path, raw: Any, line: int) -> SourceCell:
     keys = {key: value for key, value in raw["metadata"].items() if key not in _JUPYTEXT}
+    if not raw["source"].strip() and all(value == [] for value in keys.values()):
+        return SourceCell(raw["cell_type"], "", "", line, (OFF,), path=path)  # Shift-Enter leaves one at the end
     mistake = check_header(raw["cell_type"], keys)
     if mistake is not None:
         raise BuildError(path, line, mistake)

@@ -44,6 +44,21 @@ class _PdfFromPng:
         super().init_webapp()  # type: ignore[misc]
 
 
+class _OffersEditing:
+    """Tells the page whether there are sources to edit, since the list of files leaves them out."""
+
+    root_dir: str
+    web_app: Any
+
+    def init_webapp(self) -> None:
+        super().init_webapp()  # type: ignore[misc]
+        self.web_app.settings.setdefault("page_config_data", {})["dslabHidesSources"] = _has_sources(self.root_dir)
+
+
+def _has_sources(folder: str) -> bool:
+    return any(Path(folder, SOLUTIONS).glob("[0-9][0-9]_*"))
+
+
 def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, page: Path | None) -> Any:
     """JupyterLab's application.
 
@@ -63,11 +78,11 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
         async def get(self, path: str, *arguments: Any, **options: Any) -> Any:
             model = await super().get(path, *arguments, **options)
             listed = model["content"] if model["type"] == "directory" and not path.strip("/") else None
-            if listed and any(Path(self.root_dir, SOLUTIONS).glob("[0-9][0-9]_*")):
+            if listed and _has_sources(self.root_dir):
                 model["content"] = [entry for entry in listed if entry["name"] != SOLUTIONS]
             return model
 
-    class Server(_OwnAddress, _PdfFromPng, LabApp.serverapp_class):
+    class Server(_OwnAddress, _PdfFromPng, _OffersEditing, LabApp.serverapp_class):
         """By itself it lets go of the port it found and binds it again later."""
 
         contents_manager_class = Files

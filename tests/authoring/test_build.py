@@ -93,7 +93,7 @@ def test_a_cell_that_stops_run_all_is_named(course, capfd):
     assert build(course) == 1
     assert capfd.readouterr().err == (
         '01_small_sum.py, line 5: the cell "sum-setup" raises ZeroDivisionError: division by zero'
-        " in the handout, which must run to its end\n"
+        " (at 01_small_sum.py, line 7) in the handout, which must run to its end\n"
     )
     assert not (course / "01-small-sum.ipynb").exists()
 

@@ -93,7 +93,7 @@ STOPS = [
     (1, solution("return nowhere"), "the check \"test-count\" stops with NameError: name 'nowhere' is not defined"),
     (1, "raise ValueError(7)", 'the answer "count" stops with ValueError: 7'),
     (1, "# YOUR CODE HERE\nraise NotImplementedError()", '"count" is not answered there'),
-    (2, "assert count(1) == 4", 'the check "test-count" stops with AssertionError'),
+    (2, "assert count(1) == 4", 'the check "test-count" stops with AssertionError, at line 1 of the cell'),
 ]
 
 
@@ -122,6 +122,7 @@ def test_grading_stops_before_the_first_hand_in(folder, capsys):
     assert said.out == "" and not (folder / "out" / "results.json").exists()
     weak, why = said.err.splitlines()
     assert weak.endswith('nobody can fail the check "test-count" (4 points): it has no assert')
-    assert why.startswith(f"Your own answers get 0 of 4: {STOPS[0][2]} (mend that in ")
+    assert why.startswith(f"Your own answers get 0 of 4: {STOPS[0][2]}, at line 1 of the cell ")
+    assert " (mend that in " in why
     assert grade(folder, "--grade-anyway") == 0
     assert capsys.readouterr().out.count(" of 6\n") == len(ANSWERS)

@@ -277,4 +277,6 @@ def _outcome(item: Any, report: pytest.TestReport, call: pytest.CallInfo[None]) 
     if item.parent.timed_out:
         return Outcome("timeout")
     errors = [output for output in item.test_outputs or () if output["output_type"] == "error"]
-    return Outcome("error", errors[-1]["ename"], errors[-1]["evalue"]) if errors else Outcome("not run")
+    if not errors:
+        return Outcome("not run")
+    return Outcome("error", errors[-1]["ename"], errors[-1]["evalue"], traceback="\n".join(errors[-1]["traceback"]))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -18,13 +18,14 @@ class NbvalError(Exception):
 class Outcome:
     """What became of one cell: "passed", "error", "timeout", "crashed" or "not run".
 
-    `stderr` is what a cell that has passed wrote there.
+    `stderr` is what a cell that has passed wrote there. `traceback` may quote hidden checks: no report has it.
     """
 
     what: str
     ename: str = ""
     evalue: str = ""
     stderr: str = ""
+    traceback: str = field(default="", compare=False, repr=False)
 
 
 class Ran(NamedTuple):

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from dslab.grading.running.merge import OPEN
 from dslab.grading.running.outcome import Outcome, Ran
+from dslab.grading.running.tracebacks import error_line
 from dslab.grading.scoring.points import message_of
 from dslab.marks.assignment import Assignment, Cell
 from dslab.marks.results import Entry
@@ -32,6 +33,7 @@ def why_not_all(assignment: Assignment, result: Entry, runs: Sequence[Ran]) -> s
     setups = [cell for cell in assignment.cells if cell.role == "setup"]
     for cell in setups:
         if said := _stopped(cell, runs[0]):
+            said += _place(assignment, cell.id, runs[0].outcomes.get(cell.id, Outcome("passed")))
             return f"the set-up cell{_named(cell.id) if len(setups) > 1 else ''} {said}"
     if first["status"] == "missing":
         return f'"{first["exercise"]}" is not answered there'
@@ -40,7 +42,16 @@ def why_not_all(assignment: Assignment, result: Entry, runs: Sequence[Ran]) -> s
             return f"the answer{_named(cell.exercise)} {said}"
     outcome = next((run.outcomes[first["id"]] for run in runs if first["id"] in run.outcomes), Outcome("not run"))
     told = _said(outcome) or first.get("message") or f"gives {first['points']:g} of {first['max_points']:g}"
-    return f"the check{_named(first['title'])} {told}"
+    return f"the check{_named(first['title'])} {told}{_place(assignment, first['id'], outcome)}"
+
+
+def _place(assignment: Assignment, failed: str, outcome: Outcome) -> str:
+    """Say at which line the cell `failed` stopped, without quoting any code."""
+    cells = {cell.id: cell.text for cell in sorted(assignment.cells, key=lambda cell: cell.id != failed)}
+    if not (found := error_line(outcome.traceback, cells)):
+        return ""
+    name, line = found
+    return f', at line {line} of the cell "{name}"' if name in cells else f", at line {line} of {name}"
 
 
 def _named(name: str) -> str:

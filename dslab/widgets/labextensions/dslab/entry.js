@@ -3,7 +3,7 @@
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms",
-    "parts/index", "course/index", "hand_in/index", "restore"];
+    "parts/index", "course/index", "hand_in/index", "restore", "editing"];
   // The site that `publishing/lab/` writes says so in its settings, and has more.
   const site = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}").dslabSite;
   if (site) FEATURES.push("site/kernel", "site/line", "site/recordings", "site/opening", "site/tabs", "site/first_lab", "site/phone");
