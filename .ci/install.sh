@@ -91,7 +91,14 @@ install_optimised_environment() {
     if "$PYTHON" -m sysconfig | grep -e --enable-optimizations >/dev/null; then return; fi
     version=$("$PYTHON" -c 'import sysconfig; print(sysconfig.get_python_version())')
     install_uv && install_python "$version" && "$TOOLS/python$version/bin/python" -c \
-        'from dslab.commands.environment import Environment; Environment(tests=True).ensure()'
+        'from dslab.commands.environment import Environment; Environment(tests=True).ensure()' &&
+        spare_garbage_collections ".venv/lib/python$version/site-packages"
+}
+
+# The tests start many short processes. With Python's defaults, each spends up to a third of its time searching
+# its modules for garbage, while it imports them and when it ends. The stages newcomer and newest-python keep the defaults.
+spare_garbage_collections() {
+    echo 'import atexit, gc; gc.set_threshold(20_000, 5, 5); atexit.register(gc.freeze)' >"$1/dslab_ci.pth"
 }
 
 install_test_programs() {
