@@ -186,9 +186,9 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         archives = write_reports(assignment, results, out, isolation=confinement.isolation(layers),
-                                 seconds=graded.seconds, waiting=waiting)
+                                 seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
     _print_points(graded, bool(options.again))
-    if options.arguments[0] == "grade" or graded.stopped:  # `week` names the files when it has finished them
+    if graded.stopped or not options.export_follows:
         _print_files(graded, options.out, archives)
     _advise_newer_python(graded, options.arguments)
     if graded.stopped:
@@ -317,12 +317,16 @@ def main(argv: Sequence[str] | None = None) -> int:
     arguments = list(sys.argv[1:] if argv is None else argv)
     arguments = arguments[1:] if arguments[:1] == ["grade"] else arguments
     options = _parser().parse_args(arguments, argparse.Namespace(arguments=["grade", *arguments]))
-    options.source = options.assignment
+    options.source, options.export_follows = options.assignment, False
     return run(options)
 
 
 def run(options: argparse.Namespace) -> int:
-    """As `main`, with parsed options. Messages quote their `arguments`, and name their `source` as the file to mend."""
+    """As `main`, with parsed options.
+
+    Messages quote their `arguments`, and name their `source` as the file to mend. With `export_follows`, the caller
+    fills the gradebook and names the files.
+    """
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
         print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)
         return 2

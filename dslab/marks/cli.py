@@ -9,7 +9,7 @@ import sys
 from collections.abc import Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
@@ -38,6 +38,14 @@ KINDS = tuple(tuple(WORDS[kind].split(", ")) for kind in ("id", "login", "mail",
 FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 
 Data = dict[str, Any]
+
+
+class Exported(NamedTuple):
+    """What an export leaves to look at, its zip files of feedback, and the front page if it wrote one."""
+
+    notes: list[str]
+    archives: list[Path]
+    page: Path | None
 
 
 def fill_gradebook(csv_text: str, results: Sequence[Data], column: str) -> tuple[str, list[str]]:
@@ -123,6 +131,12 @@ def _parser(files_per_option: int | str = "+") -> Parser:
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv", help="as your platform exported it")
     parser.add_argument("--column", required=True, metavar="NAME", help="where the points go")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="the filled gradebook")
+    add_rule_options(parser, files_per_option)
+    return parser
+
+
+def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
+    """Adds the options for marks, attempts, lateness and struck-out questions."""
     parser.add_argument("--marks", type=Path, action="extend", nargs=files_per_option, default=[], metavar="MARKS.csv",
                         help='saved marks, or students with a "bonus", a "deduction" or a "new total"; one or more')
     parser.add_argument("--attempt", choices=("last", "best"), help="which one counts (default: last)")
@@ -138,10 +152,9 @@ def _parser(files_per_option: int | str = "+") -> Parser:
                         help="what that gets: all its points (default), or the student's share of the other points")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
                         help="forget a table or a struck-out question; or marks, extensions, strike, grace, due or all")
-    return parser
 
 
-def _options(arguments: Sequence[str]) -> argparse.Namespace:
+def read_options(arguments: Sequence[str]) -> argparse.Namespace:
     """Reads the command line. One file to an option is tried first, so that the folder may follow `--marks FILE`."""
     options, left_over = _parser(files_per_option=1).parse_known_args(arguments)
     if left_over:
@@ -158,8 +171,9 @@ def _matching_files(path: Path) -> list[Path]:
     return sorted(path.parent.glob(re.sub(r"\*+", "*", path.name))) or [path]
 
 
-def _change_rules(export: Export, options: argparse.Namespace) -> None:
-    """What the command line says goes before what was kept."""
+def prepare_export(options: argparse.Namespace) -> Export:
+    """Reads the rules and their tables, and writes nothing. The command line goes before what was kept."""
+    export = Export(options.reports, afresh="all" in options.drop)
     for what in options.drop:
         export.drop(what)
     rules = export.rules
@@ -175,13 +189,13 @@ def _change_rules(export: Export, options: argparse.Namespace) -> None:
     for tables, paths in ((rules.marks, options.marks), (rules.extensions, options.extensions)):
         for path in paths:
             export.give(tables, path)
+    return export
 
 
-def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) -> tuple[list[str], list[Path]]:
-    """Nothing is written until all is read. Returns notes and zip files."""
+def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) -> Exported:
+    """Nothing is written until all is read."""
     assignment, results, waiting = read_results(out.path)
-    export = Export(out.path, afresh="all" in options.drop)
-    _change_rules(export, options)
+    export = prepare_export(options)
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
     book = export.copy(options.gradebook, data)
     text, settled = filled(text, results, options.column, export.to_apply(assignment, options.column), book["name"])
@@ -210,27 +224,35 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
         settled.notes += write_after_marking(out, assignment, settled)
         try:
             write_front_page(out, assignment, list(settled.entries.values()), waiting, settled)
-            print(f"report: {front_page_in(out.path)}")
+            return Exported(settled.notes, archives, front_page_in(out.path))
         except OutputError as error:
             settled.notes.append(f"the front page is not up to date ({error}).")
-    return settled.notes, archives
+    return Exported(settled.notes, archives, None)
+
+
+def run(options: argparse.Namespace) -> Exported:
+    """Fills a gradebook, and prints what it did and its notes. Raises GradebookError or OutputError."""
+    inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
+    if not inputs[0].is_file():
+        raise GradebookError(f"{inputs[0]}: there is no such file; give the folder of the reports")
+    with reports_folder(options.reports, None, inputs=inputs) as out:
+        exported = _export(options, out, inputs)
+    sys.stdout.flush()
+    for note in exported.notes:
+        print(note, file=sys.stderr)
+    return exported
 
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Fills a gradebook; returns 0, or 2 if one of the files cannot be used."""
-    options = _options(sys.argv[1:] if argv is None else argv)
-    inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
+    options = read_options(sys.argv[1:] if argv is None else argv)
     try:
-        if not inputs[0].is_file():
-            raise GradebookError(f"{inputs[0]}: there is no such file; give the folder of the reports")
-        with reports_folder(options.reports, None, inputs=inputs) as out:
-            notes, archives = _export(options, out, inputs)
+        notes, archives, page = run(options)
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
-    sys.stdout.flush()
-    for note in notes:
-        print(note, file=sys.stderr)
+    if page:
+        print(f"report: {page}")
     print(f"filled: {options.out}" + (f" ({len(notes)} to look at)" if notes else ""))
     for archive in archives:
         print(f"feedback to upload: {archive}" + f". {MOODLE_ORDER}" * archive.name.startswith("moodle"))

@@ -280,26 +280,29 @@ def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
     return notes
 
 
-def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry]) -> Settled | None:
-    """Applies the rules of the last export from this folder to newly graded hand-ins, or says that it can't."""
+def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry],
+                export_follows: bool = False) -> Settled | None:
+    """Applies the rules of the last export to newly graded hand-ins. Unless an export follows, says how that went."""
     folder = out.path
     try:
         if (export := Export(folder)).last:
             book, column = export.last["gradebook"], export.last["column"]
             text, _ = text_in(read_bytes(folder / book["copy"]), book["name"])
             _, settled = filled(text, [*map(dict, hand_ins)], column, export.to_apply(assignment, column), book["name"])
+            notes = write_after_marking(out, assignment, settled)
+            settled.notes[:0] = export.notes
+            if export_follows:
+                return settled
             changes = export.changes(settled)
             print("grades.csv, the students' pages and the feedback keep the rules of the last export: "
                   f"{export.rules.options() or 'it had none'}", *changes,
                   *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
-                  sep="\n", file=sys.stderr)
-            for note in write_after_marking(out, assignment, settled):
-                print(note, file=sys.stderr)
-            settled.notes[:0] = export.notes
+                  *notes, sep="\n", file=sys.stderr)
             return settled
         for note in unrecorded(out, hand_ins):
             print(note, file=sys.stderr)
     except GradebookError as error:
-        print(f"grades.csv, the students' pages and the feedback now lack the marks and penalties of the last export "
-              f"({error}). Run gradebook again before you upload.", file=sys.stderr)
+        if not export_follows:
+            print("grades.csv, the students' pages and the feedback now lack the marks and penalties of the last "
+                  f"export ({error}). Run gradebook again before you upload.", file=sys.stderr)
     return None

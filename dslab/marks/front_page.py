@@ -124,6 +124,7 @@ def write_front_page(
     rows = sorted(_rows(folder, hand_ins, waiting, settled), key=lambda row: row["label"].casefold())
     attempts = Counter(row["student"] for row in rows if "student" in row)
     filled = str(export.last.get("filled", ""))
+    is_for_upload = (folder / filled).is_file() and not filled.startswith(f"{COPIES}/")
     page = page_from(
         TEMPLATES,
         "index.html",
@@ -138,7 +139,7 @@ def write_front_page(
         notes=_other_notes(settled) if settled else [],
         rules=export.rules,
         is_outdated=export.is_outdated(settled) if settled else any(f"{COPIES}/" in name for name in out.record.files),
-        filled=filled if (folder / filled).is_file() else "",
+        filled=filled if is_for_upload else "",
         files={name for name in out.record.files if "/" not in name and (folder / name).is_file()},
         platforms=PLATFORMS,
         moodle_order=MOODLE_ORDER,

@@ -286,7 +286,8 @@ def _checks(assignment: Assignment) -> list[Data]:
 
 def write_reports(assignment: Assignment, results: Iterable[Result], out: Path | Output, *, isolation: str,
                   seconds: Mapping[str, float] | None = None, hand_ins: Sequence[Entry] | None = None,
-                  schemes: Mapping[str, Any] | None = None, waiting: Sequence[Data] = ()) -> list[Path]:
+                  schemes: Mapping[str, Any] | None = None, waiting: Sequence[Data] = (),
+                  export_follows: bool = False) -> list[Path]:
     """Writes every report on these results, in any order, into `out`; a student's own files have only that student.
 
     Args:
@@ -295,6 +296,7 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
         hand_ins: as for `write_for_students`.
         schemes: as `marking_page` takes them.
         waiting: the "name" and the `Submission` of each hand-in without a result, because grading failed or stopped.
+        export_follows: the caller fills the gradebook next, so nobody is told to.
 
     Returns:
         The zip file, if the hand-ins come from a platform that takes one.
@@ -323,7 +325,7 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
         check_reports(folder, files)
         for outdated in (front_page_in(folder.path).name, *after_marking.FILES, mistakes.PAGE):
             folder.remove(outdated)
-        settled = as_exported(folder, assignment.name, hand_ins)
+        settled = as_exported(folder, assignment.name, hand_ins, export_follows)
         entries = settled.entries if settled else {hand_in["name"]: hand_in for hand_in in hand_ins}
         apart = settled.apart if settled else []
         archives = write_for_students(assignment.name, each(folder), folder, list(entries.values()), apart)

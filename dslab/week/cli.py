@@ -15,6 +15,7 @@ from dslab.authoring import cli as build
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, notebook_place
 from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
+from dslab.marks.cli import add_rule_options
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
@@ -44,10 +45,7 @@ def _parser() -> Parser:
     add("--out", type=Path, metavar="REPORTS", help="where the reports go (default: as in that file, or reports/NAME)")
     add("--gradebook", type=Path, metavar="EXPORTED.csv", help="your platform's table (default: as in that file)")
     add("--column", metavar="NAME", help="where the points go (default: the work's name)")
-    add("--due", metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
-    add("--late-penalty", metavar="PERCENT", help="of all points, for each day begun")
-    for flag, text in (("--extensions", "tables of later deadlines"), ("--marks", "marks that do not lie in REPORTS")):
-        add(flag, type=Path, nargs="+", action="extend", default=[], metavar="FILE", help=text)
+    add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
     add("--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="grade with this file, and not with the sources")
     add("--notebooks", type=Path, default=NOTEBOOKS, metavar="FOLDER", help="another course's folder, with source/")
@@ -88,7 +86,7 @@ def _find_week(options: argparse.Namespace, name: str) -> Week:
 
 def _grade(options: argparse.Namespace, source: Path) -> int:
     """Grade with a temporary instructor's notebook, which can neither go stale nor be given out by mistake."""
-    options.source = source
+    options.source, options.export_follows = source, True
     if options.assignment:
         return grade.run(options)
     with TemporaryDirectory(prefix="dslab-week-") as folder:
@@ -133,15 +131,19 @@ def _run(options: argparse.Namespace) -> int:
     refuse_handed_in([source, week.reports], options.hand_ins)
     if lies_in(week.reports, options.notebooks) or lies_in(week.reports, NOTEBOOKS):
         raise OutputError(f"{week.reports} lies among the notebooks, which students get: choose a place with --out")
+    if week.reports.is_file():
+        raise OutputError(f"{week.reports} is a file: give a folder for the reports with --out")
     export, earlier = WeeklyExport(week, options), _graded_names(week.reports)
     options.out = week.reports
     if status := _grade(options, source):
         return status
     if gone := earlier - _graded_names(week.reports):
         week.notes.append(f"graded before, but not among these hand-ins: {some(sorted(gone))}; give the whole class")
-    if status := export.run():
-        print("Upload nothing yet: mend this and run `week` again. What is graded is kept.", file=sys.stderr)
-        return status
+    try:
+        export.run()
+    except (GradebookError, OutputError) as error:
+        print(f"{error}\nUpload nothing yet: mend this and run `week` again. What is graded is kept.", file=sys.stderr)
+        return 2
     _print_next_steps(week, export)
     return 0
 

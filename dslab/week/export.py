@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import csv
 import io
-from contextlib import redirect_stdout
 from pathlib import Path
 
 from dslab.marks import cli as gradebook
@@ -13,7 +12,7 @@ from dslab.marks.export_record import Export
 from dslab.marks.gradebook_column import Book
 from dslab.marks.manual_marks import is_begun
 from dslab.marks.platforms.roster import Roster
-from dslab.marks.platforms.tables import Rows, read_bytes, read_rows, text_in
+from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, text_in
 from dslab.marks.reports_folder import reports_folder
 from dslab.outputs import is_same
 from dslab.semester.people import Class
@@ -22,22 +21,30 @@ from dslab.semester.weekly import Week, extension_rows
 from dslab.week.trust import refuse_handed_in
 
 FILLED = "gradebook.csv"
-_CLOSING = ("report: ", "filled: ", "feedback to upload: ")  # `week` has its own last lines
 _STUDENTS = "export/students.csv"  # takes the place of a gradebook
+_RULES = ("due", "late_penalty", "grace", "attempt", "struck", "rows_for")  # of `gradebook`, each with one value
+
+
+def _saved_marks(reports: Path) -> list[Path]:
+    """Return the files of marks that lie in a folder of reports."""
+    files = [*sorted(reports.glob("marks-*.json")), *sorted(reports.glob("marks/[!.]*.json"))]
+    return files + [sheet for sheet in sorted(reports.glob("by-hand*.csv")) if is_begun(read_rows(sheet))]
 
 
 class WeeklyExport:
-    """An export that is prepared before grading, so that a wrong file is refused at once.
+    """An export that is prepared before grading, so that a wrong file or rule is refused at once.
 
     Attributes:
         table: the gradebook to fill; None if there is none, or only a class list without headings.
     """
 
     def __init__(self, week: Week, options: argparse.Namespace) -> None:
-        self.week, self.kept = week, Export(week.reports)
-        marks = [*sorted(week.reports.glob("marks-*.json")), *sorted(week.reports.glob("marks/[!.]*.json"))]
-        marks += [sheet for sheet in sorted(week.reports.glob("by-hand*.csv")) if is_begun(read_rows(sheet))]
-        marks += options.marks
+        self.week, self.kept = week, Export(week.reports, afresh="all" in options.drop)
+        saved = _saved_marks(week.reports)
+        for path in saved:
+            if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
+                raise GradebookError(f"{path} counts while it lies there: move it elsewhere, and run this again")
+        marks = [*saved, *options.marks]
         self.table = options.gradebook or week.worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks, *options.extensions]), options.hand_ins)
         self.roster: Roster | None = None
@@ -49,13 +56,28 @@ class WeeklyExport:
         if self.table:
             self.roster = Book(text_in(read_bytes(self.table), str(self.table))[0], str(self.table)).roster
         self.extensions = extension_rows(week, self.roster) if self.roster else []
-        self.column = options.column or self.kept.last.get("column", week.column)
         has_penalty = options.late_penalty is not None or self.kept.rules.due
         if week.counted and (source := week.counted[1]).due and source.late_penalty is None and not has_penalty:
             raise source.section.error("`due` needs a `late_penalty`, in per cent for each day begun; add one")
-        given = [("due", options.due), ("late-penalty", options.late_penalty)]
-        given += [("marks", path) for path in marks] + [("extensions", path) for path in options.extensions]
-        self.flags = week.flags + [f"--{name}={value}" for name, value in given if value is not None]
+        self.options = self._gradebook_options(options, marks)
+        self.rules = gradebook.prepare_export(self.options).rules
+
+    def _gradebook_options(self, given: argparse.Namespace, marks: list[Path]) -> argparse.Namespace:
+        """Return the options for `gradebook`. The command line goes before the semester's file."""
+        reports, column = self.week.reports, given.column or self.kept.last.get("column", self.week.column)
+        table, filled = (self.table, FILLED) if self.table else (reports / _STUDENTS, "export/filled.csv")
+        flags = [*self.week.flags, f"--column={column}", f"--out={reports / filled}"]
+        options = gradebook.read_options([*flags, "--", str(reports), str(table)])
+        for rule in _RULES:
+            if (value := getattr(given, rule)) is not None:
+                setattr(options, rule, value)
+        if self.week.counted and any(kept["source"] == WEEKLY_EXTENSIONS for kept in self.kept.rules.extensions):
+            options.drop.append(str(reports / WEEKLY_EXTENSIONS))  # it is written anew, if the file still has any
+        options.drop += given.drop
+        options.marks += marks
+        options.extensions += given.extensions
+        options.strike += given.strike
+        return options
 
     def _earlier_table(self) -> Path | None:
         """Return the platform's table of the last export, or its copy if the file is gone."""
@@ -68,24 +90,16 @@ class WeeklyExport:
         self.week.notes.append(f"{table['name']} was filled, as last time; give a newer download with --gradebook")
         return path if path.is_file() else self.week.reports / table["copy"]
 
-    def run(self) -> int:
-        """Bring marks and lateness into the gradebook and the feedback. Return the status of `gradebook`."""
-        if not (self.roster or self.flags or self.kept.last):
-            return 0
-        reports, flags = self.week.reports, [*self.flags, f"--column={self.column}"]
-        if self.extensions:
+    def run(self) -> None:
+        """Bring marks and lateness into the gradebook and the feedback. Raises GradebookError or OutputError."""
+        if not (self.roster or self.rules.options() or self.kept.last or self.options.drop):
+            return
+        if self.extensions and self.rules.due:
             rows = [["student", "until", "extra days"], *self.extensions]
-            flags.append(f"--extensions={self._write(WEEKLY_EXTENSIONS, rows)}")
-        if self.week.counted and any(table["source"] == WEEKLY_EXTENSIONS for table in self.kept.rules.extensions):
-            flags.append(f"--drop={reports / WEEKLY_EXTENSIONS}")
-        table, filled = self.table, reports / FILLED
-        if not table:
-            table = self._write(_STUDENTS, self.roster.rows if self.roster else read_rows(reports / "grades.csv"))
-            filled = reports / "export/filled.csv"
-        with redirect_stdout(io.StringIO()) as printed:
-            status = gradebook.main([*flags, f"--out={filled}", "--", str(reports), str(table)])
-        print(*(line for line in printed.getvalue().splitlines() if not line.startswith(_CLOSING)), sep="\n")
-        return status
+            self.options.extensions.append(self._write(WEEKLY_EXTENSIONS, rows))
+        if not self.table:
+            self._write(_STUDENTS, self.roster.rows if self.roster else read_rows(self.week.reports / "grades.csv"))
+        gradebook.run(self.options)
 
     def _write(self, name: str, rows: Rows) -> Path:
         text = io.StringIO()

@@ -94,5 +94,5 @@ def test_several_files_of_marks(tmp_path, monkeypatch, line):
     monkeypatch.chdir(tmp_path)
     for name in ("a.json", "b.json"):
         (tmp_path / name).touch()
-    options = cli._options([*line.split(), "--column", "Grade", "--out", "filled.csv"])
+    options = cli.read_options([*line.split(), "--column", "Grade", "--out", "filled.csv"])
     assert list(map(str, [options.reports, options.gradebook, *options.marks])) == ["R", "E", "a.json", "b.json"]

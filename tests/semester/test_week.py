@@ -82,7 +82,10 @@ def week(tmp_path, monkeypatch, capsys):
     write("in/u1.ipynb", notebook(RIGHT))
 
     def run(arguments, status=0):
-        returned = main(["week", *arguments.split(), "--allow-reduced", "--workers=1"])
+        try:
+            returned = main(["week", *arguments.split(), "--allow-reduced", "--workers=1"])
+        except SystemExit as refusal:
+            returned = refusal.code
         printed = capsys.readouterr()
         assert returned == status, printed
         return (printed.err + printed.out).replace("\\", "/")
@@ -106,7 +109,8 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
 
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     write("semester.toml", SEMESTER + EXTENSION)
-    week("sums all.zip")
+    said = week("sums all.zip")
+    assert "gradebook again" not in said and said.count("no points before, 5 now") == 1
     assert points("Grade") == ["6", "5"]
 
     write("semester.toml", SEMESTER)  # the extension is taken back, which both commands must notice
@@ -129,6 +133,12 @@ def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     write("reports/sums/marks-sums-A.json", json.dumps(saved))
     week(command)
     assert list(map(float, points("score", "reports/sums/grades.csv"))) == [9]
+    assert "filled.csv" not in Path("reports/sums/index.html").read_text("utf-8")
+
+    assert "move it elsewhere" in week(f"{command} --drop marks-sums-A.json", 2)
+    Path("reports/sums/marks-sums-A.json").unlink()
+    week(f"{command} --drop marks-sums-A.json")
+    assert list(map(float, points("score", "reports/sums/grades.csv"))) == [6]
 
     write("semester.toml", SEMESTER + EXTENSION)
     write("class.csv", "u1\nu2\n")  # a list without headings is no gradebook
@@ -160,6 +170,13 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
         ("02-consensus in --assignment own/sums.ipynb", "is not the notebook"),
         ("sums in/u1.ipynb", "the whole class"),
         ("sums in --gradebook lost.csv", "lost.csv"),
+        ("sums in --marks lost.json", "lost.json"),
+        ("sums in --extensions lost.csv", "lost.csv"),
+        ("sums in --due Friday", "week: argument --due"),
+        ("sums in --late-penalty 200", "from 0 to 100"),
+        ("02-consensus in --late-penalty 10", "need --due"),
+        ("sums in --drop nothing", "no such rule"),
+        ("sums in --out class.csv", "is a file"),
         ("sums in --notebooks own --out own/reports", "which students get"),
         ("sums .", "semester.toml lies among the hand-ins"),
         ("sums in own", "own/sums.ipynb lies among the hand-ins"),
