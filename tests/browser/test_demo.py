@@ -3,6 +3,7 @@
 import csv
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -12,12 +13,15 @@ from typing import NamedTuple
 import pytest
 from playwright.sync_api import expect
 
+from dslab.semester.weekly import read_week
 from tests.browser.marking import Marker
 from tests.grading.test_hand_in_button import needs_sandbox
+from tests.manuals.pages import PAGES, TUTORIAL, blocks
 from tests.places import ROOT
 
 pytestmark = [needs_sandbox, pytest.mark.timeout(900)]
 REPORTS = Path("reports", "02-consensus")
+DEMO, RELEASE, WEEK, WEEK_AGAIN, NEW_SEMESTER = blocks(PAGES[TUTORIAL], "")
 
 
 class Sample(NamedTuple):
@@ -34,11 +38,17 @@ def run(command, folder):
     return done.stdout
 
 
+def run_as_written(command, home):
+    """Run a command of the tutorial with this Python, in a folder that stands for the repository."""
+    (home / "course").mkdir(exist_ok=True)
+    return run([sys.executable, *shlex.split(command)[1:]], home / "course")
+
+
 @pytest.fixture(scope="module")
 def sample(tmp_path_factory):
-    """The result of `demo sample`. A test that changes it takes `own_sample`."""
+    """The result of the tutorial's `demo`. A test that changes it takes `own_sample`."""
     home = tmp_path_factory.mktemp("demo")
-    return Sample(home / "sample", run([sys.executable, "-m", "dslab", "demo", "sample"], home))
+    return Sample(home / "sample", run_as_written(DEMO, home))
 
 
 @pytest.fixture
@@ -91,8 +101,49 @@ def test_a_mark_for_the_sketch_counts_after_pasting_the_printed_command(page, ow
     marker.press("1 2 3 Enter")
     marker.save(reports)
     (command,) = re.findall(r"(?m)^    (.* -m dslab week .*)$", own_sample.printed)
-    run(command, own_sample.folder.parent)
+    (course := own_sample.folder.with_name("course")).mkdir()
+    run(command, course)
     assert grades(own_sample) == before | {"A": "25"}
     page.goto((reports / "index.html").as_uri())
     page.locator("#students").get_by_role("link", name="Student A").click()
     expect(page.locator("body")).to_contain_text("25 of 25 points")
+
+
+def assert_shown(excerpt, printed):
+    assert [line for line in excerpt.splitlines() if line not in ("…", *printed.splitlines())] == [], printed
+
+
+def test_the_tutorial_leads_from_the_hand_ins_to_the_upload(page, own_sample, tmp_path):
+    reports, before = own_sample.folder / REPORTS, grades(own_sample)
+    first_output, second_output = blocks(PAGES[TUTORIAL], "text")
+    printed = run_as_written(WEEK, tmp_path)
+    assert_shown(first_output, printed)
+    assert "mark the written answers" in printed
+    marker = Marker(page, reports / "by-hand.html", "lecturer")
+    for _ in range(5):
+        marker.press("1 2 3 Enter" if page.locator("#answer img").count() else "z Enter")
+    marker.save(reports)
+    printed = run_as_written(WEEK_AGAIN, tmp_path)
+    assert_shown(second_output, printed)
+    assert "mark the written answers" not in printed
+    assert grades(own_sample) == before | {"A": "25"}
+
+
+def test_the_tutorial_gives_out_the_course_without_its_sources(tmp_path):
+    run_as_written(RELEASE, tmp_path)
+    assert list(tmp_path.glob("students/notebooks/*.ipynb"))
+    assert not (tmp_path / "students/notebooks/source").exists()
+
+
+@pytest.mark.notebook("02-consensus")
+def test_the_tutorial_sets_a_deadline_for_a_real_class(sample, tmp_path):
+    (teaching := tmp_path / "teaching").mkdir()
+    for name in ("class.csv", "worksheet-02.csv"):
+        shutil.copy(sample.folder / "class.csv", teaching / name)
+    run_as_written(NEW_SEMESTER, tmp_path)
+    (added,) = blocks(PAGES[TUTORIAL], "toml")
+    file, entry = teaching / "semester.toml", 'name = "02-consensus"\n'
+    file.write_text(file.read_text("utf-8").replace(entry, entry + added), "utf-8")
+    week = read_week(file, "02-consensus", None)
+    assert (week.reports, week.worksheet, week.assignment) == (teaching / REPORTS, teaching / "worksheet-02.csv", None)
+    assert "--due=2026-10-30 23:59" in week.flags

@@ -17,6 +17,7 @@ PAGES = {name: (ROOT / name).read_text("utf-8") for name in FILES
          if name.endswith(".md")
          and not re.match(r"tests/(inputs|exams/stored)/|notebooks/source/(explanations/|lectures/|\d)", name)}
 INDEX = "dslab/docs/README.md"
+TUTORIAL = "dslab/docs/first-week.md"
 COMMAND_REFERENCE = "dslab/docs/commands.md"
 
 

@@ -29,7 +29,7 @@ from tests.commands.test_check_command import STALE
 from tests.exams.many_exams import sat
 from tests.grading import test_manual as five_steps
 from tests.manuals import test_adapting as recipes
-from tests.manuals.pages import COMMAND_REFERENCE, PAGES, blocks, commands, spans
+from tests.manuals.pages import COMMAND_REFERENCE, PAGES, TUTORIAL, blocks, commands, spans
 from tests.marks.test_marking import data_in, saved
 from tests.places import ROOT
 
@@ -85,11 +85,12 @@ def filled(column):
 
 
 def test_a_test_runs_every_command():
-    """Those of this file, and the three that take their commands out of a page. None runs one that no manual has."""
+    """Those of this file, and the four that take their commands out of a page. None runs one that no manual has."""
     calls = (node for node in ast.walk(ast.parse(Path(__file__).read_text("utf-8"))) if isinstance(node, ast.Call))
     run = {call.args[0].value for call in calls if getattr(call.func, "id", "") == "dslab"}
     run |= commands("\n".join(f"    {line}" for line in five_steps.COMMANDS))
     run |= recipes.COMMANDS
+    run |= commands("\n".join(f"    {line}" for line in blocks(PAGES[TUTORIAL], "")))  # by browser/test_demo.py
     run |= set(map(shlex.join, authors_page.COMMANDS))
     assert {command for command in WRITTEN if command.split()[0] not in ONLY_PARSED} == run
 
