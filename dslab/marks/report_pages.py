@@ -245,6 +245,7 @@ def student_page(assignment: str, result: Result) -> str:
 def _question(answer: Answer, problem: Mapping[str, Any] | None, guide: str) -> Data:
     """A question as the marking page takes it. Only an exam has a `problem`."""
     rows = [{"html": html.escape(check["title"]), "points": check["max_points"]} for check in answer.checks]
+    guide = re.sub(r'<a id="[^"<>]*"></a>', "", guide)  # the targets of a notebook's links would show as text
     problem = problem or {"html": html_of(guide), "solution": "", "scheme": rows}
     return {"id": answer.question, "title": answer.title, "max_points": answer.max_points, "scheme": answer.scheme,
             "task": problem["html"], "solution": problem["solution"], "rows": problem["scheme"]}

@@ -120,6 +120,7 @@ def test_the_tutorial_leads_from_the_hand_ins_to_the_upload(page, own_sample, tm
     assert_shown(first_output, printed)
     assert "mark the written answers" in printed
     marker = Marker(page, reports / "by-hand.html", "lecturer")
+    expect(page.locator("#desk")).not_to_contain_text("<a id=")
     for _ in range(5):
         marker.press("1 2 3 Enter" if page.locator("#answer img").count() else "z Enter")
     marker.save(reports)
