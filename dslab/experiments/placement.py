@@ -118,15 +118,14 @@ def bounded_loads(
     for _ in range(rings):
         points = np.sort(rng.random(nodes))
         firsts = np.searchsorted(points, rng.random(keys)) % nodes
-        unbounded.append(np.bincount(firsts, minlength=nodes).max())
-        load = [0] * nodes
-        for first in firsts.tolist():
-            node = first
-            while load[node] == capacity:
-                node = (node + 1) % nodes
-                hops += 1
-            load[node] += 1
-        largest = max(largest, *load)
+        arriving = np.bincount(firsts, minlength=nodes).tolist()
+        unbounded.append(max(arriving))
+        # How many keys go past a node does not depend on their order. The first lap finds those that wrap round.
+        passing = [0] * nodes
+        for node in [*range(nodes)] * 2:
+            passing[node] = max(0, passing[node - 1] + arriving[node] - capacity)
+        hops += sum(passing)
+        largest = max(largest, *(passing[node - 1] + arriving[node] - passing[node] for node in range(nodes)))
     return Bounded(capacity, largest, hops / keys / rings, float(np.mean(unbounded)))
 
 

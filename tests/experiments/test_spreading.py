@@ -130,3 +130,15 @@ def test_a_rumour_site_by_site():
     measured = rumour(2, nodes=40, trials=400)
     assert measured.residue == pytest.approx(np.mean([residue for residue, _ in runs]), abs=0.01)
     assert measured.messages == pytest.approx(np.mean([sent for _, sent in runs]), rel=0.03)
+
+
+@pytest.mark.parametrize(("nodes", "keys", "c"), [(1, 5, 1.5), (2, 1, 3), (7, 200, 1.01), (40, 900, 1.25), (9, 50, 20)])
+def test_bounded_loads_are_those_of_keys_that_walk_one_by_one(nodes, keys, c):
+    for seed in range(10):
+        measured, random = bounded_loads(nodes, keys, c=c, rings=1, seed=seed), np.random.default_rng(seed)
+        load, hops = [0] * nodes, 0
+        for node in np.searchsorted(np.sort(random.random(nodes)), random.random(keys)).tolist():
+            while load[node % nodes] == measured.capacity:
+                node, hops = node + 1, hops + 1
+            load[node % nodes] += 1
+        assert (measured.largest, measured.extra_hops) == (max(load), hops / keys)
