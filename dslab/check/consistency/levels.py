@@ -10,6 +10,7 @@ Consistency in Non-Transactional Distributed Storage Systems, ACM Computing Surv
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from functools import cache
 from typing import NamedTuple
 
 from .history import HistoryError
@@ -143,13 +144,20 @@ def implied(name: str, implies: Mapping[str, tuple[str, ...]] | None = None) -> 
     Args:
         name: a name in LEVELS, or in `implies` where that is given (such as IMPLIES).
     """
-    table = implies if implies is not None else {level: LEVELS[level].implies for level in LEVELS}
+    if implies is None:
+        return _implied_levels(name)
     found = [name]
     for model in found:
-        found += [weaker for weaker in table[model] if weaker not in found]
+        found += [weaker for weaker in implies[model] if weaker not in found]
     return tuple(found)
 
 
+@cache
+def _implied_levels(name: str) -> tuple[str, ...]:
+    return implied(name, {level: LEVELS[level].implies for level in LEVELS})
+
+
+@cache
 def forbidden(name: str) -> tuple[str, ...]:
     """The anomalies that a model of transactions forbids, itself or through what it implies."""
     return tuple(dict.fromkeys(anomaly for level in implied(name) for anomaly in LEVELS[level].forbids))

@@ -44,14 +44,17 @@ def deletes_last(world):
             stamp, value = world.memory.pop(note)
             if value is not None:
                 world.memory[site.id, "gone", note[2]] = stamp
+    deleted = {about for _, what, about in world.memory if what == "gone"}
     for key, entry in site.store.items():
         world.memory[site.id, "held", key] = [list(entry[0]), entry[1]]
         if entry[1] is None:
             world.memory[site.id, "gone", key] = list(entry[0])
             continue
+        if key not in deleted:
+            continue
         gone = [stamp for (_, what, about), stamp in world.memory.items() if what == "gone" and about == key]
         shown = [getattr(other, "store", {}).get(key) for other in world.servers]
-        if gone and all(one is not None and one[1] is not None and one[0] <= max(gone) for one in shown):
+        if all(one is not None and one[1] is not None and one[0] <= max(gone) for one in shown):
             return violation(f"{key} was deleted, and all sites show {entry[1]} of {_told(entry[0])} again",
                              nodes=[other.id for other in world.servers], expected="nothing", found=f"{entry[1]}")
     return None
