@@ -6,6 +6,7 @@ import ast
 import inspect
 import re
 from collections.abc import Collection, Iterator
+from functools import lru_cache
 
 from .sources import COMPREHENSIONS, Sources
 from .statements import parsed, statements
@@ -41,13 +42,26 @@ def names_not_read(sources: Sources) -> set[str]:
     for text in {function.text for function in functions}:
         lines = {line for function in functions if function.text == text and not function.is_hidden
                  for _, _, line in function.code.co_lines()}
-        for node in ast.walk(parsed(text)):
-            read.update(_mentioned(node))
-            if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
-                stored.add(node.attr)
-            elif getattr(node, "lineno", 0) in lines and (pattern := _computed_name(node)):
-                patterns.append(pattern)
+        assigned, mentioned, computed = _attributes_in(text)
+        stored |= assigned
+        read |= mentioned
+        patterns += [pattern for line, pattern in computed if line in lines]
     return {name for name in stored - read if not any(re.fullmatch(pattern, name) for pattern in patterns)}
+
+
+@lru_cache(maxsize=64)
+def _attributes_in(text: str) -> tuple[set[str], set[str], list[tuple[int, str]]]:
+    """Returns the attributes that a file assigns, those it mentions, and the line and pattern of computed names."""
+    assigned: set[str] = set()
+    mentioned: set[str] = set()
+    computed: list[tuple[int, str]] = []
+    for node in ast.walk(parsed(text)):
+        mentioned.update(_mentioned(node))
+        if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+            assigned.add(node.attr)
+        elif isinstance(node, ast.expr) and (pattern := _computed_name(node)):
+            computed.append((node.lineno, pattern))
+    return assigned, mentioned, computed
 
 
 def _mentioned(node: ast.AST) -> Iterator[str]:
