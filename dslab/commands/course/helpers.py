@@ -68,6 +68,8 @@ def missing_helpers(cell: Cell, defined: set[str], old: Iterable[Cell]) -> str:
     Of several definitions, the last one is taken.
     """
     own, needed = _names(_python(cell))
+    if needed <= defined | own:
+        return ""
     statements = [(text, *_names(text)) for one in old for text in _statements(one)]
     last = {name: index for index, (_, names, _) in enumerate(statements) for name in names - defined - own}
     chosen: list[int] = []
