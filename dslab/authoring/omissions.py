@@ -20,7 +20,7 @@ _LINK = re.compile(r'(?<!!)\[([^\[\]]*)\]\(([^\s()]+)(?:\s+"[^"]*")?\)')
 _CELL_WITH_NEEDS = re.compile(r"^# %%.* needs=(\[.*?\]).*\n(?:(?!# %%).*\n)*", re.MULTILINE)
 _FILE = re.compile(r'(?:\]\(|\bsrc=")([\w./-]{1,200})')
 _MENTION = re.compile(r"\b[Pp]arts?(?:(?:[\s#>,]|and|or|to)+\d+\.\d+)+")
-_LINK_OR_MENTION = re.compile(f"{_LINK.pattern}|{_MENTION.pattern}")
+_LINK_OR_MENTION = re.compile(rf"(?=[\[Pp])(?:{_LINK.pattern}|{_MENTION.pattern})")  # the look-ahead only saves time
 
 
 def omitted_parts(course: Course) -> list[PartFolder]:

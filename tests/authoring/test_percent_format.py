@@ -13,7 +13,7 @@ from tests.thorough import only_thorough
 HEADERS = ['# %% name="a"', '# %% [markdown] name="b" tags=["why"]', '# %% name="c" title="x=1 [md]" points=1.5']
 USUAL = ["", "", "x = 1", "# Text.", "#", "#text", "    # why", '"""One line."""', "# ```python\n# x\n# ```"]
 UNUSUAL = [
-    *(" ", "\t", "\f", "a\rb", "# a\u2028b", '"""', "'''", '# """', "x = '\"\"\"'", '"""\nText\n"""', "# ---"),
+    *(" ", "\t", "\f", "a\rb", "# a\u2028b", '"""', "'''", '# """', 'x = \'"""\'', '"""\nText\n"""', "# ---"),
     *("# ```", "# ````", "# ~~~", "```", "#     ```", "# ``` `", "# +", "# # +", "%time \\", "# %time \\", "ls \\ "),
     *("# %time x", "  # !ls", "# # %%bash", "# x = !ls", "# Why?", "#?", "# ?x", "# cd x", "# mkdir", "# # copy it"),
     *("# %%", "#%%", "  # %% x", "# %%% x", "# In[1]:", "# <codecell>", '# %% [raw] name="r"', '# %% name="d" x'),
