@@ -166,7 +166,7 @@ class Changes:
 def loads_anything(test: Path) -> bool:
     """Whether a test may load modules whose names it does not spell out."""
     text = test.read_text("utf-8")
-    return bool(re.search(r"\bimport_module\(|\bpkgutil\.", text) and re.search(r"(?m)^(from|import) dslab", text))
+    return bool(("import_module(" in text or "pkgutil." in text) and re.search(r"(?m)^(from|import) dslab", text))
 
 
 def _spellings(notebook: str) -> set[str]:

@@ -38,7 +38,12 @@ def shipped(source: Source) -> Source:
 
 def shipped_sources() -> list[Source]:
     """Read all that comes with dslab, whether the course chooses it or not, and nothing of a lecturer's own."""
-    return [shipped(section(name)) for name in SHIPPED]
+    return list(_shipped_sources())
+
+
+@cache
+def _shipped_sources() -> tuple[Source, ...]:
+    return tuple(shipped(section(name)) for name in SHIPPED)
 
 
 def shipped_parts() -> list[PartFolder]:

@@ -130,12 +130,15 @@ CLAIMS = {
                       for m in t.trace.messages),
     r"^(\w+) gets the lock": lambda t, name: t.get("lock", "holder") == name,
 }
-PATTERNS = [(re.compile(pattern), holds) for pattern, holds in CLAIMS.items()]
+# Each pattern comes without its leading name too: a search that begins with plain words is many times faster.
+PATTERNS = [(re.compile(pattern.removeprefix(r"(\w+)").removeprefix(NAMES)), re.compile(pattern), holds)
+            for pattern, holds in CLAIMS.items()]
 
 
 @lru_cache(20_000)
 def claims_in(text: str) -> list:
-    return [(found, holds) for pattern, holds in PATTERNS for found in pattern.finditer(text)]
+    return [(found, holds) for words, pattern, holds in PATTERNS if words.search(text)
+            for found in pattern.finditer(text)]
 
 
 def false_claims(truth: Truth, text: str) -> Iterator[str]:

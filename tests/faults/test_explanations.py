@@ -215,6 +215,7 @@ def wrong_answers(source):
 @pytest.mark.slow
 @pytest.mark.parametrize("stride", [4, only_thorough(1)])
 def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch, stride):
+    monkeypatch.setattr("dslab.widgets.report.add_hint", lambda _: None)  # it takes longer than the check
     told = {}
     answers = [answer for source in shipped_sources() for answer in wrong_answers(source)]
     for name, statements in answers[::stride]:

@@ -3,9 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cached_property
 from typing import Any
 
 from dslab.sim import Event, Trace, World
+
+
+class ListedTrace(Trace):
+    """A trace that makes its events and messages once, since checks go through them after every event."""
+
+    def __init__(self, trace: Trace) -> None:
+        vars(self).update(vars(trace))
+
+    @cached_property
+    def events(self):
+        return list(super().events)
+
+    @cached_property
+    def messages(self):
+        return list(super().messages)
 
 
 class Truth:
@@ -25,7 +41,7 @@ class Truth:
     nodes: dict[str, Any]
 
     def __init__(self, trace: Trace) -> None:
-        self.trace, self.servers = trace, trace.servers
+        self.trace, self.servers = ListedTrace(trace), trace.servers
         self.memory: dict[str, Any] = {}
         self.verdicts: dict[str, Any] = {}
         self.waiting: set[str | None] = set()
