@@ -93,6 +93,7 @@ def test_update_keeps_the_page_under_a_new_rubric(text):
     assert page["metadata"]["dslab"]["rubric"][1] == ["It gives two examples.", 1.5]
 
 
+@pytest.mark.slow
 def test_marks_for_the_rows_reach_the_gradebook(text, tmp_path, monkeypatch, capsys):
     source, long = source_of(text), "=1+1 <script> " + "word " * 1500 + "end"
     monkeypatch.chdir(tmp_path)

@@ -173,6 +173,7 @@ def test_dead_ends_agree_with_reachability_in_a_graph(seed):
     assert (explore(system, timeouts=2).result == "violated") == stuck
 
 
+@pytest.mark.slow
 def test_a_goal_beyond_the_bounds_neither_fails_nor_passes():
     edges = tuple((place + 1,) for place in range(400))
     found = explore(System(Walker, 1, options={"edges": edges}, after_faults=[lambda w: w.servers[0].place > 390]))

@@ -76,6 +76,7 @@ def mutant(server=raft.variants.CommitsAnyTerm, nodes=5, clients=2):
     return raft.cluster(nodes, server=server, clients=clients)
 
 
+@pytest.mark.slow
 def test_figure_8_gets_smaller_and_breaks_the_same_property():
     """Fewer actions, fewer servers, one latency; what is left is one-minimal and says its sizes."""
     small = minimise(mutant(), FIGURE_8, "leader_completeness", change_system=True)

@@ -68,6 +68,7 @@ def hub(tmp_path):
     return made
 
 
+@pytest.mark.slow
 def test_a_corrected_docstring_arrives_as_it_does_without_nbgitpuller(tmp_path):
     hub, notebook = Hub(tmp_path), cells(CONSENSUS)
     hub.pull({ONE: notebook})
@@ -87,6 +88,7 @@ def test_a_corrected_docstring_arrives_as_it_does_without_nbgitpuller(tmp_path):
     assert update(hub.student) == UP_TO_DATE
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("last", [0, 2])
 def test_a_dropped_correction_is_found_behind_releases_that_merged_well(hub, last):
     hub.pull(edition(settings(first=1)))

@@ -153,6 +153,7 @@ def test_only_the_named_ones_are_added_and_they_stay_until_they_are_withdrawn(gi
     assert give("--withdraw", "generals-solutions.ipynb") == 0 and give() == 0 and tree(out) == plain
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["folder", "zip", pytest.param("git", marks=pytest.mark.needs("git")), "without ids"])
 def test_they_reach_a_student_and_leave_again_without_touching_her_notebook(give, tmp_path, way):
     out, own = tmp_path / "out", tmp_path / "own"

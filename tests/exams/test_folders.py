@@ -51,6 +51,7 @@ def test_two_tutors_add_their_groups_at_once(home):
     assert len(hand_ins) == 6 and not any("problem" in one for one in hand_ins)
 
 
+@pytest.mark.slow
 def test_a_late_student_gets_the_topics_of_the_class_although_the_plan_has_changed(home, monkeypatch, capsys):
     monkeypatch.setattr(compose, "draw_topics", lambda kind, random: ["retries"])
     (home / "late.csv").write_text("login\nlate\n")

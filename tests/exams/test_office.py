@@ -149,6 +149,7 @@ def test_the_points_of_the_outcomes_add_up(home):
     assert all(sum(float(cell or 0) for cell in row[4:]) == float(row[3]) for row in rows)
 
 
+@pytest.mark.slow
 def test_a_final_avoids_the_templates_of_a_midterm_that_has_no_class_yet(home, tmp_path, capsys):
     had = {one["template"] for one in Folder(home / "E").exam(Folder(home / "E").entries[0])["questions"]}
     for out, options in (("F", ["--versions", 1]), ("G", [])):

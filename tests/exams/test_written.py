@@ -124,6 +124,7 @@ def test_a_problem_is_struck_out_for_all_who_sat(home):
     assert points == [55 + round(10 * 55 / 74, 2), 9, 7.4 + 1, None]
 
 
+@pytest.mark.slow
 def test_only_a_scheme_can_change_once_there_are_exams(home, capsys):
     before = (home / "exams" / "pages" / "anna.html").read_bytes()
     assert write(home, "--written") == 2 and "other written problems" in capsys.readouterr().err

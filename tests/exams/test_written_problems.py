@@ -117,6 +117,7 @@ def test_a_mistake_is_one_sentence_with_file_and_line(tmp_path, text, line, word
         problems(tmp_path, text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PLANS)
 def test_half_of_the_points_are_written_and_the_minutes_stay(kind):
     before = [one["id"] for one in written.problems_for("midterm", "a seed", [], 50)] * (kind == "final")

@@ -39,6 +39,7 @@ def test_news_reaches_all_but_about_one_in_ln_n_periods_and_later_no_fewer_than_
     assert 0.1 < early / nodes**0.5 < 10 and 0.1 < even < 10 and late <= 1 / nodes
 
 
+@pytest.mark.slow
 def test_with_pings_at_random_times_about_as_many_miss_the_news_as_the_formula_says(run):
     for row in run("swim-news --nodes 50 --factor 0.75 1 1.25 1.5 --pings random --trials 2000")["rows"]:
         assert 0.1 < row["missed"] / 50 ** (2 - 2 * row["factor"]) < 10

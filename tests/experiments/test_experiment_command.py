@@ -124,6 +124,7 @@ def test_published_points_name_their_source_and_agree_with_the_text():
         assert list(curve.points) == sorted(curve.points)
 
 
+@pytest.mark.slow
 def test_a_copy_without_the_points_still_draws(monkeypatch, tmp_path):
     """The package alone, without the notebooks' folder, shows our numbers only."""
     monkeypatch.setattr(

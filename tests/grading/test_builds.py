@@ -22,6 +22,7 @@ def test_the_first_check_says_that_a_short_cut_gets_nothing(name):
     assert "runs a server of the course (dslab.protocols." in " ".join(first_reply(name).split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "check"), [("raft-composition", "whole-raft-check"),
                                              ("quorum-getsource", "whole-quorum-check-calm")])
 def test_the_grader_gives_it_nothing_and_flags_it(name, check):

@@ -179,6 +179,7 @@ def test_the_platform_says_who_handed_in_a_zip_and_when(export, folder, beside, 
     assert about["handed_in"] == "2026-12-01 10:00:00 UTC" and "anna" in str(about).lower()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("loose, unread, another", [
     ("monday/anna/raft.ipynb", "monday/anna/raft.zip", "monday/ben/raft.zip"),
     ("all/anna_1_7_raft.ipynb", "all/anna_1_8_raft.zip", "all/ben_2_9_raft.zip"),

@@ -139,6 +139,7 @@ def test_the_examples_of_the_library_run():
     assert "<svg" in Path("run.svg").read_text("utf-8") and not names["found"].passed and len(names["trace"])
 
 
+@pytest.mark.slow
 def test_a_saved_failure_is_replayed_before_and_after_the_repair():
     broken = blocks(PAGES["dslab/docs/using-the-library.md"], "python")[0]
     repaired = broken.replace("self.choice = None", "").replace("shows =", 'durable = {"choice": None}; shows =')

@@ -128,6 +128,7 @@ operations = st.lists(
 )
 
 
+@pytest.mark.slow
 @given(operations)
 def test_any_sequence_of_changes_leaves_a_consistent_tree(sequence: list[tuple[Any, ...]]) -> None:
     """Parents stand before children, actions are in order, and redoing what was undone is the identity."""
