@@ -21,8 +21,8 @@ _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
 _EXAMPLES = re.compile(
-    r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks)\.md|authoring/new_part\.txt"
-    r"|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
+    r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks|own-assignments)\.md"
+    r"|authoring/new_part\.txt|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
 )
 _COURSE_FILES = re.compile(
     r"[^/]+|binder/(postBuild|(apt|runtime|requirements)\.txt)|\.devcontainer/(Dockerfile|devcontainer\.json)"
@@ -35,7 +35,7 @@ _COURSE_FOLDERS = re.compile(
     r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)"
 )
 _PACKAGE_FILES = re.compile(
-    r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder"
+    r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder|docs/pictures/[^/]+\.(png|svg)"
     r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif"
 )
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
