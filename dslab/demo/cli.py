@@ -11,6 +11,7 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.authoring.cells import BuildError
+from dslab.authoring.folders import NOTEBOOKS
 from dslab.commands.environment import say
 from dslab.commands.lab import browser_at_hand
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, SEMESTER, sample_files
@@ -19,6 +20,7 @@ from dslab.outputs import OutputError
 from dslab.places import ROOT
 from dslab.sandbox import confinement
 from dslab.week import cli as week
+from dslab.week.trust import lies_in
 
 
 def _python() -> str:
@@ -31,6 +33,8 @@ def _python() -> str:
 
 def _write_sample(folder: Path) -> None:
     """Write the sample. Raises OutputError if the folder holds anything, which could be somebody else's code."""
+    if lies_in(folder, NOTEBOOKS):
+        raise OutputError(f"{folder} lies among the notebooks, which students get: give a folder elsewhere")
     if folder.exists() and any(path.name != ".DS_Store" for path in folder.iterdir()):
         page = folder / REPORTS / "index.html"
         earlier = f", or open its reports at {page.resolve().as_uri()}" if page.is_file() else ""

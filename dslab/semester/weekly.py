@@ -49,6 +49,8 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     work, source = found[0]
     week.reports, week.worksheet = out or source.path, source.section.path("worksheet")
     week.assignment = source.section.path("assignment")
+    if week.assignment and not _is_for(source, name):
+        raise source.section.error(f"{source.path} is for {week.assignment}, and not for {name}; give another --out")
     if len(found) > 1:  # an export's rules would hold for all of them
         week.notes.append(f"several pieces of work share {source.path}, so only `semester` applies their rules")
         return week
@@ -71,7 +73,8 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
 
 def _is_for(source: Source, name: str) -> bool:
     record = record_of(source.path)
-    return name in map(plain_name, (source.name, source.path.name, record.of if record else source.name))
+    names = [source.name, source.path.name, source.section.text("assignment"), record.of if record else ""]
+    return name in map(plain_name, filter(None, names))
 
 
 def _flags(source: Source) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import io
 import sys
+import zipfile
 from collections.abc import Sequence
 from contextlib import redirect_stdout
 from pathlib import Path
@@ -125,6 +126,8 @@ def _run(options: argparse.Namespace) -> int:
     for path in options.hand_ins:
         if not (path.is_dir() or (path.is_file() and path.suffix.lower() == ".zip")):
             raise OutputError(f"{path} is no folder or zip file: give the one with the hand-ins of the whole class")
+    if not any(path.is_dir() or zipfile.is_zipfile(path) for path in options.hand_ins):
+        raise OutputError(f"{options.hand_ins[0]} is no zip file, or a broken one: download it again")
     week = _find_week(options, name)
     source = _find_source(options, week, name)
     options.assignment = options.assignment or week.assignment

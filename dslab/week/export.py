@@ -47,6 +47,8 @@ class WeeklyExport:
         marks = [*saved, *options.marks]
         self.table = options.gradebook or week.worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks, *options.extensions]), options.hand_ins)
+        if self.table and is_same(self.table, week.reports / FILLED):
+            raise GradebookError(f"`week` writes {self.table}: give your platform's table under another name")
         self.roster: Roster | None = None
         if week.plan:
             course, top = Class(week.plan.section), week.plan.section

@@ -67,12 +67,14 @@ def test_reduced_isolation_is_allowed_only_for_a_new_sample(platform, layers, we
     assert "--allow-reduced" in week.call_args.args[0]
 
 
-@pytest.mark.parametrize("remedy", ["Landlock", "WSL 2", "repository"])
+@pytest.mark.parametrize("remedy", ["Landlock", "WSL 2", "elsewhere", "repository"])
 def test_a_refusal_leaves_nothing_behind(remedy, tmp_path, monkeypatch, capsys):
     if remedy == "Landlock":
         have_layers(monkeypatch, ["seccomp"])
     elif remedy == "WSL 2":
         monkeypatch.delattr(os, "fork")
+    elif remedy == "elsewhere":
+        monkeypatch.setattr(cli, "NOTEBOOKS", tmp_path)
     else:
         monkeypatch.setattr(command_line, "PACKAGE", tmp_path / "dslab")
     assert command_line.hand_over("demo", ["sample"]) == 2

@@ -177,6 +177,9 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
         ("02-consensus in --late-penalty 10", "need --due"),
         ("sums in --drop nothing", "no such rule"),
         ("sums in --out class.csv", "is a file"),
+        ("sums broken.zip", "download it again"),
+        ("sums in --out . --gradebook gradebook.csv", "under another name"),
+        ("03-storage in --out graded/sums", "not for 03-storage"),
         ("sums in --notebooks own --out own/reports", "which students get"),
         ("sums .", "semester.toml lies among the hand-ins"),
         ("sums in own", "own/sums.ipynb lies among the hand-ins"),
@@ -187,6 +190,7 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
     ],
 )
 def test_a_mistake_is_refused_before_anything_is_written(week, arguments, message):
+    write("broken.zip", "<html>Log in</html>")
     before = sorted(Path().rglob("*"))
     assert message in week(arguments, 2)
     assert sorted(Path().rglob("*")) == before
