@@ -9,6 +9,7 @@ import shutil
 import socket
 import subprocess
 import sys
+import time
 import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -25,6 +26,7 @@ BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-c
 CHROMIUM = next((path for name in BROWSERS if (path := shutil.which(name))), None)
 FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]
+FEWER_FRAMES = Path(__file__).with_name("fewer_frames.js")
 RUN_ALL = """async () => {
   const app = window.jupyterapp; await app.started;
   let panel;
@@ -70,8 +72,9 @@ def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     private = {f"JUPYTER_{name}_DIR": str(home / name.lower()) for name in ("CONFIG", "DATA", "RUNTIME")}
     env = {**os.environ, **private, "PYTHONPATH": str(ROOT), "IPYTHONDIR": str(home / "ipython"), "HOME": str(home),
            "DSLAB_JARS": str(jars.folder())}
-    subprocess.run([sys.executable, "-m", "jupyter", "labextension", "disable", "--level=user",
-                    "@jupyterlab/apputils-extension:announcements"], env=env, check=True, capture_output=True)
+    (home / "config/labconfig").mkdir(parents=True)
+    disabled = {"@jupyterlab/apputils-extension:announcements": True}
+    (home / "config/labconfig/page_config.json").write_text(json.dumps({"disabledExtensions": disabled}))
     log = (home / "server.log").open("w")
     server = subprocess.Popen(
         [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--ip=127.0.0.1", f"--port={port}",
@@ -86,6 +89,7 @@ def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
             with contextlib.suppress(OSError), urllib.request.urlopen(f"{url}/api/status", timeout=5) as answer:
                 json.load(answer)
                 break
+            time.sleep(0.1)
         yield url
     finally:
         server.terminate()
@@ -123,6 +127,7 @@ def page(request: pytest.FixtureRequest, browser: Browser, loaded: list[Page]) -
     else:
         context = browser.new_context(viewport=SCREEN)
         context.grant_permissions(["clipboard-read", "clipboard-write"])
+        context.add_init_script(path=FEWER_FRAMES)
         page = context.new_page()
         page.set_default_timeout(30_000)
     yield page

@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 from dslab.view.charts.drawing import still
 from tests.widgets.ramp import QUESTION, ramp
 
+from .accessibility import axe_violations
 from .charts import drag, refresh, seek, settle, show
 from .predictions import answer
 
@@ -87,6 +88,6 @@ def test_it_follows_theme_and_width_and_does_not_start_moving_unasked(page, axe)
     page.keyboard.press("End")
     expect(page.locator(".ds-reply")).to_be_visible()
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)") == []
+    assert axe_violations(page, "main") == []
     ink = page.locator(".ds-headline").evaluate("el => getComputedStyle(el).color")
     expect(page.get_by_text("limit 50", exact=True)).to_have_css("fill", ink)

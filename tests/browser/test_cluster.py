@@ -1,7 +1,9 @@
 """Real brokers in JupyterLab: the chart shows a crash, and plays it again."""
 
 import pytest
-from playwright.sync_api import expect
+
+from .accessibility import axe_violations
+from .assertions import expect
 
 CRASH = """\
 from dslab import KafkaLab
@@ -27,4 +29,4 @@ def test_a_leader_of_kafka_crashes_and_the_run_is_played_again(page, write_noteb
     chart.get_by_role("button", name="Step back").click()
     expect(chart.locator(".ds-headline")).to_contain_text("leads orders 0 now")
     page.add_script_tag(path=axe)
-    assert page.evaluate("axe.run('.dslab-chart').then(found => found.violations.map(one => one.id))") == []
+    assert axe_violations(page, ".dslab-chart") == []

@@ -3,12 +3,14 @@
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import expect
 
 from dslab import Lab
 from tests.browser.acts import inspect
+from tests.browser.assertions import expect
 from tests.browser.tabs import open_tab
 from tests.debug import tally
+
+from .accessibility import axe_violations
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("chromium")]
 CELL = Path(tally.__file__).read_text() + "\nfrom dslab import Lab\nLab(SYSTEM, until=350, start=250)"
@@ -45,7 +47,7 @@ def test_clicks_and_keys_lead_through_the_run(page, write_notebook, run_notebook
     expect(lab.locator(".ds-dbg-file")).to_have_text("Your cell")
     expect(lab.locator(".ds-dbg-source em")).to_have_text(["never read", "never ran"])
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('.ds-dbg')).violations") == []
+    assert axe_violations(page, ".ds-dbg") == []
 
     inspect(lab, "n1")
     lab.get_by_role("button", name="Show its code and all attributes").click()

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from .accessibility import axe_violations
 from .test_next_day import ANSWER, course, day, open_notebook, save  # noqa: F401
 
 IS_AT = "(id) => window.jupyterapp?.shell.currentWidget?.content?.activeCell?.model.id === id"
@@ -52,7 +53,7 @@ def test_ticks_hand_ins_and_the_place_come_back_without_a_kernel(page: Page, cou
         expect(tick).to_have_text("✓")
         expect(panel).to_contain_text("with 3 of 40 visible points. You upload it yourself.")
         page.add_script_tag(path=axe)
-        assert page.evaluate("async () => (await axe.run('#dslab-course')).violations") == []
+        assert axe_violations(page, "#dslab-course") == []
         panel.get_by_role("button", name="Continue in 1.7").click()
         page.wait_for_function(IS_AT, arg=PLACE["cell"])
         expect(page.locator(".jp-Cell.jp-mod-active")).to_be_in_viewport()

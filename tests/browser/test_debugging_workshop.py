@@ -6,10 +6,11 @@ import re
 
 import nbformat
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from tests.sections import section
 
+from .assertions import expect
 from .conftest import ROOT
 from .tabs import choose_item
 from .test_verdicts import READY, Student
@@ -27,7 +28,7 @@ def solved(name: str) -> str:
     return next(cell.text for cell in section("debugging").cells if cell.name == name)
 
 
-def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_url: str):
+def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_url: str, run_notebook):
     student = Student(page, lab_url)
     student.open(NOTEBOOK)
     expect(student.run("sold-twice-check")).to_contain_text("not answered yet")

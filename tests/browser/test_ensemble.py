@@ -1,8 +1,9 @@
 """A live ensemble in JupyterLab: its buttons, its clock, and the recording that it leaves."""
 
 import pytest
-from playwright.sync_api import expect
 
+from .accessibility import axe_violations
+from .assertions import expect
 from .tabs import choose_item
 
 PLAY = """from dslab.lessons.zookeeper import playground, recipes
@@ -31,4 +32,4 @@ def test_pause_the_owner_and_crash_the_leader_by_mouse(page, write_notebook, run
     expect(chart.locator(".ds-headline")).not_to_have_text("The run has ended")
     expect(chart.locator(".ds-chart-marks")).to_contain_text("ZooKeeper 3.")
     page.add_script_tag(path=axe)
-    assert page.evaluate("axe.run('.dslab-chart').then(found => found.violations.map(one => one.id))") == []
+    assert axe_violations(page, ".dslab-chart") == []

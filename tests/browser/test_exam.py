@@ -4,13 +4,15 @@ import re
 
 import nbformat
 import pytest
-from playwright.sync_api import expect
 
 from dslab.exams import notebook, pages, paper
 from dslab.exams.compose import exam_for, practice_exam
 from dslab.exams.marking import marked
 from dslab.grading.reading.hand_in_file import read_notebook
 from tests.exams.answers import CASES
+
+from .accessibility import axe_violations
+from .assertions import expect
 
 
 @pytest.fixture(scope="module")
@@ -33,7 +35,7 @@ def answer(page, name, text):
 
 def faults(page, axe):
     page.evaluate(axe.read_text("utf-8"))
-    return page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)")
+    return axe_violations(page, "main")
 
 
 def test_an_exam_is_sat_without_a_network_and_survives_a_reload(page, tmp_path, exam, axe):

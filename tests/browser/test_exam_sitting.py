@@ -9,6 +9,8 @@ from dslab.exams import notebook, pages
 from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.limits import SAVED_EXAM_BYTES
 
+from .accessibility import axe_violations
+
 pytestmark = pytest.mark.slow
 NOON = 1_800_000_000 - 1_800_000_000 % 86_400 + 12 * 3_600  # seconds
 EXAM = {"title": "Midterm exam", "student": "Anna Ek", "code": "0123456789ab", "minutes": 90, "questions": [{
@@ -191,7 +193,7 @@ def test_an_older_file_replaces_answers_only_if_the_student_says_so(computer, tm
     tab.load(old).says("times", "was saved at 12:00:00. The answers on this page last changed at 12:10:00.")
     expect(tab.page.locator("dialog td")).to_have_text(["1a", "3", "1", "1b", "no answer", "2"])
     tab.page.evaluate(axe.read_text("utf-8"))
-    assert tab.page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)") == []
+    assert axe_violations(tab.page, "main") == []
     tab.page.keyboard.press("Escape")
     tab.says("done", "Nothing was loaded")
     tab.load(old).press("Keep those").says("done", "took 0 answers")

@@ -13,6 +13,7 @@ from dslab import Lab
 from dslab.protocols import raft
 from tests.thorough import only_thorough
 
+from .accessibility import axe_violations
 from .tabs import choose_item
 
 REASON = "this page has no kernel: open the notebook to try it"
@@ -113,7 +114,7 @@ def test_axe_finds_nothing(browser: Browser, exported: Path, axe: Path, theme: s
     page.goto(exported.as_uri())
     expect(page.locator(".dslab-lab")).to_have_class(re.compile(rf"\b{theme}\b"))
     page.add_script_tag(path=axe)
-    found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
+    found = axe_violations(page)
     assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width
     context.close()

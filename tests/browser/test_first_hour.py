@@ -6,11 +6,11 @@ from pathlib import Path
 
 import nbformat
 import pytest
-from playwright.sync_api import expect
 
 from dslab.commands.course.release import release_course
 from dslab.commands.environment import Environment
 from dslab.extras import EXTRAS
+from tests.browser.assertions import expect
 from tests.browser.test_first_minute import crash_the_leader
 from tests.lite.test_lesson import answer
 from tests.newcomer import FIRST, Terminal, grading_line, try_lab

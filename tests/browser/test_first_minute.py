@@ -5,13 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page
 
 from dslab import Lab, Node, System
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 from dslab.protocols import chord, raft
 
+from .assertions import expect
 from .beside_python import answer, show
 
 SOURCE = Path(__file__).parents[2] / "notebooks" / "source" / "00_start_here.py"

@@ -12,6 +12,7 @@ from dslab.protocols import bully, chord, pbft, raft
 from dslab.view.glossary import GLOSSARY
 from dslab.widgets import bundle
 
+from .accessibility import axe_violations
 from .beside_python import show
 
 PROSE = " ".join(f"<a href='#lab-{word}' title='By itself.'>{word}</a>" for word in ("leader", "quorum", "committed"))
@@ -100,7 +101,7 @@ def test_the_legend_follows_the_stage_and_gives_the_focus_back(page: Page, axe):
     assert lit(page) == ["n4", "n5"]
     assert page.locator(".ds-legend-list i:empty").count() == 0
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)") == []
+    assert axe_violations(page, "main") == []
     page.keyboard.press("Home")
     expect(crashed).to_be_hidden()
     page.get_by_role("tab", name="Keys").click()

@@ -6,7 +6,6 @@ import zipfile
 
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
-from playwright.sync_api import expect
 
 from dslab.exams.notebook import STUB
 from dslab.project.files import Place, project_in
@@ -15,7 +14,8 @@ from dslab.project.team import read_team
 from tests.builds.test_answers_in_files import HEAD, SERVER
 from tests.grading.test_hand_in_button import instructors, needs_sandbox, start_here, visible_points
 
-from .conftest import IS_CURRENT
+from .assertions import expect
+from .conftest import FEWER_FRAMES, IS_CURRENT
 from .test_next_day import course as course
 from .test_next_day import day
 
@@ -31,7 +31,8 @@ NONE_LEFT = "() => [...jupyterapp.serviceManager.sessions.running()].every(({ ty
 
 def visit(context, address):
     page = context.new_page()
-    page.set_default_timeout(120_000)  # nothing is compiled yet
+    page.add_init_script(path=FEWER_FRAMES)
+    page.set_default_timeout(120_000)  # on a busy machine
     page.goto(address.format("00-start-here") + "&reset")  # no tab of the last visit competes for the front
     page.wait_for_selector(".jp-Notebook .jp-Cell")
     page.wait_for_function(IS_CURRENT, arg="00-start-here.ipynb")

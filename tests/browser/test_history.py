@@ -17,6 +17,7 @@ from dslab.protocols import chain, crdt, local_reads, primary_backup, quorum
 from dslab.widgets import bundle
 from dslab.widgets.history import STYLES
 
+from .accessibility import axe_violations
 from .tabs import choose_item, open_tab, use_control
 
 PAGE = """<!doctype html><html lang="en"><head><meta charset="utf-8"><title>A history</title><style>{css}</style></head>
@@ -231,7 +232,7 @@ def test_axe_finds_nothing(browser: Browser, pages: Path, axe: Path, name: str, 
         page.locator("[data-op='2']").focus()
         page.keyboard.press("Home")
     page.add_script_tag(path=axe)
-    found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
+    found = axe_violations(page)
     assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width
     context.close()

@@ -12,6 +12,7 @@ from dslab import Lab
 from dslab.protocols import paxos, pbft
 from tests.thorough import only_thorough
 
+from .accessibility import axe_violations
 from .tabs import choose_item, open_tab, use_control
 
 
@@ -102,7 +103,7 @@ def test_axe_finds_nothing(browser: Browser, pages: Path, axe: Path, name: str, 
     use_control(page, "end")
     choose_item(page, "Run until")
     page.add_script_tag(path=axe)
-    found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
+    found = axe_violations(page)
     assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width
     context.close()

@@ -7,8 +7,9 @@ import re
 import signal
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page
 
+from .assertions import expect
 from .predictions import answer, see_outcome
 from .tabs import use_control
 

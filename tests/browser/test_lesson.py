@@ -11,14 +11,16 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page
 
 import dslab
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name
 from tests.thorough import each_notebook
 
+from .accessibility import axe_violations
 from .acts import act, inspect, stay_paused
+from .assertions import expect
 from .tabs import choose_item, open_tab, use_control
 
 ADD_CELL = """async (source) => {
@@ -247,7 +249,7 @@ def test_axe_finds_nothing_on_the_widget_in_either_theme_of_the_host(lesson: Pag
     page.add_script_tag(path=axe)
 
     def violations() -> list[str]:
-        found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
+        found = axe_violations(page, ".dslab-lab")
         return [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found]
 
     for theme, name in (("JupyterLab Dark", "dark"), ("JupyterLab Light", "light")):

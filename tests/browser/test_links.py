@@ -1,8 +1,8 @@
 """A card's link into a notebook that is not open yet."""
 
 import pytest
-from playwright.sync_api import expect
 
+from .assertions import expect
 from .conftest import free_port
 
 ACTIVE = ".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Cell.jp-mod-active"

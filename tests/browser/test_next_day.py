@@ -17,6 +17,8 @@ import pytest
 from nbformat.v4 import new_code_cell, new_notebook, new_output
 from playwright.sync_api import Page, expect
 
+from .accessibility import axe_violations
+
 ROOT = Path(__file__).parents[2]
 START = "import sys; from dslab.commands.lab import lab; sys.exit(lab(0, browser=False))"
 OWN = (
@@ -44,7 +46,7 @@ TRUSTED = "() => [...window.jupyterapp.shell.currentWidget.content.model.cells].
 @pytest.fixture
 def course(tmp_path) -> Path:
     """A fresh clone, and a user who has never started JupyterLab."""
-    temporary = shutil.ignore_patterns("__pycache__", ".ipynb_checkpoints")
+    temporary = shutil.ignore_patterns("*.pyc.*", ".ipynb_checkpoints")  # finished bytecode saves seconds
     for name in ("dslab", "notebooks"):
         shutil.copytree(ROOT / name, tmp_path / name, ignore=temporary)
     config = tmp_path / "home" / ".jupyter"
@@ -184,7 +186,7 @@ def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(pa
         page.evaluate(SHOW, 1)
         expect(card).to_contain_text("1 of 5 exercises right")
         page.add_script_tag(path=axe)
-        assert page.evaluate("async () => (await axe.run('.dslab-card')).violations") == []
+        assert axe_violations(page, ".dslab-card") == []
         card.get_by_role("link", name="choose the size of a quorum").click()
         expect(page.get_by_role("heading", name="choose the size of a quorum")).to_be_in_viewport()
     with day(course) as address:

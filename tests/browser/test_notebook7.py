@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 import nbformat
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
+from .assertions import expect
 from .conftest import ROOT
 from .test_first_minute import crash_the_leader
 

@@ -6,12 +6,12 @@ import json
 import uuid
 
 import pytest
-from playwright.sync_api import expect
 
 from dslab.authoring.glossary import glossary_of
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 
+from .assertions import expect
 from .conftest import IS_EMPTY, OPEN
 from .test_verdicts import READY, Student
 

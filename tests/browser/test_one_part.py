@@ -7,8 +7,9 @@ from collections.abc import Callable
 
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
+from .assertions import expect
 from .conftest import IS_CURRENT, OPEN, free_port
 
 NOTEBOOK = "jupyterapp.shell.currentWidget.content"

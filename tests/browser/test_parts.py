@@ -2,7 +2,7 @@
 
 import nbformat
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page
 
 from dslab import Prediction
 from dslab.authoring.course import sources_in
@@ -11,6 +11,7 @@ from dslab.authoring.source import read_source
 from tests.sections import shipped
 from tests.thorough import each_notebook
 
+from .assertions import expect
 from .course_labs import NOT_SHOWN, with_what_they_need
 from .predictions import answer, see_outcome
 

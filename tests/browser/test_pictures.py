@@ -6,7 +6,7 @@ import re
 from itertools import pairwise, product
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from dslab import Lab, show_without
 from dslab.protocols import ntp, raft, spanner
@@ -17,6 +17,7 @@ from dslab.sim.case import at
 from dslab.sim.schedule import Action
 
 from .acts import act
+from .assertions import expect
 from .conftest import free_port
 from .test_fit import MISFITS, draw, last_action
 

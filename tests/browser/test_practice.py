@@ -2,10 +2,9 @@
 
 import json
 
-from playwright.sync_api import expect
-
 from dslab.exams import notebook, pages
 from dslab.exams.compose import practice_exam
+from tests.browser.assertions import expect
 from tests.browser.conftest import RUN_ALL
 from tests.browser.test_exam import answer, faults, opened
 

@@ -3,6 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
+from .accessibility import axe_violations
 from .course_labs import course_questions
 from .predictions import answer
 from .tabs import choose_item, open_tab
@@ -19,7 +20,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     root, play = page.locator(".dslab-lab"), page.locator("[data-control=play]")
 
     def violations():
-        return page.evaluate("async () => (await axe.run('.ds-predict')).violations.map((found) => found.id)")
+        return axe_violations(page, ".ds-predict")
 
     expect(page.locator(".ds-log")).to_be_visible()
     assert violations() == []

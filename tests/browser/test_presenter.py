@@ -6,13 +6,14 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from dslab import Lab
 from dslab.protocols import raft
 from dslab.widgets.bundle import PARTS
 
 from .acts import act
+from .assertions import expect
 from .back_row import SCREENS, unreadable
 from .course_labs import course_labs
 from .tabs import choose_item

@@ -2,7 +2,8 @@
 
 import re
 
-from playwright.sync_api import expect
+from .accessibility import axe_violations
+from .assertions import expect
 
 PAXOS = 'from dslab import paxos, show_without\nshow_without(paxos.theory.PROOF, "A3")'
 OWN = '''from IPython.display import HTML
@@ -29,7 +30,7 @@ def test_a_line_is_red_only_while_it_is_false(page, write_notebook, run_notebook
     expect(red).to_contain_text(re.compile(r"R5.*fails", re.DOTALL))
     assert proof.bounding_box()["height"] <= 529 and red.bounding_box()["x"] < lab.bounding_box()["x"]
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('.ds-switches, .ds-proof-text')).violations") == []
+    assert axe_violations(page, ".ds-switches, .ds-proof-text") == []
     lab.press("Home")
     expect(red).to_have_count(0)
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
+from .assertions import expect
 from .conftest import ROOT
 from .test_verdicts import Student
 
@@ -15,7 +16,7 @@ SAVE = """async (content) => {
 }"""
 
 
-def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_url: str):
+def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_url: str, run_notebook):
     student = Student(page, lab_url)
     student.open(ROOT / "notebooks" / "workshops" / "whole-raft.ipynb")
     student.cell("whole-raft-exercise", WRONG)

@@ -4,7 +4,6 @@ import json
 
 import nbformat
 import pytest
-from playwright.sync_api import expect
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.commands.course.cells import parse
@@ -12,6 +11,7 @@ from dslab.commands.course.given import given_in
 from dslab.commands.course.merge import Merge
 from dslab.grading.reading import regions
 
+from .assertions import expect
 from .conftest import IS_CURRENT
 
 pytestmark = pytest.mark.notebook("00-start-here")

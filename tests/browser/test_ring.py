@@ -12,6 +12,7 @@ from dslab import Lab
 from dslab.protocols import chord
 from tests.thorough import only_thorough
 
+from .accessibility import axe_violations
 from .tabs import choose_item, open_tab, use_control
 
 KEY = 300
@@ -144,7 +145,7 @@ def test_axe_finds_nothing(browser: Browser, address: str, axe: Path, theme: str
     page.add_script_tag(path=axe)
     for tab in ("lookup", "ringtable", "churn", "race", "Cluster"):
         (choose_item if tab == "Cluster" else open_tab)(page, tab)
-        found = page.evaluate("() => axe.run('.dslab-lab', { resultTypes: ['violations'] })")["violations"]
+        found = axe_violations(page, ".dslab-lab")
         assert [f"{tab}, {v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width
     context.close()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from dslab import Lab, at
 from dslab.protocols import chat, pbft, raft
@@ -13,6 +13,7 @@ from dslab.sim import DslabError
 
 from . import charts
 from .acts import inspect
+from .assertions import expect
 from .course_labs import course_labs, course_questions
 from .tabs import choose_item
 from .test_fit import MISFITS, PLACES, draw, moved, three_branches

@@ -8,6 +8,8 @@ from dslab.protocols import paxos
 from tests.browser.beside_python import answer, show
 from tests.browser.tabs import open_tab
 
+from .accessibility import axe_violations
+
 pytestmark = [pytest.mark.slow, pytest.mark.needs("chromium")]
 
 
@@ -26,6 +28,6 @@ def test_rules_light_up_beside_the_stage(page, axe):
     expect(page.locator("[data-fired=changed]")).to_contain_text("Changed code on p1")
     expect(page.locator(".ds-stage")).to_be_visible()
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('.ds-rules')).violations") == []
+    assert axe_violations(page, ".ds-rules") == []
     page.get_by_role("button", name="Play", exact=True).click()
     expect(lit).to_have_text(["R9"])

@@ -1,7 +1,6 @@
 """The item "Save as a page", and a lab on a phone."""
 
 import pytest
-from playwright.sync_api import expect
 
 from dslab import Lab, raft
 from dslab.check.consistency.properties import linearizable
@@ -9,6 +8,7 @@ from dslab.protocols import shared_memory
 from dslab.widgets.predict import Prediction
 
 from .acts import act, stay_paused
+from .assertions import expect
 from .beside_python import answer, show
 from .tabs import open_menu, open_tab
 

@@ -12,6 +12,7 @@ from dslab import Lab
 from dslab.protocols import raft
 from tests.thorough import only_thorough
 
+from .accessibility import axe_violations
 from .tabs import open_tab
 
 INK = """(canvas) => {
@@ -166,7 +167,7 @@ def test_axe_finds_nothing_in_the_diagram(browser: Browser, exported: Path, axe:
     for tool in (None, "filter", "cut"):
         if tool:
             page.locator(f"[data-tool={tool}]").click()
-        found = page.evaluate("() => axe.run({ resultTypes: ['violations'] })")["violations"]
+        found = axe_violations(page)
         assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == [], tool
     assert page.evaluate("() => document.documentElement.scrollWidth") <= width
     context.close()

@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from dslab import Lab, at, raft
 
+from .assertions import expect
 from .tabs import choose_item
 from .test_fit import draw
 from .test_verdicts import RESTART

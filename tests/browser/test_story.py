@@ -9,6 +9,7 @@ from playwright.sync_api import Page, expect
 from dslab import Lab, at
 from dslab.protocols import raft
 
+from .accessibility import axe_violations
 from .course_labs import course_labs
 from .tabs import use_control
 from .test_fit import MISFITS, add_steps, draw
@@ -41,7 +42,7 @@ def test_the_story_and_the_logs_stay_in_sight_and_a_click_goes_back(page: Page, 
     assert page.evaluate(HOLDS, [".ds-turns", "[role=option]"]) == 3
     assert page.evaluate(HOLDS, [".ds-side", ".ds-log-head"]) == 5
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('.ds-turns, .ds-head')).violations") == []
+    assert axe_violations(page, ".ds-turns, .ds-head") == []
 
     page.get_by_role("listbox").get_by_role("option", name="n4 crashes").dblclick()
     expect(page.locator(".dslab-lab")).to_have_attribute("data-time-us", "380000")

@@ -8,6 +8,7 @@ from dslab.lessons.sockets import stream
 from dslab.lessons.sockets.questions import TWO_SENDS
 from dslab.widgets import bundle
 
+from .accessibility import axe_violations
 from .predictions import answer
 
 MESSAGES = [b"add 100", b"add 250"]
@@ -63,4 +64,4 @@ def test_it_fits_and_is_accessible_and_bytes_stay_text(page, axe, theme, width):
     expect(page.locator(".is-wrong")).to_contain_text("<i>`x`</i>")
     assert page.locator(".dslab-stream").evaluate("root => root.scrollWidth <= root.clientWidth")
     page.add_script_tag(path=axe)
-    assert page.evaluate("async () => (await axe.run('main')).violations.map(found => found.id)") == []
+    assert axe_violations(page, "main") == []

@@ -13,6 +13,7 @@ from dslab.sim.threads import in_order
 from dslab.widgets import bundle
 from dslab.widgets.predict import Prediction
 
+from .accessibility import axe_violations
 from .predictions import answer
 from .tabs import choose_item
 
@@ -97,6 +98,6 @@ def test_philosophers_are_led_into_a_deadlock_that_everybody_can_read(page: Page
         page.set_viewport_size({"width": width, "height": 900})
         expect(page.locator(f".dslab-lab.{theme}")).to_be_visible()
         expect(page.get_by_role("table")).to_have_count(int(width == 320))
-        found = page.evaluate("() => axe.run('main', { resultTypes: ['violations'] })")["violations"]
+        found = axe_violations(page, "main")
         assert [f"{v['id']}: {v['nodes'][0]['html'][:160]}" for v in found] == []
         assert page.locator(".dslab-lab").evaluate("(lab) => lab.scrollWidth <= lab.clientWidth")

@@ -7,8 +7,10 @@ import uuid
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Locator, Page
 
+from .accessibility import axe_violations
+from .assertions import expect
 from .conftest import IS_EMPTY, OPEN, ROOT
 
 ECHO = "def echo_back(command):\n    return command"
@@ -132,7 +134,7 @@ def test_a_wrong_answer_gets_a_card_with_hints_one_by_one(student: Student, run_
     verdict.get_by_text("Show a third hint").click()
     expect(verdict.locator("details details p")).to_be_visible()
     student.page.add_script_tag(path=axe)
-    assert student.page.evaluate("async () => (await axe.run('.dslab-card:has(.dc-cross)')).violations") == []
+    assert axe_violations(student.page, ".dslab-card:has(.dc-cross)") == []
 
 
 def test_without_the_extension_the_kernel_says_what_it_judged_or_lacks(student: Student, run_notebook):

@@ -4,8 +4,8 @@ import contextlib
 import io
 
 import pytest
-from playwright.sync_api import expect
 
+from tests.browser.assertions import expect
 from tests.browser.test_code import CELL, follow_a_value_and_its_message
 from tests.lite.every_notebook import reason_of
 from tests.lite.visit import RUN, opened, run, served, text_of, wait_for_python

@@ -6,12 +6,12 @@ import sys
 
 import nbformat
 import pytest
-from playwright.sync_api import expect
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.publishing.lab.site import FIRST
+from tests.browser.assertions import expect
 from tests.browser.conftest import IS_CURRENT
 from tests.browser.test_first_minute import crash_the_leader, reads
 from tests.lite.visit import PLAIN_HOST, opened, run, served, text_of, wait_for_python

@@ -6,7 +6,7 @@ from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import quote
 
-from tests.browser.conftest import CHROMIUM, FLAGS
+from tests.browser.conftest import CHROMIUM, FEWER_FRAMES, FLAGS
 
 PLAIN_HOST = "course.test"      # loopback too, but a browser does not count it as secure
 CUT = f"--host-resolver-rules=MAP {PLAIN_HOST} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
@@ -64,6 +64,7 @@ def opened(playwright, profile, **options):
                                                             viewport=SCREEN, **options)
     with contextlib.closing(context):
         context.set_default_timeout(120_000)
+        context.add_init_script(path=FEWER_FRAMES)
         yield context.pages[0] if context.pages else context.new_page()
 
 
