@@ -9,19 +9,26 @@ from playwright import sync_api
 _NEED_AN_ELEMENT = {"to_contain_text", "to_have_text", "to_have_attribute", "to_have_class", "to_be_in_viewport"}
 
 
+def _wait_for(locator, state, timeout):
+    try:
+        locator.wait_for(state=state, timeout=timeout)
+    except sync_api.TimeoutError as error:
+        raise AssertionError(error.message) from None
+
+
 class _Assertions:
     def __init__(self, locator, message):
         self._locator, self._assertions = locator, sync_api.expect(locator, message)
 
     def to_be_visible(self, timeout=None):
-        self._locator.wait_for(state="visible", timeout=timeout)
+        _wait_for(self._locator, "visible", timeout)
 
     def __getattr__(self, name):
         assertion = getattr(self._assertions, name)
 
         def wait_and_assert(*expected, **options):
             if [] not in expected:
-                self._locator.first.wait_for(state="attached", timeout=options.get("timeout"))
+                _wait_for(self._locator.first, "attached", options.get("timeout"))
             assertion(*expected, **options)
 
         return wait_and_assert if name in _NEED_AN_ELEMENT else assertion

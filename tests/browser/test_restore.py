@@ -76,8 +76,9 @@ def restores_an_answer(page, notebook):
     assert texts(on_screen(page)) == texts(notebook)
 
 
-def test_changed_and_deleted_cells_come_back_in_a_renamed_notebook_without_a_kernel(page, lab_url):
-    page.goto(f"{lab_url}/lab/workspaces/restore?reset")
+def test_changed_and_deleted_cells_come_back_in_a_renamed_notebook_without_a_kernel(page, lab_url, run_notebook):
+    if not page.url.startswith(lab_url):
+        page.goto(f"{lab_url}/lab/workspaces/restore?reset")
     page.wait_for_function("() => window.jupyterapp")
     notebook, answer = half_done()
     open_copy(page, "workshops/mine.ipynb", notebook)
