@@ -73,13 +73,14 @@ def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     env = {**os.environ, **private, "PYTHONPATH": str(ROOT), "IPYTHONDIR": str(home / "ipython"), "HOME": str(home),
            "DSLAB_JARS": str(jars.folder())}
     (home / "config/labconfig").mkdir(parents=True)
-    disabled = {"@jupyterlab/apputils-extension:announcements": True}
-    (home / "config/labconfig/page_config.json").write_text(json.dumps({"disabledExtensions": disabled}))
+    page_config = {"disabledExtensions": {"@jupyterlab/apputils-extension:announcements": True}, "buildCheck": False}
+    (home / "config/labconfig/page_config.json").write_text(json.dumps(page_config))
     log = (home / "server.log").open("w")
     server = subprocess.Popen(
         [sys.executable, "-m", "jupyterlab", "--no-browser", "--allow-root", "--ip=127.0.0.1", f"--port={port}",
          "--ServerApp.port_retries=0", "--IdentityProvider.token=", "--LabApp.expose_app_in_browser=True",
          f"--ServerApp.root_dir={files}", "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate",
+         "--LanguageServerManager.autodetect=False",
          f"--LabApp.extra_labextensions_path={ROOT / 'dslab' / 'widgets' / 'labextensions'}"],
         env=env, stdout=log, stderr=subprocess.STDOUT, start_new_session=True)
     url = f"http://127.0.0.1:{port}"

@@ -14,26 +14,30 @@ if (/\/(lab|notebooks)\//.test(location.pathname)) {
 // A playing lab gets about 15 frames a second, and its run keeps its speed. While other code asks for frames, as a
 // test that watches each one does, the lab gets them all.
 (() => {
-  const PLAYER = "frame";   // the callback in time/transport.js
+  const PLAYER = "frame"; // the callback in time/transport.js
   const GAP_MS = 55;
   const { requestAnimationFrame: request, cancelAnimationFrame: cancel, setTimeout: later } = window;
-  const held = new Map(), released = new Map();
-  let lastHandle = 0;   // negative, unlike the browser's
+  const held = new Map(),
+    released = new Map();
+  let lastHandle = 0; // negative, unlike the browser's
   let frameBegan = null;
   let isWatched = false;
 
   function release(handle) {
     const callback = held.get(handle);
     if (!held.delete(handle)) return;
-    released.set(handle, request((time) => {
-      released.delete(handle);
-      frameBegan = time;
-      try {
-        callback(time);
-      } finally {
-        frameBegan = null;
-      }
-    }));
+    released.set(
+      handle,
+      request((time) => {
+        released.delete(handle);
+        frameBegan = time;
+        try {
+          callback(time);
+        } finally {
+          frameBegan = null;
+        }
+      }),
+    );
   }
 
   window.requestAnimationFrame = (callback) => {
