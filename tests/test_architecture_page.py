@@ -5,14 +5,17 @@ To record the example's output again, run: python -m tests.test_architecture_pag
 
 from __future__ import annotations
 
+import doctest
 import io
 import re
 import runpy
 from contextlib import redirect_stdout
 from pathlib import Path
+from xml.etree import ElementTree
 
 import dslab
 from dslab.view.captions import fill_in
+from tests.test_layers import FOR_ALL, RULES
 
 ROOT = Path(__file__).resolve().parents[1]
 MANUAL = ROOT / "dslab/docs/using-the-library.md"
@@ -90,6 +93,37 @@ def test_the_layout_names_every_package():
     layout = MAP.partition("## Layout")[2].partition("\n## ")[0]
     packages = [file.parent.name for file in ROOT.glob("dslab/*/__init__.py")]
     assert [name for name in packages if f"`{name}/`" not in layout] == []
+
+
+def test_the_run_in_the_map_prints_what_is_shown():
+    (session,) = re.findall(r"(?s)```pycon\n(.*?)```", MAP)
+    example = doctest.DocTestParser().get_doctest(session, {}, "changing-the-code.md", None, 0)
+    assert doctest.DocTestRunner().run(example).failed == 0
+
+
+def drawn_layers() -> list[tuple[str, list[str]]]:
+    """The name and the folders of each layer in the drawing, from the top."""
+    drawing = ElementTree.parse(ROOT / "dslab/docs/pictures/architecture.svg")
+    return [
+        (layer.find("*[@class='name']").text, [box.text.rstrip("/") for box in layer.findall("*[@class='folder']")])
+        for layer in drawing.findall("{*}g")
+    ]
+
+
+def test_the_drawing_has_the_layers_of_the_table():
+    layers = []
+    for name, folders in re.findall(r"(?m)^\|([^|\n]*)\| (`[^|\n]*)\|.*\|$", MAP):
+        if name.strip():
+            layers.append((name.strip(), []))
+        layers[-1][1].extend(re.findall(r"\w+", folders))
+    assert layers == drawn_layers()
+
+
+def test_allowed_imports_never_go_up_in_the_drawing():
+    depth = {folder: index for index, (_, folders) in enumerate(drawn_layers()) for folder in folders}
+    assert set(depth) == {file.parent.name for file in ROOT.glob("dslab/*/__init__.py")} - set(FOR_ALL)
+    for folder in depth:
+        assert [other for other in RULES[folder].ours & set(depth) if depth[other] < depth[folder]] == [], folder
 
 
 if __name__ == "__main__":
