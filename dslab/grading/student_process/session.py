@@ -34,6 +34,7 @@ from dslab.grading.student_process import proxies, wire_format
 from dslab.grading.student_process.cell_feedback import Feedback, say_nothing
 from dslab.grading.student_process.connection import Connection, StudentGone
 from dslab.grading.student_process.failure_details import answer_explanation, check_explanation
+from dslab.grading.student_process.highlighting import speed_up_tracebacks
 from dslab.grading.student_process.mirror_classes import MAX_CLASSES, MAX_FIELDS, message_class
 from dslab.grading.student_process.mocks import Replaced
 from dslab.grading.student_process.node_proxies import Made
@@ -128,6 +129,7 @@ class Session:
         if shell is not None and self._shell is not shell:
             shell.events.register("post_run_cell", self._after_cell)
             shell.ast_transformers.append(LastValue())
+            speed_up_tracebacks(shell)
             warnings.showwarning = _print_warning
             self._shell = shell
 
