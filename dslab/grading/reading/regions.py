@@ -73,7 +73,7 @@ def as_model_answer(exercise: str, text: str) -> str:
 
 def marked_exercises(text: str) -> list[str]:
     """The exercises that marker lines in `text` name, in order."""
-    return _MARKER.findall(text)
+    return _MARKER.findall(text) if " exercise: " in text else []  # the pattern is slow to fail
 
 
 def _lines(text: str, marks: tuple[str, str]) -> Iterator[tuple[str, str]]:

@@ -126,10 +126,17 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> 
     files: dict[str, bytes] = {}
     without = {*without, *_suggested_modules(notebook)}
     present = {entry.name.lower() for entry in path.parent.glob("*")}  # in a browser, each look at a file is a request
+    searched, tried = set[str](), set[str]()
+
+    def new_names(text: str) -> list[str]:
+        names = [] if text in searched else [name for name in _named(text) if name not in tried]
+        searched.add(text)
+        tried.update(names)
+        return names
 
     def take(texts: list[str]) -> None:
         while texts:
-            for place in _places(path.parent, _named(texts.pop()), present):
+            for place in _places(path.parent, new_names(texts.pop()), present):
                 name = place.as_posix()
                 if name in files or _is_never_taken(place) or (place.suffix == ".py" and top_level(name) in without):
                     continue
