@@ -132,9 +132,10 @@ def _wait_until(condition, seconds=120):
     """Poll until a condition is true and return its value; fail after a time that no machine needs."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
+        before = time.thread_time()
         if value := condition():
             return value
-        time.sleep(0.02)  # between two looks; what is awaited is the condition
+        time.sleep(max(0.02, 10 * (time.thread_time() - before)))  # a costly look must leave the processor to others
     raise AssertionError("it did not happen")
 
 

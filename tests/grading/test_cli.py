@@ -115,13 +115,15 @@ def at_work(program):
     """All that a program started, once a student's process (child of zygote, kernel, grading process) computes."""
     generation, deep = [program], []
     try:
+        family = program.children(recursive=True)  # only once, because it reads every process of the machine
+        parents = {one: one.ppid() for one in family}
         for depth in range(6):
             deep += generation if depth >= 4 else []
-            generation = [child for one in generation for child in one.children()]
+            generation = [child for one in generation for child in family if parents[child] == one.pid]
         computes = any(one.cpu_times().user > 0.2 for one in deep)
     except psutil.NoSuchProcess:
         return []
-    return program.children(recursive=True) if computes else []
+    return family if computes else []
 
 
 @pytest.mark.slow
