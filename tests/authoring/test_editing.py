@@ -44,6 +44,22 @@ def test_new_text_cells_get_names_that_outlast_edits(course, text, newline):
     assert read_source(path).cells[-1].tags == ("solution",)
 
 
+@pytest.mark.parametrize(
+    ("line", "complaint"),
+    [
+        ("![image.png](attachment:1.png)", "was not saved"),
+        ('<img src="attachment:1.png">', "was not saved"),
+        ("Jupyter writes `![](attachment:1.png)`.", ""),
+        (f"![image.png](data:image/png;base64,{'name+/09' * 40_000})", ""),
+    ],
+    ids=["link", "html", "quoted", "embedded"],
+)
+def test_a_picture_that_was_not_saved_stops_the_build(course, text, capfd, line, complaint):
+    (course / "source/01_small_sum.py").write_text(f"{text}\n# %% [markdown]\n# {line}\n", "utf-8")
+    assert main(["--notebooks", str(course), "--instructor", str(course / "out")]) == bool(complaint)
+    assert complaint in capfd.readouterr().err
+
+
 @pytest.mark.slow
 def test_an_error_in_a_judge_is_told_with_file_and_line(course, text, capfd):
     (course / "my_judge.py").write_text("def judge():\n    return [][3]\n", "utf-8")

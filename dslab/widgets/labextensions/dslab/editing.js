@@ -1,4 +1,4 @@
-// Opens a lesson's source as a notebook, through jupytext, and names its new cells whenever it is saved.
+// Opens a lesson's source as a notebook, through jupytext, and keeps its names, secrets and pictures.
 import { folderOf, join, nameOf } from "./course/files.js";
 import { sourceOf } from "./exercises.js";
 
@@ -13,6 +13,8 @@ const STYLE = `.jp-Cell[data-dslab-header] > .jp-Cell-header { display: none; }
 
 /** @param {any} cell */
 const tagsOf = (cell) => [cell.getMetadata("tags") ?? []].flat();
+/** @param {any} cell */
+const isSecret = (cell) => tagsOf(cell).some((tag) => SECRET_TAGS.includes(tag));
 /** @param {any} cell */
 const firstLine = (cell) => sourceOf(cell).trim().split("\n")[0];
 
@@ -30,7 +32,7 @@ function isGraded(cell) {
  * @param {any[]} cells
  * @param {Map<string, string>} saved the first line of each cell when the file was last read or saved, by the cell's id
  */
-function nameCells(cells, saved) {
+export function nameCells(cells, saved) {
   const unchanged = cells.filter((cell) => saved.get(cell.id) === firstLine(cell));
   const taken = new Set();
   for (const cell of new Set([...cells.filter(isGraded), ...unchanged, ...cells.filter(firstLine), ...cells])) {
@@ -47,17 +49,72 @@ function nameCells(cells, saved) {
 }
 
 /**
+ * Move a cell's pasted pictures into its text, because jupytext saves no attachments.
+ * @param {any} cell
+ */
+export function embedPictures(cell) {
+  let text = sourceOf(cell);
+  for (const [name, formats] of Object.entries(cell.sharedModel.getAttachments?.() ?? {})) {
+    const type = Object.keys(formats).find((format) => format.startsWith("image/"));
+    if (!type) continue;
+    const data = [formats[type]].flat().join("").replaceAll("\n", "");
+    for (const address of [name, encodeURI(name)]) {
+      text = text.replaceAll(`attachment:${address}`, `data:${type};base64,${data}`);
+    }
+  }
+  if (text !== sourceOf(cell)) cell.sharedModel.setSource(text);
+}
+
+/** @param {Iterable<any>} cells */
+export function snapshotOf(cells) {
+  return new Map([...cells].map((cell) => [cell.id, { text: sourceOf(cell).trim(), secret: isSecret(cell) }]));
+}
+
+/**
+ * Whether a change has merged secret and public cells. JupyterLab puts a new cell in their place, with the tags of one.
+ * @param {ReturnType<typeof snapshotOf>} before
+ * @param {ReturnType<typeof snapshotOf>} after
+ */
+export function mergesSecret(before, after) {
+  const removed = [...before].filter(([id]) => !after.has(id)).map(([, cell]) => cell);
+  const added = [...after].filter(([id]) => !before.has(id)).map(([, cell]) => cell);
+  if (added.length !== 1 || removed.length < 2) return false;
+  const [merged] = added;
+  return removed.some(({ text, secret }) => text && secret !== merged.secret && merged.text.includes(text));
+}
+
+/**
+ * @param {any} panel
+ * @param {(message: string) => void} warn
+ */
+function undoSecretMerges({ content, model }, warn) {
+  let latest = snapshotOf(model.cells);
+  const inspect = () => {
+    const before = latest;
+    latest = snapshotOf(model.cells);
+    if (!mergesSecret(before, latest)) return;
+    requestAnimationFrame(() => model.sharedModel.undo()); // JupyterLab is still setting up the merged cell.
+    warn("These cells stay apart, because students do not get all of them. To merge them, give them the same tags.");
+  };
+  content.modelContentChanged.connect(() => queueMicrotask(inspect));
+}
+
+/**
  * Show each cell's name and tags, and keep them complete in the file.
  * @param {any} panel
+ * @param {(message: string) => void} warn
  */
-async function prepareSource({ context, content, model }) {
+async function prepareSource(panel, warn) {
+  const { context, content, model } = panel;
   if (!/(^|\/)source\/(\d\d_|workshops\/).*\.py$/.test(context.path)) return;
   await context.ready;
+  undoSecretMerges(panel, warn);
   const firstLines = () => new Map([...model.cells].map((cell) => [cell.id, firstLine(cell)]));
   let saved = firstLines();
   context.saveState.connect((_, state) => {
     if (state !== "started") return;
     nameCells([...model.cells], saved);
+    for (const cell of model.cells) embedPictures(cell);
     saved = firstLines();
     const jupytext = model.getMetadata("jupytext");
     const keys = new Set(`${KEYS},${jupytext?.cell_metadata_filter ?? "-all"}`.split(","));
@@ -66,7 +123,7 @@ async function prepareSource({ context, content, model }) {
   const showHeaders = () => {
     for (const { node, model: cell } of content.widgets.filter((widget) => widget.model)) {
       const words = [cell.getMetadata("name") ?? "new cell", ...tagsOf(cell)];
-      if (tagsOf(cell).some((tag) => SECRET_TAGS.includes(tag))) words.push("students do not get this cell");
+      if (isSecret(cell)) words.push("students do not get this cell");
       node.dataset.dslabHeader = words.join(" · ");
     }
   };
@@ -107,8 +164,9 @@ export async function activate({ app, load, onNotebook, addStyle, site }) {
   const { ICommandPalette, Notification } = await load("@jupyterlab/apputils");
   const { contents } = app.serviceManager;
   const sources = new WeakMap();
+  const warn = (message) => Notification.warning(message, { autoClose: 8000 });
   addStyle(STYLE);
-  app.docRegistry.addWidgetExtension(FACTORY, { createNew: (panel) => void prepareSource(panel) });
+  app.docRegistry.addWidgetExtension(FACTORY, { createNew: (panel) => void prepareSource(panel, warn) });
   onNotebook(async (panel) => {
     await panel.context.ready;
     if (!nameOf(panel) || !app.docRegistry.getWidgetFactory(FACTORY)) return;
@@ -134,9 +192,7 @@ export async function activate({ app, load, onNotebook, addStyle, site }) {
       await notebook.scrollToItem(notebook.activeCellIndex, "start").catch(() => {});
       return;
     }
-    Notification.warning("No source has this cell. Select another one, or build the notebook again.", {
-      autoClose: 8000,
-    });
+    warn("No source has this cell. Select another one, or build the notebook again.");
   }
   const command = "dslab:edit-part";
   const hasSource = () => Boolean(sources.get(app.shell.currentWidget));
