@@ -168,8 +168,11 @@ def texts_in(hand_in: HandIn, exam: Data, sketches: dict[int, Sketches] | None =
     tasks = {number: fingerprint(_task(number, problem)) for number, problem in problems_of(exam)}
     ours = {*tasks.values(), *(f"{name}-{number}" for name in ("question", "answers", "written")
                                for number in range(1, max(tasks, default=0) + 1))}
-    return {number: text_of(f"written-{number}", task, hand_in.cells, ours, (sketches or {}).get(number))
-            .replace(STUB, "").strip() for number, task in tasks.items()}
+    texts = {}
+    for number, task in tasks.items():
+        text = text_of(f"written-{number}", task, hand_in.cells, ours, sketches[number] if sketches else None)
+        texts[number] = text.replace(STUB, "").strip()
+    return texts
 
 
 def stray_line(hand_in: HandIn, number: int, question: Data) -> str:

@@ -104,7 +104,7 @@ def test_only_a_finished_mark_counts(page: Page, tmp_path: Path):
     ada = Marker(page, write_page(tmp_path, made_up()), "Ada")
     ada.press("Enter", said="No row is ticked", place="Answer a0")
     ada.press("f ArrowRight 1 ArrowRight z Enter 3 Enter", progress="2 of 4", place="Answer a0")
-    ada.press("ArrowLeft 3", state="Unmarked", progress="1 of 4")
+    ada.press("ArrowLeft 3 Tab Enter", state="Unmarked", progress="1 of 4")
     ada.press("n u", place="Answer a3", total="5 of 10", progress="2 of 4")
     ada.write("p", "2.5", said='"2.5" was not taken', total="5 of 10")
     ada.write("", "1,5", total="6.5 of 10")
@@ -169,7 +169,7 @@ def test_files_carry_the_work_when_storage_is_blocked(page: Page, tmp_path: Path
     expect(page.locator("#storage-warning")).to_be_visible()
     ada.press("1 Enter 2 Enter")
     old = ada.save(tmp_path / "old")
-    ada.press("ArrowLeft x")
+    ada.press("ArrowLeft x Tab Enter")
     new = ada.save(tmp_path)
     text = old.read_text("utf-8")
     wrong = {"not a whole one": text[:-9], "another assignment": text.replace(': "key"', ': "other"'),
@@ -233,7 +233,9 @@ def test_a_stray_sentence_changes_no_mark(page: Page, tmp_path: Path):
     page.keyboard.type("2 is ok")
     ada.press("Tab Enter", total="– of 10")
     expect(page.locator("#remark")).to_have_value("2 is ok")
-    ada.press("ArrowLeft ArrowLeft a Enter", revised="You changed 1 finished mark: a0 from 2 to 10")
+    ada.press("ArrowLeft ArrowLeft a Enter 3 Escape z Enter x Enter h Enter Space Escape", place="Answer a0")
+    assert page.evaluate(STORED) == before
+    ada.press("a Tab Enter Enter", revised="You changed 1 finished mark: a0 from 2 to 10")
     ada.press("u", total="2 of 10")
     expect(page.locator("#revisions")).to_be_hidden()
 

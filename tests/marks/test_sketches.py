@@ -85,3 +85,18 @@ def test_a_design_shows_only_pictures_of_its_project(tmp_path):
     project([str(tmp_path / "teams"), "--teams", "--out", str(tmp_path / "out"), "--seed", "a", "--allow-reduced"])
     answer = data_in(tmp_path / "out")["answers"][0]
     assert [sketch["uri"] for sketch in answer["sketches"]] == [SVG_URI, PNG_URI, ""] and answer["sketched"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "![clock [1, 0]](attachment:a.png)",
+        "![](attachment:a.png 'Ring')",
+        '<img alt="a -> b" src = "attachment:a.png" title="b -> c">',
+        "[ring]: attachment:a.png",
+    ],
+)
+def test_a_caption_or_reference_does_not_hide_a_sketch(text):
+    sketches = Sketches()
+    assert sketches.take(text, {"attachment:a.png": b"\x89PNG"}.__getitem__) == "[Sketch 1]"
+    assert sketches.found == [{"uri": "data:image/png;base64,iVBORw==", "problem": ""}]

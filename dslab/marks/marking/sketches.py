@@ -14,9 +14,11 @@ from dslab.marks.results import DESIGN, Result, Sketch, by_hand
 
 _PICTURE = re.compile(
     r"""```.*?``` | `[^`\n]*+`  # code stays as it is
-    | !\[[^\[\]]*+\]\(\s*+ (?: <([^<>]++)> | ((?:[^()"]++|\([^()]*+\))++) ) \s*+(?:"[^"\n]*+")?\)
-    | <img(?=\s[^<>]*+>)[^<>]*?\ssrc=(?: "([^"<>]++)" | '([^'<>]++)' | ([^\s<>]++) )[^<>]*+>
-    | ^\[[^\[\]]++\]:\ *+<?(data:image/[^\s>]++)>?""",
+    | !\[ (?:[^\[\]]|\[[^\[\]]*+\])*+ \]  # the caption, which may have brackets
+      \(\s*+ (?: <([^<>]++)> | ((?:[^()"\s]++|\s(?!')|\([^()]*+\))++) ) \s*+ (?:"[^"\n]*+"|'[^'\n]*+')? \)
+    | <img(?=\s) (?>(?>"[^"<]*+"|[^<>])*? \ssrc\s*+=\s*+)
+      (?: "([^"<>]++)" | '([^'<>]++)' | ([^\s<>]++) ) (?:"[^"<]*+"|[^<>])*+ >
+    | ^\[[^\[\]]++\]:\ *+<?((?:data:image/|attachment:)[^\s>]++)>?""",
     re.VERBOSE | re.DOTALL | re.MULTILINE | re.IGNORECASE,
 )
 _FORMATS = {"png": rb"\x89PNG", "jpeg": rb"\xff\xd8", "gif": b"GIF8", "webp": b"RIFF....WEBP", "svg+xml": b".*?<svg"}
@@ -35,7 +37,7 @@ class Sketches:
 
     def _label(self, read: Callable[[str], bytes], match: re.Match[str]) -> str:
         address = next(filter(None, match.groups()), "").strip()
-        if not address or address.startswith(("http:", "https:", "//")):
+        if not address or address[:6].lower().startswith(("http:", "https:", "//")):
             return match[0]
         if len(self.found) == ANSWER_SKETCHES:
             return f"[Only {ANSWER_SKETCHES} sketches are shown]"

@@ -29,6 +29,7 @@ export function finish(sitting, { overrule = sitting.settling, samePaper = false
   }
   const seen = Object.fromEntries(othersOpinions(sitting).map(({ marker, mark }) => [marker, mark.at]));
   sitting.edit(overrule ? { done: true, settles: { ...sitting.mark.settles, ...seen } } : { done: true });
+  sitting.locked = true;
   const { question, mark, settling } = sitting;
   const given = `${overrule ? "Settled at" : "You gave"} ${sitting.ledger.points(question, mark)} of ${question.max_points}.`;
   const left = settling ? sitting.disputed : sitting.open;

@@ -6,6 +6,7 @@ import { rowDigits } from "./scheme_view.js";
 /** @import { Sitting } from "./sitting.js" */
 
 const KEY_NAMES = { "ArrowUp": "↑", "ArrowDown": "↓", "ArrowLeft": "←", "ArrowRight": "→", " ": "Space", "/": "G", "?": "?" };
+const SCORING_COMMANDS = ["tick", "half", "all", "zero", "clear", "adopt"];
 
 /** Names a key by its sign, or by its place where the layout has no digit or Latin letter there.
  * @param {KeyboardEvent} event @returns {string} */
@@ -23,6 +24,17 @@ function belongsTo(target, key) {
   return (key === "↑" || key === "↓") && target.matches("#reference");
 }
 
+/** Makes a change, but asks first if the mark is finished. Enter keeps the mark, since it may follow a stray key.
+ * @param {Sitting} sitting @param {() => void} change */
+function changeMark(sitting, change) {
+  if (!sitting.locked || !sitting.mark.done) return change();
+  byId("unlock-change").onclick = () => {
+    sitting.locked = false;
+    change();
+  };
+  byId("unlock").showModal();
+}
+
 /** Ticks the row once its number is whole. Returns the digits that wait for more.
  * @param {Sitting} sitting @param {string} digits */
 function typeRowNumber(sitting, digits) {
@@ -31,10 +43,12 @@ function typeRowNumber(sitting, digits) {
     return digits;
   }
   say("");
-  if (Number(digits) === 0) runCommand(sitting, "zero");
-  else toggleRow(sitting, Number(digits) - 1);
   focusAnswer();
-  byId("rows").children[sitting.row].scrollIntoView({ block: "nearest" });
+  changeMark(sitting, () => {
+    if (Number(digits) === 0) runCommand(sitting, "zero");
+    else toggleRow(sitting, Number(digits) - 1);
+    byId("rows").children[sitting.row].scrollIntoView({ block: "nearest" });
+  });
   return "";
 }
 
@@ -67,6 +81,7 @@ export function connectKeyboard(sitting) {
       if (!name) return;
       focusAnswer();
       if (waiting) say(`"${waiting}" ticked no row. Type all digits of the number beside the row.`, { problem: true });
+      else if (!event.repeat && SCORING_COMMANDS.includes(name)) changeMark(sitting, () => runCommand(sitting, name));
       else if (!event.repeat || event.key.startsWith("Arrow")) runCommand(sitting, name);
     }
     event.preventDefault();

@@ -13,6 +13,8 @@ export class Sitting {
   row = 0;
   /** Whether disagreements are being settled. Only then are the marks of others shown. */
   settling = false;
+  /** Whether the mark was finished before, so that a key changes it only after a question. */
+  locked = false;
   /** The paper that the marker has taken from a pile and looked up. */
   codeInHand = "";
   /** These three follow each change, so that going to the next answer counts nothing. @type {Set<Answer>} */
@@ -150,6 +152,7 @@ export class Sitting {
     if (answer.code !== this.codeInHand) this.codeInHand = "";
     this.answer = answer;
     this.settling = settling;
+    this.locked = this.mark.done && !settling;
     this.store.put(this.marker, "local", "place", { id: answer.id });
   }
 
