@@ -15,7 +15,7 @@ from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
 from dslab.marks.export_record import FILE, Export, unrecorded
 from dslab.marks.file_names import file_names
-from dslab.marks.front_page import front_page_in, write_front_page
+from dslab.marks.front_page import count_unmarked, front_page_in, write_front_page
 from dslab.marks.gradebook_column import filled
 from dslab.marks.gradebook_rows import Rules, Settled
 from dslab.marks.journal import FOLDER, kept_result
@@ -209,7 +209,8 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
         print(f"rules, kept in {out.path / FILE}: {rules}")
     print(*(line for line in settled.lines if line not in settled.routine), sep="\n")
     if settled.routine:
-        print(f"marks for written answers: {len(settled.routine)}")
+        written, left = sum(map(count_unmarked, results)), sum(map(count_unmarked, settled.hand_ins.values()))
+        print(f"written answers with a mark: {written - left}")
     if not export.last:
         export.notes += unrecorded(out, list(settled.entries.values()))
     elif changes := export.changes(settled):

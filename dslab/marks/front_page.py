@@ -36,6 +36,13 @@ def front_page_in(reports: Path) -> Path:
     return next(path for path in paths if (record and path.name in record.files) or not os.path.lexists(path))
 
 
+def count_unmarked(hand_in: Data) -> int:
+    """Returns how many written answers lack a mark. An answer with several rows in its scheme counts once."""
+    if not (open_ids := set(unmarked(hand_in))):
+        return 0
+    return sum(any(check["id"] in open_ids for check in answer.checks) for answer in answers_in(hand_in))
+
+
 def _state(hand_in: Data) -> str:
     if hand_in.get("excused"):
         return "excused"
@@ -59,9 +66,8 @@ def _rows(folder: Path, hand_ins: HandIns, waiting: HandIns, settled: Settled | 
         row = hand_in | {"state": _state(hand_in), "label": (*origin.names, name)[0], "student": origin.student}
         if name in files and (folder / "students" / f"{files[name]}.html").is_file():
             row["page"] = f"students/{files[name]}.html"
-        if row["state"] not in ("excused", "does not count") and (open_ids := set(unmarked(hand_in))):
-            answers = answers_in(hand_in)
-            row["to_mark"] = sum(any(check["id"] in open_ids for check in answer.checks) for answer in answers)
+        if row["state"] not in ("excused", "does not count"):
+            row["to_mark"] = count_unmarked(hand_in)
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(match.rows)

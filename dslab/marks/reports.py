@@ -284,6 +284,13 @@ def _checks(assignment: Assignment) -> list[Data]:
             for c in assignment.checks]
 
 
+def _with_copy_flags(assignment: Assignment, hand_ins: Sequence[Entry],
+                     answers: dict[str, dict[str, str]]) -> list[Result]:
+    """Adds the flags on similar answers. They name other students, so no student's page has them."""
+    alike = similarity.copy_flags(assignment, answers)
+    return [result_for(one | {"flags": [*one["flags"], *alike[one["name"]]]}) for one in hand_ins]
+
+
 def write_reports(assignment: Assignment, results: Iterable[Result], out: Path | Output, *, isolation: str,
                   seconds: Mapping[str, float] | None = None, hand_ins: Sequence[Entry] | None = None,
                   schemes: Mapping[str, Any] | None = None, waiting: Sequence[Data] = (),
@@ -331,9 +338,7 @@ def write_reports(assignment: Assignment, results: Iterable[Result], out: Path |
         archives = write_for_students(assignment.name, each(folder), folder, list(entries.values()), apart)
         without_pages = [result_for(one) | {"answers": answers[one["name"]], "sketches": sketches[one["name"]]}
                          for one in hand_ins]
-        alike = similarity.copy_flags(assignment, answers)  # they name other students, so no student's page has them
-        flagged = [result_for(one | {"flags": [*one["flags"], *alike[one["name"]]]}) for one in hand_ins]
-        folder.write("integrity.csv", integrity_csv(flagged))
+        folder.write("integrity.csv", integrity_csv(_with_copy_flags(assignment, hand_ins, answers)))
         _write_sheet(folder, without_pages)
         if any(check.page for check in assignment.checks) or manual_marks.sheet(without_pages):
             folder.write("by-hand.html", marking_page(assignment, without_pages, folder.record.key, schemes))

@@ -126,7 +126,7 @@ def test_the_tutorial_leads_from_the_hand_ins_to_the_upload(page, own_sample, tm
     marker.save(reports)
     printed = run_as_written(WEEK_AGAIN, tmp_path)
     assert_shown(second_output, printed)
-    assert "mark the written answers" not in printed
+    assert "mark the written answers" not in printed and "written answers with a mark: 5\n" in printed
     assert grades(own_sample) == before | {"A": "25"}
 
 
