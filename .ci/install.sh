@@ -96,9 +96,14 @@ install_optimised_environment() {
 }
 
 # The tests start many short processes. With Python's defaults, each spends up to a third of its time searching
-# its modules for garbage, while it imports them and when it ends. The stages newcomer and newest-python keep the defaults.
+# its modules for garbage, while it imports them and when it ends. The last search stays if a file is still open or
+# warnings are asked for, since it flushes that file and warns. The stages newcomer and newest-python keep the defaults.
 spare_garbage_collections() {
-    echo 'import atexit, gc; gc.set_threshold(20_000, 5, 5); atexit.register(gc.freeze)' >"$1/dslab_ci.pth"
+    local is_needed='sys.warnoptions or any(map(os.path.isfile, range(3, 256)))'  # the numbers are descriptors
+    cat >"$1/dslab_ci.pth" <<END
+import gc; gc.set_threshold(20_000, 5, 5)
+import atexit, gc, os, sys; atexit.register(lambda gc, os, sys: $is_needed or gc.freeze(), gc, os, sys)
+END
 }
 
 install_test_programs() {
