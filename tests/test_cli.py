@@ -184,9 +184,10 @@ def test_the_digest_is_the_same_everywhere(here, version):
 
 
 @pytest.mark.slow
-def test_interpreters_of_a_version_manager_are_found(tmp_path, monkeypatch):
+@pytest.mark.parametrize("name", ["3.11.99", "miniforge3-latest"])
+def test_interpreters_of_a_version_manager_are_found(tmp_path, monkeypatch, name):
     """Its folder of versions is searched, not only its stubs on PATH."""
-    python = tmp_path / "versions" / "3.11.99" / "bin" / "python"
+    python = tmp_path / "versions" / name / "bin" / "python"
     python.parent.mkdir(parents=True)
     python.touch()
     monkeypatch.setenv("PYENV_ROOT", str(tmp_path))

@@ -152,7 +152,8 @@ def interpreters() -> Iterator[Path]:
         if path:
             yield Path(path)
     if os.access(versions, os.R_OK):  # PYENV_ROOT may lie in the home of another user
-        yield from sorted(versions.glob("[23].*/python.exe" if os.name == "nt" else "[23].*/bin/python"))
+        for name in ("[23].*", "mini*", "anaconda*", "mambaforge*"):
+            yield from sorted(versions.glob(f"{name}/python.exe" if os.name == "nt" else f"{name}/bin/python"))
 
 
 @cache
