@@ -164,6 +164,7 @@ export async function activate({ app, load, onNotebook, addStyle, site }) {
   const { ICommandPalette, Notification } = await load("@jupyterlab/apputils");
   const { contents } = app.serviceManager;
   const sources = new WeakMap();
+  /** @param {string} message */
   const warn = (message) => Notification.warning(message, { autoClose: 8000 });
   addStyle(STYLE);
   app.docRegistry.addWidgetExtension(FACTORY, { createNew: (panel) => void prepareSource(panel, warn) });
