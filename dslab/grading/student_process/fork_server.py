@@ -17,7 +17,6 @@ import sys
 import tempfile
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -248,8 +247,6 @@ class Zygote:
 def _load(statement: str) -> None:
     with suppress(Exception):  # what cannot be imported fails in the cell that imports it, where it can be told
         exec(statement, {})
-        if "numpy" in sys.modules:  # it would load this only in each fork, which seeds it
-            import_module("numpy.random")
     gc.freeze()  # so that no collector, least of all a fork's, touches and thereby copies what all share
 
 
