@@ -40,7 +40,7 @@ def test_a_saved_lab_plays_a_check_answers_and_the_glossary_opens(seven: Page):
     seven.get_by_role("button", name="Check my answer").click()
     expect(seven.locator('.dslab-card[aria-label="Result of the check"]')).to_contain_text("Not right yet.")
 
-    seven.get_by_text("Your attempts are not counted").click(button="right")
+    seven.locator("p", has_text="Your attempts are not counted").click(button="right")
     with seven.context.expect_page() as opened:
         seven.get_by_role("menuitem", name="Open the glossary").click()
     opened.value.wait_for_url("**/glossary.md", wait_until="commit")
