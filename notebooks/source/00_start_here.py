@@ -4,8 +4,8 @@
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Run the cell below with
-# <kbd>Shift</kbd>+<kbd>Enter</kbd>, or in JupyterLab click its picture. Then do what the lab asks.
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Click the picture below, or run its cell with
+# <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
 
 # %% name="start-play" tags=["play"]
 from dslab import Lab
