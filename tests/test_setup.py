@@ -422,9 +422,8 @@ def test_an_old_python_is_told_so():
         ast.parse((ROOT / "dslab" / name).read_text("utf-8"), feature_version=(3, 7))
     for minor, found in pythons().items():
         if int(minor[2:]) < 11:
-            done = subprocess.run(
-                [found.path, "-m", "dslab", "lab"], cwd=ROOT, capture_output=True, text=True, timeout=60
-            )
+            command = [found.path, "-B", "-m", "dslab", "lab"]  # Python 2 would write bytecode beside the source
+            done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=60)
             assert done.returncode == 1
             assert re.fullmatch(
                 rf"dslab needs Python 3\.11 or newer and this is Python {minor}: .*\n", done.stderr
