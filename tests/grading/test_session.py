@@ -57,6 +57,14 @@ def test_functions_take_and_give_plain_values(given):
     assert f.__name__ == "f" and callable(f)
 
 
+def test_each_process_draws_the_same_numbers_from_numpy(given, bench):
+    answer = "from numpy import random\ndef draw():\n    return random.rand(), random.default_rng().random()"
+    draw = given(answer, "draw")
+    first = draw()
+    bench.check("hidden", hidden=True)
+    assert draw() == first and first[0] == numpy.random.RandomState(0).rand()
+
+
 def test_an_argument_that_is_changed_stays_what_it_was_here(given):
     """Lists, arrays and graphs."""
     f = given("def f(a, b, c):\n    a.append(1)\n    b[0] = 9\n    c.add_node(3)\n    return len(a), b[0], len(c)", "f")
