@@ -4,7 +4,7 @@
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Click the picture below, or run its cell with
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Select the cell below, and run it with
 # <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
 
 # %% name="start-play" tags=["play"]
