@@ -26,6 +26,8 @@ EDIT = """async (path) => {
   await jupyterapp.restored;
   await (await jupyterapp.commands.execute('docmanager:open', { path, factory: 'Editor' })).revealed;
 }"""
+PLACE_IN_TOOLBAR = """(label) =>
+  Math.round(label.getBoundingClientRect().x - label.closest('.jp-Toolbar').getBoundingClientRect().x)"""
 NONE_LEFT = "() => [...jupyterapp.serviceManager.sessions.running()].every(({ type }) => type === 'notebook')"
 
 
@@ -47,9 +49,15 @@ def answer(page, path, cell, text):
     page.keyboard.insert_text(text)
 
 
+def hand_in_button(page):
+    """Finds the label, since the toolbar's item has a margin in which a click does nothing."""
+    return page.locator('[data-jp-item-name="dslab-hand-in"]:visible').get_by_text("Hand in")
+
+
 def hand_in(page, until):
-    page.locator('[data-jp-item-name="dslab-hand-in"]:visible').click()
+    hand_in_button(page).click()
     dialog = page.locator("dialog.dslab-hand-in")
+    dialog.wait_for()
     expect(dialog.get_by_role("status")).to_contain_text(re.compile(f"{until}|not checked"), timeout=300_000)
     assert until in dialog.inner_text()
     return dialog
@@ -65,6 +73,21 @@ def download(dialog, folder):
 
 def points_in(dialog):
     return float(re.search(r"You have ([\d.]+) of", dialog.inner_text())[1])
+
+
+def test_the_button_has_the_same_place_with_and_without_a_kernel(browser, course):
+    with day(course) as address, browser.new_context(viewport=SCREEN) as context:
+        page = visit(context, address)
+        page.evaluate(GO_TO, {"path": "workshops/whole-raft.ipynb"})
+        page.wait_for_function(IS_CURRENT, arg="workshops/whole-raft.ipynb")
+        page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.ready")
+        kernel_name = page.locator(".jp-Toolbar-kernelName:visible")
+        kernel_name.get_by_text("Python").wait_for()
+        hand_in_button(page).hover()  # waits until the toolbar is laid out
+        with_kernel = hand_in_button(page).evaluate(PLACE_IN_TOOLBAR)
+        page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.shutdown()")
+        kernel_name.get_by_text("No Kernel").wait_for()
+        assert hand_in_button(page).evaluate(PLACE_IN_TOOLBAR) == with_kernel
 
 
 def test_a_student_continues_in_a_part_and_gets_the_points_that_the_button_showed(browser, course):

@@ -116,6 +116,7 @@ export async function activate(lab) {
     if (!wayOf(panel)) return;
     queueSaves(panel.context);
     const button = new ToolbarButton({ label: "Hand in", tooltip: "Hand in: save, check and download your work", onClick: () => start(panel) });
-    if (!panel.toolbar.insertAfter("spacer", "dslab-hand-in", button)) panel.toolbar.addItem("dslab-hand-in", button);
+    // What stands after the spacer moves when the kernel starts, so a click could miss it.
+    if (!panel.toolbar.insertBefore("spacer", "dslab-hand-in", button)) panel.toolbar.addItem("dslab-hand-in", button);
   }));
 }
