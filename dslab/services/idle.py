@@ -41,12 +41,18 @@ def offer_to_stop(
                             in_use.release()
                         asker.sendall(b"y")
 
+    def withdraw() -> None:
+        listener.shutdown(socket.SHUT_RDWR)
+        if thread is not threading.current_thread():
+            thread.join(_REPLY_SECONDS)  # until it has left `accept`, the next offer can't have the address
+
+    thread = threading.Thread(target=serve, name="dslab-idle", daemon=True)
     with suppress(OSError):  # the service works without the offer
         listener = stack.enter_context(socket.socket(socket.AF_UNIX))
         listener.bind(_address(service, os.getpid()))
         listener.listen()
-        stack.callback(listener.shutdown, socket.SHUT_RDWR)
-        threading.Thread(target=serve, name="dslab-idle", daemon=True).start()
+        thread.start()
+        stack.callback(withdraw)
 
 
 def make_room(needed: int) -> set[str]:

@@ -64,6 +64,15 @@ def test_nothing_starts_on_a_full_server(hub, capsys):
     assert "stopped Kafka" in capsys.readouterr().err
 
 
+def test_a_service_that_starts_again_at_once_can_be_stopped(hub):
+    with hub.in_use, ExitStack() as stack:
+        for _ in range(200):
+            idle.offer_to_stop("zookeeper", stack.close, threading.Lock(), stack)
+            stack.close()
+            idle.offer_to_stop("zookeeper", stack.close, threading.Lock(), stack)
+            assert idle.make_room(MB) == {"ZooKeeper"}
+
+
 def test_zookeeper_and_the_browser_stop_between_cells_and_start_again(hub, monkeypatch):
     current._stack.close()
     browser.close_browsers()
