@@ -71,11 +71,19 @@ def test_stopping_it_changes_nothing() -> None:
     """The stop is heard between two runs; the browser is told."""
     lab = broken()
     browser = Browser(lab)
-    first = threading.Event()
-    lab.send = lambda content, buffers=None: (browser.replies.append(content), first.set())  # type: ignore[method-assign]
+    at_work, told_to_stop = threading.Event(), threading.Event()
+
+    def send(content, buffers=None):
+        browser.replies.append(content)
+        if threading.current_thread().name == "dslab-minimise":
+            at_work.set()
+            told_to_stop.wait(30)
+
+    lab.send = send
     lab._handle_custom_msg({"id": 7, "do": "minimise", "branch": "A", "property": "election_safety"}, [])
-    assert first.wait(30)
+    assert at_work.wait(30)
     lab._handle_custom_msg({"id": 8, "do": "stop", "job": 7}, [])
+    told_to_stop.set()
     reply = wait_for_reply(browser, 7)
     assert (reply["ok"], reply.get("stopped")) == (False, True)
     assert [b["id"] for b in lab.branches] == ["A"]

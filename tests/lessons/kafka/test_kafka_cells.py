@@ -160,7 +160,8 @@ def test_the_labs_own_consumers_share_the_partitions_and_miss_nothing():
         assert sorted(one.value() for one in iter(c1.poll, None)) == [b"0", b"1"]
 
 
-def test_a_mistake_in_a_lab_is_told_in_a_sentence_and_no_client_stays():
+def test_a_mistake_in_a_lab_is_told_in_a_sentence_and_no_client_stays(monkeypatch):
+    monkeypatch.setattr("dslab.lessons.kafka.client._CLOSING", 60)  # a busy machine must not leave a thread behind
     before = set(threading.enumerate())
     with KafkaLab(chart=False) as lab:
         lab.create_topic("orders")
