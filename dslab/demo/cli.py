@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import shlex
-import shutil
-import sys
 import webbrowser
 from collections.abc import Sequence
 from pathlib import Path
@@ -17,18 +15,10 @@ from dslab.commands.lab import browser_at_hand
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, SEMESTER, sample_files
 from dslab.disk_space import why_no_room
 from dslab.outputs import OutputError
-from dslab.places import ROOT
 from dslab.sandbox import confinement
+from dslab.terminal import command_line
 from dslab.week import cli as week
 from dslab.week.trust import lies_in
-
-
-def _python() -> str:
-    """Return a name for this Python that works in the user's shell, whose `python3` may be too old for dslab."""
-    python, usual = Path(sys.executable), shutil.which("python3")
-    if usual and python.samefile(usual) and Path.cwd() == ROOT:
-        return "python3"
-    return str(python.relative_to(Path.cwd()) if Path.cwd() in python.parent.parents else python)
 
 
 def _write_sample(folder: Path) -> None:
@@ -55,7 +45,7 @@ def _grade(folder: Path) -> int:
         print("The sample holds only the course's code, so it is graded with --allow-reduced.")
         print("Before you grade a real class, read dslab/docs/preparing-a-grading-machine.md.")
         arguments.append("--allow-reduced")
-    command = shlex.join([_python(), "-m", "dslab", "week", *arguments])
+    command = command_line(shlex.join(["week", *arguments]))
     print(f"\nGrading it with the command for a real week:\n\n    {command}\n", flush=True)
     if status := week.main(arguments):
         say(f"The sample is not fully graded. To go on, run:\n\n    {command}")

@@ -1,0 +1,65 @@
+"""Spells the course's commands for the user's terminal, where `python3` may be missing or too old."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shlex
+import shutil
+import sys
+from pathlib import Path
+
+from dslab.places import ROOT
+
+_OLDEST_MINOR = 11
+
+
+def command_line(arguments: str) -> str:
+    """Return `python3 -m dslab ARGUMENTS` with a name for Python that works on this machine. Starts no process.
+
+    The command is for the current folder. In a notebook it is for the course's folder, which the advice should say.
+    The result differs between machines, so keep it out of the outputs of built notebooks.
+    """
+    return f"{_python()} -m dslab {arguments}"
+
+
+def _python() -> str:
+    with contextlib.suppress(OSError):  # the current folder is gone, or a sandbox hides the programs
+        folder = ROOT if "ipykernel" in sys.modules else Path.cwd().resolve()
+        if folder == ROOT and (ROOT / "pyproject.toml").is_file():
+            # Here any Python finds the course. That of .venv would not do after the advice to delete .venv.
+            base = getattr(sys, "_base_executable", sys.executable)
+            return _name_on_path(Path(base)) or _quote(base)
+    return _quote(sys.executable or "python3")
+
+
+def _name_on_path(base: Path) -> str | None:
+    """Return the usual name of a Python that is new enough. `base` is this Python, outside its environment."""
+    folders = os.get_exec_path()
+    if sys.prefix != sys.base_prefix:  # `lab` and editors put the environment on PATH, but a new terminal does not
+        folders = [folder for folder in folders if Path(folder).parent != Path(sys.prefix)]
+    names = ["python3", "python", f"python3.{sys.version_info.minor}"]
+    if sys.platform == "win32":
+        names = ["py", "python", "python3"]
+    for name in names:
+        program = shutil.which(name, path=os.pathsep.join(folders))
+        if program and (name == "py" or _is_new_enough(Path(program), base)):
+            return name
+    return None
+
+
+def _is_new_enough(program: Path, base: Path) -> bool:
+    """Judge a Python by its place. To start the placeholder of macOS or Windows would open a window."""
+    if program.parent.name in ("shims", "WindowsApps"):  # launchers of pyenv, asdf, mise and Microsoft's store
+        home = program.parent.parent if program.parent.name == "shims" else program.parent
+        return base.is_relative_to(home)
+    version = re.fullmatch(r"python3\.(\d+)", program.resolve().name)
+    return int(version[1]) >= _OLDEST_MINOR if version else program.samefile(base)
+
+
+def _quote(program: str) -> str:
+    if sys.platform != "win32":
+        return shlex.quote(program)
+    # PowerShell takes a line that begins with a quote for a string. Both it and cmd accept quotes inside a path.
+    return re.sub(r"[^\w:\\/.-]+", r'"\g<0>"', program)
