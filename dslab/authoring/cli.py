@@ -32,6 +32,7 @@ from dslab.authoring.style import advice
 from dslab.contents import COURSE_DATA, why_outdated
 from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
+from dslab.widgets.png import add_pngs
 
 LIST = PACKAGE / "notebooks.sha256"
 _CELLS = "cells "  # in the record of an instructor's folder, it begins the digests of a notebook's cells
@@ -109,7 +110,7 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
 def _executed(source: Source, folder: Path) -> NotebookNode:
     notebook = student_notebook(source)
     try:
-        return execute(notebook, folder)
+        execute(notebook, folder)
     except ExecutionError as error:
         cell = next(cell for cell in source.cells if cell.name == error.cell)
         place = error_place(source, cell.name, error.traceback)
@@ -118,6 +119,8 @@ def _executed(source: Source, folder: Path) -> NotebookNode:
             if f"No module named {module.stem!r}" in words:
                 words += f": move {module.name} to {folder}, because students do not get the sources"
         raise source.error(cell, words) from None
+    add_pngs(notebook)
+    return notebook
 
 
 def _stored(target: Path) -> NotebookNode | None:

@@ -1,15 +1,26 @@
-"""A saved picture as a PNG, for LaTeX and other places that cannot draw an SVG."""
+"""A saved picture as a PNG, for LaTeX and other places that cannot draw an SVG.
+
+Drawing one takes longer than all else in a lab's cell. So it is left to the build, the export and `png_on_save.py`
+wherever one of them will come.
+"""
 
 from __future__ import annotations
 
 import importlib.util
 import io
+import os
 import re
 from base64 import b64decode, b64encode
+from collections.abc import Iterator
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
+from dslab.host import current_host, current_request, has_extension
+
 PNG = "image/png"
+SVG = "image/svg+xml"
+SERVER_ADDS_PNG = "DSLAB_SERVER_ADDS_PNG"   # a variable of the environment
 FONTS = ("DejaVuSans", "DejaVuSans-Bold", "DejaVuSansMono", "DejaVuSansMono-Bold")
 COLOURS = 64    # a palette makes the file about a third as large
 _DRAWING = re.compile(r'<img src="data:image/svg\+xml;base64,([\w+/=]+)" alt="Drawing">')   # see authoring/pictures.py
@@ -39,22 +50,53 @@ def png_of(svg: str) -> bytes | None:
     return file.getvalue()
 
 
+@lru_cache(maxsize=32)
+def encoded_png(svg: str) -> str:
+    """Returns the PNG as a notebook stores it, or "" if it cannot be drawn."""
+    return b64encode(png_of(svg) or b"").decode()
+
+
+def cell_needs_png() -> bool:
+    """Whether the running cell's output goes to an editor that will save it as it is."""
+    if has_extension():     # so the page saves through the kernel's server, which VS Code would not
+        return SERVER_ADDS_PNG not in os.environ
+    if current_host() != "jupyter":
+        return True
+    return bool(current_request().get("content", {}).get("allow_stdin"))    # nbclient and nbval allow no input
+
+
+def saved_pictures(notebook: Any) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yields the SVG of each widget in a notebook, with the data of its output."""
+    for cell in notebook.get("cells", ()):
+        for output in cell.get("outputs", ()):
+            if SVG in output.get("data", {}) and output.get("metadata", {}).get(SVG, {}).get("plays"):
+                yield "".join(output["data"][SVG]), output["data"]      # a file has a list of lines
+
+
+def add_pngs(notebook: Any) -> None:
+    """Draws the PNGs that the widgets in a notebook lack."""
+    for svg, data in saved_pictures(notebook):
+        if PNG not in data and (png := encoded_png(svg)):
+            data[PNG] = png
+
+
 def prefer_png(notebook: Any, resources: Any) -> tuple[Any, Any]:
     """A step of nbconvert's export to LaTeX, which would ask for Inkscape even where a PNG lies beside an SVG."""
+    add_pngs(notebook)
     for number, cell in enumerate(notebook.cells):
         if cell.cell_type == "markdown":
             _attach_drawings(cell, number)
             cell.source = re.sub(r"(?m)^\*\*.*\n(?=- )", r"\g<0>\n", cell.source)   # pandoc needs a gap before a list
         for output in cell.get("outputs", ()):
             if PNG in output.get("data", {}):
-                output.data.pop("image/svg+xml", None)
+                output.data.pop(SVG, None)
     return notebook, resources
 
 
 def _attach_drawings(cell: Any, number: int) -> None:
     """The export drops an image that is written in HTML, but keeps an attachment."""
     for drawing in _DRAWING.finditer(cell.source):
-        if png := png_of(b64decode(drawing[1]).decode()):
+        if png := encoded_png(b64decode(drawing[1]).decode()):
             name = f"drawing-{number}-{drawing.start()}.png"
-            cell["attachments"] = {**cell.get("attachments", {}), name: {PNG: b64encode(png).decode()}}
+            cell["attachments"] = {**cell.get("attachments", {}), name: {PNG: png}}
             cell.source = cell.source.replace(drawing[0], f"![](attachment:{name}){{width=60%}}")

@@ -11,6 +11,7 @@ from dslab.sim import DslabError
 
 from .lab import Lab
 from .onpage import InCell
+from .png import PNG
 from .saved import SVG, Bundle, saved
 
 NARROWEST_PX = 380  # of a lab that has a neighbour
@@ -48,7 +49,7 @@ class Row(InCell, ipywidgets.Box):
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Bundle:
         """The live widget, and for places without one the pictures and paragraphs of its labs."""
-        bundles = [lab._repr_mimebundle_(**kwargs) for lab in self.children]
+        bundles = [lab._repr_mimebundle_(exclude=[PNG]) for lab in self.children]
         words = "\n\n".join(data["text/plain"] for data, _ in bundles)
         locked = all(about[SVG].get("locked") for _, about in bundles)
         view = {"application/vnd.jupyter.widget-view+json":

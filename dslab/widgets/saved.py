@@ -5,16 +5,16 @@ In JupyterLab, `labextensions/dslab/saved.js` shows the picture when no kernel h
 
 from __future__ import annotations
 
-import base64
+from collections.abc import Container
 from typing import Any
 
-from .png import PNG, png_of
+from .png import PNG, cell_needs_png, encoded_png
+from .png import SVG as SVG
 
-SVG = "image/svg+xml"
 Bundle = tuple[dict[str, Any], dict[str, Any]]
 
 
-def saved(view: Any, words: str, picture: str, locked: bool = False) -> Bundle:
+def saved(view: Any, words: str, picture: str, locked: bool = False, exclude: Container[str] | None = None) -> Bundle:
     """The output of a widget.
 
     Args:
@@ -22,12 +22,14 @@ def saved(view: Any, words: str, picture: str, locked: bool = False) -> Bundle:
         words: a paragraph that says what the picture shows.
         picture: an SVG.
         locked: the widget waits for a prediction, so the picture gives nothing away.
+        exclude: as for `_repr_mimebundle_`; no PNG is drawn if it names that type.
 
     Returns:
         Data and metadata by MIME type; the metadata says of the picture that running the cell plays it.
     """
     data, metadata = view if isinstance(view, tuple) else (view or {}, {})
     about = {"plays": True, **({"locked": True} if locked else {})}
-    png = png_of(picture)
-    pictures = {SVG: picture, **({PNG: base64.b64encode(png).decode()} if png else {})}
+    pictures = {SVG: picture}
+    if PNG not in (exclude or ()) and cell_needs_png() and (png := encoded_png(picture)):
+        pictures[PNG] = png
     return {**data, "text/plain": words, **pictures}, {**metadata, SVG: about}

@@ -24,7 +24,6 @@ def as_a_user_does(file):
 def with_a_forked_kernel(file):
     """The same, in a process that serves for nothing else."""
     assert "dslab" not in sys.modules
-    sys.modules["resvg_py"] = None  # labs then make no PNG, which nbval would not compare
     os.chdir(file.parent)
     local_provisioner.launch_kernel = _Kernel().launch
     with contextlib.redirect_stdout(io.StringIO()) as said:

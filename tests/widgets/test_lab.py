@@ -540,7 +540,7 @@ def test_the_output_has_a_live_view_a_picture_and_a_paragraph(lab: Lab) -> None:
     """Three alternatives, of which all but the live one are the same in every run."""
     data, _ = lab._repr_mimebundle_()
     again, _ = Lab(raft.cluster(5), seed=7)._repr_mimebundle_()
-    assert set(data) == {"application/vnd.jupyter.widget-view+json", "image/svg+xml", "image/png", "text/plain"}
+    assert set(data) == {"application/vnd.jupyter.widget-view+json", "image/svg+xml", "text/plain"}
     assert data["image/svg+xml"] == again["image/svg+xml"] and data["text/plain"] == again["text/plain"]
     assert repr(lab) == "Lab(raft.cluster(5), seed=7), branch A, 0 actions"
 
