@@ -10,7 +10,9 @@ import sys
 from dslab.commands.components import PARTS, find, pythons
 from dslab.commands.environment import Environment
 from dslab.commands.hub import on_hub, python_of_notebooks
+from dslab.commands.link import Link
 from dslab.places import ROOT
+from dslab.terminal import command_line
 
 _TRIAL_SECONDS = 120
 
@@ -30,7 +32,8 @@ def rows() -> list[tuple[str, str, str, str]]:
 def grading_report(python: str, *flags: str) -> str:
     """Has this Python try the grader's sandbox, and returns what it can grade."""
     if not hasattr(os, "fork"):
-        return "This machine can't grade notebooks: that needs Linux or WSL 2. The checks inside a notebook run here"
+        return ("This machine can't grade a class: that needs Linux or WSL 2."
+                " The checks in a notebook, Hand in, and `grade NOTEBOOK` for your own notebook run here")
     try:
         tried = subprocess.run([python, "-P", "-m", "dslab.grading.machine_check", *flags], stdin=subprocess.DEVNULL,
                                env=os.environ | {"PYTHONPATH": str(ROOT)}, capture_output=True, text=True,
@@ -41,6 +44,15 @@ def grading_report(python: str, *flags: str) -> str:
         why = tried.stderr.strip().rpartition("\n")[2] or f"it ended with status {tried.returncode}"
         return f"Grading could not be tried with {python}: {why}"
     return f"What this machine can grade, tried with {python}:\n{tried.stdout.rstrip()}"
+
+
+def link_report(link: Link) -> str:
+    """Try whether an installed `.venv` finds the course, and return the verdict with any cause and cure."""
+    trial = link.try_import()
+    fault = link.explain(trial)
+    if not trial.finds_course:
+        return f".venv does not find the course. {fault}"
+    return f".venv is ready, but only through a workaround. {fault}" if fault else ".venv is ready"
 
 
 def doctor() -> int:
@@ -55,11 +67,11 @@ def doctor() -> int:
         print("No .venv is needed: the commands use the Python that runs the notebooks\n")
         python = python_of_notebooks() if on_hub() else None
         report = grading_report(python or sys.executable)
-    elif environment.ready():
-        print(".venv is ready\n")
+    elif environment.is_installed():
+        print(link_report(environment.link), end="\n\n")
         report = grading_report(str(environment.python))
     else:
-        print(".venv is not set up: `python3 -m dslab lab` does it\n")
+        print(f".venv is not set up: `{command_line('lab')}` does it\n")
         report = grading_report(sys.executable, "--before-venv")
     print(report, end="\n\n")
     lines = [("part", "found", "version, or why not", "use"), *rows()]

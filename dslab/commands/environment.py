@@ -3,6 +3,7 @@
 A record inside `.venv` says whether the last set-up came to its end. It is written *before* the first file is
 installed and marked ready after the last one, so a set-up that was killed at any point is seen at the next
 call and done again from nothing: installers take a half-copied package for a complete one.
+Whether the environment finds the course is not recorded, but tried at every start; see `link.py`.
 """
 
 from __future__ import annotations
@@ -21,20 +22,24 @@ from pathlib import Path
 from typing import Any
 
 from dslab.commands import pins
+from dslab.commands.fetched_uv import PIP_VERSION, FetchedUv, bundled_pip
 from dslab.commands.installers import (
     FOREIGN_MODULES,
     NO_INDEX,
+    base_python,
     command_environment,
     pip_environment,
     reason_of,
     version_of,
     working_uv,
 )
+from dslab.commands.link import Link, python_path, site_packages
 from dslab.extras import EXTRAS, NO_WHEEL, unfinished_mark
 from dslab.locks import take_lock
 from dslab.places import ROOT
 
 ANNOUNCEMENTS = "@jupyterlab/apputils-extension:announcements"
+_SIZES = ("course", "quick-tests", "tests")  # what an environment may hold; each includes those before it
 
 
 class SetupError(Exception):
@@ -62,15 +67,24 @@ class Environment:
         root: the folder of the course.
         tell: called with one line per step.
         tests: with what only tests need, and with every extra that exists for this system.
+        quick_tests: with what the quick run needs, which `tests` includes.
     """
 
-    def __init__(self, root: Path = ROOT, tell: Callable[[str], None] = say, tests: bool = False) -> None:
+    def __init__(
+        self, root: Path = ROOT, tell: Callable[[str], None] = say, tests: bool = False, quick_tests: bool = False
+    ) -> None:
         self.root, self.tell, self.tests = root, tell, tests
+        self.size = "quick-tests" if quick_tests else "course"
+        if tests:
+            self.size = "tests"
         self.venv = root / ".venv"
         self.python = interpreter(self.venv)
         self.record = self.venv / "dslab.json"
         self.constraints = self.venv / "dslab-pins.txt"
         self.lock: int | None = None
+        self.link = Link(root, self.venv, self.python)
+        self.link_fault = ""  # what `ensure` could not repair: its cause and cure
+        self.fetched_uv = FetchedUv(self.venv, self.python)
 
     def can_be_made(self) -> bool:
         """True in the course's folder; an installed copy of the package has no pins beside it."""
@@ -104,17 +118,23 @@ class Environment:
         draft.replace(self.record)
 
     def ready(self) -> bool:
+        """True if the environment is installed, and its Python imports the course from another folder."""
+        return self.is_installed() and self.link.try_import().finds_course
+
+    def is_installed(self) -> bool:
         """True if the environment is complete, made from the present requirements, and its Python starts."""
         record = self.read_record()
         return (
             record.get("state") == "ready"
             and record.get("fingerprint") == self.fingerprint()
-            and (record.get("holds") == "tests" or not self.tests)
+            and record.get("holds", "course") in _SIZES[_SIZES.index(self.size):]
             and record.get("python") == version_of(self.python)
         )
 
     def ensure(self) -> Path:
         """Make the environment if it is missing, unfinished or out of date; return its Python.
+
+        A broken link to the course is repaired, or else described in `link_fault`. It starts no installer.
 
         Raises:
             SetupError: it cannot be made here; the text says what to do.
@@ -124,19 +144,27 @@ class Environment:
                 f"{self.root} has no requirements.txt: run this command from the course's folder,"
                 " or, in an environment of your own, `jupyter lab` and `pytest`"
             )
-        if self.ready():
-            return self.python
         try:
-            self.venv.mkdir(exist_ok=True)
-            with self.alone():
-                if not self.ready():  # somebody else may have finished it meanwhile
-                    self.make()
+            if not self.is_installed():
+                self.venv.resolve().mkdir(exist_ok=True)  # it may be a symbolic link to a folder that was deleted
+                with self.alone():
+                    if not self.is_installed():  # somebody else may have finished it meanwhile
+                        self.make()
         except OSError as error:
             raise SetupError(
                 f"Cannot write {error.filename or self.venv}, because {reason_of(str(error))};"
                 " then run the same command again"
             ) from None
+        self.link_fault = "" if self.link.try_import().finds_course else self.repair_link()
         return self.python
+
+    def repair_link(self) -> str:
+        """Repair the link to the course. Returns "", or the cause and the cure of what is still wrong."""
+        with contextlib.suppress(OSError), self.alone():  # a read-only environment has no lock to take
+            if self.link.repair():
+                self.tell("Repaired the link from .venv to the course")
+                return ""
+        return self.link.explain(self.link.try_import())
 
     @contextlib.contextmanager
     def alone(self) -> Iterator[None]:
@@ -173,55 +201,84 @@ class Environment:
         if moved and not refresh:
             self.tell("The course's folder has moved: making .venv anew")
         extras = [name for name in EXTRAS if self.has_extra(name) or unfinished_mark(self.venv, name).exists()]
+        only_grows = whole and record.get("fingerprint") == self.fingerprint()
+        if not whole:
+            self.write_record("unfinished", owner=owner)
         if not refresh:
             self.empty()
             for name in extras:  # they come again, even if this set-up fails: somebody may be about to go offline
                 unfinished_mark(self.venv, name).touch()
+        uv = self.find_uv() or self.fetch_uv()  # a whole environment stays whole if this is cut off
         self.write_record("unfinished", owner=owner)
-        uv = working_uv()
         if not refresh:
             self.create(uv)
         try:
-            self.fill(uv)
+            self.fill(uv, with_dslab=not only_grows, is_new=not refresh)
         except OutOfReach:
             if whole:
                 self.write_record(**record)
             raise
-        self.renew_extras(list(EXTRAS) if self.tests else extras, uv)
-        # its question about news covers the corner of the first notebook
-        result = self.call([str(self.python), "-m", "jupyterlab.labextensions", "disable", ANNOUNCEMENTS])
-        if result is not None:
-            self.tell(f"JupyterLab will ask whether to show news ({result})")
+        if self.tests or not only_grows:
+            self.renew_extras(list(EXTRAS) if self.tests else extras, uv)
+        self.switch_off_news()
         made = str(version_of(self.python))
-        holds = "tests" if self.tests else "course"
         made_from = {"fingerprint": self.fingerprint(), "root": str(self.root)}
-        self.write_record("ready", owner=owner, python=made, holds=holds, **made_from)
+        self.write_record("ready", owner=owner, python=made, holds=self.size, **made_from)
+
+    def find_uv(self) -> str | None:
+        """Return the user's uv, or else the one that an earlier set-up has fetched."""
+        return working_uv() or (str(self.fetched_uv.program) if self.fetched_uv.is_usable() else None)
+
+    def fetch_uv(self) -> str | None:
+        """Fetch uv and return its path, or say why the set-up goes on without it."""
+        reason = self.fetched_uv.obstacle()
+        if reason is None:
+            self.tell("Fetching the installer uv")
+            reason = self.fetched_uv.fetch(self.call)
+        if reason is None:
+            return str(self.fetched_uv.program)
+        self.tell(f"Using pip and not uv, because {reason}")
+        return None
+
+    def switch_off_news(self) -> None:
+        """Disable JupyterLab's question about news, which covers the corner of the first notebook."""
+        file = self.venv / "etc/jupyter/labconfig/page_config.json"
+        try:
+            settings = json.loads(file.read_bytes()) if file.exists() else {}
+            settings.setdefault("disabledExtensions", {})[ANNOUNCEMENTS] = True
+        except (ValueError, TypeError, AttributeError):
+            self.tell(f"JupyterLab will ask whether to show news, because {file} has an unknown form")
+            return
+        file.parent.mkdir(parents=True, exist_ok=True)
+        draft = file.with_suffix(".new")
+        draft.write_text(json.dumps(settings, indent=2), encoding="utf-8")
+        draft.replace(file)
 
     def empty(self) -> None:
         """Remove an environment that this module made and did not finish, or whose Python is gone."""
         for entry in self.venv.iterdir():
-            if entry.name != "dslab.lock":
+            if entry.name not in ("dslab.lock", self.record.name, self.fetched_uv.folder.name):
                 shutil.rmtree(entry) if entry.is_dir() and not entry.is_symlink() else entry.unlink()
 
     def create(self, uv: str | None) -> None:
         """Make the bare environment from the Python that runs this."""
-        base = str(getattr(sys, "_base_executable", None) or sys.executable)
+        base = base_python()
         version = ".".join(map(str, sys.version_info[:3]))
         self.tell(f"Making .venv with Python {version} ({'uv' if uv else 'venv and pip'})")
         if uv:
             # the interpreter is named in full: uv takes a version manager's stubs for something else
-            result = self.call([uv, "venv", "--quiet", "--allow-existing", "--python", base, str(self.venv)])
+            result = self.call_uv(uv, ["venv", "--quiet", "--allow-existing", "--python", base, str(self.venv)])
             if result is None:
                 return
             self.tell(f"uv could not make it ({result}): using venv")
-        bundled_pip = importlib.util.find_spec("ensurepip")
-        if not importlib.util.find_spec("venv") or not (bundled_pip or self.create_with_system_pip(base)):
+        ensurepip = importlib.util.find_spec("ensurepip")
+        if not importlib.util.find_spec("venv") or not (ensurepip or self.create_with_system_pip(base)):
             name = f"python{sys.version_info[0]}.{sys.version_info[1]}-venv"
             raise SetupError(
                 f"This Python has no venv module: install the package python3-venv"
                 f" (Debian, Ubuntu: `sudo apt install {name}`), or uv, and run the command again"
             )
-        result = self.call([base, "-m", "venv", str(self.venv)]) if bundled_pip else None
+        result = self.call([base, "-m", "venv", str(self.venv)]) if ensurepip else None
         if result is not None:
             raise SetupError(
                 f"Cannot make {self.venv} ({result}); the output is in {self.venv / 'dslab.log'}"
@@ -231,8 +288,17 @@ class Environment:
         """Make the bare environment where the system has pip but no `ensurepip`, as Debian may. True if that worked."""
         if not importlib.util.find_spec("pip") or self.call([base, "-m", "venv", "--without-pip", str(self.venv)]):
             return False
+        return self.add_pip_with_system_pip(base)
+
+    def add_pip_with_system_pip(self, base: str) -> bool:
+        """Have the pip of the Python `base` install pip into the environment. True if that worked."""
         install = [base, "-m", "pip", "--python", str(self.python), "install", "--quiet", "--no-input", "pip"]
         return self.call(install, pip_environment(Path(base))) is None
+
+    def add_pip(self) -> None:
+        """Install pip without uv's help."""
+        if self.call([str(self.python), "-m", "ensurepip", "--default-pip"]) is not None:
+            self.add_pip_with_system_pip(base_python())
 
     def pinned(self, requirements: Sequence[str]) -> list[str]:
         """The arguments for uv or pip that install these in the versions of requirements.txt."""
@@ -242,33 +308,39 @@ class Environment:
         """Write the file that `pinned` names."""
         self.constraints.write_text("\n".join(pins.read_pins(self.root / "requirements.txt")), encoding="utf-8")
 
-    def packages(self) -> dict[str, list[str]]:
+    def packages(self, with_dslab: bool = True) -> dict[str, list[str]]:
         """What is installed, one after the other, with the arguments for uv or pip."""
         metadata = self.metadata()
         wanted = self.pinned([*metadata["build-system"]["requires"], *pins.for_first_start(metadata)])
         if self.tests:
             wanted += pins.for_tests(metadata)
-        # what builds the package is installed by then, so that linking it needs no further download
-        return {
-            "the pinned packages": wanted,
-            "dslab itself": ["--no-build-isolation", "--no-deps", "-e", str(self.root)],
-        }
+        elif self.size == "quick-tests":
+            wanted += pins.for_quick_tests(metadata)
+        steps = {"the pinned packages": wanted}
+        if with_dslab:  # what builds the package is installed by then, so that linking it needs no further download
+            steps["dslab itself"] = ["--no-build-isolation", "--no-deps", "-e", str(self.root)]
+        return steps
 
-    def fill(self, uv: str | None) -> None:
+    def fill(self, uv: str | None, with_dslab: bool = True, is_new: bool = False) -> None:
         """Install into the environment, with uv where it works and pip otherwise.
+
+        Args:
+            with_dslab: False leaves the package itself as it is installed.
+            is_new: the environment was empty, so pip can overwrite whatever a failed uv has half copied.
 
         Raises:
             SetupError: pip could not either.
         """
         self.write_constraints()
-        failed = self.fill_with_uv(uv) if uv else None
+        failed = self.fill_with_uv(uv, with_dslab) if uv else None
         if uv and failed is None:
             return
         if failed:
             self.tell(f"uv could not, because {failed}. Trying pip")
         self.tell("Installing with pip: one to three minutes")
-        for what, arguments in self.packages().items():
-            result = self.pip_install(arguments)
+        overwrite = ["--ignore-installed"] if is_new and _may_have_copied(failed) else []
+        for what, arguments in self.packages(with_dslab).items():
+            result = self.pip_install([*overwrite, *arguments])
             if result is not None:
                 if result == NO_WHEEL:
                     result += ": use another Python from 3.11 on, or another index"
@@ -282,28 +354,50 @@ class Environment:
         """Install with pip. Returns None, or why it failed."""
         pip = [str(self.python), "-m", "pip"]
         if self.call([*pip, "--version"]) is not None:
-            self.call([str(self.python), "-m", "ensurepip", "--default-pip"])
+            self.add_pip()
         # As with uv, only what is imported gets compiled, which saves a quarter of the space.
         options = ["--disable-pip-version-check", "--no-input", "--quiet", "--retries", "2", "--no-compile"]
         return self.call([*pip, "install", *options, *arguments], pip_environment(self.python))
 
-    def fill_with_uv(self, uv: str) -> str | None:
+    def call_uv(self, uv: str, arguments: Sequence[str]) -> str | None:
+        """Run uv: the user's with its own settings, the fetched one with pip's. Returns None, or why it failed."""
+        return self.call([uv, *arguments], self.fetched_uv.variables() if self.is_fetched(uv) else None)
+
+    def is_fetched(self, uv: str) -> bool:
+        """True unless this uv is the user's own."""
+        return uv == str(self.fetched_uv.program)
+
+    def uv_install(self, uv: str, arguments: Sequence[str]) -> str | None:
+        """Install with uv. Returns None, or why it failed."""
+        options = self.fetched_uv.install_options() if self.is_fetched(uv) else []
+        return self.call_uv(uv, ["pip", "install", "--quiet", "--python", str(self.python), *options, *arguments])
+
+    def fill_with_uv(self, uv: str, with_dslab: bool = True) -> str | None:
         """Returns None, or why uv could not."""
-        into = ["--python", str(self.python)]
-        for what, arguments in self.packages().items():
+        for what, arguments in self.packages(with_dslab).items():
             self.tell(f"Installing {what}")
-            result = self.call([uv, "pip", "install", "--quiet", *into, *arguments])
+            result = self.uv_install(uv, arguments)
             if result is not None:
                 return result
+        if not self.has_module("pip"):
+            wheel = bundled_pip()
+            if reason := self.uv_install(uv, [wheel.as_uri() if wheel else f"pip=={PIP_VERSION}"]):
+                self.tell(f"`%pip install` won't work in notebooks, because {reason}")
+        if self.is_fetched(uv):
+            return None
         # a setting of uv's own, such as `target`, may have sent them elsewhere without a word
+        into = ["--python", str(self.python)]
         name = self.metadata()["project"]["name"]
         asked = [self.call([uv, "--no-config", "pip", *ask, *into]) for ask in (["show", name], ["check"])]
         return None if asked == [None, None] else "its settings keep packages out of .venv"
 
     def has_extra(self, name: str) -> bool:
         """True if the packages of one of EXTRAS are there, in any version."""
-        site = "Lib/site-packages" if os.name == "nt" else "lib/*/site-packages"
-        return all(any(self.venv.glob(f"{site}/{module}/__init__.py")) for module in EXTRAS[name].packages.values())
+        return all(map(self.has_module, EXTRAS[name].packages.values()))
+
+    def has_module(self, module: str) -> bool:
+        """True if the environment has a package that is imported by this name."""
+        return any((site / module / "__init__.py").exists() for site in site_packages(self.venv))
 
     def add_extra(self, name: str) -> str | None:
         """Install one of EXTRAS. Returns None, or why that failed."""
@@ -312,7 +406,7 @@ class Environment:
                 if self.has_extra(name) and not unfinished_mark(self.venv, name).exists():
                     return None  # another kernel was quicker
                 self.write_constraints()
-                return self.install_extra(name, working_uv())
+                return self.install_extra(name, self.find_uv())
         except OSError as error:
             return reason_of(str(error))
 
@@ -340,8 +434,7 @@ class Environment:
         mark.touch()
         reason = None
         if uv:
-            install = [uv, "pip", "install", "--quiet", "--python", str(self.python), *arguments]
-            reason = self.call([*install, "--reinstall"] if half_copied else install)
+            reason = self.uv_install(uv, [*arguments, "--reinstall"] if half_copied else arguments)
             half_copied = half_copied or _may_have_copied(reason)
         if not uv or reason or not self.has_extra(name):
             pips_reason = self.pip_install([*arguments, "--ignore-installed"] if half_copied else arguments)
@@ -392,17 +485,24 @@ def enter(arguments: Sequence[str]) -> int | None:
     process is replaced, so that its id, its terminal and its signals stay the caller's; Windows gets a child
     process, and its exit status is returned.
     """
-    environment = Environment(tests=arguments[0] == "test")
+    is_quick_run = list(arguments) == ["test"]
+    environment = Environment(tests=arguments[0] == "test" and not is_quick_run, quick_tests=is_quick_run)
     python = environment.ensure()
-    if inside(environment) and not any(os.environ.get(name) for name in FOREIGN_MODULES):
+    own_path = python_path(environment.root)
+    in_place_of_link = {"PYTHONPATH": own_path} if environment.link_fault else {}
+    if inside(environment) and all(os.environ.get(name, "") in ("", own_path) for name in FOREIGN_MODULES):
+        if environment.link_fault:
+            say(f"This command works, but VS Code and pytest won't find the course in .venv. {environment.link_fault}")
+            os.environ.update(in_place_of_link)
         if arguments[0] in ("lab", "test"):
             environment.finish_extras()
         return None
     command = [str(python), "-m", "dslab", *arguments]
+    variables = command_environment() | in_place_of_link
     sys.stdout.flush()
     if os.name != "nt":
-        os.execve(command[0], command, command_environment())
-    child = subprocess.Popen(command, env=command_environment())
+        os.execve(command[0], command, variables)
+    child = subprocess.Popen(command, env=variables)
     while True:
         try:
             return child.wait()

@@ -6,6 +6,8 @@ import ast
 import os
 import shutil
 import subprocess
+import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 from dslab import moved
@@ -112,17 +114,29 @@ def command_environment() -> dict[str, str]:
     return variables | {"PIP_USER": "0"}  # `user = true` in pip's file would fail in every environment
 
 
+def base_python() -> str:
+    """Return the Python that runs this, outside any environment."""
+    return str(getattr(sys, "_base_executable", None) or sys.executable)
+
+
 def pip_environment(python: Path) -> dict[str, str]:
+    """As `variables_of_pip`, for the pip that is installed for a Python."""
+    return variables_of_pip([str(python), "-m", "pip"])
+
+
+def variables_of_pip(pip: Sequence[str]) -> dict[str, str]:
     """The variables that pip runs with: of its own settings only those that say how to reach packages.
 
     They may stand in files of the system and the user and in variables; pip itself says which there are.
     """
     variables = command_environment()
-    ask = [str(python), "-m", "pip", "--disable-pip-version-check", "config", "list"]
-    answer = subprocess.run(ask, capture_output=True, text=True, errors="replace", env=variables)
-    variables = {name: value for name, value in variables.items() if not name.startswith("PIP_")}
+    ask = [*pip, "--disable-pip-version-check", "config", "list"]
+    plainly = {"PYTHONIOENCODING": "utf-8", "PIP_QUIET": "0"}  # a quiet pip lists nothing
+    answer = subprocess.run(ask, capture_output=True, encoding="utf-8", errors="replace", env=variables | plainly)
+    kept = {f"PIP_{name.replace('-', '_').upper()}" for name in REACHING}  # even if pip could not answer
+    variables = {name: value for name, value in variables.items() if name in kept or not name.startswith("PIP_")}
     if Path(variables.get("SSL_CERT_FILE", "")).is_file():
-        variables["PIP_CERT"] = variables["SSL_CERT_FILE"]  # as uv reads it
+        variables.setdefault("PIP_CERT", variables["SSL_CERT_FILE"])  # as uv reads it
     for section in ("global", "install", ":env:"):  # the later ones overrule
         for line in answer.stdout.splitlines():
             name, _, value = line.partition("=")
@@ -168,13 +182,16 @@ def version_of(python: Path) -> str | None:
 def working_uv() -> str | None:
     """The path of a uv that starts, or None: a version manager may leave a stub that does not."""
     path = shutil.which("uv")
-    if path is None:
-        return None
+    return path if path and is_uv(path) else None
+
+
+def is_uv(program: str) -> bool:
+    """Whether a program starts, and says that it is uv."""
     try:
-        answer = subprocess.run([path, "--version"], capture_output=True, text=True, timeout=60)
+        answer = subprocess.run([program, "--version"], capture_output=True, timeout=60)
     except (OSError, subprocess.TimeoutExpired):
-        return None
-    return path if answer.returncode == 0 and answer.stdout.startswith("uv ") else None
+        return False
+    return answer.returncode == 0 and answer.stdout.startswith(b"uv ")
 
 
 moved.keep_names(__name__, {"dslab.locks": "take_lock"})

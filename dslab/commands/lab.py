@@ -19,6 +19,7 @@ from dslab.commands.environment import ROOT, Environment, SetupError, say
 from dslab.commands.ready import course_around
 from dslab.commands.surroundings import (
     cannot_write,
+    lead_to_course,
     lead_to_this_python,
     page_for_browser,
     place_for_settings,
@@ -139,6 +140,8 @@ def serve(taken: socket.socket, browser: bool) -> int:
         say("No browser can be opened here: open the address below yourself")
         browser = False
     spare_proxies()
+    if Environment().can_be_made():
+        lead_to_course()
     notebooks = prepare_notebooks()
     root = notebooks if notebooks.is_dir() else notebooks.parent
     reason = cannot_write(root)

@@ -34,7 +34,19 @@ def for_extra(metadata: Mapping[str, Any], name: str) -> list[str]:
 
 def for_tests(metadata: Mapping[str, Any]) -> list[str]:
     """The requirements that only tests have."""
-    return list(metadata.get("dependency-groups", {}).get("test", []))
+    return _group(metadata, "test")
+
+
+def for_quick_tests(metadata: Mapping[str, Any]) -> list[str]:
+    """The requirements that the quick run adds to those of the first start."""
+    return _group(metadata, "quick-test")
+
+
+def _group(metadata: Mapping[str, Any], name: str) -> list[str]:
+    requirements = []
+    for entry in metadata.get("dependency-groups", {}).get(name, []):
+        requirements += [entry] if isinstance(entry, str) else _group(metadata, entry["include-group"])
+    return requirements
 
 
 def _optional(metadata: Mapping[str, Any]) -> list[str]:

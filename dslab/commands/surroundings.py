@@ -10,6 +10,7 @@ from collections.abc import Iterator, MutableMapping
 from pathlib import Path
 
 from dslab.commands.environment import ROOT, say
+from dslab.commands.link import linked_folders
 
 ENOUGH = 64 * 1024  # bytes; a full disk may still take a small file
 BASHRC = Path(__file__).with_name("terminal.bash")
@@ -77,6 +78,12 @@ def page_for_browser(port: int) -> Path | None:
         os.close(os.open(page, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
         return page
     return None
+
+
+def lead_to_course() -> None:
+    """Let kernels and terminals find the course without the link in `.venv`, which iCloud may hide at any moment."""
+    folders = [*linked_folders(ROOT), *os.environ.get("PYTHONPATH", "").split(os.pathsep)]
+    os.environ["PYTHONPATH"] = os.pathsep.join(dict.fromkeys(filter(None, folders)))
 
 
 def lead_to_this_python() -> list[str] | None:

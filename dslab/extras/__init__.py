@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.places import ROOT
+from dslab.terminal import command_line
 
 VENV = ROOT / ".venv"
 COLAB_MARK = Path(sys.prefix, "dslab-colab.installed")  # made by the first cell of a notebook for Colab
@@ -76,7 +77,8 @@ def is_installed(name: str) -> bool:
 def how_to_install(name: str) -> str:
     """What to do about a missing extra, as the end of a sentence."""
     if can_install():
-        return f"run `python3 -m dslab fetch {name}` in the course's folder"
+        command = command_line(f"fetch {name}")
+        return f"run `{command}` in the course's folder"
     packages = " ".join(EXTRAS[name].packages)
     return f"run `pip install {packages}` for this Python, or on a hub ask its administrator to do so"
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -17,11 +18,12 @@ class SelectionHook(BuildHookInterface):
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Fill in hatchling's tables of files. An editable install gives nothing out, so nothing is searched."""
-        if version == "editable":
-            build_data["shared_data"][_EXTENSIONS] = _SHARED
-            return
         sys.path.insert(0, self.root)
         try:
+            if version == "editable":
+                build_data["shared_data"][_EXTENSIONS] = _SHARED
+                self._add_link(build_data)
+                return
             names = self._selected(Path(self.root))
         finally:
             sys.path.remove(self.root)
@@ -33,6 +35,20 @@ class SelectionHook(BuildHookInterface):
                 build_data["force_include"][path] = f"dslab/{name.removeprefix('dslab/')}"
                 if name.startswith(f"{_EXTENSIONS}/"):
                     build_data["shared_data"][path] = _SHARED + name.removeprefix(_EXTENSIONS)
+
+    def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
+        """Remove the temporary file of the link."""
+        if version == "editable":
+            self._scratch.cleanup()
+
+    def _add_link(self, build_data: dict[str, Any]) -> None:
+        """Add our own `.pth` file. That of hatchling is UTF-8, which Python on Windows may misread."""
+        from dslab.commands.link import LINK_NAME, link_content
+
+        self._scratch = tempfile.TemporaryDirectory()
+        link = Path(self._scratch.name, LINK_NAME)
+        link.write_bytes(link_content(Path(self.root)))
+        build_data["force_include"][str(link)] = LINK_NAME
 
     def _selected(self, root: Path) -> list[str]:
         from dslab.commands.course.files import RELEASED, SOURCES, names_below, read
