@@ -72,7 +72,9 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
     from jupyterlab.labapp import LabApp
     from traitlets import default
 
-    class Files(AsyncLargeFileManager):
+    from dslab.widgets.png_on_save import PngOnSave
+
+    class Files(PngOnSave, AsyncLargeFileManager):
         """The notebooks' folder. The solutions are not listed; authors open them by their path."""
 
         async def get(self, path: str, *arguments: Any, **options: Any) -> Any:
