@@ -12,6 +12,7 @@ from typing import Any
 
 from dslab.pasted import parse_toml
 from dslab.places import PACKAGE
+from dslab.terminal import command_line
 
 OUTLINE = Path("data", "outline.json")
 COURSE_DATA = Path("data", "course.json")
@@ -134,7 +135,8 @@ def why_outdated(folder: Path = PACKAGE.parent / "notebooks") -> str | None:
     with suppress(OSError, ValueError):  # the build names the mistake
         if not file.is_file() or (_course_data(folder).get("made_from") == choice_digest(folder) and _read(folder)):
             return None
-    return f'{file} or a part.toml has changed since the last build: run "python -m dslab build --changed" first'
+    build = command_line("build --changed")
+    return f'{file} or a part.toml has changed since the last build: run "{build}" first'
 
 
 def _course_data(folder: Path) -> dict[str, Any]:

@@ -10,6 +10,7 @@ import shutil
 import sys
 from pathlib import Path
 
+from dslab.host import current_request
 from dslab.places import ROOT
 
 _OLDEST_MINOR = 11
@@ -26,8 +27,9 @@ def command_line(arguments: str) -> str:
 
 def _python() -> str:
     with contextlib.suppress(OSError):  # the current folder is gone, or a sandbox hides the programs
-        folder = ROOT if "ipykernel" in sys.modules else Path.cwd().resolve()
-        if folder == ROOT and (ROOT / "pyproject.toml").is_file():
+        folder = Path.cwd().resolve()
+        in_course = folder.is_relative_to(ROOT) if current_request() else folder == ROOT
+        if in_course and (ROOT / "pyproject.toml").is_file():
             # Here any Python finds the course. That of .venv would not do after the advice to delete .venv.
             base = getattr(sys, "_base_executable", sys.executable)
             return _name_on_path(Path(base)) or _quote(base)
@@ -36,9 +38,8 @@ def _python() -> str:
 
 def _name_on_path(base: Path) -> str | None:
     """Return the usual name of a Python that is new enough. `base` is this Python, outside its environment."""
-    folders = os.get_exec_path()
-    if sys.prefix != sys.base_prefix:  # `lab` and editors put the environment on PATH, but a new terminal does not
-        folders = [folder for folder in folders if Path(folder).parent != Path(sys.prefix)]
+    # `lab` and editors put a virtual environment on PATH, which a new terminal does not have.
+    folders = [folder for folder in os.get_exec_path() if not os.access(Path(folder).parent / "pyvenv.cfg", os.F_OK)]
     names = ["python3", "python", f"python3.{sys.version_info.minor}"]
     if sys.platform == "win32":
         names = ["py", "python", "python3"]

@@ -32,6 +32,7 @@ from dslab.authoring.style import advice
 from dslab.contents import COURSE_DATA, why_outdated
 from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
+from dslab.terminal import command_line
 from dslab.widgets.png import add_pngs
 
 LIST = PACKAGE / "notebooks.sha256"
@@ -185,7 +186,8 @@ def list_notebooks(folder: Path = NOTEBOOKS) -> str:
 
 def _check(source: Source, committed: Path, all_mutants: bool) -> list[str]:
     """What is wrong with a committed notebook and its exercises."""
-    remedy = f'run "python -m dslab build {source.name}" and commit what it writes'
+    build = command_line(f"build {source.name}")
+    remedy = f'run "{build}" and commit what it writes'
     if not committed.parent.is_dir():
         return [f"{committed.name} is not there: {remedy}"]
     fresh = _executed(source, committed.parent)
@@ -253,7 +255,7 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
         return [], True  # the mistake is reported when its source is built, and must not stop the others
     if options.check:
         for name in outdated:
-            print(f'{course.folder / name} is out of date: run "python -m dslab build" and commit what it writes',
+            print(f'{course.folder / name} is out of date: run "{command_line("build")}" and commit what it writes',
                   file=sys.stderr)
         return [], not outdated
     if options.changed or COURSE_DATA in outdated:

@@ -10,6 +10,7 @@ from dslab.authoring.course import PART_NAME
 from dslab.authoring.folders import LESSON, all_sources_in, is_workshop, notebook_name
 from dslab.authoring.settings import suggestion
 from dslab.outputs import replace_file
+from dslab.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')
@@ -46,7 +47,7 @@ def write_new_part(folder: Path, place: str) -> str:
     if not (section / name / "part.toml").exists():
         replace_file(section / name / "part.toml", _SETTINGS)
     return (f"{section / name / LESSON}: written\nIn {folder / 'source' / 'course.toml'}, {step}. "
-            'Then run "python -m dslab build --changed".')
+            f'Then run "{command_line("build --changed")}".')
 
 
 def _section_folder(folder: Path, name: str) -> Path:

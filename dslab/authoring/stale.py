@@ -12,6 +12,7 @@ from dslab.authoring.edits import find_edit, last_built
 from dslab.authoring.folders import notebook_place
 from dslab.authoring.notebooks import is_locked, is_prediction, student_notebook
 from dslab.authoring.source import read_source
+from dslab.terminal import command_line
 
 
 def _from_source(notebook: Any) -> list[Any]:
@@ -58,5 +59,6 @@ def why_stale(folder: Path) -> str | None:
     names: dict[str, list[str]] = {}
     for name, reason in _reasons(folder).items():
         names.setdefault(reason, []).append(name)
-    return "\n".join(f"{', '.join(group)}: the notebook {reason}; run `python -m dslab build {' '.join(group)}` first"
+    build = command_line("build")
+    return "\n".join(f"{', '.join(group)}: the notebook {reason}; run `{build} {' '.join(group)}` first"
                      for reason, group in names.items()) or None

@@ -59,7 +59,7 @@ class Found:
 
 PARTS = {
     "python": Part(("python3", "python"), "everything", "python.org, or your system's packages"),
-    "uv": Part(("uv",), "a faster set-up", "`pip install uv`, or docs.astral.sh/uv"),
+    "uv": Part(("uv",), "tests of the set-up, which otherwise fetches its own", "`pip install uv`, or docs.astral.sh/uv"),
     "git": Part(("git",), "tests of a fresh clone", "git-scm.com; Debian: git"),
     "node": Part(("node", "nodejs"), "tests of the widgets' JavaScript", "nodejs.org; Debian: nodejs"),
     "npm": Part(("npm",), "tests of the widgets' JavaScript", "comes with Node.js; Debian: npm"),
@@ -91,7 +91,7 @@ PARTS = {
     "openssl": Part(("openssl",), "tests of our TLS server", "openssl.org; Debian: openssl", ask="version"),
     "bash": Part(("bash",), "the tests of binder/", "your system's packages; Windows: Git Bash"),
     "nc": Part(("nc.openbsd", "nc"), "talking to your own server", "macOS has it; Debian: netcat-openbsd", ask=""),
-    "java": Part((), "ZooKeeper and Kafka", "labs 6 and 7 install it at first use, or `python3 -m dslab fetch java`"),
+    "java": Part((), "ZooKeeper and Kafka", how_to_fetch("java")),
     "haproxy": Part(
         ("haproxy",),
         "a real load balancer in the fault-tolerance notebook, and grading its exercise",

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from dslab.host import current_host, current_request, has_extension
 from dslab.places import ROOT
+from dslab.terminal import command_line
 
 NEEDED = ("anywidget", "ipywidgets", "matplotlib", "networkx", "numpy")
 VERSION = "notebooks/.version"  # the package's version, where notebooks travel without pyproject.toml
@@ -26,9 +27,9 @@ _WHERE = {
     "vscode": "You are in VS Code. Choose this kernel in each notebook, and allow the download of the widgets' script.",
     "colab": 'You are in Colab, which forgets your ticks and files. To keep answers, choose "Save a copy in Drive".',
 }
-_INSTALL = "Close this and run `python3 -m dslab lab` in the course's folder; it installs everything."
+_INSTALL = "Close this and run `{lab}` in the course's folder; it installs everything."
 _INSTALL_IN = {
-    "vscode": "Run `python3 -m dslab lab` once in the course's folder, and then choose its .venv as the kernel.",
+    "vscode": "Run `{lab}` once in the course's folder, and then choose its .venv as the kernel.",
     "colab": "Open your lecturer's link for Colab, and run the notebook's first cell.",
 }
 
@@ -104,7 +105,8 @@ def _host_advice() -> str:
 def ready() -> None:
     """Says whether everything is here, and how to run, check, restore and hand in with this editor."""
     if lacking := missing():
-        print(f"Not here: {', '.join(lacking)}. {_INSTALL_IN.get(current_host(), _INSTALL)}")
+        advice = _INSTALL_IN.get(current_host(), _INSTALL).format(lab=command_line("lab"))
+        print(f"Not here: {', '.join(lacking)}. {advice}")
         return
     print(_upgrade_advice() or "Ready: this Python has everything that the notebooks need.")
     if current_request().get("content", {}).get("allow_stdin"):  # a person asks: a build's output names no host

@@ -80,7 +80,7 @@ def test_a_built_notebook_is_stable_and_passes_strict_nbval(course, capfd):
     said = capfd.readouterr().err
     assert (
         'cell "sum-add-statement" differs in its text' in said
-        and "python -m dslab build 01-small-sum" in said
+        and " -m dslab build 01-small-sum" in said
     )
 
 

@@ -97,7 +97,7 @@ def test_a_notebook_that_is_older_than_its_source_is_not_released(tmp_path, monk
     (tmp_path / source).write_text((ROOT / source).read_text("utf-8").replace(" the ", " The "), "utf-8")
     monkeypatch.setattr("dslab.commands.course.release.ROOT", tmp_path)
     assert commands.main(["release", "--course", str(tmp_path / "out")]) != 0 and not (tmp_path / "out").exists()
-    assert "`python -m dslab build 00-start-here` first" in capsys.readouterr().err
+    assert " -m dslab build 00-start-here` first" in capsys.readouterr().err
 
 
 def test_a_release_can_be_set_up_and_has_no_sources(released):

@@ -19,7 +19,7 @@ def test_names_what_is_missing_and_what_to_do(capsys, monkeypatch):
     monkeypatch.setattr(module, "NEEDED", ("no_such_package", "sys"))
     ready()
     said = capsys.readouterr().out
-    assert said.startswith("Not here: no_such_package. ") and "`python3 -m dslab lab`" in said
+    assert said.startswith("Not here: no_such_package. ") and " -m dslab lab`" in said
 
 
 def test_is_not_ready_for_newer_notebooks(tmp_path, capsys, monkeypatch):

@@ -70,7 +70,7 @@ def counting(pieces):
 
 def test_the_bar_counts_every_byte_and_afterwards_no_network_is_needed(repository):
     _, asked = repository
-    assert "`python3 -m dslab fetch zookeeper` (0 MB)" in installed.why_not("zookeeper") and not asked
+    assert " -m dslab fetch zookeeper` (0 MB)" in installed.why_not("zookeeper") and not asked
     found = installed.provide("zookeeper", counting(pieces := []))
     assert sum(pieces) == 0 and len(pieces) > 3
     assert found.version == "3.9.0" and {one.name: one.read_bytes() for one in jars.folder().iterdir()} == CONTENT

@@ -15,6 +15,7 @@ from dslab.commands.course.files import RELEASED, CourseError, Files, is_local, 
 from dslab.commands.course.git import ask, git, upstream
 from dslab.commands.course.given import Given, from_json, given_in, given_until
 from dslab.commands.course.installed import installed_notebooks
+from dslab.terminal import command_line
 
 MAX_FILES = 20_000
 MAX_BYTES = 200_000_000
@@ -137,5 +138,5 @@ def fetch_origin(folder: Path) -> Course:
         return _course(files, set())
     raise CourseError(
         f"{folder} is not a Git clone, so say where the newer course is:"
-        " `python -m dslab update FROM`, with a folder, a zip file or a Git address"
+        f" `{command_line('update FROM')}`, with a folder, a zip file or a Git address"
     )

@@ -9,6 +9,7 @@ from dslab.commands.course.files import PACKAGE, RELEASED, Files, for_students, 
 from dslab.commands.course.given import State, given_in
 from dslab.commands.environment import say
 from dslab.commands.ready import VERSION, installed_version
+from dslab.terminal import command_line
 
 
 def installed_notebooks() -> Files:
@@ -30,4 +31,4 @@ def copy_notebooks(folder: Path) -> None:
             write(folder / name, data)
         say(f"Copied the course's notebooks to {folder / 'notebooks'}: your work is kept there")
     if not given_in(files) <= state.received:
-        say("The installed course has other notebooks: `python -m dslab update` brings them and keeps your answers")
+        say(f"The installed course has other notebooks: `{command_line('update')}` brings them and keeps your answers")

@@ -34,6 +34,7 @@ from dslab.contents import read_outline, why_outdated
 from dslab.disk_space import why_no_room
 from dslab.grading.reading import regions
 from dslab.outputs import Output, OutputError
+from dslab.terminal import command_line
 
 
 def refuse_solutions(files: Files) -> None:
@@ -65,7 +66,8 @@ def _report_plan(notebooks: Path) -> Iterator[str]:
 
     with suppress(BuildError):  # the next build names the mistake
         if (page := teaching_page_of(notebooks)) and page != (notebooks / "README.md").read_text("utf-8-sig"):
-            yield 'The tables of notebooks/README.md are out of date: "python -m dslab build --changed" renews them.'
+            build = command_line("build --changed")
+            yield f'The tables of notebooks/README.md are out of date: "{build}" renews them.'
 
 
 def release_course(root: Path, folder: Path, package: bool, solutions: Solutions | None = None,

@@ -38,6 +38,7 @@ from dslab.commands.ready import course_around, is_newer, version_at, version_in
 from dslab.commands.trust import LIST, trust_notebooks
 from dslab.disk_space import why_no_room
 from dslab.locks import take_lock
+from dslab.terminal import command_line
 
 
 def _back_up(folder: Path, plan: Plan) -> Path:
@@ -104,7 +105,8 @@ def _update(folder: Path, course: Course) -> list[str]:
         lines.append(f"The course is updated. A backup of every file that was replaced or removed is in {backup}")
         lines.append("If a notebook is open, choose File > Reload Notebook from Disk, and restart its kernel.")
         if {"requirements.txt", "pyproject.toml"} & plan.changes.keys() and (folder / ".venv").is_dir():
-            lines.append("The course needs other packages now: stop JupyterLab, and run `python3 -m dslab lab` again.")
+            lab = command_line("lab")
+            lines.append(f"The course needs other packages now: stop JupyterLab, and run `{lab}` again.")
     State(given, updated=state.updated or bool(plan.changes)).save(folder)
     if course.commit:
         fast_forward(folder, course.commit)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from dslab import extras
 from dslab.sim import DslabError
+from dslab.terminal import command_line
 
 from . import jars
 from .runtime import Java, find_java
@@ -114,12 +115,21 @@ def provide_java(name: str) -> Java:
 
 
 def how_to_fetch(name: str) -> str:
-    """The command that brings a system's jars, with their size."""
+    """Says how to get "java" or a system of PRODUCTS. Names `fetch` only where that can help."""
+    variable = f"DSLAB_{name.upper()}"
+    if os.name != "posix":
+        return "on Windows, run the course in WSL"
+    if os.environ.get(variable) == "none" or (name == "java" and os.environ.get(variable)):
+        return f"remove the variable {variable}"
+    if name == "java":
+        return f"labs 6 and 7 install it at first use, or `{command_line('fetch java')}`"
+    if os.environ.get("DSLAB_JAVA"):
+        return f"let DSLAB_JAVA name Java {PRODUCTS[name].java} or newer, and run {_command(name)}"
     return f"run {_command(name)}"
 
 
 def _command(name: str) -> str:
-    return f"`python3 -m dslab fetch {name}` ({sum(jar.size for jar in jars.pinned(name)) / 1e6:.0f} MB)"
+    return f"`{command_line('fetch')} {name}` ({sum(jar.size for jar in jars.pinned(name)) / 1e6:.0f} MB)"
 
 
 def _java_for(name: str, install: bool = False) -> Java:

@@ -14,6 +14,7 @@ from IPython.display import display
 
 from dslab.contents import CELLS, Exercise, Notebook, course_folder, read_data, read_outline
 from dslab.sim import DslabError
+from dslab.terminal import command_line
 
 from ..shell import notebook_shell
 from .answers import last_run, normalized, saved_answer
@@ -51,7 +52,8 @@ def _groups_named(name: str) -> Groups:
     folder = course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
     course, cells = read_outline(folder), read_data(folder, CELLS)
     if not course or any(notebook.name not in cells for notebook in course):
-        raise DslabError("the course's folder `data` is incomplete: get it back with `python -m dslab update`")
+        raise DslabError(f"the folder `data` is incomplete: get it back with `{command_line('update')}`"
+                         " in the course's folder")
     groups: Groups = {}
     known = []
     for notebook in course:

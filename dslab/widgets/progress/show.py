@@ -28,6 +28,7 @@ from dslab.contents import Exercise, Notebook, course_folder, read_contents, rea
 from dslab.host import cell_id, has_extension
 from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE
+from dslab.terminal import command_line
 
 from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
 from .answers import Run, digest, is_model_answer, last_run, normalized, saved_answer
@@ -54,7 +55,8 @@ class Progress:
         course, contents = read_outline(folder), read_contents(folder)
         by_name = {one.name: one for one in course}
         if not course:
-            raise DslabError("the file data/outline.json is missing: get it back with `python -m dslab update`")
+            raise DslabError(f"the file data/outline.json is missing: get it back with `{command_line('update')}`"
+                             " in the course's folder")
         if notebook and notebook not in by_name:
             raise DslabError(f"there is no notebook {notebook!r} in this course: choose from {', '.join(by_name)}")
         self.notebook = notebook

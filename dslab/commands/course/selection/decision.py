@@ -15,6 +15,7 @@ from dslab.commands.course.selection import hand_ins, signatures
 from dslab.commands.course.selection.secret_text import Secrets, secrets_in
 from dslab.commands.course.selection.unpacking import UnreadableError, members_of
 from dslab.outputs import record_of
+from dslab.terminal import command_line
 
 PUBLIC = "source/public.txt"  # the lecturer's list of files that only look secret
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
@@ -238,7 +239,7 @@ class _Selector:
         if reason and name not in self.public:
             remedy = "Take that text out"
             if name in self.built:
-                remedy = f"Run `python -m dslab build {Path(name).stem}`, and see that no cell shows that text"
+                remedy = f"Run `{command_line('build')} {Path(name).stem}`, and see that no cell shows that text"
             self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is no secret, {_SEE}"
 
     def _hold_files_of_hand_ins(self) -> None:
@@ -254,7 +255,7 @@ class _Selector:
 
 def notebook_fault(name: str, data: bytes) -> str:
     """Say why one of the course's notebooks can't go out and what to do, or return ""."""
-    notebook, build = parse(data), f"`python -m dslab build {Path(name).stem}`"
+    notebook, build = parse(data), f"`{command_line('build')} {Path(name).stem}`"
     if notebook is None or key(notebook, "kind") != "student":
         return f"{name} is not a notebook that `build` made for students: move it elsewhere, and run {build}"
     remedy = f"run {build} first, which keeps your version in a copy that students don't get"
