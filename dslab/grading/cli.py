@@ -16,6 +16,7 @@ from typing import Any, NoReturn
 from tqdm import tqdm
 
 from dslab.arguments import Parser, whole
+from dslab.contents import OUTLINE, read_outline
 from dslab.disk_space import why_no_room
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
@@ -29,7 +30,7 @@ from dslab.grading.running.batch import Graded, OwnAnswersError, grade_class
 from dslab.grading.running.dask_executor import Cluster
 from dslab.grading.running.executors import ClassroomError, Here, Machine
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
-from dslab.grading.self_grade import standing
+from dslab.grading.self_grade import CAN_FORK, standing, working_layers
 from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
@@ -38,7 +39,9 @@ from dslab.marks.reports_folder import reports_folder
 from dslab.marks.text import points_text
 from dslab.memory import free_bytes
 from dslab.outputs import OutputError
+from dslab.places import ROOT
 from dslab.sandbox import confinement
+from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
 from dslab.sandbox.toolchains import why_exposed
 from dslab.services.confined import how_to_install
 
@@ -138,11 +141,14 @@ def _layers(machine: Machine, allow_reduced: bool) -> tuple[str, ...]:
     working = tuple(layer.name for layer in layers if layer.works)
     if why := confinement.why_too_reduced(working):
         raise UsageError(f"{why}. This machine has {confinement.why_reduced(layers)}")
+    if not working and not allow_reduced:
+        raise UsageError(f"hand-ins cannot be isolated here: {NO_ISOLATION}. To grade safely, {USE_LINUX}. "
+                         "If you trust every hand-in, give --allow-reduced")
     if (why := confinement.why_reduced(layers)) and not allow_reduced:
         raise UsageError(f"hand-ins cannot be isolated fully: {why}. To grade Python answers with less isolation, "
                          "give --allow-reduced")  # fmt: skip
     if not working:
-        print("hand-ins are not isolated here: each can read and change all your files", file=sys.stderr)
+        print(f"hand-ins are not isolated here: {NO_ISOLATION}", file=sys.stderr)
     return working
 
 
@@ -279,8 +285,29 @@ def _standing(path: Path, timeout: float) -> tuple[list[str], str]:
         return [], str(error)
 
 
+def _is_in_own_course(path: Path) -> bool:
+    """Whether a notebook lies beside those that `lab` opens. A hand-in's own copy of the course does not count."""
+    for course in (ROOT, Path.cwd(), *Path.cwd().parents):
+        notebooks = course / "notebooks"
+        if os.path.isfile(notebooks / OUTLINE):
+            folders = {notebooks, *((notebooks / notebook.place).parent for notebook in read_outline(notebooks))}
+            if path.resolve().parent in {folder.resolve() for folder in folders}:
+                return True
+    return False
+
+
+def _why_not_run(found: Found, allow_reduced: bool) -> str:
+    """Says why a notebook is not checked as the user's own; "" if it is."""
+    if found.entry is not None:
+        return "this is a zip file: unpack it and give the .ipynb file"
+    if found.problem or allow_reduced or working_layers() or _is_in_own_course(found.path):
+        return found.problem
+    return ("not run, because it is not beside your course's notebooks, and here it could read and change all your "
+            "files. If it is your own work, give --allow-reduced. For hand-ins, see dslab/docs/grading.md")
+
+
 def _own(options: argparse.Namespace) -> int:
-    """Prints where each notebook stands; 1 if one of them could not be read."""
+    """Prints where each notebook stands; 1 if one of them could not be read, or was not run."""
     readable = True
     processes = Processes(worker.close)
     try:
@@ -289,10 +316,10 @@ def _own(options: argparse.Namespace) -> int:
         everything = [found for found in everything if not found.upload or found.place.name not in loose]
         wanted = [one for one in everything if not is_course_folder(one) and not is_program_folder(one, everything)]
         for found in wanted or everything:
-            lines, problem = [], found.problem
-            if found.entry is not None:
-                problem = "this is a zip file: unpack it and give the .ipynb file"
-            if not problem:
+            lines, problem = list[str](), _why_not_run(found, options.allow_reduced)
+            if not problem and not CAN_FORK:
+                lines, problem = _standing(found.path, options.timeout)
+            elif not problem:
                 try:
                     lines, problem = processes.call(_standing, found.path, options.timeout)
                 except (CallError, DiedError) as error:
@@ -330,8 +357,8 @@ def run(options: argparse.Namespace) -> int:
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
         print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)
         return 2
-    if not hasattr(os, "fork"):
-        print("grading needs Linux, macOS or WSL 2; the checks in the notebook itself run everywhere", file=sys.stderr)
+    if options.assignment is not None and not CAN_FORK:
+        print(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To grade a class, {USE_LINUX}", file=sys.stderr)
         return 2
     try:
         with _stoppable():

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import groupby
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules, read_file, top_level, written_files
@@ -26,6 +28,7 @@ from dslab.grading.running.merge import merge
 from dslab.grading.scoring.newer_python import python_warning
 from dslab.grading.scoring.points import grade_notebook
 from dslab.grading.scoring.shipped_solutions import BUILDS
+from dslab.grading.without_fork.in_process import ENDLESS, Job, run_in_process
 from dslab.limits import ANSWER_SECONDS
 from dslab.marks.assignment import Assignment, total
 from dslab.marks.results import Check
@@ -33,6 +36,8 @@ from dslab.sandbox import confinement
 from dslab.services.confined import MachineError
 from dslab.services.idle import describe_stopped
 
+IN_BROWSER = sys.platform == "emscripten"
+CAN_FORK = hasattr(os, "fork") and not IN_BROWSER
 _SENTENCES = 2
 _NO_VIRTUAL_TIME = re.compile("the program can't run in virtual time: .*")  # as `dslab.programs.program` says it
 
@@ -98,6 +103,26 @@ def _lost_checks(assignment: Assignment) -> list[str]:
     return [name for name in assignment.expected if name not in present and not name.startswith(elective)]
 
 
+def working_layers() -> tuple[str, ...]:
+    """Returns the layers of the sandbox that a student's own check gets here."""
+    return tuple(layer.name for layer in confinement.probe() if layer.works) if CAN_FORK else ()
+
+
+def _limits_warning(layers: Collection[str]) -> str:
+    """Names the grader's limits that a check behind these layers applies loosely or not at all; "" if none."""
+    is_limited = {
+        "time": CAN_FORK,
+        "memory": "rlimits" in layers,
+        "files": "mount" in layers or "landlock" in layers,
+        "the network": "net" in layers or "seccomp" in layers,
+    }
+    loose = [subject for subject, limited in is_limited.items() if not limited]
+    if not loose:
+        return ""
+    subjects = f"{', '.join(loose[:-1])} and {loose[-1]}" if len(loose) > 1 else loose[0]
+    return f"The grader may give fewer points, because it has stricter limits on {subjects}."
+
+
 class OwnNotebook:
     """A student's notebook, which is both assignment and hand-in. Raises HandInError if it can't be graded.
 
@@ -128,9 +153,34 @@ class OwnNotebook:
                     if not isinstance(source, str) for name in source.files]
         return sorted({*self.modules.files, *programs} - written.keys())
 
-    def grade(self, timeout: float = ANSWER_SECONDS, on_cell: Callable[[str], object] = str) -> list[Check]:
-        """Runs the visible checks in the grader's processes, as far as they fit into the server's memory."""
-        layers = tuple(layer.name for layer in confinement.probe() if layer.works)
+    def grade(self, timeout: float = ANSWER_SECONDS, on_cell: Callable[[str], object] = str,
+              endless: Collection[str] = ()) -> list[Check]:
+        """Runs the visible checks, as much like the grader as this machine allows.
+
+        Args:
+            on_cell: gets the id of each cell that begins.
+            endless: the cells that the student has skipped. The page offers that only where there is no `fork`.
+        """
+        if CAN_FORK:
+            return self._grade_with_fork(timeout, on_cell)
+        return self.score(partial(self._run_without_fork, on_cell, set(endless)), timeout)
+
+    def _run_without_fork(self, on_cell: Callable[[str], object], endless: set[str], assignment: Assignment,
+                          answers: Mapping[str, str], own: Sequence[str], seconds: float, **_: object) -> worker.Ran:
+        job = Job(assignment, answers, own, self.modules, self.beside, endless)
+        if IN_BROWSER:  # it has no processes, so the page keeps the time
+            with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+                notes = run_in_process(job, Path(folder), on_cell)
+        else:
+            from dslab.grading.without_fork.supervised import run_supervised  # a browser has no psutil
+
+            notes = run_supervised(job, seconds, on_cell)
+        self.not_run |= notes.not_run
+        return notes.as_ran()
+
+    def _grade_with_fork(self, timeout: float, on_cell: Callable[[str], object]) -> list[Check]:
+        """Runs the checks in the grader's processes, as far as they fit into the server's memory."""
+        layers = working_layers()
         worker.place(self.beside, layers)
         self.not_run |= {exercise: f"{title} is not installed" for exercise, title in lacking(self.assignment).items()}
         unused = {*self.not_run, *merge(self.assignment, self.notebook).untouched}
@@ -149,8 +199,12 @@ class OwnNotebook:
         return [check for check in checks if not budget.is_to_blame(check)]
 
     def remark(self) -> str:
-        """Warns of code that needs a newer Python, and says what was stopped or left out for lack of memory."""
+        """Warns of code that needs a newer Python, and says what was stopped or left out."""
         sentences = [python_warning(self.assignment, merge(self.assignment, self.notebook), self.modules)]
+        if any(why not in (NO_ROOM, ENDLESS) and exercise not in self.assignment.electives
+               for exercise, why in self.not_run.items()):
+            sentences.append("What was not run here still counts when your work is graded. "
+                             "To try such an answer, run its check cells in the notebook.")
         if self.stopped:
             sentences.append(describe_stopped(self.stopped))
         if NO_ROOM in self.not_run.values():
@@ -205,17 +259,34 @@ class OwnNotebook:
                 "text": "this check is no longer in the notebook; the grader has its own copy"}
         return [*rows.values(), *(lost | {"title": name} for name in _lost_checks(self.assignment))]
 
+    def unchecked_points(self, checks: list[Check]) -> float:
+        """Returns the points of the visible checks that this machine has not judged."""
+        judged = {check["id"] for check in checks}
+        return total(cell.points for cell in self.assignment.checks if cell.id not in judged and not cell.page)
+
     def summary(self, checks: list[Check]) -> str:
-        """Says how many points the visible checks give, and what can give more."""
+        """Says how many points the visible checks give, and what can give more. What was not run comes first."""
         if all(check.elective for check in self.assignment.checks) and not self.assignment.total:
             return "All exercises of this notebook are elective, so it counts in no mark."
         seen = total(check["max_points"] for check in checks if "page" not in check)
         read = total(check["max_points"] for check in checks if "page" in check)
-        text = f"You have {total(check['points'] for check in checks):g} of the {seen:g} visible points."
-        if (more := round(self.assignment.total - seen - read, 6)) > 0:
-            others = " and those not run here" if self.not_run or _lost_checks(self.assignment) else ""
-            text += f" Hidden checks{others} can give {more:g} more."
-        return f"{text} What you write can give {read:g} more." if read else text
+        earned, unchecked = total(check["points"] for check in checks), self.unchecked_points(checks)
+        if unchecked and not seen:
+            return "Nothing could be checked here, so your visible points are not known."
+        if unchecked:
+            sentences = [f"Only a part could be checked here: the checks for {unchecked:g} of the "
+                         f"{seen + unchecked:g} visible points were not run. The others give you {earned:g} "
+                         f"of their {seen:g}."]
+        else:
+            sentences = [f"You have {earned:g} of the {seen:g} visible points."]
+        if (more := round(self.assignment.total - seen - unchecked - read, 6)) > 0:
+            others = " and those not run here" if _lost_checks(self.assignment) else ""
+            sentences.append(f"Hidden checks{others} can give {more:g} more.")
+        if read:
+            sentences.append(f"What you write can give {read:g} more.")
+        if warning := _limits_warning(working_layers()):
+            sentences.append(warning)
+        return " ".join(sentences)
 
 
 def standing(path: Path, timeout: float = ANSWER_SECONDS) -> list[str]:
@@ -234,7 +305,8 @@ def standing(path: Path, timeout: float = ANSWER_SECONDS) -> list[str]:
     counted = [check for check in checks if "page" not in check and not check.get("elective")]
     passed = sum(check["status"] == "passed" for check in counted)
     count = len(counted) + len(_lost_checks(own.assignment))
-    lines.append((f"visible checks: {passed} of {count} passed. " if count else "") + own.summary(checks))
+    tally = f"visible checks: {passed} of {count} passed. " if count and not own.unchecked_points(checks) else ""
+    lines.append(tally + own.summary(checks))
     if note := own.remark():
         lines.append(note)
     if waiting := sorted({check["exercise"] for check in counted if check["status"] == "missing"}):

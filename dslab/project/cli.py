@@ -32,6 +32,7 @@ from dslab.project.service_file import ServiceFileError, services
 from dslab.project.start import new_project, search_team, tell_failing_runs
 from dslab.project.team import ProjectError, Team, read_team
 from dslab.sandbox import confinement
+from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
 from dslab.sandbox.toolchains import why_exposed
 from dslab.services.confined import MachineError
 from dslab.sim import DslabError
@@ -160,7 +161,8 @@ def _class(options: argparse.Namespace) -> int:
     if not options.seed or not options.out:
         raise ProjectError("--teams needs --seed S, which you choose after the hand-in, and --out FOLDER")
     if not (isolation := _isolation()):
-        raise ProjectError("judging a class needs Linux or WSL 2")
+        raise ProjectError(f"projects cannot be isolated here: {NO_ISOLATION}. So judging a class needs Linux, even "
+                           f"with --allow-reduced: {USE_LINUX}")
     working = [layer.name for layer in confinement.probe() if layer.works]
     if why := confinement.why_too_reduced(working) or why_exposed([options.folder, options.out]):
         raise ProjectError(why)

@@ -114,6 +114,8 @@ def why_reduced(layers: Sequence[Layer]) -> str:
     """Says which of these layers are missing, why the first is, and what to do; "" if all work."""
     if all(layer.works for layer in layers):
         return ""
+    if sys.platform != "linux" and not any(layer.works for layer in layers):
+        return f"no isolation for hand-ins: {remedies.NO_ISOLATION}. To grade safely, {remedies.USE_LINUX}"
     missing = isolation([layer.name for layer in layers if layer.works]).removeprefix("reduced: ")
     why = next(layer.why for layer in layers if not layer.works)
     return f"{missing}. {why}".rstrip(". ")

@@ -11,6 +11,8 @@ MANUAL = "dslab/docs/preparing-a-grading-machine.md"
 DOCKER_OPTIONS = ("--cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined"
                   " --security-opt systempaths=unconfined")
 IN_DOCKER = f"in Docker, start the container with `{DOCKER_OPTIONS}`"
+NO_ISOLATION = "each can read and change all your files, and use your network"
+USE_LINUX = f'use Linux, WSL 2 or the course\'s container in .devcontainer (see "In a container" in {MANUAL})'
 _CLOSED = "root's sandbox can't read"
 # Settings of Linux: the value that forbids user namespaces, and one that allows them.
 _SETTINGS = {

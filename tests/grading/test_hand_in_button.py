@@ -21,9 +21,9 @@ from dslab.grading.self_grade import OwnNotebook, standing
 
 needs_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 WITHOUT_PROCESSES = """import json, sys
-from dslab.grading import hand_in_button as button
+from dslab.grading import hand_in_button as button, self_grade
 told = {}
-button.CAN_FORK, button._tell = False, told.update
+self_grade.CAN_FORK, self_grade.IN_BROWSER, button._tell = False, True, told.update
 button.check(*sys.argv[1:])
 print(json.dumps(told))"""
 ANSWER, RIGHT = "start-echo-exercise", "def echo_back(command):\n    return command"

@@ -4,6 +4,7 @@ import { answerOf, isCheck, sourceOf } from "../exercises.js";
 import { checkNotebook, runFresh } from "./check.js";
 import { ONLY_NOTEBOOK, STYLE, describeZip, notChecked, openDialog, sum, zipName } from "./dialog.js";
 import { encode, findProjects, projectFiles, readFiles } from "./files.js";
+import { withSavedPngs } from "./pictures.js";
 import { queueSaves, saveForOtherTabs, saveWork } from "./save.js";
 import { zip } from "./zip.js";
 
@@ -24,9 +25,9 @@ async function handInAnswers({ lab, panel, view, folder, name, cells, notebook, 
   };
   view.offer(alone, ONLY_NOTEBOOK, onDownload);
   requireSaved();
-  const { rows, summary, remark } = await checkNotebook(lab, panel, view, (names) => { packed ??= pack(names); });
+  const { rows, summary, remark, partial } = await checkNotebook(lab, panel, view, (names) => { packed ??= pack(names); });
   await packed;
-  score = { points: sum(rows, "points"), of: sum(rows, "of") };
+  if (!partial) score = { points: sum(rows, "points"), of: sum(rows, "of") };
   if (isDownloaded) note(score);
   const cellOf = (exercise) => answerOf(cells, exercise)
     ?? cells.find((cell) => cell.id === exercise || cell.getMetadata("dslab")?.exercise === exercise);
@@ -82,10 +83,11 @@ async function handIn(lab, panel) {
   const name = localPath.split("/").at(-1), folder = path.slice(0, -name.length);
   if (!way) return openDialog("Hand in").finish(`${name} has nothing to hand in.`);
   const unsaved = await saveWork(lab.app, panel, folder); // first, since this may have a question of its own
+  const notebook = unsaved.includes(path) ? model.toJSON() : await withSavedPngs(model.toJSON(), lab.app.serviceManager.contents, path);
   if (document.querySelector("dialog.dslab-hand-in")) return undefined; // a double click
   const view = openDialog(way === handInProject ? "Hand in your project" : `Hand in ${name}`);
   const work = {
-    lab, panel, view, folder, name, unsaved, cells: [...model.cells], notebook: encode(JSON.stringify(model.toJSON(), null, 1)),
+    lab, panel, view, folder, name, unsaved, cells: [...model.cells], notebook: encode(JSON.stringify(notebook, null, 1)),
     goTo: (cell) => cell && (() => commands.execute("dslab:go-to", { path, cell: cell.id })),
     note: (score) => commands.execute("dslab:note-hand-in", { path, ...score }),
     requireSaved() {
