@@ -84,3 +84,17 @@ def test_a_published_notebook_exports_to_html_with_the_picture_and_to_latex_with
     for name, content in made["outputs"].items():
         picture = Image.open(io.BytesIO(content)).convert("L")
         assert name in latex and picture.width > 300 and picture.getextrema()[0] < 60
+
+
+def test_a_run_without_a_front_end_draws_no_png(notebook: Any) -> None:
+    assert set(notebook.cells[1].outputs[0].data) == {"text/plain", "image/svg+xml", VIEW}
+
+
+def test_an_export_that_runs_the_cells_itself_has_the_picture() -> None:
+    config = PyFileConfigLoader("nbconvert.cfg", str(Path(dslab.__file__).parent / "widgets")).load_config()
+    config.SVG2PDFPreprocessor.inkscape = "no-such-program"
+    config.ExecutePreprocessor.enabled = True
+    fresh = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(cell) for cell in CELLS[:2]])
+    latex, made = LatexExporter(config).from_notebook_node(fresh)
+    (name,) = made["outputs"]
+    assert name.endswith(".png") and name in latex
