@@ -13,9 +13,10 @@ from dslab.extras import EXTRAS
 from tests.browser.assertions import expect
 from tests.browser.test_first_minute import crash_the_leader
 from tests.lite.test_lesson import answer
-from tests.newcomer import FIRST, Terminal, grading_line, try_lab
 from tests.places import ROOT
 from tests.sections import section
+from tests.student_day import FIRST, grading_line, try_lab
+from tests.terminal import Terminal
 from tests.thorough import only_thorough
 
 pytestmark = [pytest.mark.needs("uv"), pytest.mark.timeout(900),

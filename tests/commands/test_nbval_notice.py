@@ -1,4 +1,4 @@
-"""What a plain run of nbval says at its end. tests/newcomer.py tries the installed copy of the plugin."""
+"""What a plain run of nbval says at its end. tests/student_day.py tries the installed copy of the plugin."""
 
 import subprocess
 import sys
