@@ -5,22 +5,25 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+# The event is part of the group, so that a push does not cancel a full run.
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        stage: [newcomer, quick, kafka, services, grading, browser, library, notebooks, newest-python, checks]
+    timeout-minutes: 150
+    env:
+      # Weekly and by hand, everything runs. Pushes and pull requests get the selection for a landing.
+      SIZE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,30 +34,32 @@ jobs:
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # Ubuntu's Chromium is a snap, which the sandbox can't run. This image is Debian 12 with a recent Node.js.
       # Debian has no geckodriver, so the runner lends its own.
-      - name: Run the stage
+      - name: Run the stages
         run: |
-          docker run --rm --init --shm-size 2g --env CI --volume "$PWD":/checkout:ro \
+          docker run --rm --init --shm-size 2g --env CI --env SIZE --volume "$PWD":/checkout:ro \
             --volume "$GECKOWEBDRIVER/geckodriver":/usr/local/bin/geckodriver:ro \
             --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
             --security-opt systempaths=unconfined node:22-bookworm bash -ec '
               apt-get update -qq
               apt-get install -y -qq python3-venv
               cp -r /checkout /course
-              /course/.ci/run ${{ matrix.stage }}'
+              /course/.ci/run $SIZE'
 
-  first-notebook:
+  laptops:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
+        # The oldest Python, and the newest for which every pinned package has a wheel.
+        python: ["3.11", "3.14"]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.14"
-      - name: Set up, and run notebook 00
-        run: python -m dslab test --nbval notebooks/00-start-here.ipynb
+          python-version: ${{ matrix.python }}
+      - name: Play a student's day
+        run: python -m tests.student_day
