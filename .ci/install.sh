@@ -91,7 +91,7 @@ install_optimised_environment() {
     if "$PYTHON" -m sysconfig | grep -e --enable-optimizations >/dev/null; then return; fi
     version=$("$PYTHON" -c 'import sysconfig; print(sysconfig.get_python_version())')
     install_uv && install_python "$version" && "$TOOLS/python$version/bin/python" -c \
-        'from dslab.commands.environment import Environment; Environment(tests=True).ensure()' &&
+        'from dslab.commands.environment import Environment; Environment(quick_tests=True).ensure()' &&
         spare_garbage_collections ".venv/lib/python$version/site-packages"
 }
 

@@ -18,7 +18,7 @@ from dslab.commands.test import IN_BROWSER
 
 TOPS = ("dslab", "tests")
 AFFECT_ALL = {"pyproject.toml", "requirements.txt", "tests/conftest.py"}
-# Building any notebook rewrites these, and the quick run checks them.
+# Building any notebook rewrites these, and the fast tests check them.
 GENERATED = {"notebooks/source/built.txt",
              "dslab/notebooks.sha256", "notebooks/data/outline.json", "notebooks/data/course.json",
              "notebooks/data/cells.json", "notebooks/data/notes.json", "notebooks/glossary.md"}

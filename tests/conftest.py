@@ -21,8 +21,7 @@ import pytest
 
 MISSING = [name for name in ("dslab", "hypothesis", "pytest_timeout", "xdist") if not find_spec(name)]
 TIMEOUT_SECONDS = 300
-ALL_SLOW = re.compile(rb"(?m)^pytestmark = \[?\s*pytest\.mark\.(slow|needs)\b")
-ONLY_KAFKA = ("kafka", "not thorough and kafka")
+ONLY_KAFKA = ("kafka", "not thorough and kafka", "not thorough and landing and kafka")
 MARKS_KAFKA = re.compile(rb'mark\.kafka|needs\([^)]*"kafka"|each_notebook\(')
 QUICK_BY_DEFAULT = pytest.StashKey[bool]()
 
@@ -32,6 +31,7 @@ else:
     from hypothesis import HealthCheck, settings
     from hypothesis.internal.conjecture import providers
 
+    from dslab import extras
     from dslab.authoring.course import read_course
     from dslab.authoring.folders import notebook_name
     from dslab.commands.components import why_missing
@@ -42,9 +42,15 @@ else:
     from dslab.services.confined import after_hand_in
     from tests.changes import Changes
     from tests.hard_timeout import HardTimeout
+    from tests.selection.lists import selection_of
+
+    QUICK_TESTS, LANDING_TESTS = selection_of("quick"), selection_of("landing")
 
     settings.register_profile("dslab", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow])
     settings.load_profile("dslab")
+    # Hypothesis would draw constants from all loaded modules, so a test's examples would depend on the other tests
+    # of its run. It has no setting against that.
+    providers.is_local_module_file = lambda _: False
 
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:  # a shell's background job; what a test starts must hear Ctrl-C
     signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -95,20 +101,25 @@ def pytest_configure(config: pytest.Config) -> None:
     if not has_choice and config.args_source is not pytest.Config.ArgsSource.ARGS:
         config.option.markexpr = QUICK
         config.stash[QUICK_BY_DEFAULT] = True
-    if config.option.markexpr == QUICK:  # Hypothesis has no setting against parsing every loaded module for constants
-        providers.is_local_module_file = lambda _: False
+    if config.option.markexpr == QUICK:
+        extras._install = _refuse_extra
     gc.set_threshold(200_000)  # most traces are garbage before one is looked through
 
 
+def _refuse_extra(name: str) -> str:
+    pytest.fail(f"A quick test may not install {name}: move its line to tests/selection/never_quick.txt")
+
+
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Spare the quick run the import of files whose tests are all slow, and Kafka's run those that have none for it."""
+    """Spare the quick run and Kafka's run the import of files that have no test for them."""
     if config.option.markexpr in ONLY_KAFKA and collection_path.match("test_*.py"):
         return None if MARKS_KAFKA.search(collection_path.read_bytes()) else True
     if MISSING or config.option.markexpr != QUICK:
         return None
-    if collection_path == Path(__file__).with_name("browser"):
+    place = Path(os.path.relpath(collection_path, config.rootpath)).as_posix()
+    if collection_path.is_dir() and not QUICK_TESTS.reaches(place):
         return True
-    if collection_path.match("test_*.py") and ALL_SLOW.search(collection_path.read_bytes()):
+    if collection_path.match("test_*.py") and not QUICK_TESTS.tests_in(place):
         return True
     return None
 
@@ -127,11 +138,18 @@ def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, o
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     if QUICK_BY_DEFAULT in config.stash:
-        terminalreporter.line("Left out: the slow tests. Name a file, use -m, or run `python3 -m dslab test --all`.")
+        terminalreporter.line("Left out: all but the quick tests. Name a file, use -m, or run "
+                              "`python3 -m dslab test --all`.")
+    failures = [*terminalreporter.getreports("error"), *terminalreporter.getreports("failed")]
+    if not MISSING and any("ModuleNotFoundError" in failure.longreprtext for failure in failures):
+        terminalreporter.line("The quick run installs only the packages that it needs. `python3 -m dslab test FILE` "
+                              "installs those of all tests.")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Add the markers that follow from others."""
+    """Add the markers that follow from others, and from the lists in tests/selection/."""
+    if MISSING:
+        return
     if _file(item).startswith("tests/browser/"):
         item.add_marker(pytest.mark.needs("chromium"))
     if "kafka" in _arguments(item, "needs"):
@@ -140,6 +158,10 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         raise pytest.UsageError(f"Kafka's run would overlook {item.nodeid}: write `pytest.mark.kafka` in its file")
     if any(mark.name in ("needs", "kafka") for mark in item.iter_markers()):
         item.add_marker("slow")
+    if item.nodeid in QUICK_TESTS:
+        item.add_marker("quick")
+    if item.nodeid in LANDING_TESTS or item.get_closest_marker("quick") or not item.get_closest_marker("slow"):
+        item.add_marker("landing")
     if item.get_closest_marker("public_data") and (reason := why_missing("shared-data")):
         item.add_marker(pytest.mark.skip(reason=reason), append=False)
 
@@ -152,7 +174,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if report := config.getoption("passed_in"):
         passed = passed_tests(report)
         _deselect(config, items, {item for item in items if _name_in_report(item) in passed})
-    if config.option.markexpr == QUICK:  # none is long, and the first two would compile all of Jupyter side by side
+    if MISSING or config.option.markexpr == QUICK:  # none is long, and workers would compile Jupyter side by side
         return
     places = {f"tests/{file}": place for place, file in enumerate(LONGEST)}
     items.sort(key=lambda item: places.get(_file(item), len(LONGEST)))
@@ -171,7 +193,7 @@ def _name_in_report(item: pytest.Item) -> str:
 def _is_chosen(item: pytest.Item, changes: Changes) -> bool:
     if not (item.get_closest_marker("slow") or item.get_closest_marker("thorough")):
         return True
-    if _file(item).startswith(READ_EVERYTHING):
+    if _file(item).startswith(READ_EVERYTHING) or item.get_closest_marker("quick"):
         return True
     in_browser = bool({"chromium", "browser", "node"} & set(_arguments(item, "needs")))
     return changes.affect(_file(item), _arguments(item, "notebook"), in_browser)

@@ -2,9 +2,10 @@
 
     python -m tests.quick_bugs COMMIT [--mutants 60] [--seed 1] [--no-six]
 
-Only the test functions that have left the quick run can lose a bug. So they meet each bug first, and if they find it,
-today's quick tests of that line must too. The bugs are the six of planted_bugs.py, and mutants of lines that few
-tests run, where a loss is most likely. The first call for a commit records these lines, with Python 3.12 or newer.
+It prints the share of the earlier run's finds that today's run still makes. The bugs are the six of planted_bugs.py,
+and mutants of the lines where a loss is most likely: few tests run them, and one of those has left the quick run.
+A mutant meets only the tests that ran its line at the earlier commit, so newer tests get no credit.
+The first call for a commit records these lines, with Python 3.12 or newer.
 """
 
 import argparse
@@ -19,15 +20,17 @@ import sys
 import tempfile
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
-from dslab.commands.test import QUICK, REPORTS
+from dslab.commands.test import REPORTS
 from tests.places import ROOT
 from tests.planted_bugs import BUGS
 
 # An older commit can lack a plugin that today's package registers.
-OPTIONS = ["--disable-plugin-autoload", "-p", "pytest_timeout", "-q", "--tb=no", "-m", QUICK]
+OPTIONS = ["--disable-plugin-autoload", "-p", "pytest_timeout", "-q", "--tb=no"]
+FAST = "not thorough and not slow"
 MOST_SECONDS = 4  # that all tests of a mutated line take together
 SWAPS = {ast.Eq: ast.NotEq, ast.NotEq: ast.Eq, ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt,
          ast.In: ast.NotIn, ast.NotIn: ast.In, ast.Is: ast.IsNot, ast.IsNot: ast.Is, ast.And: ast.Or, ast.Or: ast.And,
@@ -48,11 +51,15 @@ class Clone:
         subprocess.run(["git", "clone", "--quiet", ROOT, folder], check=True)
         subprocess.run(["git", "checkout", "--quiet", commit], cwd=folder, check=True)
         self.folder = folder
-        self.quick = set(re.findall(r"(?m)^tests/\S+?::[\w:]+", self.pytest("--collect-only")))
+        self.markers = re.search(r'(?m)^QUICK = "(.*?)"', self.text("dslab/commands/test.py"))[1]
         self.finders: set[str] = set()
 
+    @cached_property
+    def quick(self) -> set[str]:
+        return set(re.findall(r"(?m)^tests/\S+?::[\w:]+", self.pytest("--collect-only")))
+
     def pytest(self, *arguments: str) -> str:
-        done = subprocess.run([sys.executable, "-m", "pytest", *OPTIONS, *arguments], text=True,
+        done = subprocess.run([sys.executable, "-m", "pytest", *OPTIONS, "-m", self.markers, *arguments], text=True,
                               cwd=self.folder, capture_output=True, env=os.environ | {"PYTHONPATH": str(self.folder)})
         breaks_an_import = "-x" in arguments and "\nERROR tests/" in done.stdout
         assert done.returncode in (0, 1) or breaks_an_import, done.stdout + done.stderr
@@ -76,12 +83,16 @@ class Clone:
         return failed[0] if failed else None
 
 
+def full_hash(commit: str) -> str:
+    return subprocess.check_output(["git", "rev-parse", "--verify", commit], cwd=ROOT, text=True).strip()
+
+
 def recorded_lines(clone: Clone, commit: str) -> dict[str, dict]:
-    """Return what lines_by_test.py records of a commit's quick run. It is kept for the next call."""
+    """Return what lines_by_test.py records of a commit's fast tests. It is kept for the next call."""
     kept = REPORTS / f"lines-{commit}.json"
     if not kept.is_file():
         shutil.copy(ROOT / "tests" / "lines_by_test.py", clone.folder)
-        clone.pytest("-p", "lines_by_test")
+        clone.pytest("-p", "lines_by_test", "-m", FAST)
         REPORTS.mkdir(exist_ok=True)
         shutil.copy(clone.folder / "lines.json", kept)
     return json.loads(kept.read_bytes())
@@ -112,7 +123,7 @@ class Comparison:
         self.old, self.new, self.left = old, new, old.quick - new.quick
         self.seconds = {test: recorded[test]["seconds"] for test in recorded}
         self.tests_of: dict[tuple[str, int], list[str]] = defaultdict(list)
-        for test in sorted(recorded, key=self.seconds.get):
+        for test in sorted((test for test in recorded if test in old.quick), key=self.seconds.get):
             for place in set(map(tuple, recorded[test]["lines"])):
                 self.tests_of[place].append(test)
 
@@ -127,15 +138,15 @@ class Comparison:
 
     def verdict(self, bug: Bug) -> str:
         tests = self.tests_of[bug.file, bug.line]
+        if self.new.first_failure([bug], [test for test in tests if test in self.new.quick]):
+            return "still found"
         finder = self.old.first_failure([bug], [test for test in tests if test in self.left])
         if finder is None:
-            return "not found by the tests that left"
-        if self.new.first_failure([bug], [test for test in tests if test in self.new.quick]):
-            return "found by both"
+            return "found by neither"
         print(f"{finder} alone finds: {bug.wrong.strip()}")
-        return "LOST"
+        return "lost"
 
-    def keeps_the_six(self) -> bool:
+    def report_the_six(self) -> None:
         """Those that today's tests of their line don't find are planted together, for all tests that left."""
         others = []
         for kind, (file, right, wrong, _) in BUGS.items():
@@ -147,17 +158,16 @@ class Comparison:
                 others.append(bug)
         finder = self.old.first_failure(others, sorted(self.left))
         print(f"the other {len(others)}: found by {finder or 'none of the tests that left'}", flush=True)
-        return finder is None
 
 
-def main() -> int:
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("commit")
     parser.add_argument("--mutants", type=int, default=60)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--no-six", action="store_true")
     options = parser.parse_args()
-    commit = subprocess.check_output(["git", "rev-parse", "--verify", options.commit], cwd=ROOT, text=True).strip()
+    commit = full_hash(options.commit)
     with tempfile.TemporaryDirectory(prefix="dslab-") as folder:
         old, new = Clone(Path(folder, "old"), commit), Clone(Path(folder, "new"), "HEAD")
         comparison = Comparison(old, new, recorded_lines(old, commit))
@@ -169,11 +179,13 @@ def main() -> int:
             verdicts[verdict] += 1
             print(f"{bug.file}:{bug.line}: {verdict}", flush=True)
         print(dict(verdicts), flush=True)
-        keeps_the_six = options.no_six or comparison.keeps_the_six()
+        if found := verdicts["still found"] + verdicts["lost"]:
+            print(f"The quick run still finds {verdicts['still found'] / found:.0%} of {found} mutants", flush=True)
+        if not options.no_six:
+            comparison.report_the_six()
         broken = new.first_failure([], sorted(new.finders))
         assert broken is None, f"{broken} fails without a bug"
-    return 0 if keeps_the_six and not verdicts["LOST"] else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

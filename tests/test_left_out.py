@@ -75,16 +75,24 @@ def test_the_rest_runs_what_the_quick_run_skipped_and_not_what_it_passed(sample,
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("hidden", "arguments", "said"), [
-    ("nothing", [], "Left out: the slow tests"),
+    ("nothing", [], "Left out: all but the quick tests"),
     ("nothing", [], "2 deselected, 1 xfailed"),
-    ("nothing", ["test_sample.py"], "1 passed, 1 skipped"),
+    ("nothing", ["tests/test_sample.py"], "1 passed, 1 skipped"),
+    ("nothing", ["tests/test_sample.py", "-m", "landing"], "2 deselected, 1 xfailed"),
+    ("nothing", ["tests/test_unlisted.py"], "`python3 -m dslab test FILE` installs"),
     ("nothing", ["-k", "is_there"], "1 passed"),
-    ("hypothesis", ["test_sample.py"], "The tests need hypothesis. Run `python3 -m dslab test`"),
+    ("hypothesis", ["tests/test_sample.py"], "The tests need hypothesis. Run `python3 -m dslab test`"),
     ("hypothesis", ["-p", "nbval.plugin", "--nbval", "."], "no tests ran"),
 ])
 def test_plain_pytest(sample, tmp_path, hidden, arguments, said):
-    (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers =\n slow\n needs\n", "utf-8")
-    program = f"import sys, pytest; sys.path.insert(0, {str(ROOT)!r}); sys.modules[{hidden!r}] = None; pytest.main()"
+    (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers =\n slow\n needs\n quick\n landing\n", "utf-8")
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "test_sample.py").rename(tmp_path / "tests/test_sample.py")
+    (tmp_path / "tests/test_unlisted.py").write_text("import not_installed" if "-k" not in arguments else "", "utf-8")
+    (tmp_path / "quick.txt").write_text("test_sample.py\n    test_known_to_fail", "utf-8")
+    program = (f"import sys, pytest; sys.path.insert(0, {str(ROOT)!r}); sys.modules[{hidden!r}] = None\n"
+               f"from tests.selection.lists import LISTS; LISTS['quick'] = [{str(tmp_path / 'quick.txt')!r}]\n"
+               "pytest.main()")
     done = subprocess.run([sys.executable, "-c", program, "--disable-plugin-autoload", *arguments], cwd=tmp_path,
                           capture_output=True, text=True)
     assert said in done.stdout + done.stderr

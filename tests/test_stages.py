@@ -1,4 +1,4 @@
-"""Every test belongs to a stage, and CI runs every stage."""
+"""Every test belongs to a stage, a full run of CI has every stage, and a landing has its selection."""
 
 import os
 import shutil
@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from dslab.commands.course.files import is_for_students
-from dslab.commands.stages import FOLDERS, STAGES, paths_of
+from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_workers
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
@@ -53,17 +53,42 @@ def ci(tmp_path):
     return run
 
 
+def results_of(done):
+    return dict(line.split()[:2] for line in done.stdout.rpartition("===")[2].splitlines()[1:])
+
+
 @needs_linux
 @pytest.mark.parametrize("failing", ["nothing", "newcomer", "browser", "notebooks", "newest-python", "checks"])
 def test_all_stages_run_and_any_failure_fails_the_whole(ci, failing):
-    done = ci(failing=failing)
-    results = dict(line.split()[:2] for line in done.stdout.rpartition("===")[2].splitlines()[1:])
-    hosted = yaml.safe_load((ROOT / WORKFLOW).read_bytes())["jobs"]["linux"]["strategy"]["matrix"]["stage"]
-    assert results == {stage: "FAILED" if stage == failing else "passed" for stage in hosted}
+    done = ci("full", failing=failing)
+    stages = {"newcomer", "quick", "newest-python", *STAGES} - {LANDING}
+    assert results_of(done) == {stage: "FAILED" if stage == failing else "passed" for stage in stages}
     assert done.returncode == (failing != "nothing")
     assert "call -m dslab test\n" in done.stdout
-    for stage in STAGES:
+    for stage in stages.intersection(STAGES):
         assert done.stdout.count(f"--rest --stage {stage}\n") == 1
+
+
+@needs_linux
+@pytest.mark.parametrize("failing", ["nothing", "newcomer", "checks", "landing"])
+def test_a_landing_runs_its_selection_and_any_failure_fails_it(ci, failing):
+    done = ci(failing=failing)
+    stages = ("newcomer", "quick", "checks", "landing")
+    assert results_of(done) == {stage: "FAILED" if stage == failing else "passed" for stage in stages}
+    assert done.returncode == (failing != "nothing")
+
+
+def test_the_hosted_workflow_has_a_scheduled_full_run():
+    workflow = yaml.safe_load((ROOT / WORKFLOW).read_bytes())
+    assert "schedule" in workflow[True]  # YAML reads the key `on` so
+    assert "'full'" in yaml.safe_dump(workflow["jobs"]["linux"])
+
+
+@pytest.mark.parametrize(("cores", "gigabytes", "workers"), [(1, 8, 1), (6, 8, 6), (64, 64, 8), (64, 1, 2), (4, 0, 1)])
+def test_the_quick_run_uses_the_cores_that_the_memory_allows(monkeypatch, cores, gigabytes, workers):
+    monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
+    monkeypatch.setattr("dslab.memory.free_bytes", lambda: gigabytes * 2**30)
+    assert quick_workers() == workers
 
 
 @needs_linux
@@ -85,8 +110,9 @@ def test_the_stages_run_without_an_optimised_python(ci):
 
 
 @needs_linux
-def test_a_misspelt_stage_is_refused_before_any_runs(ci):
-    done = ci("quick", "browsr")
+@pytest.mark.parametrize("name", ["browsr", "full"])
+def test_a_misspelt_stage_is_refused_before_any_runs(ci, name):
+    done = ci("quick", name)
     assert (done.returncode, done.stdout) == (2, "") and "browser" in done.stderr
 
 

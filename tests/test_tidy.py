@@ -15,7 +15,7 @@ ADVICE = "`python -m tests.tidy` formats new files."
 
 @pytest.fixture(scope="module")
 def tools():
-    """The marker `needs` would take these tests out of the quick run."""
+    """The marker `needs` would make these tests slow, and so take them out of a landing."""
     required = bool(os.environ.get("DSLAB_TEST_ALL"))
     if reason := tidy.why_no_tools(install=required):
         if required:

@@ -24,7 +24,7 @@ def only_thorough(*case):
 
 
 def each_notebook(sources, *usual, real_services=True):
-    """The sources of notebooks as parameters of a test that runs them. Only the first notebook is in the quick run.
+    """The sources of notebooks as parameters of a test that runs them. All but the first notebook are slow.
 
     Args:
         usual: if any are named, the others are marked `thorough`.

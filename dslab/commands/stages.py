@@ -1,5 +1,7 @@
 """Divides the tests into the stages of `python -m dslab test --stage`."""
 
+import os
+
 # Folders of tests/. The stage `library` has all others, so a new folder can't be left out.
 FOLDERS = {
     "services": ("services", "lessons", "live"),
@@ -7,7 +9,18 @@ FOLDERS = {
     "browser": ("browser", "lite", "publishing"),
     "notebooks": ("notebooks",),
 }
-STAGES = ("checks", "kafka", *FOLDERS, "library")
+LANDING = "landing"  # a selection from the other stages: the tests with this marker
+STAGES = ("checks", "kafka", *FOLDERS, "library", LANDING)
+_MOST_WORKERS = 8  # each imports all tests, so more would save no time
+_WORKER_BYTES = 500 * 2**20
+
+
+def quick_workers() -> int:
+    """Return how many processes share the quick run: one for each core, as far as the memory allows."""
+    from dslab.memory import free_bytes
+
+    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return max(1, min(cores, _MOST_WORKERS, free_bytes() // _WORKER_BYTES))
 
 
 def workers_of(stage: str | None) -> int:
@@ -21,7 +34,7 @@ def workers_of(stage: str | None) -> int:
 
 def paths_of(stage: str | None) -> list[str]:
     """Return the arguments with which pytest collects the files of a stage, or all files for None."""
-    if stage is None:
+    if stage is None or stage == LANDING:
         return []
     if stage == "library":
         return [f"--ignore=tests/{folder}" for folders in FOLDERS.values() for folder in folders]

@@ -20,22 +20,25 @@ from dslab.commands.components import find, why_missing
 from dslab.commands.environment import ROOT, SetupError, say
 from dslab.commands.outcomes import Outcome, print_slowest, read_report, summary
 from dslab.commands.outcomes import first_and_count as first_and_count  # released under this module's name too
-from dslab.commands.stages import paths_of, workers_of
+from dslab.commands.stages import LANDING, paths_of, quick_workers, workers_of
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
+from dslab.terminal import command_line
 
 JS_TESTS = ROOT / "tests" / "js"
 REPORTS = ROOT / ".test-reports"
 QUICK_REPORT = REPORTS / "quick" / "pytest.xml"
-QUICK = "not thorough and not slow"  # the markers of the quick run
+QUICK = "not thorough and quick"  # the markers of the quick run
 NO_TESTS_COLLECTED = 5  # pytest's exit status
 # A new worker would begin with the very test that ended the old one. Our summary has what was skipped.
 BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "--max-worker-restart=0", "-rfE")
 IN_BROWSER = (".js", ".ts", ".css")
+_RUN_ALL = command_line("test --all")
 LAST_WORDS = {
-    "quick": "Left out: mypy, the slow tests, JavaScript's tests, browsers, real services,"
-    " and all notebooks but the first.\n"
-    "`python3 -m dslab test --all` runs them, and `--changed` only those that your changes can affect.",
-    "changed": "Left out: the slow tests that these changes can't affect.\n`python3 -m dslab test --all` runs them.",
+    "quick": "This was a selection. Left out: the other fast tests, the slow tests, mypy, JavaScript's tests,"
+    " browsers, real services, and all notebooks but the first.\n"
+    f"`{_RUN_ALL}` runs them, and `--changed` only those that your changes can affect.",
+    "changed": f"Left out: the slow tests that these changes can't affect.\n`{_RUN_ALL}` runs them.",
+    LANDING: "Left out: the slow tests that tests/selection/landing.txt does not name. `.ci/run full` runs them.",
     "all": "`--thorough` adds the slowest tests, and repeats others for every notebook.",
 }
 
@@ -175,6 +178,11 @@ def _side_by_side(checkers: Sequence[Step], tests: Sequence[Step]) -> list[Outco
     return [*checked, *tested]
 
 
+def _quick_tests(reports: Path) -> Outcome:
+    say("Loading the quick tests. Then each dot is a test that has passed.")
+    return pytest("pytest", ["-n", str(quick_workers()), *BY_FILE, "-m", QUICK], strict=False, reports=reports)
+
+
 def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict: bool, reports: Path,
                stage: str | None) -> list[Outcome]:
     """Every step that the changed files can affect, or every step. With a stage, only those that belong to it."""
@@ -194,7 +202,7 @@ def _all_steps(chosen: list[str], marks: str, changed: list[str] | None, strict:
     if changed is None or any(file.endswith(IN_BROWSER) or file.startswith("tests/js/") for file in changed):
         checkers += [partial(npm_script, "lint"), partial(npm_script, "types"), javascript]
     # Kafka's tests run apart, because on a busy machine brokers give each other up.
-    tests: list[Step] = [brokers] if stage in (None, "kafka") else []
+    tests: list[Step] = [brokers] if stage in (None, "kafka", LANDING) else []
     if stage not in ("checks", "kafka"):
         arguments = ["-n", str(workers_of(stage)), *chosen, "-m", f"{marks}not kafka", *paths_of(stage)]
         tests.append(partial(pytest, stage or "pytest", arguments, strict, reports))
@@ -220,8 +228,8 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter
     changed = None if since is None else changed_files(since)
     strict = strict or rest or stage is not None
-    kinds = {"chosen": extra, "changed": since is not None, "rest": rest, "thorough": thorough, "all": strict,
-             "quick": True}
+    kinds = {"chosen": extra, "changed": since is not None, LANDING: stage == LANDING, "rest": rest,
+             "thorough": thorough, "all": strict, "quick": True}
     kind = next(name for name, asked in kinds.items() if asked)
     reports, chosen = REPORTS / kind, []
     reports.mkdir(parents=True, exist_ok=True)
@@ -238,9 +246,11 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
         everything = ["-m", "slow or not slow"] if strict or thorough or chosen else []  # pytest's default is QUICK
         outcomes.append(_timed(partial(pytest, "pytest", [*everything, *chosen, *extra], strict, reports)))
     elif kind == "quick":
-        outcomes.append(_timed(partial(pytest, "pytest", ["-n", "2", *BY_FILE, "-m", QUICK], strict, reports)))
+        outcomes.append(_timed(partial(_quick_tests, reports)))
     else:
         marks = "" if thorough else "not thorough and "
+        if stage == LANDING:
+            marks += f"{LANDING} and "
         outcomes += _all_steps([*BY_FILE, *chosen], marks, changed, strict, reports, stage)
     print_slowest(outcomes, reports.relative_to(ROOT))
     status = summary(outcomes, strict)

@@ -1,7 +1,6 @@
 import pickle
 
 import pytest
-from playwright.sync_api import expect, sync_playwright
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.locks import take_lock
@@ -52,6 +51,8 @@ def publish(built):
 
 @pytest.fixture(scope="module")
 def playwright():
+    from playwright.sync_api import expect, sync_playwright  # the quick run loads this file without Playwright
+
     expect.set_options(timeout=120_000)     # Python starts in this time on a busy machine
     with sync_playwright() as playwright:
         yield playwright
