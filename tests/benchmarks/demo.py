@@ -1,9 +1,9 @@
-"""CPU seconds of `demo` beside those of the quick tests. `demo` may take half as many.
+"""CPU seconds of `demo` beside those of all fast tests. `demo` may take half as many.
 
     python -m tests.benchmarks.demo
 
-Run it on Linux, after one `python -m dslab test`, so that neither side installs anything. A command counts with all
-its descendants, because this process adopts those that a sandbox leaves behind.
+Run it on Linux, after one `python -m dslab test --version`, so that neither side installs anything. A command counts
+with all its descendants, because this process adopts those that a sandbox leaves behind.
 """
 
 import ctypes
@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 
+from dslab.commands.test import BY_FILE
 from tests.builds.counting import cpu_seconds
 from tests.places import ROOT
 
@@ -31,9 +32,9 @@ def main():
         status, demo = measure("demo", folder, "--no-browser")
     if status:
         return "`demo` has failed, so there is nothing to compare"
-    status, quick = measure("test")
-    figures = {"demo_cpu_s": round(demo, 1), "quick_tests_cpu_s": round(quick, 1), "ratio": round(demo / quick, 3)}
-    print(json.dumps(figures | {"quick_tests_passed": status == 0}))
+    status, fast = measure("test", "-n", "2", *BY_FILE, "-m", "not thorough and not slow")
+    figures = {"demo_cpu_s": round(demo, 1), "fast_tests_cpu_s": round(fast, 1), "ratio": round(demo / fast, 3)}
+    print(json.dumps(figures | {"fast_tests_passed": status == 0}))
     return status
 
 
