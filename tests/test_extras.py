@@ -10,6 +10,7 @@ import pytest
 
 from dslab.commands import pins
 from dslab.commands.environment import Environment
+from dslab.commands.link import link_content, python_path
 from dslab.extras import EXTRAS, unfinished_mark
 from dslab.extras.first_import.confluent_kafka import MissingClientError
 from tests.places import ROOT
@@ -36,8 +37,7 @@ def make_environment(course, name):
     """A bare one, linked to the course as an editable install is. Returns its site-packages."""
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", course / name], check=True)
     (site,) = course.glob(f"{name}/lib/*/site-packages")
-    folders = Environment().metadata()["tool"]["hatch"]["build"]["targets"]["wheel"]["dev-mode-dirs"]
-    (site / "course.pth").write_text("".join(f"{course / folder}\n" for folder in folders), "utf-8")
+    (site / "course.pth").write_bytes(link_content(course))
     return site
 
 
@@ -98,6 +98,14 @@ def test_a_client_later_on_the_path_is_found(course):
     site = make_environment(course, "hub")
     (site / "system.pth").write_text("\n".join(map(str, course.parent.glob("index/*-99-*.whl"))), "utf-8")
     assert run(course, IMPORT, "hub") == ("99\n", "")
+
+
+def test_the_first_import_needs_no_link_under_lab(course, monkeypatch):
+    """There the placeholder comes before site-packages, so it must also give way to a client that is installed."""
+    (make_environment(course, ".venv") / "course.pth").unlink()
+    monkeypatch.setenv("PYTHONPATH", python_path(course))
+    assert run(course, IMPORT)[0] == "98\n"
+    assert run(course, IMPORT) == ("98\n", "")
 
 
 def test_the_graders_kernel_installs_nothing(course, monkeypatch):

@@ -134,7 +134,7 @@ class Environment:
     def ensure(self) -> Path:
         """Make the environment if it is missing, unfinished or out of date; return its Python.
 
-        A broken link to the course is repaired, or else described in `link_fault`. It starts no installer.
+        A broken link to the course is repaired, or else described in `link_fault`. That needs no installer.
 
         Raises:
             SetupError: it cannot be made here; the text says what to do.
@@ -155,7 +155,7 @@ class Environment:
                 f"Cannot write {error.filename or self.venv}, because {reason_of(str(error))};"
                 " then run the same command again"
             ) from None
-        self.link_fault = "" if self.link.try_import().finds_course else self.repair_link()
+        self.link_fault = self.repair_link() if self.link.needs_repair() else ""
         return self.python
 
     def repair_link(self) -> str:
@@ -164,7 +164,8 @@ class Environment:
             if self.link.repair():
                 self.tell("Repaired the link from .venv to the course")
                 return ""
-        return self.link.explain(self.link.try_import())
+        trial = self.link.try_import()
+        return "" if trial.finds_course else self.link.explain(trial)
 
     @contextlib.contextmanager
     def alone(self) -> Iterator[None]:

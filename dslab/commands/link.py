@@ -76,7 +76,7 @@ def python_path(root: Path) -> str:
 
 
 def link_content(root: Path) -> bytes:
-    """Return the `.pth` file. It is ASCII, since Python before 3.12.4 reads it in the locale's encoding."""
+    """Return the `.pth` file. It is ASCII, since older Pythons read it in the locale's encoding."""
     lines = []
     for folder in linked_folders(root):
         if folder.isascii() and folder.isprintable() and not folder.endswith(" "):
@@ -114,15 +114,21 @@ class Link:
         reads_link = all(any(_same_file(entry, folder) for entry in path) for folder in linked_folders(self.root))
         return Trial(_same_file(origin, self.root / "dslab" / "__init__.py"), reads_link, origin, error)
 
+    def needs_repair(self) -> bool:
+        """Whether the course is not found, or is found although the link is damaged."""
+        trial = self.try_import()
+        is_linked = trial.reads_link or all(map(self._is_intact, site_packages(self.venv)))
+        return not (trial.finds_course and is_linked)
+
     def repair(self) -> bool:
-        """Write the link again, and the forwarder if Python skips the link. Return whether the course is found then."""
+        """Write the link again, and the forwarder if Python skips the link. Return whether that has helped."""
         for site in site_packages(self.venv):
             with contextlib.suppress(OSError):
                 if not self._is_intact(site):  # a new file would lose the hidden mark, but only for a moment
                     _replace(site / LINK_NAME, link_content(self.root))
             with contextlib.suppress(OSError):
                 self._write_forwarder(site)
-        return self.try_import().finds_course
+        return not self.needs_repair()
 
     def explain(self, trial: Trial) -> str:
         """Return the cause of a failed trial or a skipped link, and its cure. Return "" if all is well."""
