@@ -59,7 +59,7 @@ class Found:
 
 PARTS = {
     "python": Part(("python3", "python"), "everything", "python.org, or your system's packages"),
-    "uv": Part(("uv",), "tests of the set-up, which otherwise fetches its own", "`pip install uv`, or docs.astral.sh/uv"),
+    "uv": Part(("uv",), "tests; the set-up fetches its own", "`pip install uv`, or docs.astral.sh/uv"),
     "git": Part(("git",), "tests of a fresh clone", "git-scm.com; Debian: git"),
     "node": Part(("node", "nodejs"), "tests of the widgets' JavaScript", "nodejs.org; Debian: nodejs"),
     "npm": Part(("npm",), "tests of the widgets' JavaScript", "comes with Node.js; Debian: npm"),
