@@ -2,14 +2,21 @@
 // A hand-in needs them too, because its reader may have no extension, and will not trust it.
 import { textOf } from "../cells.js";
 
-const SVG = "image/svg+xml", PNG = "image/png";
+const SVG = "image/svg+xml",
+  PNG = "image/png";
 
+/** @param {{cells: any[]}} notebook */
 function picturesIn(notebook) {
   const outputs = notebook.cells.flatMap((cell) => cell.outputs ?? []);
   return outputs.filter((output) => output.metadata?.[SVG]?.plays && output.data?.[SVG]).map((output) => output.data);
 }
 
-/** Returns a copy of the notebook, with those of its missing PNGs that the file at `path` has. */
+/**
+ * Returns a copy of the notebook, with those of its missing PNGs that the file at `path` has.
+ * @param {{cells: any[]}} notebook
+ * @param {{get: (path: string, options: object) => Promise<any>}} contents
+ * @param {string} path
+ */
 export async function withSavedPngs(notebook, contents, path) {
   const copy = structuredClone(notebook);
   const missing = picturesIn(copy).filter((data) => !data[PNG]);
