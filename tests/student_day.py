@@ -127,11 +127,19 @@ def try_nbval(student):
     return re.search(r"\d+ passed", said)[0] + "; the grading line fails, then passes"
 
 
+def expect_grade(student, answer, points, verdict, *options):
+    with answered(student, answer):
+        said = student.dslab("grade", FIRST, *options, seconds=GRADING_SECONDS)
+    assert f"You have {points} of the 1 visible points" in said and verdict in said, said
+
+
 def try_grade(student):
-    for answer, points, reason in ((RIGHT, 1, "command: passed"), (WRONG, 0, "None"), (ENDLESS, 0, "loop")):
-        with answered(student, answer):
-            said = student.dslab("grade", FIRST, seconds=GRADING_SECONDS)
-        assert f"You have {points} of the 1 visible points" in said and reason in said, said
+    expect_grade(student, RIGHT, 1, "command: passed")
+    expect_grade(student, WRONG, 0, "command: wrong")
+    if WINDOWS:  # without a sandbox, the check itself stops the loop
+        expect_grade(student, ENDLESS, 0, "a loop that never ends")
+    else:
+        expect_grade(student, ENDLESS, 0, "command: timeout", "--timeout", "2")
     return "1 of 1; a wrong and an endless answer get 0"
 
 
