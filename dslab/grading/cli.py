@@ -289,7 +289,7 @@ def _is_in_own_course(path: Path) -> bool:
     """Whether a notebook lies beside those that `lab` opens. A hand-in's own copy of the course does not count."""
     for course in (ROOT, Path.cwd(), *Path.cwd().parents):
         notebooks = course / "notebooks"
-        if os.path.isfile(notebooks / OUTLINE):
+        if os.access(notebooks / OUTLINE, os.R_OK):
             folders = {notebooks, *((notebooks / notebook.place).parent for notebook in read_outline(notebooks))}
             if path.resolve().parent in {folder.resolve() for folder in folders}:
                 return True

@@ -1,28 +1,43 @@
 """Runs Python on Linux without what the grader misses on Windows or macOS. It says nothing about their kernels."""
 
 import os
+import shutil
 import subprocess
 import sys
 
+from dslab.contents import OUTLINE
 from dslab.places import ROOT
 
-_LOADED = "import os, runpy, sys, psutil, dslab.system_calls\ndslab.system_calls.ABI = None\n"
+MINE = "notebooks/mine.ipynb"
+_NO_SET_UP = "import dslab.commands.main\ndel dslab.commands.main.provide"  # a new Python would leave the imitation
+_NO_LAYERS = "import dslab.system_calls\ndslab.system_calls.ABI = None\n"  # so there is no limit on memory either
+# What each of the command's helpers runs first, and what the command itself adds once the libraries are loaded.
 _IMITATIONS = {
-    "Linux": "import runpy, sys\n",
-    "Windows": _LOADED + "del os.fork\n",
-    # Without layers, Linux sets no limit on memory either. The processes that grade get the layers from this one.
-    "macOS": _LOADED + "import dslab.grading.cli, dslab.project.cli\nsys.platform = 'darwin'\n",
+    "Linux": ("", ""),
+    "Windows": (_NO_LAYERS + "import os\ndel os.fork", ""),
+    "macOS": (_NO_LAYERS, "import nbval.plugin, psutil, dslab.grading.cli, dslab.project.cli\nsys.platform = 'darwin'"),
 }
+
+
+def make_home(parent):
+    """Make a student's copy of the course, without notebooks."""
+    folder = parent / "Université 1"
+    (folder / "notebooks" / OUTLINE).parent.mkdir(parents=True)
+    shutil.copy(ROOT / "notebooks" / OUTLINE, folder / "notebooks" / OUTLINE)
+    return folder
 
 
 def start_on(system, course, *arguments, module="dslab"):
     """Start a module in the course's folder. Its temporary files go to `course/tmp`."""
-    code = _IMITATIONS[system] + f"runpy.run_module({module!r}, run_name='__main__')"
+    everywhere, in_command = _IMITATIONS[system]
+    (course / system).mkdir(exist_ok=True)
+    (course / system / "sitecustomize.py").write_text(everywhere)
+    code = f"import runpy, sys\n{_NO_SET_UP}\n{in_command}\nrunpy.run_module({module!r}, run_name='__main__')"
     (course / "tmp").mkdir(exist_ok=True)
     return subprocess.Popen(
         [sys.executable, "-c", code, *map(str, arguments)],
         cwd=course,
-        env=os.environ | {"PYTHONPATH": str(ROOT), "TMPDIR": str(course / "tmp")},
+        env=os.environ | {"PYTHONPATH": f"{ROOT}:{course / system}", "TMPDIR": str(course / "tmp")},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -1,30 +1,24 @@
 """Without `fork`, `grade` and *Hand in* check one's own notebook within limits, and leave nothing behind."""
 
 import json
-import shutil
 import signal
 import sys
 
 import pytest
 
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.contents import OUTLINE
 
-from .laptops import run_on, start_on
+from .laptops import MINE, make_home, run_on, start_on
 from .test_hand_in_button import RIGHT, instructors, start_here
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="it imitates Windows on Linux")]
-MINE = "notebooks/mine.ipynb"
 IN_C = "sum(range(10**18))"  # holds the GIL, and ignores signals
 HELPER = "subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(600)']).pid"
 
 
 @pytest.fixture
 def home(tmp_path):
-    folder = tmp_path / "Université 1"
-    (folder / "notebooks" / OUTLINE).parent.mkdir(parents=True)
-    shutil.copy(NOTEBOOKS / OUTLINE, folder / "notebooks" / OUTLINE)
-    return folder
+    return make_home(tmp_path)
 
 
 def grade(home, notebook, *options):

@@ -8,7 +8,7 @@ from typing import Any
 
 from dslab.check.exercises.advice import given_advice
 from dslab.grading.scoring.partial_credit import Value
-from dslab.grading.student_process.connection import StudentGone
+from dslab.grading.student_process.connection import OUT_OF_MEMORY, StudentGone
 from dslab.services.confined import MachineError
 
 
@@ -40,6 +40,8 @@ class Feedback:
             line["error"] = next(plainly, type(error).__name__)
             with contextlib.suppress(StudentGone, Exception):
                 line |= self.explain(error, result.info.raw_cell)
+        if gone == OUT_OF_MEMORY:  # the same verdict as where the system refuses the memory
+            line |= {"gone": "", "error": "MemoryError"}
         return line
 
     def note(self, line: dict[str, Any]) -> None:

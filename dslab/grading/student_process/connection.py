@@ -21,12 +21,14 @@ from dslab.check.exercises.modules import Modules
 from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
 from dslab.grading.student_process.idle_events import Idle
+from dslab.grading.student_process.process_size import resident_bytes
 from dslab.limits import ANSWER_MEMORY
 from dslab.sim import errors as sim_errors
 
 # The simulator replaces `time.monotonic` while a node's code runs; these stay what they are.
 _now, _clock = time.monotonic, getattr(time, "clock_gettime", None)  # Windows lacks the second
 _WORKING = {"R", "D"}  # states of a process, see proc(5)
+OUT_OF_MEMORY = "out of memory"  # why a process was ended that the system would have let grow
 SHORT_REPLY = 2000  # bytes
 MALFORMED = (wire_format.WireError, TypeError, ValueError, AttributeError, LookupError)  # from reading a reply
 
@@ -70,9 +72,10 @@ class Connection:
     Args:
         session: what it belongs to.
         channel: to the process. pid: its number.
+        has_memory_limit: whether the system limits its memory. If not, as on macOS, its size is watched from here.
     """
 
-    def __init__(self, session: Owner, channel: Channel, pid: int) -> None:
+    def __init__(self, session: Owner, channel: Channel, pid: int, has_memory_limit: bool = True) -> None:
         self.session, self.channel, self.pid = session, channel, pid
         self.found: dict[tuple[str, str], int] = {}  # (cell, name) -> handle
         self.nodes: dict[str, Any] = {}  # by name: those whose random numbers and timers it may ask for
@@ -90,6 +93,7 @@ class Connection:
         self.watched: tuple[str, ...] = ()  # places of a ready solution, which raise there
         self._begin_coding()
         self._requests = 0
+        self._has_memory_limit = has_memory_limit
         self._space_before = self._space()
         self._used = 0.0  # CPU seconds, noted last
         self._looked: float | None = None
@@ -139,6 +143,8 @@ class Connection:
             session.lose(self, "timeout", "it was interrupted", silent=True)
             raise
         self._looked = None
+        if what != "event":  # events are many, and every 64th request looks anyway
+            self._check_size()
         if refused:
             session.note_refused(refused)
         if changed:
@@ -210,10 +216,10 @@ class Connection:
             return ["failed", type(error).__name__, arguments]
         raise wire_format.WireError("it asks for something that there is not")
 
-    # ---- time
+    # ---- time and memory
 
     def waiting(self) -> None:
-        """Looks at the clock while the student's code runs.
+        """Looks at the clock and the memory while the student's code runs.
 
         Time that it computes counts by its CPU clock, time that it sleeps by the wall clock; time in which the
         machine lets it wait for a processor does not count.
@@ -225,6 +231,11 @@ class Connection:
             self.session.used(now - last)
         if self.session.overdue():
             self.session.lose(self, "timeout", "it did not end in time")
+        self._check_size()
+
+    def _check_size(self) -> None:
+        if not self._has_memory_limit and self._space() - self._space_before > ANSWER_MEMORY:
+            self.session.lose(self, OUT_OF_MEMORY, "it needs more memory than there is")
 
     def _note_use(self) -> None:
         if _clock is None:
@@ -241,11 +252,13 @@ class Connection:
         try:
             threads = len(list(Path(f"/proc/{self.pid}/task").iterdir()))
         except OSError:
-            return False
+            threads = 1
         return threads > 1 or self._space() - self._space_before > ANSWER_MEMORY // 2
 
     def _space(self) -> int:
-        """The bytes of its address space."""
+        """The bytes of its address space, or of its resident memory where that is watched instead."""
+        if not self._has_memory_limit:
+            return resident_bytes(self.pid)
         try:
             return int(Path(f"/proc/{self.pid}/statm").read_text("ascii").split()[0]) * os.sysconf("SC_PAGE_SIZE")
         except OSError:

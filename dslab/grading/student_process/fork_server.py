@@ -27,6 +27,7 @@ from dslab.limits import ANSWER_MEMORY
 from dslab.locks import take_lock
 from dslab.sandbox import audit, confinement, private_network, privileges
 from dslab.services.student.process import DOORS
+from dslab.system_calls import ABI
 
 LOCK = "grading-worker.lock"  # in a worker's folder
 GIVEN = "given"  # there too: the files beside the assignment that students have
@@ -67,6 +68,7 @@ class Started:
             "cpu_seconds": cpu_seconds,
         }
         self.has_networks = layers is None or "net" in private_network.keeper_layers(layers.split(","))
+        self.limits_memory = bool(ABI) and (layers is None or "rlimits" in layers.split(","))
         with theirs:
             self._process = subprocess.Popen(
                 [sys.executable, "-P", "-m", __name__, str(theirs.fileno()), json.dumps(about)],

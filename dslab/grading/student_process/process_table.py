@@ -47,8 +47,9 @@ class ProcessTable:
 
     def fork(self, name: str, listener: socket.socket | None, doors: socket.socket | None) -> Connection:
         """Starts a process that has run no cell yet."""
-        descriptor, pid = self._living_zygote().fork(listener, doors)
-        self.connections[name] = Connection(self._session, Channel(descriptor), pid)
+        zygote = self._living_zygote()
+        descriptor, pid = zygote.fork(listener, doors)
+        self.connections[name] = Connection(self._session, Channel(descriptor), pid, zygote.limits_memory)
         return self.connections[name]
 
     def end(self, name: str) -> None:

@@ -99,6 +99,7 @@ def _basic(value: Any, kind: type, walk: Callable[[Any], Any]) -> Any:
             return {tag: items} if tag else items
     if issubclass(kind, bytes | bytearray):
         tag = "bytes" if issubclass(kind, bytes) else "bytearray"
+        _check_size(memoryview(value).nbytes)
         return {tag: base64.b64encode(memoryview(value)).decode("ascii")}
     return NotImplemented
 
@@ -127,6 +128,7 @@ def _library(value: Any, kind: type, walk: Callable[[Any], Any]) -> Any:
         if not _DTYPE.fullmatch(plain.dtype.str):
             raise WireError(f"an array of {plain.dtype} cannot be handed over; use numbers, text or True and False")
         tag = "scalar" if isinstance(value, numpy.generic) else "array"
+        _check_size(plain.nbytes)
         return {tag: [plain.dtype.str, list(numpy.shape(value)), base64.b64encode(plain.tobytes()).decode("ascii")]}
     if networkx is not None and isinstance(value, networkx.Graph):
         edges = value.edges(keys=True, data=True) if value.is_multigraph() else value.edges(data=True)
@@ -197,8 +199,7 @@ class Encoder:
             raise WireError(_TOO_DEEP) from None
         finally:
             self._left = outer
-        if size > MAX_BYTES:
-            raise WireError(f"it has {size / 1e6:.0f} MB; at most {MAX_BYTES / 1e6:.0f} MB can be handed over")
+        _check_size(size)
         return text
 
     def _joined(self, values: Iterable[Any], depth: int) -> str:
@@ -269,6 +270,12 @@ def _keep(kept: dict[Any, Any], key: Any, value: Any) -> None:
     if len(kept) >= _MOST_KEPT:
         kept.clear()
     kept[key] = value
+
+
+def _check_size(size: int) -> None:
+    """Refuses what fits in no frame. Call it before copying a buffer, since the copy counts as the answer's memory."""
+    if size > MAX_BYTES:
+        raise WireError(f"it has {size / 1e6:.0f} MB; at most {MAX_BYTES / 1e6:.0f} MB can be handed over")
 
 
 def encode(value: Any, others: Encode = _no_object) -> bytes:
