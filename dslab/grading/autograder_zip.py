@@ -16,6 +16,7 @@ from dslab.grading.reading.hand_in_file import HandInError, json_of, read_bytes
 from dslab.grading.reading.support_files import read_beside
 from dslab.outputs import OutputError, marked, write_file
 from dslab.places import PACKAGE, ROOT
+from dslab.terminal import command_line
 
 _MARK = b"An autograder written by dslab"
 
@@ -26,7 +27,8 @@ def _archive(notebook: Path, timeout: float) -> bytes:
         raise OutputError(f"{ROOT} has no requirements.txt: run this command from the course's folder")
     source = read_instructors(notebook)
     if any(cell.kind == "code" and "stub" in cell.dslab for cell in source.cells):
-        raise HandInError("this is the students' copy: give the one from `python -m dslab build --instructor FOLDER`")
+        command = command_line("build --instructor FOLDER")
+        raise HandInError(f"this is the students' copy: give the one from `{command}`")
     files = {f"assignment/{name}": data for name, data in read_beside(notebook, source).files}
     standard = with_usual_marks(json_of(read_bytes(notebook)), changed_marks(notebook))
     files[f"assignment/{notebook.stem}.ipynb"] = json.dumps(standard).encode()

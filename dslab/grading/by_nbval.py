@@ -15,6 +15,7 @@ import pytest
 
 from dslab.check.grading_mode import GRADING
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
+from dslab.terminal import command_line
 
 _LESSON = {"why", "play", "predict", "explain", "experiment", "reflect", "reading"}
 _DEFINES = re.compile(r"^(def|class|import|from) ", re.MULTILINE)     # what an answer may use
@@ -54,7 +55,7 @@ class _Unchecked(pytest.Item):
     """Fails in the place of checks that are missing."""
 
     def runtest(self) -> None:
-        pytest.fail(f"{self.name}; `python -m dslab grade` brings the checks itself", pytrace=False)
+        pytest.fail(f"{self.name}; `{command_line('grade')}` brings the checks itself", pytrace=False)
 
 
 def _is_cell(item: pytest.Item) -> bool:

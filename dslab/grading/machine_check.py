@@ -15,6 +15,7 @@ from dslab.sandbox.program_build import try_language, why_no_proc, why_not_walle
 from dslab.sandbox.toolchains import LANGUAGES, installed
 from dslab.services import confined
 from dslab.services.java.installed import PRODUCTS
+from dslab.terminal import command_line
 
 PYTHON_ANSWERS = "Python answers (every assignment that is not named below)"
 PROGRAMS = "Programs (any-language; whole-quorum and the design project, if the answer is a program)"
@@ -70,7 +71,7 @@ def service_lines(layers: tuple[str, ...], verdict: str, before_venv: bool) -> I
         if service == "kafka" and not private_network.keeper_layers(layers):
             yield f"{assignment}: no; it needs the network namespace and the private file tree"
         elif service in missing and before_venv and (service in PRODUCTS or confined.find(service)):
-            yield f"{assignment}: not yet; run `python3 -m dslab fetch all`"
+            yield f"{assignment}: not yet; run `{command_line('fetch all')}`"
         elif service in missing:
             yield f"{assignment}: no; it needs {title}: {confined.how_to_install(title)}"
         elif service == "browser" and {"user", "mount"} <= set(layers) and (why := why_no_proc()):
@@ -94,6 +95,8 @@ def report(before_venv: bool) -> Iterator[str]:
     yield f"{PYTHON_ANSWERS}: {verdict}"
     if why:
         yield f"  the sandbox has {why}"
+    if sys.platform != "linux":
+        yield "08-design-project: no; `project --teams` needs Linux"
     yield from program_lines(layers)
     yield from service_lines(layers, verdict, before_venv)
 

@@ -23,6 +23,7 @@ from dslab.project.service_file import FromFile, services
 from dslab.project.starters import program_files
 from dslab.project.team import FORM, ProjectError, Team, read_team
 from dslab.protocols.kv_store import own_raft
+from dslab.terminal import command_line
 from dslab.widgets import Lab
 from dslab.widgets.note import print_above_lab
 
@@ -171,7 +172,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     """
     team = read_team(Path(folder or SKELETON), briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
-        raise ProjectError("a lab can't run a real cluster: use `python -m dslab project`, whose report plays the runs")
+        raise ProjectError(f"a lab can't run a real cluster: in the course's folder, use `{command_line('project')}`, "
+                           "whose report plays the runs")
     scenario = _find_run(team, run, seed, report)
     system = system_of(loaded_here(team), team.brief, scenario)
     with nullcontext() if team.program else captured():  # the lab runs a Node again
