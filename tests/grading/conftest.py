@@ -242,6 +242,8 @@ class Class:
 @pytest.fixture
 def make(course):
     """Makes classes; ends their processes."""
+    if not hasattr(os, "fork"):
+        pytest.skip("Windows cannot grade a class")
     made = []
 
     def one(*names):

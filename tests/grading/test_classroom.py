@@ -6,13 +6,13 @@ import contextlib
 import os
 import shutil
 import signal
-import termios
 from collections import Counter
 
 import pytest
 
 from tests.grading.plain import lines_with_points
 
+termios = pytest.importorskip("termios", reason="Windows cannot grade a class")
 pytestmark = pytest.mark.slow
 
 NAMES = [f"s{number:03}" for number in range(200)]

@@ -127,7 +127,7 @@ def at_work(program):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT, only_thorough(signal.SIGTERM)])
+@pytest.mark.parametrize("how", ["SIGKILL", "SIGINT", only_thorough("SIGTERM")])
 @pytest.mark.parametrize("own", [False, only_thorough(True)])
 def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
     """No process, no folder: in the middle of an answer that never ends, of a class or of a student's own notebook."""
@@ -138,12 +138,12 @@ def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
     program = psutil.Process(run.pid)
 
     family = wait_until(lambda: at_work(program))
-    run.send_signal(how)
+    run.send_signal(getattr(signal, how))
     _, err = run.communicate(timeout=120)
-    if how == signal.SIGKILL:
+    if how == "SIGKILL":
         wait_until(lambda: all(ended(one.pid) for one in family) and not list(school.temp.iterdir()))
     assert [one for one in family if not ended(one.pid)] == [] and list(school.temp.iterdir()) == []
-    if how != signal.SIGKILL:
+    if how != "SIGKILL":
         stopped = "stopped\n" if own else "stopped: 0 of 1 hand-ins are in the reports\n"
         assert (run.returncode, err) == (130, stopped)
 
