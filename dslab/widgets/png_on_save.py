@@ -42,6 +42,21 @@ class PngOnSave:
         async with self._writing:
             return await save(model, path)
 
+    async def get(self, path: str, content: bool = True, *arguments: Any, **options: Any) -> Any:
+        """Read a file. A notebook's content includes the saves that are under way."""
+        if content and path.endswith(".ipynb"):  # a save itself asks without content
+            await self._wait_for_saves()
+        return await super().get(path, content, *arguments, **options)  # type: ignore[misc]
+
+    async def rename(self, old_path: str, new_path: str) -> None:
+        """Rename a file or folder after the saves that are under way, which would write to the old name."""
+        await self._wait_for_saves()
+        await super().rename(old_path, new_path)  # type: ignore[misc]
+
+    async def _wait_for_saves(self) -> None:
+        async with self._drawing, self._writing:
+            pass
+
 
 async def _add_pngs(notebook: dict[str, Any], file: Path) -> None:
     """Draw only the pictures that the file does not have yet. Runs are repeatable, so it has most of them."""

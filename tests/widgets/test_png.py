@@ -125,3 +125,22 @@ def test_a_save_that_draws_does_not_overwrite_a_later_one(files):
 
     asyncio.run(save_twice())
     assert files.pictures() == []
+
+
+def test_a_page_that_is_reloaded_during_a_save_gets_the_new_work(files):
+    async def reload_meanwhile():
+        await files.save_squares()
+        _, model = await asyncio.gather(files.save_squares("red", "green", "blue"), files.get("a.ipynb"))
+        return model["content"]
+
+    assert len(asyncio.run(reload_meanwhile()).cells[0].outputs) == 3
+
+
+def test_a_notebook_that_is_renamed_during_a_save_has_the_new_work(files, tmp_path):
+    async def rename_meanwhile():
+        await files.save_squares()
+        await asyncio.gather(files.save_squares("red", "green", "blue"), files.rename("a.ipynb", "b.ipynb"))
+
+    asyncio.run(rename_meanwhile())
+    assert len(nbformat.read(tmp_path / "b.ipynb", 4).cells[0].outputs) == 3
+    assert not (tmp_path / "a.ipynb").exists()
