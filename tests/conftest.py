@@ -40,6 +40,7 @@ else:
     from dslab.grading.running.worker_pool import Processes
     from dslab.locks import take_lock
     from dslab.services.confined import after_hand_in
+    from dslab.terminal import command_line
     from tests.changes import Changes
     from tests.hard_timeout import HardTimeout
     from tests.selection.lists import selection_of
@@ -139,11 +140,11 @@ def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, o
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     if QUICK_BY_DEFAULT in config.stash:
         terminalreporter.line("Left out: all but the quick tests. Name a file, use -m, or run "
-                              "`python3 -m dslab test --all`.")
+                              f"`{command_line('test --all')}`.")
     failures = [*terminalreporter.getreports("error"), *terminalreporter.getreports("failed")]
     if not MISSING and any("ModuleNotFoundError" in failure.longreprtext for failure in failures):
-        terminalreporter.line("The quick run installs only the packages that it needs. `python3 -m dslab test FILE` "
-                              "installs those of all tests.")
+        terminalreporter.line("The quick run installs only the packages that it needs. "
+                              f"`{command_line('test FILE')}` installs those of all tests.")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
