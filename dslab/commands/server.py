@@ -59,22 +59,13 @@ def _has_sources(folder: str) -> bool:
     return any(Path(folder, SOLUTIONS).glob("[0-9][0-9]_*"))
 
 
-def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, page: Path | None) -> Any:
-    """JupyterLab's application.
-
-    Args:
-        taken: the socket that it serves on; it listens already.
-        announcement: said as soon as the server answers.
-        shell: the command of a terminal's shell; None leaves it to Jupyter.
-        page: gets the page that leads the browser here; None leaves its place to Jupyter.
-    """
+def _contents_manager() -> type:
+    """Return the class that lists, reads and saves the files."""
     from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
-    from jupyterlab.labapp import LabApp
-    from traitlets import default
 
     from dslab.widgets.png_on_save import PngOnSave
 
-    class Files(PngOnSave, AsyncLargeFileManager):
+    class Files(PngOnSave, AsyncLargeFileManager):  # type: ignore[misc]  # Jupyter's own bases disagree
         """The notebooks' folder. The solutions are not listed; authors open them by their path."""
 
         async def get(self, path: str, *arguments: Any, **options: Any) -> Any:
@@ -84,10 +75,25 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
                 model["content"] = [entry for entry in listed if entry["name"] != SOLUTIONS]
             return model
 
+    return Files
+
+
+def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, page: Path | None) -> Any:
+    """JupyterLab's application.
+
+    Args:
+        taken: the socket that it serves on; it listens already.
+        announcement: said as soon as the server answers.
+        shell: the command of a terminal's shell; None leaves it to Jupyter.
+        page: gets the page that leads the browser here; None leaves its place to Jupyter.
+    """
+    from jupyterlab.labapp import LabApp
+    from traitlets import default
+
     class Server(_OwnAddress, _PdfFromPng, _OffersEditing, LabApp.serverapp_class):
         """By itself it lets go of the port it found and binds it again later."""
 
-        contents_manager_class = Files
+        contents_manager_class = _contents_manager()
 
         @default("terminado_settings")
         def _shell(self) -> dict[str, Any]:

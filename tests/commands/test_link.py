@@ -14,17 +14,12 @@ import pytest
 
 from dslab.commands.doctor import link_report
 from dslab.commands.environment import Environment
-from dslab.commands.link import LINK_NAME, link_content, site_packages
+from dslab.commands.link import LINK_NAME, link_content, linked_folders, site_packages
 from tests import student_day
 from tests.places import ROOT
 from tests.terminal import Terminal
 
 REPAIRED = "Repaired the link from .venv to the course"
-# Linux has no hidden mark. This line, in a .pth file that is read earlier, has its effect.
-SKIP_LINK = (
-    "import site; site.addpackage = lambda folder, name, known, add=site.addpackage:"
-    f" known if name == {LINK_NAME!r} else add(folder, name, known)"
-)
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name == "nt", reason="makes symbolic links")]
 
@@ -54,7 +49,9 @@ class Installed(Environment):
         return done.stdout.strip() == ascii(str(self.root / "dslab/__main__.py"))
 
     def hide_link(self):
-        (self.site / "0.pth").write_text(SKIP_LINK)
+        """Linux has no hidden mark, so a file that Python reads later undoes the link."""
+        kept = f"[entry for entry in sys.path if entry not in {linked_folders(self.root)!a}]"
+        (self.site / "z.pth").write_text(f"import sys; sys.path[:] = {kept}")
 
     def shadow_link(self):
         (self.site / "dslab").mkdir()
