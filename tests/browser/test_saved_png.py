@@ -1,6 +1,5 @@
 """What a student saves or hands in under `lab` has its pictures for a reader with neither trust nor the extension."""
 
-
 import nbformat
 import pytest
 from playwright.sync_api import expect

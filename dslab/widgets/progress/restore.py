@@ -52,8 +52,9 @@ def _groups_named(name: str) -> Groups:
     folder = course_folder(Path(getattr(notebook_shell(), "starting_dir", None) or Path.cwd()))
     course, cells = read_outline(folder), read_data(folder, CELLS)
     if not course or any(notebook.name not in cells for notebook in course):
-        raise DslabError(f"the folder `data` is incomplete: get it back with `{command_line('update')}`"
-                         " in the course's folder")
+        raise DslabError(
+            f"the folder `data` is incomplete: get it back with `{command_line('update')}` in the course's folder"
+        )
     groups: Groups = {}
     known = []
     for notebook in course:
