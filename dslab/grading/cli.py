@@ -296,11 +296,11 @@ def _is_in_own_course(path: Path) -> bool:
     return False
 
 
-def _why_not_run(found: Found, allow_reduced: bool) -> str:
+def _why_not_run(found: Found, is_trusted: bool) -> str:
     """Says why a notebook is not checked as the user's own; "" if it is."""
     if found.entry is not None:
         return "this is a zip file: unpack it and give the .ipynb file"
-    if found.problem or allow_reduced or working_layers() or _is_in_own_course(found.path):
+    if found.problem or is_trusted or working_layers() or _is_in_own_course(found.path):
         return found.problem
     return ("not run, because it is not beside your course's notebooks, and here it could read and change all your "
             "files. If it is your own work, give --allow-reduced. For hand-ins, see dslab/docs/grading.md")
@@ -315,8 +315,9 @@ def _own(options: argparse.Namespace) -> int:
         loose = {found.place.name for found in everything if not found.upload}  # beside these, a zip is a download
         everything = [found for found in everything if not found.upload or found.place.name not in loose]
         wanted = [one for one in everything if not is_course_folder(one) and not is_program_folder(one, everything)]
+        is_one_file = len(options.hand_ins) == 1 and Path(options.hand_ins[0]).is_file()  # more may be a class
         for found in wanted or everything:
-            lines, problem = list[str](), _why_not_run(found, options.allow_reduced)
+            lines, problem = list[str](), _why_not_run(found, options.allow_reduced or is_one_file)
             if not problem and not CAN_FORK:
                 lines, problem = _standing(found.path, options.timeout)
             elif not problem:

@@ -45,8 +45,15 @@ def test_a_hand_in_does_not_pass_for_ones_own_notebook(home, system):
     for arguments in (paths, ["."]):
         status, output = run_on(system, home, "grade", *arguments)
         assert status == 1 and RISK in output and not (home / "ran").exists()
-    status, output = run_on(system, home, "grade", "anna.ipynb", "--allow-reduced")
+    status, output = run_on(system, home, "grade", "notebooks/class", "--allow-reduced")
     assert status == 0 and "1 of 1 passed" in output and (home / "ran").exists()
+
+
+@pytest.mark.parametrize("system", ["Windows", "macOS"])
+def test_one_named_notebook_is_checked_wherever_it_lies(home, system):
+    (home / "downloaded.ipynb").write_text(start_here(RIGHT))
+    status, output = run_on(system, home, "grade", "downloaded.ipynb")
+    assert status == 0 and "1 of 1 passed" in output
 
 
 def test_a_mac_judges_no_teams_and_names_a_container_that_exists(home):
