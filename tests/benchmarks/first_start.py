@@ -108,8 +108,11 @@ def run_ci(*arguments):
     """Unlike the others, CI keeps its caches, which hold the programs that it installs."""
     figures, variables = {}, os.environ | {"DSLAB_PUBLIC_DATA": str(PUBLIC)}
     with fresh_clone("HEAD") as terminal, measured(figures, "ci"):
-        done = subprocess.run(["bash", ".ci/run", *arguments], cwd=terminal.folder, env=variables, stdout=sys.stderr)
-    figures["ci"]["passed"] = done.returncode == 0
+        ci = subprocess.Popen(["bash", ".ci/run", *arguments], cwd=terminal.folder, env=variables, stdout=sys.stderr)
+        while (ended := os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOWAIT).si_pid) != ci.pid:
+            os.waitpid(ended, 0)  # an adopted process; tests wait until it is gone
+        status = ci.wait()
+    figures["ci"]["passed"] = status == 0
     print(figures, file=sys.stderr)
     return figures
 

@@ -18,7 +18,7 @@ from tests.places import ROOT
 from tests.quick_bugs import Clone, full_hash, recorded_lines
 from tests.selection.lists import FOLDER, Selection, functions_in
 
-BUDGET = 0.16  # of the CPU time that all fast tests take
+BUDGET = 0.18  # of the CPU time that all fast tests take
 REPEAT_WORTH = 0.3  # what a line is worth again, since one test of a line misses many of its bugs
 IMPORTS = 2  # each worker imports every file
 HEADING = "# Written by `python -m tests.selection.choose`. After renaming or deleting a test, edit its line here.\n"
