@@ -1,6 +1,7 @@
-"""The package's modules load when the standard library shows them only what it has on Windows.
+"""The package's modules and the test files load when the standard library shows them only what it has on Windows.
 
 This file is also the program that loads them. It says nothing about what their functions do there.
+A test file that needs Unix from its start says so first, as with `pytest.importorskip("fcntl", reason=...)`.
 """
 
 import ast
@@ -10,6 +11,7 @@ import importlib.util
 import json
 import subprocess
 import sys
+import traceback
 import types
 from pathlib import Path
 
@@ -51,25 +53,35 @@ def as_on_windows(name):
     return view
 
 
-def load_all():
+def load_all(files):
     """Says why each module fails that does. Other packages keep the real library, since they are built for it."""
     views, real = {name: as_on_windows(name) for name in {*SMALLER, *OTHERWISE}}, builtins.__import__
 
     def importing(name, scope=None, inner=None, fromlist=(), level=0):
-        if not level and (scope or {}).get("__name__", "").partition(".")[0] == "dslab":
+        if not level and (scope or {}).get("__name__", "").partition(".")[0] in ("dslab", "tests"):
             if name in MISSING:
                 raise ModuleNotFoundError(f"No module named {name!r}")
             if name in views:
                 return views[name]
         return real(name, scope, inner, fromlist, level)
 
+    def import_or_skip(name, **options):
+        if name in MISSING:
+            pytest.skip(allow_module_level=True)
+        return real_import_or_skip(name, **options)
+
+    real_import_or_skip, pytest.importorskip = pytest.importorskip, import_or_skip
     builtins.__import__, failed = importing, {}
-    for file in sorted((ROOT / "dslab").rglob("*.py")):
+    for file in files:
         name = ".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__")
         try:
             importlib.import_module(name)
+        except pytest.skip.Exception as skipped:
+            if not skipped.allow_module_level:
+                raise
         except Exception as error:
-            failed[name] = repr(error)
+            place = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != __file__][-1]
+            failed[name] = f"{place.filename}:{place.lineno}: {error!r}"
     return failed
 
 
@@ -78,13 +90,23 @@ def test_the_names_are_really_missing():
         assert not hasattr(as_on_windows(name), lacking)
 
 
-@pytest.mark.slow
-def test_every_module_that_students_use_loads():
+@pytest.fixture(scope="module")
+def failures():
     done = subprocess.run([sys.executable, "-m", "tests.test_windows"], cwd=ROOT, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
-    failed = json.loads(done.stdout)
-    assert set(failed) == UNIX_ONLY | BROWSER_ONLY, failed
+    return json.loads(done.stdout)
+
+
+@pytest.mark.slow
+def test_every_module_that_students_use_loads(failures):
+    assert {name for name in failures if name.startswith("dslab")} == UNIX_ONLY | BROWSER_ONLY, failures
+
+
+@pytest.mark.slow
+def test_every_test_file_loads_or_skips_itself(failures):
+    assert {name: why for name, why in failures.items() if name.startswith("tests")} == {}
 
 
 if __name__ == "__main__":
-    print(json.dumps(load_all()))
+    patterns = ("dslab/**/*.py", "tests/**/conftest.py", "tests/**/test_*.py")
+    print(json.dumps(load_all(file for pattern in patterns for file in sorted(ROOT.glob(pattern)))))

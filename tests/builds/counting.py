@@ -1,7 +1,6 @@
 """What the count scripts of the two builds share: their command line, their measure of cost, and their lines."""
 
 import argparse
-import resource
 from pathlib import Path
 
 import psutil
@@ -11,6 +10,8 @@ MOST_CPU_SECONDS = 30
 
 def cpu_seconds():
     """Of this process and all below it, ended or not. The grader must have been closed, or its sandbox is missing."""
+    import resource  # here, because tests import this file on Windows too
+
     ended = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
     return ended + sum(sum(child.cpu_times()[:4]) for child in psutil.Process().children(recursive=True))
 

@@ -12,7 +12,6 @@ import argparse
 import hashlib
 import json
 import os
-import resource
 import sys
 from collections import Counter
 from functools import partial
@@ -69,6 +68,8 @@ class Quorum:
 
 def forked(seconds, work, *arguments):
     """The text that a function returns in a child process, or "undecided" if it needs more CPU time."""
+    import resource  # here, because tests import this file on Windows too
+
     source, sink = os.pipe()
     if not (child := os.fork()):
         try:

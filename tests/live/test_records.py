@@ -13,6 +13,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+pytest.importorskip("fcntl", reason="real processes need Linux, macOS or WSL")
+
 from dslab.live.codec import Codec, dumps, encode
 from dslab.live.journal import LONG, Journal
 from dslab.live.merge import Records

@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import sys
 from itertools import combinations, pairwise
 from random import Random
 
@@ -62,6 +63,7 @@ def test_a_flag_without_its_effect_gets_a_note(words):
         ("--fault kill:n0:1-9 --nemesis kill", "only one"), ("--page no/where.html", "folder")]],
     ("test --bin ./nowhere", "nowhere"), ("test --bin ''", "empty"), ("test --bin \"'\"", "quotation"),
 ])
+@pytest.mark.skipif(sys.platform == "win32", reason="programs as nodes need Linux, macOS or WSL")
 def test_what_cannot_run_gets_status_2_and_one_object(words, said, capsys):
     assert main([*shlex.split(words), "--json"]) == 2
     found = json.loads(capsys.readouterr().out)

@@ -9,7 +9,6 @@ generals and Needham and Schroeder's handshake are there to show a problem, and 
 
 from __future__ import annotations
 
-import resource
 import sys
 from collections.abc import Callable
 from typing import Any, NamedTuple
@@ -243,6 +242,8 @@ def main(*names: str) -> int:
         print(f"{name:27} {found.result:12} {found.states:>9,} states {found.histories:>9,} histories "
               f"{found.depth:>3} deep {found.cpu_seconds:7.1f} CPU s {found.memory_bytes / 1e6:5.0f} MB"
               f"{'' if as_stated(ROWS[name], found) else '   NOT AS STATED: ' + repr(found)}", flush=True)
+    import resource  # here, because tests import this file on Windows too
+
     print(f"{wrong} not as stated; at most {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024} MB resident")
     return bool(wrong)
 

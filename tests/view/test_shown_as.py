@@ -4,6 +4,7 @@ import importlib
 import json
 import pickle
 import runpy
+import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -120,6 +121,7 @@ def test_the_words_are_stored_with_a_trace_but_are_no_part_of_its_digest():
         assert back.digest() == simulate(System(Worker, 2), seed=1, until=10).digest()
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="the grader's processes need fork")
 def test_the_graders_proxy_keeps_the_words():
     session = Session()
     try:
@@ -131,6 +133,7 @@ def test_the_graders_proxy_keeps_the_words():
         session.end()
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="real processes need Linux, macOS or WSL")
 def test_real_processes_keep_the_words():
     class Mine(Node):
         shown_as = ("election",)
