@@ -17,7 +17,7 @@ from dslab.services.java.installed import PRODUCTS, NotInstalledError, how_to_fe
 from dslab.services.java.installed import find as find_installed
 from dslab.services.java.runtime import find_java
 
-OFTEN_NOT_ON_PATH = ("/usr/sbin", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin")
+OFTEN_NOT_ON_PATH = () if os.name == "nt" else ("/usr/sbin", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin")
 CHROMIUM_PLACES = (
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import socket
+import sys
 
 import pytest
 
 from dslab.grading.student_process.channel import Channel, ClosedError
+
+pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="the grader's channel needs the sockets of Unix")
 
 
 @pytest.fixture

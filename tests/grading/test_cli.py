@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import signal
+import sys
 import zipfile
 
 import psutil
@@ -46,6 +47,7 @@ def hand_ins(course):
     return folder
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
 def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
     course.write("anna/01-sums.ipynb", course.right)
     monkeypatch.setattr("dslab.grading.running.batch._Class.check_own", lambda *_: None)
@@ -80,6 +82,7 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 def test_a_student_sees_where_the_notebook_stands(course, capsys):
     """Visible checks, points that can be seen, the first two sentences of a failure, what is not answered."""
     own = course.write("mine.ipynb", {"add": course.right["add"], "sub": "def sub(a, b):\n    return a + b"})

@@ -65,6 +65,8 @@ def graded(**answers):
 
 
 def graded_cells(cells):
+    if sys.platform == "win32":
+        pytest.skip("Windows cannot grade a class")
     return worker.grade_task(worker.Task(ASSIGNMENT, "anna", json.dumps(notebook(cells)).encode(), 5.0, LAYERS))
 
 

@@ -6,6 +6,7 @@ import gc
 import operator
 import os
 import signal
+import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -53,6 +54,7 @@ def test_an_idle_process_ends_and_that_is_no_death(apart, monkeypatch, wait_unti
     assert len(set(pids)) == 4
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no signal.pause")
 def test_a_process_that_does_not_end_is_killed(monkeypatch, ended):
     """It has some time to put things away, not for ever."""
     monkeypatch.setattr(worker_pool, "GRACE", 0.1)

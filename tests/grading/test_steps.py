@@ -96,6 +96,7 @@ def test_one_exercise_is_graded_again_and_the_changes_are_listed(folder, capsys)
     assert (folder / "out/junit/first.xml").read_text().count("<testcase") == ran["both"]
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
 def test_an_unknown_exercise_is_refused_with_the_names_that_there_are(folder, capsys):
     assert cli.main([str(folder / "class"), "--assignment", str(folder / "a.ipynb"), "--out", "x", "--again", "y"]) == 2
     assert 'no exercise "y": give one of twice, four, eight, alone' in capsys.readouterr().err

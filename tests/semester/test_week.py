@@ -2,6 +2,7 @@
 
 import csv
 import json
+import sys
 import zipfile
 from pathlib import Path
 
@@ -196,11 +197,13 @@ def test_a_mistake_is_refused_before_anything_is_written(week, arguments, messag
     assert sorted(Path().rglob("*")) == before
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
 def test_a_semester_file_from_an_unpacked_zip_is_refused(week):
     add_to_zip("semester.toml", SEMESTER)
     assert "may be a student's" in week("sums all.zip", 2)
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="links need a privilege there")
 def test_links_into_and_through_the_hand_ins_are_noticed(week):
     Path("class.csv").rename("list.csv")
     Path("in/link.csv").symlink_to("../list.csv")
