@@ -71,6 +71,11 @@ def test_an_answer_that_hangs_in_c_does_not_outlive_the_command(home, wait_until
     wait_until(lambda: ended(*json.loads(pids.read_text())))
 
 
+def test_the_line_of_an_endless_loop_is_named(home):
+    output = grade(home, start_here("def echo_back(command):\n    while True:\n        rounds = 1"))
+    assert "at line 2 in echo_back, `while True:`" in output
+
+
 def test_the_exercises_after_an_endless_and_a_crashing_answer_keep_their_points(home, course):
     path = course.write("mine.ipynb", course.right | {"add": IN_C, "sub": "import os\nos._exit(1)"})
     rows = grade(home, path.read_text(), "--timeout=1").splitlines()[1:4]
