@@ -16,6 +16,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from dslab.commands.installers import base_python, is_uv, pip_environment, variables_of_pip
+from dslab.commands.link import site_packages
 
 # These two are not in requirements.txt, which would put them into everybody's own environment.
 UV_VERSION = "0.14.0"
@@ -49,6 +50,8 @@ class FetchedUv:
         """Return why it can't work in pip's place here, or None."""
         if self._pip is None:
             return "this Python has no pip to fetch it with"
+        if self._has_own_settings() and not any((site / "pip").is_dir() for site in site_packages(self.venv)):
+            return ".venv has settings for pip, but no pip yet to read them"
         try:
             self.variables()
         except UntranslatableError as setting:
@@ -86,6 +89,10 @@ class FetchedUv:
         no_index = self._pip_variables.get("PIP_NO_INDEX", "").lower() in ("1", "y", "yes", "t", "true", "on")
         return ["--no-index"] if no_index else []
 
+    def _has_own_settings(self) -> bool:
+        """Whether the environment has a file of pip's settings, which only its own pip reads."""
+        return any((self.venv / name).is_file() for name in ("pip.conf", "pip.ini"))
+
     @functools.cached_property
     def _pip(self) -> list[str] | None:
         """The command of a pip that runs without being installed first."""
@@ -97,7 +104,7 @@ class FetchedUv:
     @functools.cached_property
     def _pip_variables(self) -> dict[str, str]:
         assert self._pip is not None
-        if any((self.venv / name).is_file() for name in ("pip.conf", "pip.ini")):  # only its own pip reads that
+        if self._has_own_settings():
             return pip_environment(self.python)
         return variables_of_pip(self._pip)
 

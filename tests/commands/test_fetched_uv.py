@@ -8,6 +8,7 @@ import shutil
 import signal
 import sys
 import threading
+import venv
 import zipfile
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
@@ -185,6 +186,14 @@ def test_pip_takes_over_where_the_index_lacks_uv(course, monkeypatch):
     course.ensure()
     assert course.installer() == "pip"
     assert "Using pip and not uv, because pip could not fetch it" in course.said
+
+
+def test_the_settings_in_an_own_environment_without_pip_count(course, monkeypatch):
+    venv.create(course.venv, symlinks=True)
+    (course.root / "pip.conf").rename(course.venv / "pip.conf")
+    monkeypatch.setenv("PIP_NO_INDEX", "1")  # even if the file is overlooked
+    course.ensure()
+    assert course.installer() == "pip" and "Fetching the installer uv" not in course.said
 
 
 def test_pip_overwrites_what_a_failed_uv_has_half_copied(course, index):
