@@ -32,7 +32,7 @@ RIGHT = "return command  # Ł → é"  # cp1252 has only the last of these
 WRONG = "return None"
 ENDLESS = "while True: pass"
 GRADING_SECONDS = 300
-MOST_MEGABYTES = 500
+MOST_MEGABYTES = 500  # of .venv on Linux; other systems get other wheels
 
 
 def read_cells(path):
@@ -100,7 +100,8 @@ def try_lab(student):
     (record,) = venv.rglob("jupyterlab-*.dist-info/INSTALLER")
     assert (record.parents[1] / "homework.py").is_file(), "%pip has installed outside .venv"
     size = megabytes(venv)
-    assert size <= MOST_MEGABYTES, f".venv has {size} MB"
+    if sys.platform == "linux":
+        assert size <= MOST_MEGABYTES, f".venv has {size} MB"
     return f"{record.read_text('utf-8').strip()} installed {size} MB; the first cell and %pip run"
 
 
