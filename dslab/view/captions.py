@@ -6,6 +6,9 @@ is shown whose fields all have a value; None, False and an empty text, list or d
     {term}              the field's value; of a node, one that it `shows`
     {item.value}        a part of it, by name or number; {versions.*.1} takes that part of every item
     {#votes}            how many items it has, which may be 0
+    {^slots}            the highest number among the keys of a dict
+    {command/=}         what follows the first "=" in it; also with a space or a colon
+    {$}, {slots.$}      the subject, and the part that it names
     {state:held}        the keys of a dict under which it has this value
     {granted?}          writes nothing, but needs a value
     {state=held?}       writes nothing, but needs this value
@@ -14,6 +17,11 @@ is shown whose fields all have a value; None, False and an empty text, list or d
 In little room, a caption keeps only one of its parts between commas: the first if it has an emblem, else the last.
 A caption takes the place of the values that stand under a node without `shown_as`, unless it is only an emblem.
 A message without a label shows the name of its type. The label "" makes it a faint dot, like a heartbeat.
+
+Both kinds of class may have a `tint` and a `subject`, written in the same way. Whatever has the same tint has the same
+colour; see `dslab.view.tints`. The subject is the number, such as that of a slot, that a message or a caption is about.
+When a property breaks, its `index` is the subject of every caption. For roles and lanes, see `dslab.sim.staging`.
+
 Declarations are no part of a trace. static/stage/captions.js fills them in by the same rules.
 
 Example:
@@ -31,34 +39,78 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
+from dslab.sim.staging import staging_of
 
 from .scene import NodeScene
 
-FIELD = re.compile(r"\{(#?)([\w.*]+)(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+FIELD = re.compile(r"\{([#^]?)([\w.*$]+)(?:/([ =:]))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
+SILENT = re.compile(r"\{[^{}]*\?\}")
 BALLOT = re.compile(r"(ballot|promised)$")
 
 
-class Wording(NamedTuple):
-    """The declarations of a system: `captions` by node, and `labels` by type of message."""
-
+class _Words(NamedTuple):
     captions: dict[str, list[str]]
     labels: dict[str, list[str]]
 
-    def caption(self, node: NodeScene) -> tuple[str, str | None]:
+
+class Wording(_Words):
+    """The declarations of a system. As a tuple, it is the `captions` by node and the `labels` by type of message.
+
+    Attributes:
+        tints, subjects, roles: by node.
+        message_tints, message_subjects: by type of message.
+        picture, to_scale, order: as in `Staging`.
+    """
+
+    tints: Mapping[str, list[str]] = {}
+    subjects: Mapping[str, list[str]] = {}
+    roles: Mapping[str, str] = {}
+    message_tints: Mapping[str, list[str]] = {}
+    message_subjects: Mapping[str, list[str]] = {}
+    picture: str | None = None
+    to_scale: bool = False
+    order: Sequence[str] = ()
+
+    def as_spec(self) -> dict[str, Any]:
+        """Returns what the browser needs of the declarations."""
+        optional = {"tints": self.tints, "message_tints": self.message_tints, "subjects": self.subjects,
+                    "node_roles": self.roles}
+        return self._asdict() | {name: table for name, table in optional.items() if table}
+
+    def with_subject(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> Mapping[str, Any]:
+        """Adds "$" to the state of a node whose class has a subject: the given one, or else its own."""
+        if node not in self.subjects:
+            return state
+        return {**state, "$": fill_in(self.subjects[node], state) if subject is None else str(subject)}
+
+    def parts(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> list[str] | None:
+        """Splits a node's caption at the commas of its declaration. Returns None if its class declares no words."""
+        texts, values = self.captions.get(node, []), self.with_subject(node, state, subject)
+        if not any(SILENT.sub("", EMBLEM.sub("", text)) for text in texts):
+            return None
+        chosen = EMBLEM.sub("", _usable(texts, values) or "")
+        return [words for part in chosen.split(", ") if (words := fill_in([part], values))]
+
+    def emblem(self, node: str, state: Mapping[str, Any]) -> str | None:
+        """Returns "crown" or "lock" if the node's caption has one now."""
+        declared = EMBLEM.search(_usable(self.captions.get(node, []), self.with_subject(node, state)) or "")
+        return declared[1] if declared else None
+
+    def subject(self, record: MessageRecord) -> str | None:
+        """Returns what a message is about, if its class says so."""
+        return fill_in(self.message_subjects.get(record.type, []), record.fields)
+
+    def caption(self, node: NodeScene, subject: str | None = None) -> tuple[str, str | None]:
         """The words under a node, and its emblem: "crown", "lock" or None."""
         if node.status in ("crashed", "absent"):
             return node.status, None
-        texts = self.captions.get(node.id, [])
-        chosen = next((text for text in texts if fill_in([text], node.state) is not None), None)
-        emblem = "crown" if node.leads else None
-        if chosen is None:
+        emblem = self.emblem(node.id, node.state) or ("crown" if node.leads else None)
+        if _usable(self.captions.get(node.id, []), self.with_subject(node.id, node.state, subject)) is None:
             era = next((name for name in ("term", "view", "epoch") if name in node.fields), "ballot")
             words = ", ".join(str(part) for part in (node.role, node.era and f"{era} {node.era}") if part)
         else:
-            words = fill_in([EMBLEM.sub("", chosen)], node.state) or ""
-            if declared := EMBLEM.search(chosen):
-                emblem = declared[1]
+            words = ", ".join(self.parts(node.id, node.state, subject) or [])
         return "paused" if node.status == "paused" else words, emblem
 
     def label(self, record: MessageRecord) -> str:
@@ -70,14 +122,34 @@ class Wording(NamedTuple):
 def wording(trace: Trace, system: System | None = None) -> Wording:
     """Reads the declarations. Without the system, only the labels of a trace that was simulated here are known."""
     classes = system.classes if system else {}
-    captions = {node: _captions_of(cls) for node, cls in classes.items()}
     sent = dict.fromkeys(type(raw[2]) for raw in trace._messages if isinstance(raw[2], Message))
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
-    labels = {kind.__name__: _texts(getattr(kind, "label", None)) for kind in kinds}
-    return Wording(
-        {node: texts for node, texts in captions.items() if any(texts)},
-        {name: texts for name, texts in sorted(labels.items()) if texts},
-    )
+    staging = staging_of(*dict.fromkeys(classes.values()))
+    found = Wording(_of_nodes(classes, "caption"), _of_messages(kinds, "label", staging.labels))
+    found.tints, found.message_tints = _of_nodes(classes, "tint"), _of_messages(kinds, "tint", staging.tints)
+    found.subjects, found.message_subjects = _of_nodes(classes, "subject"), _of_messages(kinds, "subject")
+    found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
+    found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
+    found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
+    return found
+
+
+def _of_nodes(classes: Mapping[str, type[Node]], name: str) -> dict[str, list[str]]:
+    """Reads one declaration of each node. If its state has an attribute of this name, the text is only a value."""
+    declared = {node: _texts(getattr(cls, name, None)) for node, cls in classes.items()
+                if name not in (*(cls.shows or ()), *cls.durable)}
+    return {node: texts for node, texts in declared.items() if any(texts)}
+
+
+def _of_messages(kinds: Sequence[type], name: str, staged: Mapping[str, object] | None = None) -> dict[str, list[str]]:
+    """Reads one declaration of each type of message. What the system has `staged` counts instead."""
+    declared = {kind.__name__: getattr(kind, name, None) for kind in kinds} | dict(staged or {})
+    return {kind: texts for kind in sorted(declared) if (texts := _texts(declared[kind]))}
+
+
+def _role(node: str, cls: type[Node]) -> str | None:
+    role = staging_of(cls).role
+    return role.get(node) if isinstance(role, Mapping) else role
 
 
 def _handled_messages(classes: Sequence[type]) -> Iterable[type]:
@@ -93,12 +165,6 @@ def _handled_messages(classes: Sequence[type]) -> Iterable[type]:
                 yield value
 
 
-def _captions_of(cls: type[Node]) -> list[str]:
-    """A class whose state has an attribute `caption` declares none; its text is only that attribute's first value."""
-    is_state = "caption" in (*(cls.shows or ()), *cls.durable)
-    return [] if is_state else _texts(getattr(cls, "caption", None))
-
-
 def _texts(declared: object) -> list[str]:
     """A class may use the name for something else, such as a field; that declares nothing."""
     texts = list(declared) if isinstance(declared, (tuple, list)) else [declared]
@@ -107,18 +173,29 @@ def _texts(declared: object) -> list[str]:
 
 def fill_in(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
     """The first of the texts whose fields all have a value, filled in; None if there is none."""
+    text = _usable(texts, values)
+    return None if text is None else FIELD.sub(lambda field: _field_text(field, values) or "", text)
+
+
+def _usable(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
     for text in texts:
         if all(_field_text(field, values) is not None for field in FIELD.finditer(text)):
-            return FIELD.sub(lambda field: _field_text(field, values) or "", text)
+            return text
     return None
 
 
 def _field_text(field: re.Match[str], values: Mapping[str, Any]) -> str | None:
-    counted, path, held, wanted, silent = field.groups()
-    value = _part(values, path.split("."))
+    measure, path, separator, held, wanted, silent = field.groups()
+    name, *steps = path.split(".")
+    value = _part(values, [name, *(str(values.get("$")) if step == "$" else step for step in steps)])
+    if separator:
+        value = value.partition(separator)[2] if isinstance(value, str) else None
     if held:
         value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
-    if counted:
+    if measure == "^":
+        keys = map(str, value) if isinstance(value, dict) else ()
+        value = max((int(key) for key in keys if key.isdecimal()), default=None)
+    if measure == "#":
         value = len(value) if isinstance(value, (list, dict)) else None
     if wanted is not None:
         return "" if value is not None and _written(value) == wanted else None
