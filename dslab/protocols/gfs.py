@@ -73,6 +73,7 @@ class AppendReply:
     number: int
     ok: bool
     position: int
+    label = ("{ok?}done at {position}", "failed")
 
 
 class Master(Node):

@@ -12,6 +12,7 @@ from typing import Any
 from dslab.sim import Network, Node, ScheduleError, System, Trace, Violation, message, simulate, title, violation
 from dslab.sim.finding import Finding
 from dslab.sim.schedule import Action
+from dslab.sim.staging import Staging
 from dslab.sim.wording import count
 
 from .as_code import copyable
@@ -39,6 +40,9 @@ class General(Node):
 
     shows = ("missing", "decision")
     shown_as = ("two_generals",)
+    caption = ("will {decision}", "{missing=0?}has heard all", "waits for {missing} more")
+    tint = "{decision}"
+    staging = Staging(picture="Lanes")
     acknowledgements = 1
 
     def on_start(self) -> None:

@@ -57,6 +57,7 @@ class Node:
             Without it, a lab tells of messages, timers and changed values, and draws `shows` beside the node.
             An entry of a `log` is a pair (term, command), a dict or record with these two fields, or a command alone.
         caption: optional; what a lab writes under the node, such as "{role}, term {term}". See `dslab.view.captions`.
+            It also describes `tint`, `subject` and `staging`. Your class may use these names for something else.
         id: this node's name, such as "n1".
         peers: the names of the other servers, in order, those included that are absent (see `System.absent`).
             If the system has a topology, they are only this server's neighbours.

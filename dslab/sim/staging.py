@@ -15,6 +15,7 @@ class Staging(NamedTuple):
 
     Attributes:
         role: a word that stands with the node's name, such as "coordinator"; or {node: its word}.
+            A "leader" wears a crown.
         picture: the picture on which a lab opens, unless it is told otherwise.
         to_scale: whether lanes draw time to scale.
         order: nodes in the order of their lanes, from the left.
@@ -27,7 +28,7 @@ class Staging(NamedTuple):
     """
 
     role: str | Mapping[str, str] | None = None
-    picture: Literal["lanes", "islands"] | None = None
+    picture: Literal["Lanes", "Cluster"] | None = None
     to_scale: bool | None = None
     order: tuple[str, ...] | None = None
     labels: Mapping[str, Texts] | None = None

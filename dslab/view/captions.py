@@ -4,8 +4,9 @@ A node class may have a `caption`, and a message class a `label`. Each is a text
 is shown whose fields all have a value; None, False and an empty text, list or dict count as none.
 
     {term}              the field's value; of a node, one that it `shows`
-    {item.value}        a part of it, by name or number; {versions.*.1} takes that part of every item
+    {item.value}        a part of it, by name or number (-1 is the last); {versions.*.1} takes that part of every item
     {#votes}            how many items it has, which may be 0
+    {acks of need}      a quorum, as in "2 of 2: n1, n3": the first names in `acks`, up to the number `need` beside it
     {^slots}            the highest number among the keys of a dict
     {command/=}         what follows the first "=" in it; also with a space or a colon
     {$}, {slots.$}      the subject, and the part that it names
@@ -43,7 +44,7 @@ from dslab.sim.staging import staging_of
 
 from .scene import NodeScene
 
-FIELD = re.compile(r"\{([#^]?)([\w.*$]+)(?:/([ =:]))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+FIELD = re.compile(r"\{([#^]?)((?:\.-1|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
 SILENT = re.compile(r"\{[^{}]*\?\}")
 BALLOT = re.compile(r"(ballot|promised)$")
@@ -93,7 +94,9 @@ class Wording(_Words):
         return [words for part in chosen.split(", ") if (words := fill_in([part], values))]
 
     def emblem(self, node: str, state: Mapping[str, Any]) -> str | None:
-        """Returns "crown" or "lock" if the node's caption has one now."""
+        """Returns "crown" or "lock" if the node's caption has one now. The role "leader" always has a crown."""
+        if self.roles.get(node) == "leader":
+            return "crown"
         declared = EMBLEM.search(_usable(self.captions.get(node, []), self.with_subject(node, state)) or "")
         return declared[1] if declared else None
 
@@ -185,9 +188,12 @@ def _usable(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
 
 
 def _field_text(field: re.Match[str], values: Mapping[str, Any]) -> str | None:
-    measure, path, separator, held, wanted, silent = field.groups()
+    measure, path, separator, needed, held, wanted, silent = field.groups()
     name, *steps = path.split(".")
-    value = _part(values, [name, *(str(values.get("$")) if step == "$" else step for step in steps)])
+    steps = [name, *(str(values.get("$")) if step == "$" else step for step in steps)]
+    value = _part(values, steps)
+    if needed:
+        value = _quorum(value, _part(values, [*steps[:-1], needed]))
     if separator:
         value = value.partition(separator)[2] if isinstance(value, str) else None
     if held:
@@ -206,10 +212,19 @@ def _field_text(field: re.Match[str], values: Mapping[str, Any]) -> str | None:
     return ".".join(map(_written, value)) if BALLOT.search(path) and isinstance(value, list) else _written(value)
 
 
+def _quorum(heard: object, need: object) -> str | None:
+    if not heard or not isinstance(heard, (list, dict)) or type(need) is not int:
+        return None
+    counted = list(heard)[:need]
+    return f"{len(counted)} of {need}: {_written(counted)}"
+
+
 def _part(value: Any, path: list[str]) -> Any:
     if not path:
         return value
     step, rest = path[0], path[1:]
+    if step == "-1" and value and isinstance(value, (list, dict)):
+        return _part(value[-1] if isinstance(value, list) else next(reversed(value.values())), rest)
     if isinstance(value, Mapping):
         return {key: _part(item, rest) for key, item in value.items()} if step == "*" else _part(value.get(step), rest)
     if isinstance(value, list) and step == "*":

@@ -23,6 +23,7 @@ class Report:
     round: int
     value: int
     label = "Report {value}"
+    tint = "{value}"
 
 
 @message
@@ -32,6 +33,7 @@ class Proposal:
     round: int
     value: int | None
     label = ("Propose {value}", "Propose ?")
+    tint = "{value}"
 
 
 class Server(Node):
@@ -39,6 +41,7 @@ class Server(Node):
 
     shows = ("round", "step", "value", "reports", "proposals", "tossed", "decided")
     shown_as = ("rounds",)
+    tint = "{value}"
     inputs = ()              # 0 or 1 for each server in turn; who has none begins with its place: even 0, odd 1
     begin = BEGIN
     last: int | None = None  # number of the last round; None to go on until it is decided

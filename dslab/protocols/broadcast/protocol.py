@@ -10,6 +10,7 @@ from typing import Any
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, Node, System, Violation, message, title, violation
+from dslab.sim.staging import Staging
 
 LATENCY = 10    # ms
 NEWS, LIE = "exam at 9", "exam at 2"
@@ -21,6 +22,7 @@ class News:
 
     text: str
     label = "{text}"
+    tint = "{text}"
 
 
 class Server(Node):
@@ -28,6 +30,9 @@ class Server(Node):
 
     shows: tuple[str, ...] = ("news",)
     shown_as = ("broadcast",)
+    caption = ("has {news}", "has no news")
+    tint = "{news}"
+    staging = Staging(picture="Lanes")
     news: str | None = None
     announcer, announcement, announce_at = "n1", NEWS, 10
 

@@ -29,10 +29,14 @@ class Election:
 class Answer:
     """{source} tells {target} that it is alive and takes over the election."""
 
+    label = "Answer: I'm up"
+
 
 @message
 class Coordinator:
     """{source} tells {target} that it leads now."""
+
+    label = "Coordinator: me"
 
 
 @message
@@ -52,6 +56,7 @@ class Server(Node):
     durable = {"started": False}
     shows: tuple[str, ...] = ("role", "leader")
     shown_as = ("election",)
+    tint = "{leader}"
     starters = ()        # names of those who call an election at the start
     answer = ANSWER
     coordinator = COORDINATOR

@@ -12,6 +12,7 @@ from dslab.protocols import chat
 from dslab.protocols.as_code import code_and_imports, copyable, keywords
 from dslab.protocols.chat.cases import random_script
 from dslab.sim import ClientReply, ClientRequest, Network, System, Violation, World, title, violation
+from dslab.sim.staging import Staging
 
 WHERE = (*chat.LUNCH, chat.Cue("Ben", "Where?", 60))
 NAMES = (*chat.PEERS, "Dev", "Eva", "Fay")
@@ -24,6 +25,8 @@ class Peer(chat.Peer):
 
     shown_as = ("chat", "hold_back")
     shows = ("window", "clock", "held")
+    caption = ("sees {window.*.text}, holds back {held.*.text}", "holds back {held.*.text}", "sees {window.*.text}")
+    staging = Staging(labels={"Line": "“{text}” [{stamp}]"})
     members: tuple[str, ...] = chat.PEERS      # in the order of a clock's entries
 
     def on_start(self) -> None:

@@ -11,6 +11,7 @@ from typing import Any, ClassVar, NamedTuple
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, Violation, World, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, assumes
+from dslab.sim.staging import Staging
 
 PEERS = ("Ada", "Ben", "Cem")
 SERVER = "Server"
@@ -45,6 +46,8 @@ class Line:
     text: str
     stamp: Any = None
     answers: str | None = None
+    label = ("“{text}” {stamp}", "“{text}”")
+    tint = "{text}"
 
 
 @assumes(CRASH_STOP)
@@ -53,6 +56,9 @@ class Peer(Node):
 
     shown_as: ClassVar[tuple[str, ...]] = ("chat",)
     shows: tuple[str, ...] = ("window",)
+    caption = "sees {window.*.text}"
+    tint = "{window.-1.text}"
+    staging = Staging(picture="Lanes")
     script: tuple[Cue, ...] = LUNCH
 
     def on_start(self) -> None:
@@ -117,6 +123,7 @@ class ByNumber(ByStamp):
     """Gives a line a Lamport timestamp."""
 
     shows = ("window", "clock")
+    caption = ("clock {clock}, sees {window.*.text}", "clock {clock}")
 
     def on_start(self) -> None:
         self.clock = 0
@@ -150,6 +157,8 @@ class Server(Node):
     shown_as = ("chat",)
     durable = {"numbered": []}
     shows = ("numbered",)
+    caption = "{numbered.-1} is number {#numbered}"
+    tint = "{numbered.-1}"
     numbered: list[str]
 
     def on_line(self, sender: str, m: Line) -> None:

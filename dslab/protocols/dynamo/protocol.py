@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from dslab.sim import Client, ClientRequest
 from dslab.sim.client import RETRY_MS
+from dslab.sim.staging import Staging
 
 from .. import quorum
 from .properties import ALWAYS, EVENTUALLY
@@ -45,6 +46,12 @@ class Replica(quorum.Coordinator):
     durable = {"siblings": {}}
     shows: tuple[str, ...] = ("siblings", "reads", "writes")
     caption = ("holds {siblings.*.*.1}", "holds nothing")
+    tint = "{#siblings=1?}{siblings.-1.*.1}"
+    staging = Staging(
+        picture="Cluster",
+        labels={"Held": ("has {value.*.1}", "has nothing")},
+        tints={"Held": "{value.*.1}"},
+    )
 
     def on_start(self):
         self.requests = {}
@@ -121,6 +128,13 @@ class Customer(Client):
     """A client that puts back what it got, merged, with what it wants."""
 
     shows = (*Client.shows, "told")
+    staging = Staging(
+        labels={
+            "ClientRequest": ("put {command.value}", "get {command}"),
+            "ClientReply": ("{#result.1.0?}reply {result.1.*.1}", "stored {result.1}", "reply: empty"),
+        },
+        tints={"ClientRequest": "{command.value}", "ClientReply": ("{#result.1.0?}{result.1.*.1}", "{result.1}")},
+    )
 
     def on_start(self):
         super().on_start()

@@ -12,6 +12,7 @@ from typing import Any
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, Node, System, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, RELIABLE, TIMELY, Assumption, assumes, under_a_third
+from dslab.sim.staging import Staging
 
 ATTACK, RETREAT = "attack", "retreat"
 ROUND = 20               # ms; longer than any message takes, so that a missing message is noticed (assumption A3)
@@ -24,7 +25,8 @@ class Order:
 
     value: str
     path: list[str]      # from the commander on, the last one is the sender
-    label = "{value}"
+    label = ("{#path=1?}{value}", "{path.0} said {value}")
+    tint = "{value}"
 
 
 class General(Node):
@@ -33,6 +35,8 @@ class General(Node):
     shows = ("role", "order", "heard", "decision")
     shown_as = ("rounds",)
     caption = ("{role}, {decision}", "{role}")
+    tint = "{decision}"
+    staging = Staging(picture="Lanes")
     m = None                                 # rounds of relaying; None for one for every three lieutenants
     order: Any = ATTACK                      # what the commander wants
 

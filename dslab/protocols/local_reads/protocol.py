@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Client, ClientReply, Network, Node, System, message
+from dslab.sim.staging import Staging
 
 LATENCY = (5, 15)                # ms, one way
 PULL = 100                       # ms between two questions of a follower: what has it missed?
@@ -27,6 +28,7 @@ class Order:
     client: str
     number: int
     label = "{command}"
+    tint = "{command/=}"
 
 
 @message
@@ -35,6 +37,8 @@ class Ordered:
 
     after: int
     entries: list
+    label = "copy {entries.*.0}"
+    tint = "{entries.-1.0/=}"
 
 
 @message
@@ -42,6 +46,7 @@ class Missing:
     """{source} has everything up to place {after} and asks {target} for more."""
 
     after: int
+    label = ""
 
 
 class Server(Node):
@@ -49,6 +54,14 @@ class Server(Node):
 
     shows: tuple[str, ...] = ("applied", "values")
     shown_as = ("messages", "local_reads")
+    caption = ("holds {values}", "holds nothing")
+    tint = "{#values=1?}{values.-1}"
+    staging = Staging(
+        role={LEADER: "leader"},
+        picture="Lanes",
+        labels={"ClientRequest": ("{command/=?}{command}", "{command}?")},
+        tints={"ClientRequest": "{command/=}", "ClientReply": ("{result=ok?}", "{result=True?}", "{result}")},
+    )
     log: list[list]
     durable = {"log": []}        # [command, client, number, result] in order; a follower's is a beginning of n1's
 

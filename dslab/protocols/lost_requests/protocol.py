@@ -12,6 +12,7 @@ import re
 from dslab.protocols.as_code import copyable
 from dslab.sim import Client, Network, Node, System, message, title, violation
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 
 START = 10       # the counter's first value
 LATENCY = 50     # ms one way
@@ -26,7 +27,7 @@ class Request:
 
     number: int
     command: object
-    label = "{command}"
+    label = "#{number} {command}"
 
 
 @message
@@ -35,7 +36,8 @@ class Reply:
 
     number: int
     result: object
-    label = "{result}"
+    label = ("#{number} reply {result}", "#{number} reply")
+    tint = "{result}"
 
 
 def amount(command: object) -> int | None:
@@ -49,6 +51,8 @@ class Server(Node):
 
     durable = {"counter": START}
     counter: int
+    tint = "{counter}"
+    staging = Staging(role="server", picture="Lanes")
 
     def on_request(self, sender, m):
         result = self.run(m.command)

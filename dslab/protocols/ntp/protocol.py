@@ -16,6 +16,7 @@ from typing import Any
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, NodeError, ScheduleError, System, message
 from dslab.sim.assumptions import assumes
+from dslab.sim.staging import Staging
 
 from .properties import CLIENT, SERVER, good_clocks, holds_true_time
 
@@ -30,6 +31,7 @@ class Query:
     """{source} asks for the time."""
 
     t1: float
+    label = "t1={t1}"
 
 
 @message
@@ -39,6 +41,7 @@ class Reply:
     t1: float
     t2: float
     t3: float
+    label = "t2={t2} t3={t3}"
 
 
 class TimeServer(Node):
@@ -46,6 +49,7 @@ class TimeServer(Node):
 
     shows = ("clock",)
     shown_as = ("time_server",)
+    staging = Staging(picture="Lanes", to_scale=True)
     work_ms: float = 10                          # the longest that a query waits
 
     def on_start(self) -> None:
@@ -69,6 +73,7 @@ class Estimator(Node):
     """Estimates its clock offset from each sample, and keeps the average. It shows whole ms."""
 
     shows = ("round_trip", "estimate", "average")
+    caption = "round trip {round_trip}, estimate {estimate}, average {average}"
     queries = 1
 
     def on_start(self) -> None:
@@ -97,6 +102,7 @@ class IntervalClient(Node):
     """Calls `interval` five times a second, and shows the result in `display`. A subclass does the rest."""
 
     shows: tuple[str, ...] = ("drift", "display")
+    staging = Staging(picture="Cluster")
     drift: float = DRIFT                         # its clock runs at 1 - drift to 1 + drift times the true speed
     clock_at_start: float = 0
 

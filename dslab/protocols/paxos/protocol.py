@@ -12,6 +12,7 @@ from collections.abc import Sequence
 
 from dslab.protocols.as_code import keywords
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.staging import Staging
 
 from .properties import ALWAYS, EVENTUALLY
 
@@ -26,6 +27,7 @@ class Prepare:
 
     ballot: list
     label = "Prepare {ballot}"
+    tint = "{ballot.1}"
 
 
 @message
@@ -36,6 +38,7 @@ class Promise:
     accepted_ballot: list | None
     accepted_value: object
     label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}")
+    tint = "{ballot.1}"
 
 
 @message
@@ -45,6 +48,7 @@ class Accept:
     ballot: list
     value: object
     label = "Accept {ballot}: {value}"
+    tint = "{ballot.1}"
 
 
 @message
@@ -53,6 +57,7 @@ class Accepted:
 
     ballot: list
     label = "Accepted {ballot}"
+    tint = "{ballot.1}"
 
 
 @message
@@ -72,7 +77,9 @@ class Acceptor(Node):
     durable = {"promised": None, "accepted_ballot": None, "accepted_value": None}
     shows: tuple[str, ...] = ("promised", "accepted_ballot", "accepted_value")
     shown_as = ("ballots",)
-    caption = ("promised {promised}, accepted {accepted_value}", "promised {promised}")
+    caption = ("promised {promised}, accepted {accepted_ballot}: {accepted_value}", "promised {promised}", "no promise")
+    tint = "{promised.1}"
+    staging = Staging(role="acceptor")
 
     def on_prepare(self, sender, m):
         """Promises to accept nothing below this ballot, so what it reports stays the last word (section 2.2)."""
@@ -93,6 +100,8 @@ class Learner(Node):
 
     shows: tuple[str, ...] = ("chosen",)
     shown_as = ("ballots",)
+    caption = "learned {chosen}"
+    staging = Staging(role="learner", picture="Lanes")
 
     def on_start(self):
         super().on_start()
@@ -110,6 +119,9 @@ class Proposer(Learner):
 
     durable = {"ballot": None}
     shows: tuple[str, ...] = ("ballot", "phase", "wish", "value", "promises", "accepts", "chosen")
+    caption = ("learned {chosen}", "ballot {ballot}, proposes {value}", "ballot {ballot}, wants {wish}", "wants {wish}")
+    tint = "{ballot.1}"
+    staging = Staging(role="proposer")
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not
     learners: Sequence[str] = ()   # names; of those who hear what is chosen
     wishes = True                  # whether it wants a value chosen from the start
@@ -182,6 +194,9 @@ class Server(Proposer, Acceptor):
 
     durable = {**Proposer.durable, **Acceptor.durable}
     shows = (*Proposer.shows, *Acceptor.shows)
+    caption = (*(f"{text}, learned {{chosen}}" for text in Acceptor.caption), *Acceptor.caption)
+    tint = Acceptor.tint
+    staging = Staging(role="")
     wishes = False
     _keeps_rules = True
 

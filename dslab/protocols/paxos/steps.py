@@ -11,6 +11,7 @@ from typing import Any
 
 from dslab.protocols.as_code import keywords
 from dslab.sim import ClientReply, Network, Node, System
+from dslab.sim.staging import Staging
 
 from ..returned import small_inputs
 from . import protocol as paxos
@@ -21,6 +22,9 @@ class Voter(Node):
 
     shows = paxos.Acceptor.shows
     shown_as = ("ballots",)
+    caption = paxos.Acceptor.caption
+    tint = paxos.Acceptor.tint
+    staging = Staging(role="acceptor")
 
     def on_start(self):
         for name in self.shows:

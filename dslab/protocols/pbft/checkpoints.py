@@ -18,6 +18,8 @@ class Checkpoint:
 
     sequence: int
     digest: str
+    label = "Checkpoint {sequence}"
+    subject = "{sequence}"
 
 
 @message

@@ -13,6 +13,7 @@ class Request:
     number: int
     command: object
     label = "{command}"
+    tint = "{client}.{number} {command}"
 
 
 @message
@@ -20,6 +21,8 @@ class Relay:
     """{source} passes on a request that waits."""
 
     request: Request
+    label = "Relay {request.command}"
+    tint = "{request.client}.{request.number} {request.command}"
 
 
 @message
@@ -29,7 +32,7 @@ class Reply:
     view: int
     number: int
     result: object
-    label = "{result}"
+    label = ("reply {result}", "reply")
 
 
 @message
@@ -42,7 +45,9 @@ class PrePrepare:
     client: str
     number: int
     command: object
-    label = "PrePrepare {sequence}"
+    label = ("PrePrepare {sequence}: {digest/ }", "PrePrepare {sequence}: {digest}")
+    tint = "{digest}"
+    subject = "{sequence}"
 
 
 @message
@@ -52,7 +57,9 @@ class Prepare:
     view: int
     sequence: int
     digest: str
-    label = "Prepare {sequence}"
+    label = ("Prepare {sequence}: {digest/ }", "Prepare {sequence}: {digest}")
+    tint = "{digest}"
+    subject = "{sequence}"
 
 
 @message
@@ -62,7 +69,9 @@ class Commit:
     view: int
     sequence: int
     digest: str
-    label = "Commit {sequence}"
+    label = ("Commit {sequence}: {digest/ }", "Commit {sequence}: {digest}")
+    tint = "{digest}"
+    subject = "{sequence}"
 
 
 def digest_of(client, number, command):

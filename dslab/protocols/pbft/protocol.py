@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, System
+from dslab.sim.staging import Staging
 
 from .checkpoints import Checkpoint, Checkpoints, Fetch, Snapshot, state_digest  # noqa: F401
 from .client import Client, faults_of
@@ -35,6 +36,16 @@ class Replica(Checkpoints):
                "replies": {}, "stable": Stable(0, ""), "snapshots": {}, "new_view": None}
     shows = ("role", "view", "primary", "slots", "low_mark", "high_mark", "last_executed", "store", "replies")
     shown_as = ("agreement",)
+    caption = (
+        "{role=changing view?}changing to view {view}",
+        "{view=0?}{role}, {slots.$.state} {$}: {slots.$.request.2}",
+        "{role} in view {view}, {slots.$.state} {$}: {slots.$.request.2}",
+        "{view=0?}{role}",
+        "{role} in view {view}",
+    )
+    tint = "{slots.$.digest}"
+    subject = "{^slots}"
+    staging = Staging(picture="Cluster")
     faults = None                                        # f; None for as many as n allows
     customers = None                                     # names of the clients that it serves; None for all
     checkpoint_every = CHECKPOINT_EVERY

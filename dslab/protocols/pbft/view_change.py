@@ -49,6 +49,7 @@ class ViewChange:
     stable: Stable
     prepared: list[Prepared]
     replica: str
+    label = ("ViewChange {view}: {prepared.*.request.2}", "ViewChange {view}: none")
 
 
 @message
@@ -58,6 +59,7 @@ class NewView:
     view: int
     proofs: list[ViewChange]
     proposals: list[Proposal]
+    label = ("NewView {view}: {proposals.*.request.2}", "NewView {view}: none")
 
 
 @message

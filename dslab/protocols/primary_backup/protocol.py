@@ -60,6 +60,7 @@ class Forward:
     tag: list
     place: int
     operation: list
+    label = ("Forward {operation.2}", "Forward")
 
 
 @message

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from dslab.sim import Client, ClientReply, Node, message
+from dslab.sim.staging import Staging
 
 RESEND = 200                     # ms until those who have not answered are asked again; above a round trip and a write
 
@@ -31,7 +32,8 @@ class Held:
     operation: str
     version: object
     value: object
-    label = ("has {value}", "has nothing")
+    label = ("has {value} (v{version.0})", "has {value}", "has nothing")
+    tint = "{value}"
 
 
 @message
@@ -42,7 +44,8 @@ class Write:
     key: str
     version: object
     value: object
-    label = "{key}={value}"
+    label = ("{key}={value} (v{version.0})", "{key}={value}")
+    tint = "{value}"
 
 
 @message
@@ -51,6 +54,16 @@ class Stored:
 
     operation: str
     label = "stored"
+
+
+HOLDS = ("holds {versions.*.1}", "{#versions=0}holds nothing")
+REQUEST_LABEL = ("{command/=?}write {command}", "read {command}")
+
+
+def with_quorums(*captions: str) -> tuple[str, ...]:
+    """Puts the quorums of a server's latest write and read before each caption."""
+    write, read = "write {writes.-1.acks of need}, ", "read {reads.-1.answers of need}, "
+    return tuple(quorums + caption for quorums in (write + read, write, read, "") for caption in captions)
 
 
 class Coordinator(Node):
@@ -69,7 +82,9 @@ class Coordinator(Node):
 
     shows: tuple[str, ...] = ("versions", "reads", "writes")
     shown_as = ("quorum",)
-    caption = ("holds {versions.*.1}", "{#versions=0}holds nothing")
+    caption = with_quorums(*HOLDS)
+    tint = "{#versions=1?}{versions.-1.1}"
+    staging = Staging(picture="Lanes")
     N, R, W = 3, 2, 2
     resend = RESEND
     tries: int | None = None                             # how often all are asked before it fails; None: no end
@@ -253,6 +268,10 @@ class Customer(Client):
     """
 
     shows = (*Client.shows, "told", "unknown")
+    staging = Staging(
+        labels={"ClientRequest": REQUEST_LABEL, "ClientReply": ("{ok?}reply {result.1}", "{ok?}reply: none", "failed")},
+        tints={"ClientRequest": "{command/=}", "ClientReply": "{ok?}{result.1}"},
+    )
 
     def on_start(self):
         super().on_start()

@@ -26,6 +26,7 @@ class Hint:
     version: object
     value: object
     label = "{key}={value} for {home}"
+    tint = "{value}"
 
 
 @message
@@ -33,6 +34,7 @@ class Hinted:
     """{source} tells {target} that it keeps the hint of operation {operation}."""
 
     operation: str
+    label = "keeps a hint"
 
 
 @message
@@ -43,6 +45,7 @@ class HandOff:
     version: object
     value: object
     label = "{key}={value}"
+    tint = "{value}"
 
 
 @message

@@ -7,6 +7,7 @@ two quorums need to meet: what one client sees is in order, what two clients see
 
 from __future__ import annotations
 
+from dslab.protocols.quorum.coordinator import HOLDS, REQUEST_LABEL
 from dslab.sim import message, title, violation
 from dslab.sim.client import RETRY_MS
 
@@ -21,7 +22,8 @@ class SessionRequest:
     number: int
     command: object
     seen: dict
-    label = "{command}"
+    label = REQUEST_LABEL
+    tint = "{command/=}"
 
 
 class Traveller(quorum.Customer):
@@ -48,6 +50,7 @@ class Server(quorum.Replica):
 
     R = W = 1
     tries = None
+    caption = HOLDS                                      # a read may wait for more than R answers
 
     def forget(self):
         super().forget()

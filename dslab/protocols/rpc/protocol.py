@@ -15,6 +15,7 @@ from dslab.protocols.as_code import copyable
 from dslab.protocols.lost_requests.protocol import LATENCY, TIMEOUT, Request
 from dslab.sim import Client, Network, Node, System, message, title, violation
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 
 CALLER, STUB, SERVER, PRINTER = "c1", "stub", "n1", "printer"
 OK, UNAVAILABLE, DEADLINE_EXCEEDED = "OK", "UNAVAILABLE", "DEADLINE_EXCEEDED"
@@ -40,7 +41,7 @@ class Return:
 
     status: object
     result: object = None
-    label = ("{result}", "{status}")
+    label = ("{status}: {result}", "{status}")
 
 
 @message
@@ -50,7 +51,8 @@ class Reply:
     number: object
     status: str
     result: object = None
-    label = ("{result}", "{status}")
+    label = "#{number} {status}"
+    tint = "{number}"
 
 
 @message
@@ -58,7 +60,7 @@ class Page:
     """{source} prints the page {text}."""
 
     text: str
-    label = "{text}"
+    label = "page {text}"
 
 
 def page_of(command: object) -> str | None:
@@ -78,6 +80,12 @@ class Caller(Client):
 
     shows = ("number", "command")
     shown_as = ("client", "caller")
+    staging = Staging(
+        role="caller",
+        picture="Lanes",
+        order=(CALLER, STUB, SERVER, PRINTER),
+        tints={"Request": "{number}"},
+    )
 
     def invoke(self, command: object, to: str | None) -> None:
         super().invoke(command, STUB)
@@ -103,6 +111,8 @@ class ReadyStub(Stub):
 
     durable = {"number": 0}
     shows = ("number", "command")
+    caption = ("{command?}waits for #{number}", "idle")
+    tint = "{command?}{number}"
     number: int
     command: str | None = None
     left = 0
@@ -137,6 +147,13 @@ class SavesFirst(Node):
 
     durable = {"table": {}}
     shows = ("table",)
+    caption = (
+        "done: #{table:done}, started: #{table:started}",
+        "done: #{table:done}",
+        "started: #{table:started}",
+        "no id saved",
+    )
+    staging = Staging(role="server")
     table: dict[str, str]
     job: tuple[str, Request] | None = None       # who has asked for what it is working on
 
@@ -187,6 +204,7 @@ class Printer(Node):
 
     durable = {"pages": []}
     pages: list[str]
+    caption = ("printed {pages}", "no page")
 
     def on_page(self, sender: str, m: Page) -> None:
         self.pages.append(m.text)

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Client, Node, message
 from dslab.sim.client import RETRY_MS
+from dslab.sim.staging import Staging
 
 EPSILON = 100                                     # ms that a clock may be wrong; the paper reports 1 to 7
 FIRST = {"album": "public", "photo": "cat"}       # the versions with timestamp 0
@@ -33,6 +34,7 @@ class Committed:
 
     name: str
     timestamp: float
+    label = "done at {timestamp}"
 
 
 @message
@@ -96,6 +98,7 @@ class User(Timed, Client):
     durable = {"used": 0}                         # a restart must not repeat the name of a transaction
     shows = ("number", "command")
     shown_as = ("client", "shard")
+    staging = Staging(role={"c1": "Ada", "c2": "her boss"})
     used: int
 
     def on_start(self) -> None:

@@ -29,6 +29,7 @@ class Ack:
     """{source} tells {target} that {server} is running."""
 
     server: str
+    label = "Ack of {server}"
 
 
 @message

@@ -20,7 +20,8 @@ class Update:
 
     stamp: int
     text: str
-    label = "{text}"
+    label = "{text} at {stamp}"
+    tint = "{text}"
 
 
 @message
@@ -28,6 +29,7 @@ class Ack:
     """{source} tells {target} that its clock has reached {stamp}."""
 
     stamp: int
+    label = "Ack at {stamp}"
 
 
 @assumes(RELIABLE, FIFO, ONCE, CRASH_STOP)
@@ -36,7 +38,7 @@ class Server(Node):
 
     shows = ("clock", "queue", "heard", "delivered")
     shown_as = ("total_order",)
-    caption = "clock {clock}"
+    caption = ("delivered {delivered.*.2}, clock {clock}", "clock {clock}")
     plan = (("n1", 10, "+50"), ("n2", 12, "×2"))    # who broadcasts what, how many ms after its start; once each
 
     def on_start(self) -> None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, message, title, violation
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 
 COORDINATOR, PAYER, PAYEE = "n1", "n2", "n3"
 BALANCE, AMOUNT = 100, 30     # of each account at first; of the transfer
@@ -41,11 +42,14 @@ class Decision:
 
     commit: bool
     label = ("{commit?}Commit", "Abort")
+    tint = ("{commit?}commit", "abort")
 
 
 @message
 class Ask:
     """{source} asks {target} for the decision."""
+
+    label = "Ask: decision?"
 
 
 class Coordinator(Node):
@@ -54,6 +58,9 @@ class Coordinator(Node):
     durable = {"state": "new"}
     shows = ("state",)
     shown_as = ("transfer",)
+    caption = "{state}"
+    tint = ("{state=committed?}commit", "{state=aborted?}abort")
+    staging = Staging(role="coordinator", picture="Lanes")
     amount = AMOUNT
     state: str
 
@@ -99,6 +106,9 @@ class Participant(Node):
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
     shown_as = ("transfer",)
+    caption = "{state}, {balance} euros"
+    tint = Coordinator.tint
+    staging = Staging(role={PAYER: "payer", PAYEE: "payee"})
     balance: int
     state: str
 

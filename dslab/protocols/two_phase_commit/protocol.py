@@ -12,6 +12,7 @@ from typing import Any
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, Node, System, message, title, violation
+from dslab.sim.staging import Staging
 
 PREPARE, CHANGE_OF_MIND = (5, 50), (40, 400)      # ms until a resource manager prepares, or aborts of its own accord
 PATIENCE = 300                                    # ms until the transaction manager gives up
@@ -28,10 +29,14 @@ class Prepared:
 class Commit:
     """{source} tells {target} to commit."""
 
+    tint = "commit"
+
 
 @message
 class Abort:
     """{source} tells {target} to abort."""
+
+    tint = "abort"
 
 
 class ResourceManager(Node):
@@ -41,6 +46,7 @@ class ResourceManager(Node):
     shows = ("state",)
     shown_as = ("messages", "two_phase_commit")
     caption = "{state}"
+    tint = ("{state=committed?}commit", "{state=aborted?}abort")
     manager = "tm"
 
     def on_start(self):
@@ -75,7 +81,9 @@ class TransactionManager(Node):
     durable = {"state": "init", "prepared": {}}      # resource manager -> True
     shows = ("state", "prepared")
     shown_as = ("messages", "two_phase_commit")
-    caption = ("{state=init?}{#prepared} prepared", "{state}")
+    caption = ("{state=init?}{#prepared} prepared: {prepared:True}", "{state=init?}0 prepared", "{state}")
+    tint = ResourceManager.tint
+    staging = Staging(role="coordinator", picture="Lanes")
 
     def on_start(self):
         if self.state == "init":

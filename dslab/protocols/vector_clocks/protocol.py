@@ -13,6 +13,7 @@ from itertools import permutations
 from dslab.protocols import chat
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import System, Violation, World, title, violation
+from dslab.sim.staging import Staging
 
 Vector = list[int]
 Comparison = Callable[[Vector, Vector], bool]
@@ -26,6 +27,8 @@ class Peer(chat.Peer):
 
     shown_as = ("chat", "stamps")
     shows = ("window", "clock")
+    caption = ("[{clock}], sees {window.*.text}", "[{clock}]")
+    staging = Staging(labels={"Line": "“{text}” [{stamp}]"})
 
     def on_start(self) -> None:
         self.me = chat.PEERS.index(self.id)
