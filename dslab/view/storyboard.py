@@ -1,4 +1,4 @@
-"""A run in four to six pictures and one paragraph: what a notebook shows without a browser."""
+"""A run as lanes or in four to six pictures, and one paragraph: what a notebook shows without a browser."""
 
 from __future__ import annotations
 
@@ -7,14 +7,16 @@ from html import escape
 from typing import Any, NamedTuple
 
 from dslab.sim import System
+from dslab.sim.properties import Violation
 
-from .captions import wording
+from .captions import Wording, wording
 from .charts.drawing import valid_xml
 from .charts.marks import note as note_mark
 from .charts.marks import wrapped
 from .gloss import reply_types
 from .interleaving import interleaving
 from .keyframes import key_frames
+from .lanes import Still, draw, lay_out, lay_out_disagreement
 from .linemap import line_map
 from .narrate import narrate
 from .picture import cluster
@@ -26,6 +28,7 @@ from .svg import DANGER, INK, INK2, LINE, PAPER, SANS, disc, n, rect, text
 from .words import Said, broken_words, plain_text
 
 WIDTH, FRAME_W, FRAME_H, PAD, HEAD = 960, 306, 246, 14, 46
+LANES_WIDTH, LANES_WINDOW = 800, 640
 
 
 class Storyboard(NamedTuple):
@@ -39,6 +42,7 @@ def storyboard(
     reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
     beside: str | None = None, broken: Sequence[str] = (),
     facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
+    picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (),
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -52,6 +56,8 @@ def storyboard(
         broken: the titles of the properties that the run breaks.
         facts, says: its survey and its narration, if the caller has them.
         system: the one that ran, whose classes declare what stands under a server.
+        picture: "Lanes" draws lanes that end at the first violation, unless the run is too long for them.
+        violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -73,19 +79,46 @@ def storyboard(
     if asking:
         captions = [(fact, "") for fact, _ in captions]
     paragraph = _paragraph(reading, frames, captions, "" if asking else _ending(last, facts), note)
+    declared, title = wording(reading.trace, system), title or f"{reading.trace.system}, seed {reading.trace.seed}"
+    heading = text(PAD + 4, 30, title, 15, INK, 650)
+    if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
+        shapes = f'<desc>{escape(lanes.text, quote=False)}</desc><g transform="translate(0 40)">{lanes.body}</g>'
+        svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict)
+        return Storyboard(svg, paragraph)
+    shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
+    line, height = line_map(reading, facts, frames, bottom, width)
+    return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
+
+
+def _lanes(reading: Reading, declared: Wording, picture: str | None, violations: Sequence[tuple[int, Violation]],
+           beside: str | None) -> Still | None:
+    """Draws the run as lanes; None if it is to be shown in key frames."""
+    trace, in_order = reading.trace, sorted(violations, key=lambda found: found[0])
+    for event, violation in in_order:
+        if disagreement := lay_out_disagreement(trace, declared, event, violation):
+            return draw(trace, disagreement, violation, LANES_WINDOW, LANES_WIDTH)
+    if picture != "Lanes":
+        return None
+    last, first_violation = in_order[0] if in_order else (None, None)
+    layout = lay_out(trace, declared, last, beside)
+    return draw(trace, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
+
+
+def _key_frames(reading: Reading, frames: list[int], scenes: list[Scene], captions: list[Said], declared: Wording,
+                beside: str | None, asking: bool) -> tuple[str, float, float]:
+    """Draws the cluster at each of these events. Returns the shapes, their width and their lower edge."""
     columns = max(1, min(len(frames), 2 if len(frames) == 4 else 3))
     gap = (WIDTH - 2 * PAD - 3 * FRAME_W) / 2
     width = 2 * PAD + columns * FRAME_W + (columns - 1) * gap
-    answers, declared = reply_types(reading), wording(reading.trace, system)
-    body = [text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)]
+    answers = reply_types(reading)
+    body: list[str] = []
     for number, (event, scene, caption) in enumerate(zip(frames, scenes, captions, strict=True)):
         x, y = PAD + (number % columns) * (FRAME_W + gap), HEAD + (number // columns) * (FRAME_H + 10)
         time = reading.events[event].time_us
         picture = cluster(reading, scene, event, answers, " ".join(caption), beside, asking, declared)
         body += [f'<g transform="translate({n(x)} {n(y)})">', _heading(number + 1, time, caption),
                  '<g transform="translate(0 74)">', picture, "</g></g>"]
-    line, height = line_map(reading, facts, frames, HEAD + -(-len(frames) // columns) * (FRAME_H + 10), width)
-    return Storyboard(_judged_sheet(width, height, paragraph, "".join([*body, line]), verdict), paragraph)
+    return "".join(body), width, HEAD + -(-len(frames) // columns) * (FRAME_H + 10)
 
 
 def _judged_sheet(width: float, height: float, paragraph: str, body: str, verdict: str) -> str:

@@ -1,0 +1,273 @@
+"""Turns steps into marks. It reads each step once and never moves a mark, so no mark gives the future away."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Literal
+
+from .marks import Arrow, Cross, Flight, FlyingLabel, Head, Mark, Rule, Span, Text, Time, text_mark
+from .recalls import Recalls
+from .space import Box, Plate, Segment, Space, make_plate
+from .steps import Lane, Message, Step
+from .text import one_line, text_width, truncate
+
+# All in px.
+WIDTH, GUTTER, LEAST_PITCH = 560, 36, 74
+FALL = 22  # of an arrow, at least
+LONGEST_FALL = 240  # that time to scale may ask for
+LATER = 8  # an event stands this far below an earlier one
+LOOP = 17  # how far a message to oneself swings out
+SHORT_OF_LANE = 14  # where a lost message ends
+SHARING = 24  # arrows of a broadcast that end this close share a label
+TIP_ROOM = 22
+WIDEST_TEXT = 170
+
+MOST_MARKS, MOST_EVENTS = 3_000, 20_000
+
+
+class Layout:
+    """The marks of a run.
+
+    Args:
+        lanes: from left to right.
+        steps: one for each event, from the first on.
+        px_per_ms: how far an arrow falls for its latency; with 0, only order counts.
+
+    Attributes:
+        steps: those that were laid out.
+        now: the y of the present after each of them.
+        stop: the first event that was not laid out because the run is too long, or None.
+        stopped: the sentence that says so.
+        about: what the steps were chosen for, if they are not the whole run.
+    """
+
+    def __init__(self, lanes: Sequence[Lane], steps: Iterable[Step], px_per_ms: float = 0) -> None:
+        self.width = max(WIDTH, GUTTER + LEAST_PITCH * len(lanes))
+        self.pitch = (self.width - GUTTER) // max(1, len(lanes))
+        self.x = {lane.node: GUTTER + self.pitch * place + self.pitch // 2 for place, lane in enumerate(lanes)}
+        self.heads = [self._head(lane) for lane in lanes]
+        self.marks: list[Mark] = []
+        self.spans: list[Span] = []
+        self.flights: dict[int, Flight] = {}
+        self.recalls = Recalls(self.pitch, self.width - 16)
+        self.space = Space(GUTTER, self.width, list(self.x.values()))
+        self.steps: list[Step] = []
+        self.now: list[int] = []
+        self.stop: int | None = None
+        self.stopped = self.about = ""
+
+        self._px_per_ms = px_per_ms
+        self._y, self._time_us = 6, 0  # of the latest step that was drawn
+        self._floors = dict.fromkeys(self.x, 0)  # the lowest point that is in use on each lane
+        self._origins: list[int] = []  # the y at which the messages of each event leave
+        self._labelled: dict[tuple[object, ...], int] = {}  # where the last arrow of each fan ended
+        self._last_arrival: dict[str, Message] = {}
+        self._open_spans: dict[tuple[str, str], Span] = {}
+        self._last_time: Time | None = None
+        self._open_rule: Rule | None = None  # nothing is drawn below it yet
+        self._in_flight = 0
+        for step in steps:
+            if len(self.marks) + self._in_flight >= MOST_MARKS or step.event >= MOST_EVENTS:
+                self.stop = step.event
+                self.stopped = f"This run is too long for lanes, so they end at {step.time_us // 1000:,} ms."
+                break
+            self._add(step)
+
+    def _head(self, lane: Lane) -> Head:
+        name = truncate(one_line(lane.node), self.pitch - 14, bold=True, size=13)
+        role = truncate(one_line(lane.role), self.pitch - 4)
+        return Head(node=lane.node, name=name, x=self.x[lane.node], client=lane.client, role=role)
+
+    def _add(self, step: Step) -> None:
+        if step.arrival and step.arrival.lost:
+            self._add_loss(step, step.arrival)
+        elif step.node is None:
+            if step.fault:
+                self._add_network_change(step)
+        elif step.arrival or step.fault or step.remark or step.news or step.spans or step.departures:
+            self._add_on_lane(step, step.node)
+        self._origins.append(max(self._y, self._floors.get(step.node or "", 0)))
+        for message in step.flying:
+            self._fly(step, message)
+        present = max(self._y, self.space.bottom) + (TIP_ROOM if self._in_flight else 8)
+        self.now.append(max(present, self.now[-1]) if self.now else present)
+        self.steps.append(step)
+
+    # ---- steps
+
+    def _add_on_lane(self, step: Step, node: str) -> None:
+        gap = LATER if step.time_us > self._time_us and not step.continues else 0
+        y = max(self._y, self._floors[node]) + gap
+        if step.arrival:
+            y = self._land(step, step.arrival, max(y, self._lowest_arrival(step.arrival)))
+        boxes = self._add_notes(step, node, y + 4 if step.arrival else y)
+        if boxes and not step.arrival:
+            y = boxes[0].top
+        elif not step.arrival and y > self._floors[node]:
+            while self.space.covers_text(Box(self.x[node] - 2, y, self.x[node] + 2, y + 2)):
+                y += 2
+        self._floors[node] = boxes[-1].bottom if boxes else y
+        self._change_spans(step, y)
+        self.recalls.add(step, boxes[0].top if step.fault or step.news else y - FALL)
+        if not step.continues:
+            self._advance(step, y)
+
+    def _lowest_arrival(self, message: Message) -> int:
+        """Returns the least y for an arrival. Only equal messages of several senders may end in one point."""
+        previous = self._last_arrival.get(message.target)
+        self._last_arrival[message.target] = message
+        joins = previous is not None and previous.label == message.label and previous.source != message.source
+        return self._floors[message.target] + (0 if joins else LATER)
+
+    def _add_notes(self, step: Step, node: str, top: int) -> list[Box]:
+        boxes = []
+        for text, style in ((step.fault, "fault"), (step.remark, "quiet"), (step.news, "state")):
+            if text:
+                bold = style != "quiet"
+                width = min(self.pitch - 10 if style == "state" else self.pitch + 30, WIDEST_TEXT)
+                plate = make_plate(text, width, 3 if bold else 1, bold, padding=4 if bold else 1)
+                box = self.space.first_free(self.x[node], top, plate)
+                self._write("note", step, plate, box, step.tint if style == "state" else 0, style)["node"] = node
+                boxes.append(box)
+                top = box.bottom + 1
+        return boxes
+
+    def _add_loss(self, step: Step, message: Message) -> None:
+        """Nobody notices a loss, so it pushes no later event down. But it must lie where its target is down."""
+        if any((message.target, kind) in self._open_spans for kind in ("down", "absent")):
+            y = self._land(step, message, max(self._y, self._floors[message.target] + 6))
+            self._floors[message.target] = y
+        else:
+            y = self._land(step, message, max(self._y, self.space.bottom - 2 * FALL))
+        self.recalls.add(step, y - FALL)
+
+    def _add_network_change(self, step: Step) -> None:
+        """Draws a rule with a note. Changes of links at one instant share their rule."""
+        plate = make_plate(step.fault, (WIDTH - GUTTER) // 2 - 8, 2, bold=True, padding=4)
+        middle = (GUTTER + self.width) // 2
+        x = (self.x[step.link[0]] + self.x[step.link[1]]) // 2 if step.link else middle
+        rule = self._open_rule
+        if rule is None or step.time_us > self._time_us or step.spans:
+            rule = Rule(kind="rule", e=step.event, y=max(self._y, self.space.bottom) + 11)
+            self.marks.append(rule)
+            self._advance(step, rule["y"])
+        top = max(rule["y"] - 8, self._y - plate.height - 1)
+        places = [self.space.first_free(place, top, plate) for place in (x, 0, self.width, middle)]
+        box = min(places, key=lambda place: place.top)
+        self._write("note", step, plate, box, 0, "fault")["node"] = None
+        self._change_spans(step, rule["y"])
+        self.recalls.add(step, box.top)
+        self._y, self._open_rule = max(self._y, box.bottom + 1), rule
+
+    def _change_spans(self, step: Step, y: int) -> None:
+        for node, kind, begins, side in step.spans:
+            if ended := self._open_spans.pop((node, kind), None):
+                ended["end"], ended["y2"] = step.event, y
+            if begins:
+                span = Span(kind=kind, node=node, e=step.event, y1=y, end=None, y2=None, side=side)
+                self._open_spans[node, kind] = span
+                self.spans.append(span)
+
+    def _advance(self, step: Step, y: int) -> None:
+        """Makes y the height of this step's time, and writes the time if there is room."""
+        self._y, self._time_us, self._open_rule = y, step.time_us, None
+        text, last = _time_text(step.time_us), self._last_time
+        if last is None or (y - last["y"] >= 14 and text != last["text"]):
+            self._last_time = Time(kind="time", e=step.event, y=y, text=text)
+            self.marks.append(self._last_time)
+
+    # ---- messages
+
+    def _fly(self, step: Step, message: Message) -> None:
+        fault = bool(message.faults)
+        text = "" if message.faint else truncate(message.label, WIDEST_TEXT + 40, fault)
+        label = FlyingLabel(e=step.event, text=text, w=text_width(text, fault) + 6, fault=fault)
+        if message.id in self.flights:
+            self.flights[message.id].setdefault("changes", []).append(label)
+            return
+        self._in_flight += 1
+        self.flights[message.id] = {
+            **label,
+            "m": message.id,
+            "end": None,
+            "x1": self.x[message.source],
+            "y1": self._origins[message.sent_event],
+            "x2": self.x[message.target],
+            "tint": message.tint,
+            "style": _arrow_style(message),
+        }
+
+    def _land(self, step: Step, message: Message, y: int) -> int:
+        """Draws a message that ends at y, or as far below as its label needs. Returns where it ends."""
+        if message.id in self.flights:
+            self.flights[message.id]["end"] = step.event
+            self._in_flight -= 1
+        x1, y1, x2 = self.x[message.source], self._origins[message.sent_event], self.x[message.target]
+        if message.lost:
+            x2 += SHORT_OF_LANE if x1 >= x2 else -SHORT_OF_LANE
+        scaled = min(LONGEST_FALL, round(self._px_per_ms * (step.time_us - message.sent_us) / 1000))
+        least_fall = max(scaled, 6) if self._px_per_ms else FALL
+        arrow = self._add_label(step, message, Segment(x1, y1, x2, max(y, y1 + least_fall)))
+        y, style = arrow.y2, _arrow_style(message)
+        self.marks.append(
+            Arrow(kind="arrow", e=step.event, m=message.id, x1=x1, y1=y1, x2=x2, y2=y, tint=message.tint, style=style)
+        )
+        if message.lost:
+            self.marks.append(Cross(kind="cross", e=step.event, m=message.id, x=x2, y=y))
+        self.space.take(arrow.tip, tip=True)
+        if not message.faint:
+            self.space.arrows.append(arrow)
+        return y
+
+    def _add_label(self, step: Step, message: Message, arrow: Segment) -> Segment:
+        """Lengthens an arrow until its tip and its label have room, writes the label, and returns the arrow."""
+        text, fault = message.label, bool(message.faults)
+        if self._px_per_ms and not message.lost:
+            text += f", took {round((step.time_us - message.sent_us) / 1000, 1):g} ms"
+        width = min(max(abs(arrow.x2 - arrow.x1) - 10, 104), WIDEST_TEXT + 40)
+        plate = make_plate(text, width, 2, fault, padding=3 if fault else 2)
+        look = (text, message.tint, arrow.x1 < arrow.x2, arrow.x1 > arrow.x2)
+        fans = [(message.sent_event, *look), (message.target, *look)]
+        shares_until = max(self._labelled.get(fan, -SHARING) for fan in fans) + SHARING
+        while True:
+            if not self.space.covers_text(arrow.tip):
+                if message.faint or (arrow.y2 < shares_until and not fault):
+                    return arrow
+                if box := self._place_label(plate, arrow):
+                    break
+            arrow = Segment(arrow.x1, arrow.y1, arrow.x2, arrow.y2 + 4)
+        self._write("label", step, plate, box, message.tint, "fault" if fault else "")["m"] = message.id
+        self._labelled.update(dict.fromkeys(fans, arrow.y2))
+        return arrow
+
+    def _place_label(self, plate: Plate, arrow: Segment) -> Box | None:
+        if arrow.x1 != arrow.x2:
+            return self.space.place_label(plate, arrow)
+        top = arrow.y2 - plate.height - 5
+        for offset in (LOOP + 2 + plate.width // 2, -6 - plate.width // 2):
+            box = self.space.box_at(arrow.x1 + offset, top, plate)
+            if top > arrow.y1 and self.space.is_free(box):
+                return box
+        return None
+
+    def _write(self, kind: Literal["label", "note"], step: Step, plate: Plate, box: Box, tint: int, style: str) -> Text:
+        mark = text_mark(kind, step.event, plate, box, tint, style)
+        self.marks.append(mark)
+        self.space.take(box)
+        return mark
+
+
+def _arrow_style(message: Message) -> str:
+    if message.lost:
+        return "lost"
+    if "lie" in message.faults:
+        return "forged"
+    return "faint" if message.faint else ""
+
+
+def _time_text(time_us: int) -> str:
+    """Returns a time in ms, or with a larger unit where the gutter is too narrow for that."""
+    ms = time_us // 1000
+    if ms < 100_000:
+        return str(ms)
+    return f"{ms // 1000}s" if ms < 10_000_000 else f"{ms // 3_600_000}h"

@@ -1,0 +1,116 @@
+"""Short words for faults, and for the messages and fields of classes that declare none."""
+
+from __future__ import annotations
+
+from itertools import islice
+from typing import Any
+
+from dslab.sim import Event, MessageRecord
+from dslab.view.captions import Wording, fill_in
+from dslab.view.scene import Scene
+from dslab.view.sentences.faults import link_changes
+from dslab.view.words import in_words, shorten
+
+from .text import one_line
+
+LONGEST_VALUE = 24  # characters
+MOST_ITEMS = 4
+SELF_EXPLAINING = ("state", "role", "phase", "status")
+
+# What a lane says at the event, and what is said of the node afterwards.
+NODE_FAULTS = {
+    "crash": ("crashes", "crashed"),
+    "restart": ("restarts", "restarted"),
+    "pause": ("pauses", "paused"),
+    "resume": ("resumes", "resumed"),
+    "join": ("joins", "joined"),
+    "leave": ("leaves", "left"),
+    "lose_disk": ("loses its disk", "lost its disk"),
+    "turn_loyal": ("no longer Byzantine", "was Byzantine"),
+}
+BEHAVIOURS = {"silent": "silent", "delay": "slow", "corrupt": "lies", "equivocate": "lies"}
+
+
+def is_simple(value: Any) -> bool:
+    return not isinstance(value, (list, dict))
+
+
+def value_phrase(value: Any) -> str:
+    """Returns a value in a few characters. Of a long list, the end is kept."""
+    if isinstance(value, list) and len(value) > 1:
+        if len(value) > MOST_ITEMS or len(in_words(value)) > LONGEST_VALUE:
+            return f"… {value_phrase(value[-1])}"
+    elif isinstance(value, dict) and "@" not in value and len(value) > MOST_ITEMS:
+        return shorten(in_words(dict(islice(value.items(), MOST_ITEMS))) + " …", LONGEST_VALUE)
+    return shorten(str(value) if value is None or isinstance(value, bool) else in_words(value), LONGEST_VALUE)
+
+
+def field_phrase(name: str, value: Any, before: Any = None) -> str:
+    """Returns a field with its value. Of a dict that is too long, only what differs from `before` is kept."""
+    if isinstance(value, bool):
+        return name if value else f"not {name}"
+    if name in SELF_EXPLAINING and isinstance(value, str) and value:
+        return value_phrase(value)
+    words = value_phrase(value)
+    if words.endswith("…") and isinstance(value, dict) and isinstance(before, dict):
+        changed = {key: item for key, item in value.items() if key not in before or before[key] != item}
+        if 0 < len(changed) < len(value):
+            words = f"… {value_phrase(changed)}"
+    return f"{name}: {words}"
+
+
+def message_phrase(record: MessageRecord, wording: Wording) -> tuple[str, bool]:
+    """Returns the words on a message, and whether it is routine, as a heartbeat is."""
+    declared = fill_in(wording.labels.get(record.type, []), record.fields)
+    if declared is not None:
+        return one_line(declared) or one_line(record.type), not declared
+    if record.fields.get("entries") == []:
+        return "heartbeat", True
+    fields = {name: value for name, value in record.fields.items() if value is not None}
+    telling = [name for name in (*(record.forged or ()), "command", "result") if name in fields]
+    names = list(dict.fromkeys(telling)) or sorted(fields, key=lambda name: not is_simple(fields[name]))
+    values = [
+        field_phrase(name, fields[name]) if isinstance(fields[name], bool) else value_phrase(fields[name])
+        for name in names[:2]
+    ]
+    return one_line(f"{record.type} {', '.join(values)}") or "message", False
+
+
+def node_fault(event: Event) -> tuple[str, str]:
+    """Returns the words for a fault of a node, as in NODE_FAULTS; two empty texts for any other event."""
+    detail = event.detail if isinstance(event.detail, dict) else {}
+    if event.kind == "crash" and detail.get("unsent"):
+        unsent = ", ".join(dict.fromkeys(detail["unsent"]))
+        return f"crashes before sending to {unsent}", f"crashed before sending to {unsent}"
+    if event.kind == "restart" and detail.get("disk") is False:
+        return "restarts with an empty disk", "lost its disk"
+    if event.kind == "turn_traitor":
+        conduct = BEHAVIOURS[detail["behaviour"]]
+        if "to" in detail:
+            conduct += f" to {', '.join(detail['to'])}"
+        return f"Byzantine: {conduct}", conduct
+    if event.kind == "skew":
+        offset = f" {detail['offset']:+g} ms" if detail["offset"] else ""
+        rate = f" ×{detail['rate']:g}" if detail["rate"] != 1 else ""
+        words = f"clock{offset + rate or ' set right'}"
+        return words, words
+    return NODE_FAULTS.get(event.kind, ("", ""))
+
+
+def partition_sides(scene: Scene) -> list[list[str]]:
+    """Returns the sides of the present partition, with the clients that it names."""
+    named = {node for group in scene.groups for node in group}
+    rest = [node for node in scene.servers if node not in named and node not in scene.services]
+    return [side for side in (*scene.groups, rest) if side]
+
+
+def network_fault(event: Event, scene: Scene) -> str:
+    """Returns the words for a partition, a heal, or a change of one link."""
+    if event.kind == "partition":
+        return "partition: " + " | ".join(map(" ".join, partition_sides(scene)))
+    if event.kind == "heal":
+        return "healed"
+    link = " → ".join("all" if event.detail[end] == "*" else event.detail[end] for end in ("source", "target"))
+    if event.kind == "link":
+        return f"{link} {', '.join(link_changes(event.detail)) or 'stays the same'}"
+    return f"cut {link}" if event.kind == "cut" else f"mended {link}"

@@ -1,0 +1,198 @@
+"""Turns a trace into steps. A step depends only on its event and on those before it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from dslab.sim import Event, MessageRecord, Trace
+from dslab.view.captions import Wording
+from dslab.view.colours import ISLANDS
+from dslab.view.scene import STATUS, Scene, ignored, services_of
+from dslab.view.tints import Tints
+
+from .phrases import message_phrase, network_fault, node_fault, partition_sides, value_phrase
+from .states import States
+from .steps import Lane, Message, SpanChange, Step
+from .text import one_line
+
+NETWORK_CHANGES = ("partition", "heal", "cut", "mend", "link")
+MESSAGE_FAULTS = {"hold": "held", "release": "delayed", "delay": "delayed", "deliver_now": "early"}
+SPAN_OF_STATUS = {"crashed": "down", "paused": "paused", "absent": "absent"}
+
+
+class Focus(NamedTuple):
+    """Two servers that disagree about a subject, such as the number of a slot."""
+
+    nodes: tuple[str, str]
+    subject: str
+
+    def keeps(self, record: MessageRecord, wording: Wording) -> bool:
+        return record.target in self.nodes and wording.subject(record) == self.subject
+
+
+class StepReader:
+    """Yields one step for each event of a trace, and reads no further than it is asked to.
+
+    Routine messages and their replies are left out, unless they change a caption or a fault picks them. With a `focus`,
+    so is everything that its servers do not receive about its subject.
+    """
+
+    def __init__(
+        self,
+        trace: Trace,
+        wording: Wording,
+        lanes: Sequence[Lane],
+        focus: Focus | None = None,
+        beside: str | None = None,
+    ) -> None:
+        self._trace, self._wording, self._focus = trace, wording, focus
+        self._lanes = {lane.node: lane for lane in lanes}
+        self._scene = Scene(trace.servers, trace.clients, trace.shown_as, services=services_of(trace), in_place=True)
+        self._states, self._tints = States(wording, beside), Tints(trace, wording)
+        self._flying: dict[int, Message] = {}
+        self._subjects: dict[int | None, str | None] = {}
+        self._sent_at: defaultdict[int | None, list[int]] = defaultdict(list)
+        self._omitted: set[int] = set()
+        self._routine_sender: dict[int | None, str] = {}  # by the event at which its message arrived
+        self._losing_links: set[tuple[str, str]] = set()
+        self._held_by_partition: set[int] = set()
+
+    def __iter__(self) -> Iterator[Step]:
+        records = iter(self._trace.messages)
+        record = next(records, None)
+        for event in self._trace.events:
+            self._scene.apply(event)
+            step = Step(event.id, event.time_us, event.node if event.node in self._lanes else None)
+            if not ignored(event):
+                self._read(event, step)
+            while record is not None and (record.sent_event or 0) <= event.id:
+                self._send(record, event, step)
+                record = next(records, None)
+            if event.kind == "timer" and (step.news or step.flying):
+                step.remark = one_line(f"timer: {event.detail}")
+            step.omitted = len(self._omitted)
+            yield step
+
+    def _read(self, event: Event, step: Step) -> None:
+        detail = event.detail if isinstance(event.detail, dict) else {}
+        if event.kind in NETWORK_CHANGES and event.node is None:
+            self._change_network(event, step)
+        elif event.kind in MESSAGE_FAULTS and "message" in detail:
+            self._disturb(detail["message"], MESSAGE_FAULTS[event.kind], step)
+        elif event.kind == "delay_next":
+            self._delay_next(event, step)
+        elif step.node is not None:
+            self._change_node(event, step, step.node)
+        if event.message is not None and (message := self._flying.pop(event.message, None)):
+            if event.kind == "drop":
+                self._lose(message, event.detail, step)
+            else:
+                self._deliver(message, step)
+
+    # ---- nodes and links
+
+    def _change_node(self, event: Event, step: Step, name: str) -> None:
+        node = self._scene.nodes[name]
+        subject = self._focus.subject if self._focus else self._subjects.get(event.message)
+        if not self._focus or name in self._focus.nodes:
+            step.news = self._states.news(event, node, self._lanes[name].client, subject)
+        fault, afterwards = node_fault(event)
+        if fault:
+            step.fault, step.reminder = one_line(fault), one_line(f"{name} {afterwards}")
+        if step.news or fault:
+            step.tint = self._tints.of_node(name, node.state, subject)
+        if event.kind in STATUS:
+            step.spans = [SpanChange(name, kind, node.status == status) for status, kind in SPAN_OF_STATUS.items()]
+        if event.kind in ("invoke", "complete", "crash"):
+            step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
+        step.caption, step.continues = self._states.captions[name], event.kind == "write"
+        if event.kind == "complete":
+            step.news = step.caption = one_line(f"gets {value_phrase(event.detail['result'])}")
+
+    def _change_network(self, event: Event, step: Step) -> None:
+        step.fault = step.reminder = one_line(network_fault(event, self._scene))
+        if event.kind in ("partition", "heal"):
+            _, *smaller = sorted(partition_sides(self._scene), key=len, reverse=True)
+            sides = {node: number % (len(ISLANDS) - 1) + 1 for number, side in enumerate(smaller) for node in side}
+            step.spans = [SpanChange(node, "apart", node in sides, sides.get(node, 0)) for node in self._lanes]
+        elif event.detail["source"] in self._lanes and event.detail["target"] in self._lanes:
+            step.link = event.detail["source"], event.detail["target"]
+        self._hold_at_partition(event, step)
+
+    def _hold_at_partition(self, event: Event, step: Step) -> None:
+        """A partition may hold the messages that it cuts off, until their links open again."""
+        holds = event.kind == "partition" and event.detail.get("in_flight") == "held"
+        if not holds and not self._held_by_partition:
+            return
+        for message in list(self._flying.values()):
+            is_cut = self._scene.is_cut(message.source, message.target)
+            if holds and is_cut and message.id not in self._omitted and "held" not in message.faults:
+                self._held_by_partition.add(message.id)
+                self._disturb(message.id, "held", step)
+            elif not is_cut and message.id in self._held_by_partition:
+                self._held_by_partition.remove(message.id)
+                self._disturb(message.id, "delayed", step)
+
+    # ---- messages
+
+    def _send(self, record: MessageRecord, event: Event, step: Step) -> None:
+        has_lanes = record.source in self._lanes and record.target in self._lanes
+        if not has_lanes or (self._focus and not self._focus.keeps(record, self._wording)):
+            self._omitted.add(record.id)
+            return
+        words, is_routine = message_phrase(record, self._wording)
+        faint = self._focus is not None and record.source in self._focus.nodes
+        tint = self._tints.of_message(record)
+        message = Message(record.id, record.source, record.target, event.id, record.sent_us, words, tint, faint=faint)
+        if record.forged:
+            message = message.with_fault("lie")
+        if record.copy_of is not None and record.copy_of in self._flying:
+            message = message._replace(sent_event=self._flying[record.copy_of].sent_event).with_fault("duplicate")
+        self._flying[record.id], self._subjects[record.id] = message, self._wording.subject(record)
+        self._sent_at[event.id].append(record.id)
+        answers_routine = self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target
+        if (is_routine or answers_routine) and event.kind != "duplicate":
+            self._omitted.add(record.id)
+        else:
+            step.flying.append(message)
+
+    def _disturb(self, number: int, fault: str, step: Step) -> None:
+        if number in self._flying:
+            self._flying[number] = self._flying[number].with_fault(fault)
+            self._omitted.discard(number)
+            step.flying.append(self._flying[number])
+
+    def _delay_next(self, event: Event, step: Step) -> None:
+        """The event names only a link. Its message is the first on that link that its cause has sent."""
+        for number in self._sent_at[event.cause]:
+            message = self._flying.get(number)
+            if message and message.target == event.detail["target"] and "delayed" not in message.faults:
+                self._disturb(number, "delayed", step)
+                return
+
+    def _deliver(self, message: Message, step: Step) -> None:
+        self._losing_links.discard((message.source, message.target))
+        if message.id in self._omitted and not step.news:
+            self._routine_sender[step.event] = message.source
+            return
+        self._omitted.discard(message.id)
+        step.arrival = message
+        if message.faults and message.faults != ("lie",):
+            step.reminder = _reminder(message)
+
+    def _lose(self, message: Message, reason: str, step: Step) -> None:
+        """Of routine messages that a link loses in a row, only the first is drawn."""
+        link = message.source, message.target
+        if message.id in self._omitted and reason != "action" and link in self._losing_links:
+            return
+        self._losing_links.add(link)
+        self._omitted.discard(message.id)
+        step.arrival = message.with_fault("lost")
+        if reason in ("action", "loss"):  # any other loss follows from a fault that has its own reminder
+            step.reminder = _reminder(step.arrival)
+
+
+def _reminder(message: Message) -> str:
+    return one_line(f"{message.faults[-1]} “{message.words}” {message.source} → {message.target}")

@@ -1,0 +1,46 @@
+"""Words for what has scrolled out of the window: each node's state and last fault, and the faults of the run."""
+
+from __future__ import annotations
+
+from .marks import Recall
+from .steps import Step
+from .text import text_width, truncate, wrap
+
+
+class Recalls:
+    """Collects the recalls for heads that are `pitch` px apart, and for a line of `width` px."""
+
+    def __init__(self, pitch: int, width: int) -> None:
+        self.items: list[Recall] = []
+        self._head_width, self._line_width = pitch - 4, width
+        self._last_fault: dict[str, str] = {}
+        self._reminders: dict[str, int] = {}  # how often each came, the latest last
+
+    def add(self, step: Step, y: int) -> None:
+        """Notes what a step has written at y."""
+        if step.node is not None and (step.fault or step.news):
+            self._add_to_head(step.node, step, y)
+        if step.reminder:
+            self._reminders[step.reminder] = self._reminders.pop(step.reminder, 0) + 1
+            self.items.append(Recall(e=step.event, node=None, y=y, lines=[self._fault_line()], tint=0, fault=True))
+
+    def _add_to_head(self, node: str, step: Step, y: int) -> None:
+        if step.fault:
+            self._last_fault[node] = step.reminder.removeprefix(f"{node} ")
+        fault = self._last_fault.get(node, "")
+        lines = list(wrap(fault, self._head_width, 1 if step.caption else 2))
+        lines += wrap(step.caption, self._head_width, 2 - len(lines))
+        self.items.append(Recall(e=step.event, node=node, y=y, lines=lines, tint=step.tint, fault=bool(fault)))
+
+    def _fault_line(self) -> str:
+        """Lists as many of the latest faults as fit."""
+        listed: list[str] = []
+        line = ""
+        for reminder, count in reversed(self._reminders.items()):
+            listed.insert(0, reminder if count == 1 else f"{reminder} ×{count}")
+            unlisted = len(self._reminders) - len(listed)
+            longer = "Above: " + "; ".join([f"{unlisted} more", *listed] if unlisted else listed)
+            if line and text_width(longer) > self._line_width:
+                break
+            line = longer
+        return truncate(line, self._line_width)

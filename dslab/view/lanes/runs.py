@@ -1,0 +1,77 @@
+"""Lays out a whole run or a disagreement in it, and packs the result for the browser."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import islice, takewhile
+from typing import Any
+
+from dslab.sim import Trace
+from dslab.sim.properties import Violation
+from dslab.view.captions import Wording
+
+from .layout import GUTTER, MOST_EVENTS, Layout
+from .order import lanes_of
+from .reader import Focus, StepReader
+
+PX_PER_MS = 2.0  # where time is to scale
+
+
+def lay_out(trace: Trace, wording: Wording, last: int | None = None, beside: str | None = None) -> Layout:
+    """Lays out a run, up to and including the event `last`."""
+    lanes = lanes_of(trace, wording)
+    steps = islice(StepReader(trace, wording, lanes, beside=beside), None if last is None else last + 1)
+    return Layout(lanes, steps, PX_PER_MS if wording.to_scale else 0)
+
+
+def lay_out_disagreement(trace: Trace, wording: Wording, event: int, violation: Violation) -> Layout | None:
+    """Lays out what two servers received about the index of a violation. They stand outermost.
+
+    Returns None unless the violation names two servers and an index, and some of their messages have it as subject.
+    """
+    pair = [server for server in trace.servers if server in violation.nodes]
+    if len(pair) != 2 or violation.index is None or not wording.message_subjects or event >= MOST_EVENTS:
+        return None
+    focus = Focus((pair[0], pair[1]), str(violation.index))
+    sent = takewhile(lambda record: (record.sent_event or 0) <= event, trace.messages)
+    senders = {record.source for record in sent if focus.keeps(record, wording)}
+    if not senders:
+        return None
+    everyone = lanes_of(trace, wording)
+    left, right = (lane for lane in everyone if lane.node in pair)
+    lanes = [left, *(lane for lane in everyone if lane.node in senders and lane.node not in pair), right]
+    layout = Layout(lanes, islice(StepReader(trace, wording, lanes, focus), event + 1))
+    layout.about = f"Only what {left.node} and {right.node} receive about number {violation.index}"
+    return layout if layout.stop is None else None
+
+
+def pack_lanes(
+    trace: Trace, wording: Wording, violations: Iterable[tuple[int, Violation]] = (), beside: str | None = None
+) -> dict[str, Any]:
+    """Returns the lanes of a run as plain data. `violations` have their events; `beside` is a field to show."""
+    return _pack(lay_out(trace, wording, beside=beside), violations)
+
+
+def pack_disagreement(trace: Trace, wording: Wording, event: int, violation: Violation) -> dict[str, Any] | None:
+    """Returns the result of `lay_out_disagreement` as plain data."""
+    layout = lay_out_disagreement(trace, wording, event, violation)
+    return None if layout is None else _pack(layout, [(event, violation)])
+
+
+def _pack(layout: Layout, violations: Iterable[tuple[int, Violation]]) -> dict[str, Any]:
+    return {
+        "width": layout.width,
+        "gutter": GUTTER,
+        "pitch": layout.pitch,
+        "lanes": layout.heads,
+        "now": layout.now,
+        "omitted": [step.omitted for step in layout.steps],
+        "stop": layout.stop,
+        "stopped": layout.stopped,
+        "about": layout.about,
+        "marks": layout.marks,
+        "spans": layout.spans,
+        "flights": list(layout.flights.values()),
+        "recalls": layout.recalls.items,
+        "violations": [{"e": event, "nodes": list(violation.nodes)} for event, violation in violations],
+    }

@@ -1,0 +1,94 @@
+"""The input of the layout: what each event shows, in words and without any position."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+
+class Lane(NamedTuple):
+    """A node, with a `role` such as "coordinator" if its class declares one."""
+
+    node: str
+    client: bool = False
+    role: str = ""
+
+
+class Message(NamedTuple):
+    """A message, as far as it is known at some event.
+
+    Attributes:
+        sent_event: the event at which its arrow begins; a duplicate has that of its original.
+        faults: what has happened to it so far: "lie", "duplicate", "held", "delayed" or "lost".
+        faint: it is beside the point, and gets no label.
+    """
+
+    id: int
+    source: str
+    target: str
+    sent_event: int
+    sent_us: int
+    words: str
+    tint: int = 0
+    faults: tuple[str, ...] = ()
+    faint: bool = False
+
+    @property
+    def label(self) -> str:
+        return f"{', '.join(self.faults)}: {self.words}" if self.faults else self.words
+
+    @property
+    def lost(self) -> bool:
+        return "lost" in self.faults
+
+    def with_fault(self, fault: str) -> Message:
+        """Returns the message with one more fault. Any of them ends a hold."""
+        earlier = [other for other in self.faults if other not in ("held", fault)]
+        return self._replace(faults=(*earlier, fault), faint=False)
+
+
+class SpanChange(NamedTuple):
+    """A stretch of a lane begins or ends. Its `kind` is "down", "paused", "absent", "waits" or "apart"."""
+
+    node: str
+    kind: str
+    begins: bool
+    side: int = 0
+
+
+@dataclass(slots=True)
+class Step:
+    """What one event shows. Most show only one or two of these things, and many nothing.
+
+    Attributes:
+        node: the lane on which it happens; None for the network.
+        link: the two ends, if it happens to one link.
+        arrival: the message that arrives or is lost.
+        fault: such as "crashes" or "cut n1 → n2".
+        remark: such as the name of a timer.
+        news: the parts of the node's caption that changed. `caption` is all of it, and `tint` its colour.
+        flying: the messages that leave, and those whose labels change on their way.
+        reminder: the fault in a few words, for when it has scrolled away.
+        continues: it only completes an earlier step of its node, as a write to the disk does.
+        omitted: how many messages are left out so far.
+    """
+
+    event: int
+    time_us: int
+    node: str | None = None
+    link: tuple[str, str] | None = None
+    arrival: Message | None = None
+    fault: str = ""
+    remark: str = ""
+    news: str = ""
+    caption: str = ""
+    tint: int = 0
+    flying: list[Message] = field(default_factory=list)
+    spans: list[SpanChange] = field(default_factory=list)
+    reminder: str = ""
+    continues: bool = False
+    omitted: int = 0
+
+    @property
+    def departures(self) -> list[Message]:
+        return [message for message in self.flying if message.sent_event == self.event]
