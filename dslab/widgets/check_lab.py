@@ -16,6 +16,7 @@ from dslab.check.exercises.retry import Attempt, Retry
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
 
+from .counterexample import CounterexampleLab
 from .hints import add_hint
 from .lab import Lab
 from .note import WIDGET, Note
@@ -54,15 +55,16 @@ class Outcome(NamedTuple):
             display(self.lab)
 
 
-class CheckLab(Lab):
+class CheckLab(CounterexampleLab):
     """A run that a check has judged."""
 
     _retry: Retry | None = None
 
-    def __init__(self, system: System, case: Case, title: str, start: float, failed: CheckFailed | None = None) -> None:
+    def __init__(self, system: System, case: Case, title: str, start: float, failed: CheckFailed | None = None,
+                 picture: str | None = None) -> None:
         with captured():  # the check has shown what this run prints
             super().__init__(system, seed=case.seed, schedule=case.schedule, until=case.until, start=start,
-                             title=f"{case.name}: {title}")
+                             title=f"{case.name}: {title}", picture=picture)
             if self.spec["definitions"]:
                 self.spec = {**self.spec, "definitions": COPY_NOTE}
             if failed:
@@ -126,7 +128,8 @@ class CheckLab(Lab):
         elif len(attempts) > 1:
             how += f" It passes with the old seed and with {MORE_SEEDS} others."
         headline = "The scenario passes now." if reached else "The scenario was not reached."
-        lab = CheckLab(same_seed.system, same_seed.case, "the new run", min(ms, same_seed.case.until))
+        lab = CheckLab(same_seed.system, same_seed.case, "the new run", min(ms, same_seed.case.until),
+                       picture=self.spec["picture"])
         return Outcome(reached > 0, headline, folded(how, "", *difference), lab)
 
 

@@ -12,6 +12,12 @@ from .lab import Lab
 FACTS = ("result", "case", "system", "verdict")
 
 
+class CounterexampleLab(Lab):
+    """A run that a search or a check has found. If it is short, it opens on lanes."""
+
+    _is_counterexample = True
+
+
 def show_counterexample(exploration: Any) -> Lab | str:
     """Says what a search found and opens its counterexample one step before the property breaks.
 
@@ -43,7 +49,7 @@ def show_counterexample(exploration: Any) -> Lab | str:
         case = case._replace(until=max((action["at"] for action in case.schedule), default=0) + 10)
         print("The lab stops at the dead end. It does not judge the goal there, because it still waits for timers or "
               "messages.")
-    lab = Lab(
+    lab = CounterexampleLab(
         exploration.system, seed=case.seed, schedule=case.schedule, until=case.until, title=f"{found.title}: broken"
     )
     events = lab.trace().events

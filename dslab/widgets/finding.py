@@ -5,6 +5,7 @@ from __future__ import annotations
 from dslab.sim import DslabError
 from dslab.sim.finding import Finding
 
+from .counterexample import CounterexampleLab
 from .lab import Lab
 
 
@@ -22,4 +23,4 @@ def show_finding(finding: Finding | str) -> Lab | None:
     if isinstance(finding, str):
         return None
     case = finding.case
-    return Lab(finding.system, seed=case.seed, schedule=case.schedule, until=case.until, title=case.name)
+    return CounterexampleLab(finding.system, seed=case.seed, schedule=case.schedule, until=case.until, title=case.name)

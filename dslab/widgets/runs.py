@@ -13,16 +13,18 @@ from typing import Any
 from dslab.check.assumptions import broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, check_trace
-from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, simulate
+from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation, simulate
 from dslab.sim.network import latency_range_us
 from dslab.sim.properties import named_apart
 from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
 from dslab.view import announce, pack, read, shared_prefix, survey
+from dslab.view.captions import wording
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
 from dslab.view.interleaving import Interleaving, interleaving
+from dslab.view.lanes import pack_disagreement, pack_lanes
 from dslab.view.narrate import narrate_with_story
 from dslab.view.pack import pack_words
 from dslab.view.sentences.jobs import lost_job
@@ -129,6 +131,7 @@ class Run:
         self.packed: dict[tuple[Any, ...], bytes] = {}
         self._reader: Reader | None = None
         self._story: dict[str, list[Any]] | None = None
+        self._lanes: dict[tuple[bool, str | None], dict[str, Any]] = {}
 
     @property
     def long(self) -> bool:
@@ -178,6 +181,32 @@ class Run:
         for prop, eventually in own.values():  # each by itself: it may change what it looks at
             found += check_trace(_apart(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
         return found
+
+    @property
+    def violations(self) -> list[tuple[int, Violation]]:
+        """What is violated at which event, the earliest first."""
+        found = [(v.event, v.violation) for v in self.verdicts
+                 if v.status == VIOLATED and v.event is not None and v.violation]
+        return sorted(found, key=lambda pair: pair[0])
+
+    def lanes(self, judged: bool, beside: str | None) -> dict[str, Any]:
+        """Lays the run out as lanes, once. They mark its violations only if it is `judged`."""
+        if (judged, beside) not in self._lanes:
+            declared = wording(self.trace, self._properties.system)
+            violations = self.violations if judged else []
+            self._lanes[judged, beside] = pack_lanes(self.trace, declared, violations, beside=beside)
+        return self._lanes[judged, beside]
+
+    @cached_property
+    def disagreement(self) -> dict[str, Any] | None:
+        """The first event at which two servers disagree about a number, with the lanes of what they heard about it."""
+        for event, violation in self.violations:
+            if violation.index is None:
+                continue
+            declared = wording(self.trace, self._properties.system)
+            if lanes := pack_disagreement(self.trace, declared, event, violation):
+                return {"event": event, "lanes": lanes}
+        return None
 
     @cached_property
     def assumptions(self) -> dict[str, str | None]:
@@ -233,9 +262,9 @@ class Run:
 
     def judge_again(self) -> None:
         """After the properties have changed."""
-        for judged in ("verdicts", "assumptions", "dead_end"):
+        for judged in ("verdicts", "assumptions", "dead_end", "disagreement"):
             self.__dict__.pop(judged, None)
-        self._histories = {}
+        self._histories, self._lanes = {}, {}
 
     @cached_property
     def digest(self) -> str:
@@ -259,6 +288,8 @@ class Runs:
     simulated = True    # so a run can be repeated without a fault, and its end can be foreseen
     reader = Reader()   # of the stories, without verdicts and acts
     scenario: Sequence[Action] | None = None    # once a reader has come, the actions that are not their own
+    shows_lanes = False         # otherwise no run is laid out
+    beside: str | None = None   # a field that the lanes show
 
     def __init__(
         self,
@@ -367,6 +398,7 @@ class Runs:
             ending = run.unjudged_dead_end if self.hidden else run.dead_end
         reader = self.reader._replace(verdicts=_decided(verdicts), acts=self._acts(branch))
         story = None if run.pending else run.story(reader)
+        disagreement = run.disagreement if judged and not reader.is_predicting else None
         description = {
             "id": branch.id,
             "parent": branch.parent,
@@ -383,6 +415,8 @@ class Runs:
             **({"long": True, "pending": run.pending} if run.long else {}),
             **({"histories": histories} if histories else {}),
             **({"strip": run.strip} if run.strip else {}),
+            **({"lanes": self.lanes(branch)} if self.shows_lanes else {}),
+            **({"disagreement": disagreement} if disagreement else {}),
             "truncated": run.stopped,
             "bookmarks": [
                 {"us": events[event].time_us, "event": event, "label": label}
@@ -397,6 +431,11 @@ class Runs:
         if (first,) not in run.packed:
             run.packed[first,] = pack(run.reading, None, first, glossed=False)
         return description, run.packed[first,]
+
+    def lanes(self, branch: Branch) -> dict[str, Any]:
+        """The lanes of a branch, without the verdicts that its reader may not know."""
+        run = self.of(branch)
+        return run.lanes(not (self.hidden or run.pending or self.reader.is_predicting), self.beside)
 
     def _acts(self, branch: Branch) -> list[tuple[int, str]]:
         """The time and the verb of each action that the reader has added."""

@@ -52,4 +52,4 @@ def answer(page: Page, lab: Lab) -> None:
             lab.set_state(sent["traits"])
         else:
             lab._receive(lab, sent["command"], [])
-    page.evaluate("text => hear(JSON.parse(text))", json.dumps([_traits(lab, ("branches", "cursor")), replies]))
+    page.evaluate("text => hear(JSON.parse(text))", json.dumps([_traits(lab, ("spec", "branches", "cursor")), replies]))

@@ -56,12 +56,12 @@ class SearchResult:
 
     def lab(self) -> Any:
         """Opens the case in a lab, at the moment of the failure."""
-        from dslab.widgets.lab import Lab
+        from dslab.widgets.counterexample import CounterexampleLab
 
         case, verdict = self.case, self.verdict
         if case is None or verdict is None:
             raise DslabError("this search has no failing run to show; its `text` says what it tried")
-        lab = Lab(
+        lab = CounterexampleLab(
             self.system,
             seed=case.seed,
             schedule=case.schedule,
