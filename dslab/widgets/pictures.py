@@ -58,12 +58,12 @@ def is_short(run: Run) -> bool:
 
 def _suits_lanes(spec: dict[str, Any], system: System, run: Run, is_counterexample: bool) -> bool:
     classes = [system.classes[server] for server in spec["servers"]]
-    declared = staging_of(*system.classes.values()).picture
-    if declared == CLUSTER:
+    declared = {staging_of(cls).picture for cls in system.classes.values()}
+    if CLUSTER in declared:
         return False
     last, is_broken = _find_climax(spec, run)
     messages = sum((message.sent_event or 0) <= last for message in run.reading.messages[: MOST_DECLARED + 1])
-    if declared == LANES:
+    if LANES in declared:
         return messages <= MOST_DECLARED
     if messages > SHORT_RUN or (run.long and not spec["predict"]):
         return False

@@ -40,7 +40,7 @@ from dslab.protocols import quorum
 # %% name="stand-in-strict" tags=["play"]
 case = quorum.cases.HOMES_CUT_OFF
 Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=190,
-    title="Only replicas count")
+    picture="Cluster", title="Only replicas count")
 
 # %% [markdown] name="stand-in-predict-task" tags=["predict"]
 # <details><summary>Answer</summary>
@@ -63,7 +63,8 @@ Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule
 # %% name="quorum-predict-homes" tags=["predict"]
 case = quorum.cases.HOMES_CUT_OFF
 Lab(quorum.handoff.cluster(4, server=quorum.handoff.Sloppy, clients=3), seed=case.seed, schedule=case.schedule,
-    until=case.until, start=660, predict=Prediction(**quorum.questions.HOMES_CUT_OFF), title="Somebody stands in")
+    until=case.until, start=660, predict=Prediction(**quorum.questions.HOMES_CUT_OFF),
+    picture="Cluster", title="Somebody stands in")
 
 # %% [markdown] name="stand-in-explain" tags=["explain"]
 # In [part 3.2](../03-storage.ipynb#quorum), a write counts only acknowledgements from the key's N replicas (R9). A
@@ -181,7 +182,7 @@ dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_
 
 # %% name="sloppy-break-it-lab" tags=["play"]
 Lab(quorum.handoff.stage(quorum.handoff.Sloppy), seed=1, schedule=[*quorum.cases.B_IS_ZERO, *my_partition],
-    until=1_200, start=150, title="Your attack")
+    until=1_200, start=150, picture="Cluster", title="Your attack")
 
 # %% [markdown] name="stand-in-own-answer" tags=["play"]
 # <details><summary>Answer</summary>

@@ -928,7 +928,7 @@ dslab.verify("quorum-restart", Restarting, dslab.quorum.steps.restarting, like=d
 storm = quorum.storms.storm(seed=3)  # another seed gives other faults
 
 Lab(quorum.steps.restarting(Restarting, 3, clients=4), seed=storm.seed, schedule=storm.schedule, until=storm.until,
-    properties=[linearizable()], title="Your store")
+    properties=[linearizable()], picture="Cluster", title="Your store")
 
 # %% [markdown] name="restart-own-answer" tags=["play"]
 # Does `counter` have to be durable?

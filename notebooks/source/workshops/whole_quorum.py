@@ -313,7 +313,7 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # 3. Click a server, choose *Crash*, and restart it later. What does it still know?
 
 # %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"]
-Lab(cluster(Store, nodes=3, clients=2), until=900, title="Your store", schedule=[
+Lab(cluster(Store, nodes=3, clients=2), until=900, picture="Lanes", title="Your store", schedule=[
     at(100, "request", client="c1", to="n0", command="k1=7"),
     at(200, "request", client="c2", to="n1", command="k1"),
     at(300, "partition", groups=[["n2"]]),

@@ -171,8 +171,8 @@ Lab(system_with(Cache), schedule=schedule, until=1_100, predict=Prediction(**dsl
 # ### 4. Search every order of events
 #
 # Both properties hold, but that was only one run. `explore` ignores time, and tries every order of events within the
-# *bounds* that you give it. Its lab opens just before a property breaks. Choose *Space-time* in the *Menu*, and press
-# play. Which message has overtaken another?
+# *bounds* that you give it. Its lab opens just before a property breaks. Press play, and follow the arrows.
+# Which message has overtaken another?
 
 # %% name="cache-search" tags=["play"]
 found = explore(system_with(Cache), requests=[write(1), READ])
@@ -192,7 +192,7 @@ show_counterexample(found)
 #
 # `find_failure` makes such runs, with the `kinds` of action that you allow and with requests from your `workload`. It
 # takes the first failing run, and removes actions for as long as the property still breaks. Its lab opens at the
-# failure. The printed steps are only the requests and faults, so choose *Space-time* to see the messages. Is this the
+# failure. The printed steps are only the requests and faults, but the lab also shows the messages. Is this the
 # bug that you have already seen?
 
 # %% name="cache-random" tags=["play"]

@@ -43,7 +43,7 @@ Lab(chat.cluster(), start=118, title="In the order of arrival")
 # 2. Watch the run to its end, and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"]
-Lab(chat.cluster(chat.ByServer), start=118, title="With a server")
+Lab(chat.cluster(chat.ByServer), start=118, picture="Lanes", title="With a server")
 
 # %% [markdown] name="chat-predict-task" tags=["predict"]
 # With a server, all windows show the same order once all messages have arrived. But each message has to travel to the

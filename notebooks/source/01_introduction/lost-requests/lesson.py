@@ -22,6 +22,7 @@ from dslab.protocols.lost_requests import Reply
 #
 # ![](counter.svg)
 #
+# In the lab, each computer has a vertical line, and time runs downwards. A message leaves an arrow between the lines.
 # Answer the question in the lab as if you were the client. Then press play to see what happened, before you read on.
 
 # %% name="lost-predict" tags=["predict"]

@@ -34,7 +34,7 @@ Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=ca
 # 300 ms. Each replica answers alone (R = W = 1), so both sides keep working when n3 is cut off.
 #
 # When the network works again, c3 reads the cart three times. During each read, the replicas also update each other.
-# Press play, and watch the lab's heading for c3's last reply. Then change `cut_at` and run the cell again, until that
+# Press play, and watch for c3's last reply, beside c3. Then change `cut_at` and run the cell again, until that
 # reply lacks an item.
 
 # %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", ""]

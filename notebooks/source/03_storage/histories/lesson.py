@@ -22,7 +22,7 @@ from dslab.protocols import local_reads
 #
 # ![](system.svg)
 #
-# c1 changes x from 0 to 1. After c1 has its reply, c2 reads x at n3. Press play, and watch the lab's heading for c2's
+# c1 changes x from 0 to 1. After c1 has its reply, c2 reads x at n3. Press play, and watch the line below c2 for its
 # reply. Then increase `delay` and run the cell again, until c2 gets 0.
 
 # %% name="histories-lag" tags=["play"] done=["answered('x' where client == 'c2')", ""]
@@ -33,7 +33,7 @@ Lab(local_reads.cluster(3, latency=10), schedule=[
     at(10, "request", client="c1", command="x=0", to="n1"),
     at(200, "request", client="c1", command="x=1", to="n1"),
     at(240, "request", client="c2", command="x", to="n3"),
-], start=195, until=500, beside="values", title="A follower that is behind")
+], start=195, until=500, title="A follower that is behind")
 
 # %% [markdown] name="histories-predict-task" tags=["predict"]
 # With a delay of more than 40 ms, the read reaches n3 before the new value does. The time by which a replica is behind

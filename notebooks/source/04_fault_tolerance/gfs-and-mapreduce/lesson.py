@@ -26,7 +26,7 @@ from dslab.protocols.mapreduce import Finished, Run
 
 # %% name="job-predict" tags=["predict"]
 Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gfs.SAME_POSITION),
-    title="One chunk of GFS")
+    picture="Lanes", title="One chunk of GFS")
 
 # %% [markdown] name="job-play-task" tags=["play"]
 # <details><summary>Answer</summary>
