@@ -30,8 +30,9 @@ export function createLegend({ doc, store, spec, icon }) {
   function marksOnShow(frame) {
     const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-remarks) [data-mark]")]
       .filter((mark) => mark.style.display !== "none" && !mark.closest("[hidden]"));
+    const flying = drawn.some((mark) => mark.dataset.mark === "lane") ? [] : frame.flying;      // lanes draw all classes alike
     const logs = [...frame.nodes.values()].map(({ fields }) => fields).filter(({ log }) => log?.length);
-    return new Set([...[...frame.nodes.values()].map(({ status }) => status), ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...frame.flying.map(store.trace.messages.klass),
+    return new Set([...[...frame.nodes.values()].map(({ status }) => status), ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...flying.map(store.trace.messages.klass),
       store.branch.leaders?.length && "leaderless", ...(logs.length ? ["log", "committed", "match", "next"] : [])]);
   }
 

@@ -1,10 +1,9 @@
 // The stage with its tools, and the partition that is drafted on it with the mouse or the keyboard.
 
 import { newlyCutPairs } from "../shared/cuts.js";
-import { parts } from "../shared/parts.js";
 import { createFrameGuard } from "../stage/guard.js";
-import { createStage } from "../stage/stage.js";
 import { createTools } from "../stage/tools.js";
+import { createPictures } from "./pictures.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** @typedef {Readonly<ReturnType<typeof createCluster>>} Cluster */
@@ -19,7 +18,7 @@ import { createTools } from "../stage/tools.js";
 export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   const { send, reason, notice, openNode, openMessage } = ctx;
   const onStage = { openNode, openMessage, partition: cutGroups, focused: () => {}, drafted: () => tools.update(shownFrame()) };
-  const stage = parts.ring?.stage(ctx, onStage) ?? createStage(ctx, onStage);
+  const stage = createPictures(ctx, onStage);
   const tools = createTools(ctx, {
     request: (args) => send("request", args), cutDraft: () => cutGroups(stage.draftGroups()), heal: () => send("heal", {}),
     focusNode: () => stage.focusNode(), startDraft, stopDraft, draftGroups: stage.draftGroups, drafting: stage.drafting, frame: shownFrame,

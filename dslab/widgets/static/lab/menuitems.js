@@ -114,7 +114,7 @@ function showItems({ spec, showTab }, { arrangement: { tabs, question, shape }, 
     icon: id === tabs.shown() ? "check" : undefined,
     run: () => showTab(id),
   }));
-  const otherPictures = stage.pictures?.names.filter((name) => name !== stage.pictures.shown()) ?? [];
+  const otherPictures = stage.pictures.names.filter((name) => name !== stage.pictures.shown());
   const pictures = otherPictures.map((label) => ({ name: "picture", label, run: () => stage.pictures.show(label) }));
   const inRows = shape.get() === "rows";
   const rows = {
@@ -129,7 +129,7 @@ function showItems({ spec, showTab }, { arrangement: { tabs, question, shape }, 
       question?.el.hidden && { name: "show-question", label: "Question", run: () => showTab("question") },
       ...views,
       ...pictures,
-      !spec.places && stage.pictures?.shown() !== "Ring" && rows,
+      !spec.places && stage.pictures.shown() === "Cluster" && rows,
     ],
   };
 }

@@ -2,10 +2,9 @@
 
 import { createChips } from "../panels/chips.js";
 import { h, setAttrs } from "../shared/format.js";
-import { parts } from "../shared/parts.js";
-import { createStage } from "../stage/stage.js";
 import { keepHeadFitted } from "./fitting.js";
 import { createNarration } from "./narration.js";
+import { createPictures } from "./pictures.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** The branch that the open one came from, or the first that came from it. */
@@ -21,7 +20,7 @@ function createTwin(lab, id) {
   const store = { ...lab.store };
   const ctx = { ...lab, store };
   const deaf = { openNode() {}, openMessage() {}, partition() {}, focused() {}, drafted() {} };
-  const stage = parts.ring?.stage(ctx, deaf) ?? createStage(ctx, deaf);
+  const stage = createPictures(ctx, deaf);
   const narration = createNarration(ctx);
   const chips = createChips(ctx);
   const head = h(doc, "div", { class: "ds-head" }, narration.el);

@@ -85,6 +85,18 @@ function holdingText(value) {
 }
 
 /**
+ * Whether lanes tell this field of a server: its caption names it, or it has no caption and the value is a single one.
+ * @param {Record<string, any>} spec
+ * @param {string} id
+ * @param {string} name
+ * @param {Record<string, any>} state
+ */
+function lanesSay({ captions }, id, name, state) {
+  if (state[name] instanceof Object) return false;
+  return !(name in state) || (captions?.[id]?.some((caption) => caption.includes(`{${name}`)) ?? true);
+}
+
+/**
  * The first fields that the servers show. It waits for the outcome of a question, which may ask for one of them.
  * @param {Context} ctx
  */
@@ -112,6 +124,8 @@ function createHoldingsTables({ doc, store, spec }) {
     lines ??= spec.servers.length <= SO_FAR.servers ? holdingGroups(spec, stateOf).flatMap(addTable) : [];
     el.hidden = !lines.length || store.asking;
     if (el.hidden) return;
+    const isOnLanes = lines.every(({ id, fields }) => fields.every((name) => lanesSay(spec, id, name, stateOf(id))));
+    el.classList.toggle("is-on-lanes", isOnLanes);
     for (const { id, fields, row } of lines) {
       const state = stateOf(id);
       row.classList.toggle("is-down", frame.nodes.get(id)?.status === "crashed");

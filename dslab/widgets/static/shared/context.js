@@ -8,6 +8,7 @@
  * @property {Settings} settings
  * @property {(name: string, value: boolean) => void} setting changes one of the settings
  * @property {string | null} noKernel why nothing can be changed; read it when needed, because a kernel can end
+ * @property {() => boolean} isLive whether Python answers, as it also does for a recording
  * @property {(target: {us?: number, event?: number}) => void} seek moves the cursor
  * @property {(way: number) => void} play forwards (1) or backwards (-1)
  * @property {(target: {us?: number, event?: number}) => void} playTo plays, and stops there
@@ -63,6 +64,7 @@
  * @property {any} [lookup] shared by the ring and its side views, as is `race`
  * @property {any} [race]
  * @property {string} [entry] the server of a ring to which requests go
+ * @property {string} [picture] the one that the cell or the reader has chosen: Cluster, Ring or Lanes
  * @property {string | null} [beside] the field that is written beside every server
  */
 

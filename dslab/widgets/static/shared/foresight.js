@@ -26,7 +26,7 @@ export function createForesight(model, win, command) {
 
   function known(action) {
     const found = foreseen.get(JSON.stringify(action));
-    return found?.basis === model.get("chunks") ? found : null;
+    return found?.basis === model.get("chunks") && found.picture === model.get("spec")?.picture ? found : null;
   }
 
   // One at a time, so that a click on something else waits for one run at most.
@@ -39,7 +39,7 @@ export function createForesight(model, win, command) {
     const basis = model.get("chunks");
     const chunks = { ...basis };
     for (const [id, text] of Object.entries(reply.chunks ?? {})) chunks[id] = new TextEncoder().encode(text);
-    foreseen.set(JSON.stringify(action), { basis, branch: reply.branch, traits: reply.branches && { branches: reply.branches, chunks } });
+    foreseen.set(JSON.stringify(action), { basis, picture: model.get("spec")?.picture, branch: reply.branch, traits: reply.branches && { branches: reply.branches, chunks } });
     if (foreseen.size > FORESEEN_KEPT) foreseen.delete(foreseen.keys().next().value);
     askNext();
   }

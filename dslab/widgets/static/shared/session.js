@@ -326,7 +326,7 @@ export function createSession(model, win, on) {
   });
 
   return {
-    store, spec, live: requests.live(), command, act, openBranch, placeCursor, forgetMove: seen.takeBack, shareCursor, share, flush, whereItStands,
+    store, spec, live: requests.live(), isLive: requests.live, command, act, openBranch, placeCursor, forgetMove: seen.takeBack, shareCursor, share, flush, whereItStands,
     foresee: (intents) => destroyed || foresight.prepare(() => intents().map(([verb, args]) => actionAt(verb, args))),
     startOver: () => startSessionOver(model, requests, firstCursor, { store, seen, openBranch, placeCursor, shareCursor }),
     readDigests: digests.read, traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),

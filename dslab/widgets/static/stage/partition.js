@@ -65,8 +65,9 @@ export function createPartitionTool(ctx, handlers, changed) {
    * @param {PointerEvent} event
    * @param {SVGElement} svg
    * @param {() => Pick<Layout, "width" | "height" | "order"> & {nodes: Map<string, Point>}} layout it may change during the drag
+   * @param {typeof groupsByLine} divide finds the sides of the line
    */
-  function dragLine(event, svg, layout) {
+  function dragLine(event, svg, layout, divide = groupsByLine) {
     if (!draft || event.button !== 0) return;
     const from = pointerPlace(svg, layout(), event);
     const line = s(doc, "path", { class: "ds-draft-line" });
@@ -81,7 +82,7 @@ export function createPartitionTool(ctx, handlers, changed) {
       const to = pointerPlace(svg, layout(), next);
       el.replaceChildren();
       if (Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
-      const groups = groupsByLine({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout());
+      const groups = divide({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout());
       if (groups) handlers.partition(withPresentCuts(groups));
       else ctx.say("That line crosses no link.");
     };

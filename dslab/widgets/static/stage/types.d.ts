@@ -3,7 +3,7 @@
 import type { route } from "./geometry.js";
 import type { nodeView } from "./glyphs.js";
 
-/** The main picture of a lab: the cluster diagram, or the key ring. Messages go by their number in the trace. */
+/** The main picture of a lab: the cluster diagram, the key ring, or lanes. Messages go by their number in the trace. */
 export interface Stage {
   el: HTMLElement;
   /** The name of its tab, where that is not "Cluster". */
@@ -190,6 +190,7 @@ export interface Flight extends Point {
   k: number;
   klass: string;
   term: number;
+  tint: number;
   /** Its words, and the width of their chip. Routine has none. */
   label: string;
   width: number;

@@ -1,0 +1,132 @@
+// The stage of a lab: its own picture (the cluster diagram or the key ring), or lanes. Only one is in the page.
+
+import { createLaneStage } from "../lanes/lanestage.js";
+import { h, setAttrs } from "../shared/format.js";
+import { parts } from "../shared/parts.js";
+import { createStage } from "../stage/stage.js";
+/** @import { Context, Store } from "../shared/context.js" */
+/** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
+
+const PASSED_TO_PICTURE = /** @type {const} */ ([
+  "tick",
+  "retheme",
+  "preview",
+  "repaintMessages",
+  "focusNode",
+  "focusedNode",
+  "focusMessage",
+  "crowded",
+  "stopDraft",
+  "drafting",
+  "nameGroup",
+  "draftGroups",
+]);
+
+/**
+ * Whether the lab rests at the instant in which two servers came to disagree.
+ * @param {Store} store
+ */
+function standsAtDisagreement({ branch: { disagreement }, cursor, trace, playing, asking }) {
+  if (!disagreement || playing || asking) return false;
+  return cursor.event >= disagreement.event && Math.floor(cursor.time_us) === trace.time(disagreement.event);
+}
+
+/**
+ * @param {Context} ctx
+ * @param {StageHandlers} handlers
+ * @returns {Stage}
+ */
+export function createPictures(ctx, handlers) {
+  const { doc, store, spec } = ctx;
+  const own = parts.ring?.stage(ctx, handlers) ?? createStage(ctx, handlers);
+  const ownName = () => own.pictures?.shown() ?? own.title ?? "Cluster";
+  const el = h(doc, "div", { class: "ds-pictures" }, own.el);
+  let shown = own;
+  let lanes = null;
+  let layout = null;
+  let size = {};
+  let frame = null;
+  let pending = null;
+  let isDismissed = false; // at this disagreement, the reader wants the whole picture
+  store.picture ??= spec.picture ?? ownName();
+  own.pictures?.show(store.picture);
+  const nameOnShow = () => (shown === own ? ownName() : "Lanes");
+
+  /** @param {Frame} next */
+  function update(next) {
+    frame = next;
+    const isExplained = standsAtDisagreement(store);
+    isDismissed &&= isExplained;
+    layout = store.picture === "Lanes" ? store.branch.lanes : null;
+    if (isExplained && !isDismissed && !shown.drafting()) layout = store.branch.disagreement.lanes;
+    if (layout) lanes ??= createLaneStage(ctx, handlers, () => layout);
+    const wanted = layout ? lanes : own;
+    if (wanted === shown) shown.update(frame);
+    else replaceWith(wanted);
+    setAttrs(el, { "data-picture": nameOnShow() });
+  }
+
+  /** @param {Stage} next */
+  function replaceWith(next) {
+    const [old, hadFocus] = [shown, el.contains(doc.activeElement)];
+    shown = next;
+    el.replaceChildren(next.el);
+    next.update(frame); // first, because its last frame may be of another branch
+    next.relayout(size);
+    next.setPending(pending);
+    next.retheme();
+    if (old.drafting()) {
+      old.stopDraft();
+      next.startDraft();
+    }
+    if (hadFocus) next.focusNode(old.focusedNode());
+  }
+
+  /** @param {string} name */
+  async function show(name) {
+    store.picture = name;
+    isDismissed = name !== "Lanes";
+    if (name !== "Lanes") own.pictures?.show(name);
+    ctx.showTab("cluster");
+    if (!spec.pictures || !ctx.isLive()) return;
+    const reply = await ctx.query("picture", { name });
+    if (!reply.ok) ctx.notice(reply.error);
+  }
+
+  function names() {
+    const hasLanes =
+      store.branch.lanes || standsAtDisagreement(store) || (ctx.isLive() && spec.pictures?.includes("Lanes"));
+    return [...(own.pictures?.names ?? [ownName()]), ...(hasLanes ? ["Lanes"] : [])];
+  }
+
+  const passed = Object.fromEntries(
+    PASSED_TO_PICTURE.map((name) => [name, (...args) => Reflect.apply(shown[name], shown, args)]),
+  );
+  return {
+    .../** @type {Pick<Stage, (typeof PASSED_TO_PICTURE)[number]>} */ (passed),
+    el,
+    update,
+    pictures: {
+      get names() {
+        return names();
+      },
+      shown: nameOnShow,
+      show,
+    },
+
+    economize: own.economize,
+    relayout: (next) => {
+      size = { ...size, ...next };
+      shown.relayout(size);
+    },
+    setPending: (next) => {
+      pending = next;
+      shown.setPending(next);
+    },
+    startDraft: () => {
+      isDismissed = true; // a partition needs every server
+      if (layout?.about) update(frame);
+      shown.startDraft();
+    },
+  };
+}

@@ -1,0 +1,66 @@
+// Fits a layout of lanes into a stage: lanes move together while their words allow it, and then everything shrinks.
+
+import { labelWidth } from "../stage/labelboxes.js";
+/** @import { StageSize } from "../stage/types.js" */
+/** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
+
+export const LANE_LINE = 13; // px of a line of text
+const LANE_ZOOM = { least: 0.58, presenting: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
+const LANES_GROW_FROM = 450; // px of height
+const LEAST_LANE_PITCH = 56;
+const LANE_SCROLLBAR = 10;
+
+/** @type {(text: string) => number} */
+export const laneTextWidth = (text) => (11 / 12) * labelWidth(text);
+
+/**
+ * The heights between which a mark lies.
+ * @param {LaneMark} mark
+ */
+export function laneMarkExtent({ kind, y, h, y1, y2 }) {
+  if (kind === "arrow") return { top: y1, bottom: y2 + 3 };
+  return h ? { top: y, bottom: y + h } : { top: y - 6, bottom: y + 6 };
+}
+
+/**
+ * The least factor for every x at which no words meet each other, the times or the edge.
+ * @param {LaneLayout} layout
+ */
+function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
+  const underHeads = recalls.filter(({ node }) => node).flatMap(({ lines }) => lines);
+  const headWords = new Set([...underHeads, ...lanes.flatMap(({ node, role }) => [`__${node}__`, role])]);
+  let least = Math.max(LEAST_LANE_PITCH, ...[...headWords].map(laneTextWidth)) / pitch;
+  const boxes = marks.filter(({ w }) => w).sort((a, b) => a.y - b.y);
+  for (const [i, { x, y, w, h }] of boxes.entries()) {
+    least = Math.max(least, (gutter + w / 2) / x, w / 2 / (width - x));
+    for (let j = i + 1; j < boxes.length && boxes[j].y < y + h; j++) {
+      least = Math.max(least, ((w + boxes[j].w) / 2 + 1) / Math.abs(x - boxes[j].x));
+    }
+  }
+  return Math.min(1, least);
+}
+
+/**
+ * @param {LaneLayout} layout
+ * @param {StageSize} size
+ * @returns {LaneFit}
+ */
+export function fitLanes(layout, size) {
+  const leastWidth = leastStretch(layout) * layout.width + LANE_SCROLLBAR;
+  const usual = Math.max(1, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
+  const wanted = size.bare ? LANE_ZOOM.presenting : usual;
+  const zoom = Math.max(LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
+  const width = Math.max(leastWidth, size.width / zoom);
+  const stretch = (width - LANE_SCROLLBAR) / layout.width;
+  const xOf = new Map(layout.lanes.map(({ node, x }) => [node, x * stretch]));
+  return { layout, stretch, zoom, width, height: size.height / zoom, xOf };
+}
+
+/**
+ * A length of the lanes in CSS. It is in em, so that it grows with the page's text.
+ * @param {LaneFit} fit
+ * @param {number} length
+ */
+export function laneLength({ zoom }, length) {
+  return `${((length * zoom) / 13).toFixed(3)}em`;
+}

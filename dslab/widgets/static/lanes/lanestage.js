@@ -1,0 +1,150 @@
+// Lanes as a stage: the nodes stand in a row, and time runs down. Python lays the marks out; see view/lanes/.
+
+import { h, s, setAttrs } from "../shared/format.js";
+import { fix } from "../stage/geometry.js";
+import { clusterName, nodeView } from "../stage/glyphs.js";
+import { createNodeLayer } from "../stage/nodes.js";
+import { createPartitionTool } from "../stage/partition.js";
+import { sidesOfGroups } from "../stage/sides.js";
+import { besideValue, valueLine } from "../stage/values.js";
+import { fitLanes, laneLength } from "./fit.js";
+import { createLaneFoot } from "./foot.js";
+import { blamedNodes, createHeadLayer, laneHeadRow } from "./heads.js";
+import { createLaneSheet } from "./sheet.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
+/** @import { LaneLayout } from "./types.js" */
+
+/**
+ * @param {Context} ctx
+ * @param {StageHandlers} handlers
+ * @param {() => LaneLayout} shownLayout
+ * @returns {Stage}
+ */
+export function createLaneStage(ctx, handlers, shownLayout) {
+  const { doc, store, spec } = ctx;
+  const partition = createPartitionTool(ctx, handlers, draw);
+  const nodes = createNodeLayer(ctx, {
+    choose: (id) => (partition.active() ? partition.assign(id) : handlers.openNode(id)),
+    enterIsTaken: partition.byKey,
+    focused: handlers.focused,
+  });
+  const heads = createHeadLayer(ctx);
+  const sheet = createLaneSheet(ctx, handlers, recall);
+  const foot = createLaneFoot(doc);
+  const svg = s(doc, "svg", { class: "ds-stage-svg", role: "group" }, heads.els, nodes.el, partition.el);
+  const el = h(doc, "div", { class: "ds-stage ds-lane-stage" }, svg, sheet.el, foot.el);
+  const state = { size: null, frame: null, layout: null, pending: null, previewed: null };
+  let fit = null;
+  let row = null;
+
+  /** @param {Partial<typeof state>} changes */
+  function change(changes) {
+    Object.assign(state, changes);
+    if (changes.size) fit = null;
+    draw();
+  }
+
+  function refit() {
+    fit = fitLanes(state.layout, state.size);
+    row = laneHeadRow(fit, state.size, spec);
+    setAttrs(svg, {
+      viewBox: `0 0 ${fix(fit.width)} ${fix(fit.height)}`,
+      style: `width: ${laneLength(fit, fit.width)}`,
+    });
+    el.style.setProperty("--ds-lane-px", `${fit.zoom / 13}em`);
+    el.classList.toggle("is-broad", fit.width * fit.zoom > state.size.width + 1);
+  }
+
+  function draw() {
+    const { size, frame, layout, pending, previewed } = state;
+    if (!frame || !size) return;
+    if (fit?.layout !== layout) refit();
+    const blamed = blamedNodes(store, frame.event).filter((id) => fit.xOf.has(id));
+    const views = new Map(
+      layout.lanes.map(({ node, role }) => [
+        node,
+        partition.withDraft(laneHeadView(ctx, frame, { node, role }, blamed)),
+      ]),
+    );
+    const groups = (partition.active() && partition.groups()) || previewed;
+    el.classList.toggle("is-drafting", partition.active());
+    setAttrs(svg, { "aria-label": `${clusterName(frame)}, on lanes` });
+    nodes.draw({ frame, layout: row, views, named: new Set() }, pending?.node);
+    heads.preview(fit, row, groups ? sidesOfGroups(groups, spec) : []);
+    const top = heads.draw(fit, row, frame, blamed);
+    sheet.draw(fit, frame, { top, height: fit.height - top - foot.height(fit, frame.event) });
+    tick(store.cursor.time_us);
+  }
+
+  /** @param {number} above */
+  function recall(above) {
+    const { event } = state.frame;
+    const latest = new Map();
+    for (const item of fit.layout.recalls) if (item.e <= event && item.y < above) latest.set(item.node, item);
+    foot.draw(fit, event, latest.get(null)?.lines ?? []);
+    latest.delete(null);
+    heads.recall(fit, row, [...latest.values()]);
+  }
+
+  /** @param {number} us */
+  function tick(us) {
+    if (!fit) return;
+    nodes.drawTimers(us);
+    sheet.tick(us);
+  }
+
+  svg.addEventListener("pointerdown", (event) => partition.dragLine(event, svg, () => row, groupsBesideLine));
+
+  return {
+    el,
+    tick,
+    relayout: (next) => change({ size: { width: 560, ...state.size, ...next, height: next.height ?? 435 } }),
+    update: (frame) => change({ frame, layout: shownLayout() }),
+    preview: (previewed) => change({ previewed }),
+    setPending: (pending) => change({ pending }),
+    repaintMessages: draw,
+    retheme() {},
+    economize() {},
+    crowded: () => false,
+    focusNode: nodes.focus,
+    focusedNode: nodes.focused,
+    focusMessage: sheet.focus,
+    startDraft: partition.start,
+    stopDraft: partition.stop,
+    drafting: partition.active,
+    nameGroup: partition.nameGroup,
+    draftGroups: partition.groups,
+  };
+}
+
+/**
+ * A node's view, whose name tells a screen reader what stands around its head.
+ * @param {Context} ctx
+ * @param {Frame} frame
+ * @param {{node: string, role: string}} lane
+ * @param {string[]} blamed
+ */
+function laneHeadView({ store, spec }, frame, { node, role }, blamed) {
+  const view = nodeView(frame.nodes.get(node), frame, store.trace, spec, store.asking);
+  const chosen = besideValue(frame.nodes.get(node), store.beside);
+  const more = [role, chosen && valueLine(chosen), blamed.includes(node) && "named by a broken property"];
+  return {
+    ...view,
+    group: null,
+    name: [view.name, ...more.filter((part) => part && !view.name.includes(part))].join(", "),
+  };
+}
+
+/**
+ * The servers left and right of a line that is drawn down between two lanes, at any height; otherwise null.
+ * @param {{x1: number, y1: number, x2: number, y2: number}} line
+ * @param {import("./heads.js").HeadRow} row
+ */
+function groupsBesideLine({ x1, y1, x2, y2 }, { order, nodes }) {
+  /** @param {string} id */
+  const isLeft = (id) => nodes.get(id).x < (x1 + x2) / 2;
+  const others = order.filter((id) => isLeft(id) !== isLeft(order[0]));
+  if (!others.length || Math.abs(x2 - x1) > Math.abs(y2 - y1)) return null;
+  return [order.filter((id) => !others.includes(id)), others];
+}

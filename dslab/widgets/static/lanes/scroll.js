@@ -1,0 +1,68 @@
+// The window on the lanes. It follows the present, unless the reader has scrolled back. The browser does the scrolling.
+
+import { h, setAttrs } from "../shared/format.js";
+import { OWN_KEYS, designPixel } from "../shared/host.js";
+import { fix } from "../stage/geometry.js";
+import { laneLength } from "./fit.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { LaneFit } from "./types.js" */
+
+const SCROLL_SLACK = 3; // px by which the browser may round
+
+/**
+ * @param {Context} ctx
+ * @param {SVGElement} sheet
+ * @param {() => void} moved called when another part of the sheet is in sight
+ */
+export function createLaneScroll({ doc, store, settings }, sheet, moved) {
+  const name = "Messages so far. Left and right arrows choose one; up and down arrows scroll.";
+  const el = h(
+    doc,
+    "div",
+    { class: "ds-lane-window", role: "group", "aria-label": name, tabindex: "0", ...OWN_KEYS },
+    sheet,
+  );
+  let [top, end, zoom] = [0, 0, 1];
+  let follows = true;
+
+  /** @param {number} next */
+  function moveTo(next) {
+    if (next || top) el.scrollTop = next * zoom * designPixel(el);
+    top = next;
+  }
+
+  /** @type {(fit: LaneFit, box: {top: number, height: number}, length: number) => void} */
+  function resize(fit, box, length) {
+    const height = Math.max(box.height, length);
+    const [width, from, high, long] = [fit.width, box.top, box.height, height].map((px) => laneLength(fit, px));
+    setAttrs(el, { style: `top: ${from}; width: ${width}; height: ${high}` });
+    setAttrs(sheet, { viewBox: `0 0 ${fix(fit.width)} ${fix(height)}`, style: `width: ${width}; height: ${long}` });
+    [end, zoom] = [height - box.height, fit.zoom];
+    const glides = store.playing && !settings.reducedMotion && top <= end && end - top < box.height / 2;
+    if (!glides) moveTo(follows ? end : Math.min(top, end));
+  }
+
+  /** @param {number} easing the share of the way to the present that it goes now */
+  function tick(easing) {
+    if (!follows || top === end) return;
+    moveTo(Math.min(end, top + Math.max(1, easing * (end - top))));
+    moved();
+  }
+
+  /** @param {number} wished */
+  function show(wished) {
+    moveTo(Math.max(0, Math.min(end, wished)));
+    follows = top === end;
+    moved();
+  }
+
+  el.addEventListener("scroll", () => {
+    const actual = el.scrollTop / (zoom * designPixel(el));
+    if (!el.clientHeight || Math.abs(actual - top) < (follows ? SCROLL_SLACK : 0.1)) return;
+    follows = actual > end - SCROLL_SLACK;
+    top = follows ? end : actual;
+    moved();
+  });
+
+  return { el, resize, tick, show, top: () => top, follow: () => (follows = true) };
+}

@@ -1,0 +1,146 @@
+// The part of the lanes that scrolls: the past, the messages in flight, and the ways to choose a message.
+
+import { s } from "../shared/format.js";
+import { LANE_LINE, laneMarkExtent } from "./fit.js";
+import { createLaneFlights, laneFlightsAt } from "./flying.js";
+import { createLaneGround } from "./ground.js";
+import { createLanePast } from "./past.js";
+import { createLaneScroll } from "./scroll.js";
+import { roomForTips } from "./tips.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { Frame, StageHandlers } from "../stage/types.js" */
+/** @import { LaneFit, LaneFlight } from "./types.js" */
+
+const RECALL_ROOM = 2 * LANE_LINE + 3; // px of a scrolled window that the heads take
+const SHEET_MARGIN = 6;
+const SHEET_EASING_MS = 70;
+
+/**
+ * The height below which nothing has been drawn yet.
+ * @param {LaneFit} fit
+ * @param {number} event
+ * @param {LaneFlight[]} flights
+ */
+function laneFloor({ layout }, event, flights) {
+  let floor = Math.max(SHEET_MARGIN, ...flights.map(({ y1 }) => (y1 ?? 0) + SHEET_MARGIN));
+  for (const mark of layout.marks) if (mark.e <= event) floor = Math.max(floor, laneMarkExtent(mark).bottom);
+  for (const span of layout.spans) if (span.e <= event) floor = Math.max(floor, span.y1);
+  return floor;
+}
+
+/**
+ * The message to which the target of an event belongs, or null.
+ * @param {Event} event
+ */
+function laneMessageAt({ target }) {
+  const part = /** @type {Element} */ (target).closest("[data-message], [data-about]");
+  return part && Number(part.getAttribute("data-message") ?? part.getAttribute("data-about"));
+}
+
+/**
+ * Highlights all parts of the message under the pointer, opens one at a click or Enter, and walks with ← and →.
+ * @param {HTMLElement} el
+ * @param {{open(k: number): void, walk(from: number | null, way: number): void}} go
+ */
+function listenToLaneMessages(el, { open, walk }) {
+  /** @param {number | null} k */
+  function highlight(k) {
+    for (const part of el.querySelectorAll(".is-pointed")) part.classList.remove("is-pointed");
+    for (const part of el.querySelectorAll(`[data-message="${k}"], [data-about="${k}"]`))
+      part.classList.add("is-pointed");
+  }
+
+  el.addEventListener("pointerover", (event) => highlight(laneMessageAt(event)));
+  el.addEventListener("pointerleave", () => highlight(null));
+  el.addEventListener("click", (event) => laneMessageAt(event) !== null && open(laneMessageAt(event)));
+  el.addEventListener("keydown", (event) => {
+    const k = laneMessageAt(event);
+    const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (event.altKey || event.metaKey || !(way || (event.key === "Enter" && k !== null))) return;
+    event.preventDefault();
+    if (way) walk(k, way);
+    else open(k);
+  });
+}
+
+/**
+ * @param {Context} ctx
+ * @param {Pick<StageHandlers, "openMessage">} handlers
+ * @param {(above: number) => void} scrolled told the height above which the sheet is out of sight
+ */
+export function createLaneSheet(ctx, handlers, scrolled) {
+  const { doc, store } = ctx;
+  const ground = createLaneGround(doc);
+  const flying = createLaneFlights(ctx);
+  const past = createLanePast(ctx, flying.tipOf);
+  const svg = s(
+    doc,
+    "svg",
+    { class: "ds-lane-sheet" },
+    ground.el,
+    flying.trails,
+    past.arrows,
+    past.words,
+    flying.chips,
+  );
+  const scroll = createLaneScroll(ctx, svg, reveal);
+  let shown = null;
+  let tickedAt = 0;
+
+  /** @type {(fit: LaneFit, frame: Frame, box: {top: number, height: number}) => void} */
+  function draw(fit, frame, box) {
+    const { event } = frame;
+    const flights = laneFlightsAt(fit, frame, store.trace);
+    const floor = laneFloor(fit, event, flights);
+    const needed = floor + roomForTips(flights.length) + SHEET_MARGIN;
+    // While it plays, the sheet does not shrink at each arrival, or the window would rock.
+    const goesOn = shown?.fit === fit && (event === shown.event || (store.playing > 0 && event > shown.event));
+    const length = goesOn ? Math.max(needed, shown.length) : needed;
+    const hasJumped = !store.playing && event !== shown?.event;
+    if (hasJumped || (store.playing && !shown?.playing)) scroll.follow();
+    shown = { fit, event, flights, length, height: box.height, playing: store.playing };
+    ground.draw(fit, event, length);
+    scroll.resize(fit, box, length);
+    reveal();
+    flying.draw(flights, frame, { top: floor, right: fit.stretch * fit.layout.width });
+  }
+
+  function reveal() {
+    const top = scroll.top();
+    const above = top > 0 ? top + RECALL_ROOM : -Infinity;
+    scroll.el.classList.toggle("is-scrolled", top > 0);
+    past.draw(shown.fit, shown.event, { top: above, bottom: top + shown.height });
+    scrolled(above);
+  }
+
+  const pastArrows = () => shown.fit.layout.marks.filter(({ kind, e }) => kind === "arrow" && e <= shown.event);
+
+  /** @param {number} k */
+  function focus(k) {
+    const y = pastArrows().find(({ m }) => m === k)?.y2 ?? flying.tipOf(k)?.y;
+    if (y < scroll.top() + 2 * RECALL_ROOM || y > scroll.top() + shown.height - LANE_LINE)
+      scroll.show(y - shown.height / 2);
+    svg.querySelector(`[data-message="${Number(k)}"]`)?.focus({ preventScroll: true });
+  }
+
+  /** @type {(from: number | null, way: number) => void} */
+  function walk(from, way) {
+    const messages = [...pastArrows(), ...shown.flights].map(({ m }) => m);
+    const k = from === null ? messages.at(-1) : messages[messages.indexOf(from) + way];
+    if (k === undefined) return;
+    ctx.select({ kind: "message", id: k });
+    focus(k);
+  }
+
+  /** @param {number} us */
+  function tick(us) {
+    const now = doc.defaultView.performance.now();
+    const easing = 1 - Math.exp((tickedAt - now) / SHEET_EASING_MS);
+    tickedAt = now;
+    scroll.tick(easing);
+    flying.tick(us, easing);
+  }
+
+  listenToLaneMessages(scroll.el, { open: handlers.openMessage, walk });
+  return { el: scroll.el, draw, tick, focus };
+}
