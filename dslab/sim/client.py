@@ -55,7 +55,7 @@ class ClientReply:
     ok: bool
     result: object = None
     leader: object = None
-    label = ("{ok?}{#result?}reply", "{ok?}reply {result}", "{ok?}{result=False?}reply False", "{ok?}done",
+    label = ("{ok?}reply {result}", "{ok?}{#result?}reply: empty", "{ok?}{result=False?}reply False", "{ok?}done",
              "try {leader}", "no")
 
 

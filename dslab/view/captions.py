@@ -75,8 +75,12 @@ class Wording(_Words):
 
     def as_spec(self) -> dict[str, Any]:
         """Returns what the browser needs of the declarations."""
-        optional = {"tints": self.tints, "message_tints": self.message_tints, "subjects": self.subjects,
-                    "node_roles": self.roles}
+        optional = {
+            "tints": self.tints,
+            "message_tints": self.message_tints,
+            "subjects": self.subjects,
+            "node_roles": self.roles,
+        }
         return self._asdict() | {name: table for name, table in optional.items() if table}
 
     def with_subject(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> Mapping[str, Any]:
@@ -104,16 +108,16 @@ class Wording(_Words):
         """Returns what a message is about, if its class says so."""
         return fill_in(self.message_subjects.get(record.type, []), record.fields)
 
-    def caption(self, node: NodeScene, subject: str | None = None) -> tuple[str, str | None]:
+    def caption(self, node: NodeScene) -> tuple[str, str | None]:
         """The words under a node, and its emblem: "crown", "lock" or None."""
         if node.status in ("crashed", "absent"):
             return node.status, None
         emblem = self.emblem(node.id, node.state) or ("crown" if node.leads else None)
-        if _usable(self.captions.get(node.id, []), self.with_subject(node.id, node.state, subject)) is None:
+        if _usable(self.captions.get(node.id, []), self.with_subject(node.id, node.state)) is None:
             era = next((name for name in ("term", "view", "epoch") if name in node.fields), "ballot")
             words = ", ".join(str(part) for part in (node.role, node.era and f"{era} {node.era}") if part)
         else:
-            words = ", ".join(self.parts(node.id, node.state, subject) or [])
+            words = ", ".join(self.parts(node.id, node.state) or [])
         return "paused" if node.status == "paused" else words, emblem
 
     def label(self, record: MessageRecord) -> str:
@@ -129,8 +133,10 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
     staging = staging_of(*dict.fromkeys(classes.values()))
     found = Wording(_of_nodes(classes, "caption"), _of_messages(kinds, "label", staging.labels))
-    found.tints, found.message_tints = _of_nodes(classes, "tint"), _of_messages(kinds, "tint", staging.tints)
-    found.subjects, found.message_subjects = _of_nodes(classes, "subject"), _of_messages(kinds, "subject")
+    found.tints = _with_fields(_of_nodes(classes, "tint"))
+    found.subjects = _with_fields(_of_nodes(classes, "subject"))
+    found.message_tints = _of_messages(kinds, "tint", staging.tints)
+    found.message_subjects = _with_fields(_of_messages(kinds, "subject"))
     found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
@@ -139,8 +145,11 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
 
 def _of_nodes(classes: Mapping[str, type[Node]], name: str) -> dict[str, list[str]]:
     """Reads one declaration of each node. If its state has an attribute of this name, the text is only a value."""
-    declared = {node: _texts(getattr(cls, name, None)) for node, cls in classes.items()
-                if name not in (*(cls.shows or ()), *cls.durable)}
+    declared = {
+        node: _texts(getattr(cls, name, None))
+        for node, cls in classes.items()
+        if name not in (*(cls.shows or ()), *cls.durable)
+    }
     return {node: texts for node, texts in declared.items() if any(texts)}
 
 
@@ -150,9 +159,15 @@ def _of_messages(kinds: Sequence[type], name: str, staged: Mapping[str, object] 
     return {kind: texts for kind in sorted(declared) if (texts := _texts(declared[kind]))}
 
 
+def _with_fields(declared: dict[str, list[str]]) -> dict[str, list[str]]:
+    """Leaves out texts that read no field, such as `subject = "maths"`: they are constants of the user's."""
+    return {owner: texts for owner, texts in declared.items() if any(map(FIELD.search, texts))}
+
+
 def _role(node: str, cls: type[Node]) -> str | None:
     role = staging_of(cls).role
-    return role.get(node) if isinstance(role, Mapping) else role
+    own = role.get(node) if isinstance(role, Mapping) else role
+    return str(own) if own else None
 
 
 def _handled_messages(classes: Sequence[type]) -> Iterable[type]:

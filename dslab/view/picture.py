@@ -31,6 +31,7 @@ from .still.links import draw_links
 from .still.logs import LOGS_WIDTH, draw_logs, has_logs
 from .still.messages import draw_messages, in_flight
 from .still.nodes import draw_client, draw_server, draw_words
+from .tints import Tints
 from .words import shorten
 
 FRAME = Box(0, 0, 302, 176)
@@ -65,12 +66,13 @@ def cluster(
     clients = [client for client in scene.clients if len(scene.clients) <= MOST_IDLE_CLIENTS or client in busy]
     logs = has_logs(scene)
     canvas = Canvas(FRAME._replace(right=FRAME.right - LOGS_WIDTH - 5) if logs else FRAME)
-    lettering = Lettering(declared or wording(reading.trace), beside, asking)
+    declared = declared or wording(reading.trace)
+    lettering = Lettering(declared, beside, asking, Tints(reading.trace, declared))
     spots, islands = draw_cluster(canvas, scene, clients, lettering)
     if beside and any(0 < spot.room < NAMED_FROM_LETTERS * MONO_LETTER + 8 for spot in spots.values()):
         words = f"with {shorten(beside, 14)}"
         canvas.marks.append(centred(text_width(words) / 2, FRAME.bottom - 5, words))
-    draw_messages(canvas, reading, event, spots, [] if scene.topology else islands, answers, lettering.wording)
+    draw_messages(canvas, reading, event, spots, [] if scene.topology else islands, answers, lettering)
     if logs:
         draw_logs(canvas, scene, FRAME._replace(left=FRAME.right - LOGS_WIDTH), islands, asking)
     return canvas.svg()
@@ -102,7 +104,7 @@ def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Le
             spots |= _inhabit(scene, island, needs)
     servers = [scene.nodes[node] for node in scene.servers if node in spots and node not in offshore]
     for node in servers:
-        draw_server(canvas, scene, node, spots[node.id], lettering.emblem(node))
+        draw_server(canvas, scene, node, spots[node.id], lettering)
     for name in [name for name in spots if name in offshore or name in clients]:
         draw_client(canvas, scene.nodes[name], spots[name], lettering.emblem(scene.nodes[name]))
     for node in sorted(servers, key=lambda node: not lettering.emblem(node)):

@@ -9,10 +9,13 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from dslab import Lab
-from dslab.protocols import paxos, pbft
+from dslab.protocols import consistent_hashing, paxos, pbft
+from dslab.view.captions import wording
+from dslab.view.tints import Tints
 from tests.thorough import only_thorough
 
 from .accessibility import axe_violations
+from .beside_python import show
 from .tabs import choose_item, open_tab, use_control
 
 
@@ -73,6 +76,38 @@ def test_phases_by_keyboard(page: Page, pages: Path):
              for look in (0, 1)]
     assert fills[0] == "none" and "repeating-linear-gradient" in fills[1]
     expect(page.locator(".dslab-node[data-traitor=equivocate]")).to_have_count(2)
+
+
+@pytest.mark.parametrize("start", [44, 48])
+def test_discs_messages_and_table_show_the_lie_in_the_colours_that_python_gives(page: Page, start: int):
+    """Number 2 is the newest, and all agree on it. Number 1 breaks at 47 ms."""
+    case, system = pbft.cases.TWO_LIARS, pbft.cluster(4, clients=2)
+    lab = Lab(system, seed=case.seed, schedule=case.schedule, until=60, start=start)
+    show(page, lab)
+    expect(page.locator(".ds-strip [aria-pressed=true]")).to_have_text("1")
+    for node, command, colour in (("n3", "x=1", 1), ("n4", "y=2", 2)):
+        expect(page.locator(f".dslab-node[data-node={node}] circle.ds-term-{colour}")).to_be_visible()
+        expect(page.locator(f"tr:has([data-row={node}]) .ds-digest.ds-term-{colour}")).to_contain_text(command)
+    if start == 44:
+        trace = lab.trace()
+        tints = Tints(trace, wording(trace, system))
+        drawn = page.locator(".dslab-message").evaluate_all(
+            "all => all.map(m => [+m.dataset.message, [...m.classList]])")
+        assert drawn and all(f"ds-term-{tints.of_message(trace.messages[k])}" in classes for k, classes in drawn)
+
+
+def test_a_key_that_has_moved_stays_marked(page: Page):
+    case = consistent_hashing.cases.ONE_MORE
+    system = consistent_hashing.cases.stage(6, server=consistent_hashing.variants.Modulo, clients=4)
+    lab = Lab(system, seed=case.seed, schedule=case.schedule, until=case.until, start=case.until - 1)
+    trace = lab.trace()
+    before = trace.state_at(next(event.id for event in trace.events if event.kind == "join") - 1)
+    after = trace.state_at(len(trace) - 1)
+    show(page, lab)
+    rows = page.locator(".ds-stage-svg .ds-moved-keys")
+    expect(rows).to_have_count(6)
+    assert [row.get_attribute("d").count("M") for row in rows.all()] == [
+        len(set(after[server]["keys"]) - set(before[server].get("keys", ()))) for server in system.servers]
 
 
 def test_a_condition_that_cannot_be_read_or_met_is_told(page: Page, pages: Path):

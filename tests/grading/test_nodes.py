@@ -16,6 +16,7 @@ from dslab.lessons.whole_raft.cluster import cluster as raft_cluster
 from dslab.protocols import raft
 from dslab.sim import DslabError, Network, Simulation, System, simulate
 from dslab.sim.case import at
+from tests.view.own_names import NAMES, USES, program
 
 pytestmark = pytest.mark.slow
 BUILDS = Path(__file__).parents[1] / "inputs" / "builds"
@@ -459,3 +460,12 @@ def test_only_a_list_that_has_crossed_can_grow(remote, bench, change):
     node = Simulation(System(server, 1), seed=1).run(9).nodes["n1"]
     with pytest.raises(StudentGone, match="no answer"):
         apply(bench.connection_for("n1"), node, [change], [], [])
+
+
+@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("use", USES)
+def test_the_name_of_a_declaration_is_free_for_an_answer(remote, name, use):
+    text = program(name, use)
+    there, here = (simulate(System(make(text, "Server"), 2), seed=1, until=50) for make in (remote, local))
+    assert there.digest() == here.digest()
+    assert there.state_at(len(there) - 1)["n2"]["got"] == ["own", "{default}"]

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { declaredCaption, fillDeclared } from "../../dslab/widgets/static/stage/captions.js";
+import { brokenSubject, declaredCaption, fillDeclared } from "../../dslab/widgets/static/stage/captions.js";
+import { stackCompanions } from "../../dslab/widgets/static/stage/flights.js";
 
 const EXAMPLES = JSON.parse(readFileSync(new URL("../view/captions.json", import.meta.url), "utf8"));
 
@@ -17,4 +18,28 @@ test("only the declaration can give an emblem or part a caption, and no value ca
     emblem: "lock",
   });
   assert.deepEqual(caption("{a}", { a: "[crown] me" }), { parts: ["[crown] me"], emblem: null });
+});
+
+test("a caption follows the broken number, but not before it breaks or while a question is open", () => {
+  const node = { id: "n1", state: { slots: { 1: "x", 2: "y" } } };
+  const spec = { captions: { n1: ["{$}: {slots.$}"] }, subjects: { n1: ["{^slots}"] } };
+  const branch = { verdicts: [{ status: "violated", event: 5, index: 1 }] };
+  const at = (event, asking) => declaredCaption(node, spec, brokenSubject({ branch, asking }, event)).parts[0];
+  assert.deepEqual([at(4, false), at(5, false), at(5, true)], ["2: y", "1: x", "2: y"]);
+});
+
+test("messages that travel together on one link stand above each other", () => {
+  const flights = [100, 100, 110, 300].map((x, k) => ({
+    k,
+    x,
+    y: 100,
+    label: "x?",
+    width: 40,
+    way: { ux: 1, shore: null },
+  }));
+  stackCompanions(flights, { messages: { from: () => "n1", to: () => "n2" } }, { height: 400 });
+  assert.deepEqual(
+    flights.map(({ y }) => y),
+    [100, 121, 142, 100],
+  );
 });

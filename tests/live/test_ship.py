@@ -7,8 +7,10 @@ import types
 import cloudpickle
 import pytest
 
+from dslab import System, start
 from dslab.live.ship import shipped
 from dslab.protocols import raft
+from tests.view.own_names import NAMES, program
 
 
 @pytest.mark.parametrize("entry", [None, object(), types.ModuleType("another_name")])
@@ -35,3 +37,12 @@ with start(System({"a": A, "b": B}, clients=1)) as running:
 ''')
     done = subprocess.run([sys.executable, tmp_path / "two.py"], capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "use"), list(zip(NAMES, ("method", "durable", "attribute"))))
+def test_the_name_of_a_declaration_is_free_in_a_process(name, use):
+    defined = {"__name__": "__main__"}
+    exec(program(name, use), defined)
+    with start(System(defined["Server"], 2)) as running:
+        running.wait(lambda states: any(state.got == ["own", "{default}"] for state in states.values()), 60)

@@ -98,6 +98,7 @@ class Server(bully.Server):
     """A server whose clients' commands go to the store while it leads."""
 
     shows = (*bully.Server.shows, "epoch")
+    tint = ""                                            # its colour is that of its epoch
 
     def on_start(self):
         self.epoch = None                                # of this server's leadership

@@ -24,24 +24,28 @@ EVENTUALLY = (all_agree,)
 class Election:
     """{source} asks {target}, which has a higher number, whether it is alive."""
 
+    label = "take over?"
+
 
 @message
 class Answer:
     """{source} tells {target} that it is alive and takes over the election."""
 
-    label = "Answer: I'm up"
+    label = "I take over"
 
 
 @message
 class Coordinator:
     """{source} tells {target} that it leads now."""
 
-    label = "Coordinator: me"
+    label = "I lead"
 
 
 @message
 class AreYouUp:
     """{source} asks its leader {target} whether it is alive."""
+
+    label = "are you up?"
 
 
 @message

@@ -45,13 +45,13 @@ class Replica(quorum.Coordinator):
     siblings: dict[str, list]
     durable = {"siblings": {}}
     shows: tuple[str, ...] = ("siblings", "reads", "writes")
-    caption = ("holds {siblings.*.*.1}", "holds nothing")
-    tint = "{#siblings=1?}{siblings.-1.*.1}"
-    staging = Staging(
-        picture="Cluster",
-        labels={"Held": ("has {value.*.1}", "has nothing")},
-        tints={"Held": "{value.*.1}"},
+    caption = (
+        "{#siblings=1?}{siblings.-1.1?}{#siblings.-1} siblings: {siblings.-1.*.1}",
+        "holds {siblings.*.*.1}",
+        "holds nothing",
     )
+    tint = "{#siblings=1?}{#siblings.-1=1?}{siblings.-1.0.1}"
+    staging = Staging(labels={"Held": ("has {value.*.1}", "has nothing")}, tints={"Held": "{#value=1?}{value.0.1}"})
 
     def on_start(self):
         self.requests = {}
@@ -133,7 +133,7 @@ class Customer(Client):
             "ClientRequest": ("put {command.value}", "get {command}"),
             "ClientReply": ("{#result.1.0?}reply {result.1.*.1}", "stored {result.1}", "reply: empty"),
         },
-        tints={"ClientRequest": "{command.value}", "ClientReply": ("{#result.1.0?}{result.1.*.1}", "{result.1}")},
+        tints={"ClientRequest": "{command.value}", "ClientReply": ("{#result.1.1?}", "{result.1.0.1}", "{result.1}")},
     )
 
     def on_start(self):

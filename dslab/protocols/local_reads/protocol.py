@@ -59,8 +59,8 @@ class Server(Node):
     staging = Staging(
         role={LEADER: "leader"},
         picture="Lanes",
-        labels={"ClientRequest": ("{command/=?}{command}", "{command}?")},
-        tints={"ClientRequest": "{command/=}", "ClientReply": ("{result=ok?}", "{result=True?}", "{result}")},
+        labels={"ClientRequest": ("{command/:?}{command}", "{command/=?}write {command}", "read {command}")},
+        tints={"ClientRequest": "{command/=}", "ClientReply": "{result}"},
     )
     log: list[list]
     durable = {"log": []}        # [command, client, number, result] in order; a follower's is a beginning of n1's

@@ -31,7 +31,7 @@ class Query:
     """{source} asks for the time."""
 
     t1: float
-    label = "t1={t1}"
+    label = "Query t1={t1}"
 
 
 @message

@@ -38,7 +38,7 @@ class Promise:
     accepted_ballot: list | None
     accepted_value: object
     label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}")
-    tint = "{ballot.1}"
+    tint = ("{accepted_ballot.1}", "{ballot.1}")
 
 
 @message
@@ -48,7 +48,7 @@ class Accept:
     ballot: list
     value: object
     label = "Accept {ballot}: {value}"
-    tint = "{ballot.1}"
+    tint = ("{ballot.1}", "{value}")
 
 
 @message
@@ -77,8 +77,8 @@ class Acceptor(Node):
     durable = {"promised": None, "accepted_ballot": None, "accepted_value": None}
     shows: tuple[str, ...] = ("promised", "accepted_ballot", "accepted_value")
     shown_as = ("ballots",)
-    caption = ("promised {promised}, accepted {accepted_ballot}: {accepted_value}", "promised {promised}", "no promise")
-    tint = "{promised.1}"
+    caption = ("promised {promised}, accepted {accepted_value} ({accepted_ballot})", "promised {promised}", "no promise")
+    tint = ("{promised.1}", "{accepted_value}")
     staging = Staging(role="acceptor")
 
     def on_prepare(self, sender, m):
@@ -120,7 +120,7 @@ class Proposer(Learner):
     durable = {"ballot": None}
     shows: tuple[str, ...] = ("ballot", "phase", "wish", "value", "promises", "accepts", "chosen")
     caption = ("learned {chosen}", "ballot {ballot}, proposes {value}", "ballot {ballot}, wants {wish}", "wants {wish}")
-    tint = "{ballot.1}"
+    tint = ("{ballot.1}", "{value}")
     staging = Staging(role="proposer")
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not
     learners: Sequence[str] = ()   # names; of those who hear what is chosen

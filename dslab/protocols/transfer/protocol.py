@@ -49,7 +49,6 @@ class Decision:
 class Ask:
     """{source} asks {target} for the decision."""
 
-    label = "Ask: decision?"
 
 
 class Coordinator(Node):

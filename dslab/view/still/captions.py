@@ -7,6 +7,7 @@ from typing import NamedTuple
 from ..captions import Wording
 from ..scene import NodeScene
 from ..sentences.chats import lines_of
+from ..tints import Tints
 from ..waiting import waiting_values
 from ..words import as_written, shorten
 from .canvas import text_width
@@ -21,6 +22,13 @@ class Lettering(NamedTuple):
     wording: Wording
     beside: str | None = None
     asking: bool = False
+    tints: Tints | None = None
+
+    def colour(self, node: NodeScene) -> int:
+        """The number of a server's colour: that of its contested value if its class declares one, else its term."""
+        if self.tints and node.id in self.wording.tints:
+            return self.tints.of_node(node.id, node.state)
+        return node.era
 
     def emblem(self, node: NodeScene) -> str | None:
         """Is "crown" for a leader, and "lock" for the holder of a lock."""
@@ -31,17 +39,24 @@ class Lettering(NamedTuple):
         if node.traitor and node.status == "up":
             return [["faulty"]]
         words = self.wording.caption(node)[0]
-        if not words:
-            return []
+        role = self.wording.roles.get(node.id) if node.status == "up" else None
+        if not words or (node.status == "up" and lines_of(node.fields)):  # a chat's window stands there line by line
+            return [[role]] if role else []
         words = as_written(words)
         brief = words.removeprefix(f"{node.role}, ")
         forms = [[words], brief.split(", ", 1), [brief]]
+        if ", " in brief and node.status == "up" and (parts := self.wording.parts(node.id, node.state)):
+            forms = [[words], [as_written(part) for part in parts[-2:]], [as_written(parts[-1])]]
+        if role:
+            forms = [[f"{role}, {words}"], [role, words], *forms]
         return forms + [[shorten(brief, letters)] for letters in range(min(len(brief) - 1, 24), 6, -1)]
 
     def values(self, node: NodeScene) -> dict[str, object]:
         """The values to write under a server, without those that its caption tells."""
         caption = self.wording.caption(node)[0]
         values = _values_of(node, self.beside)
+        if not node.shown_as and self.wording.parts(node.id, node.state):
+            return {name: value for name, value in values.items() if name == self.beside}
         return {name: value for name, value in values.items() if name == self.beside or f"{name} {value}" != caption}
 
     def lines(self, node: NodeScene, width: float) -> int:

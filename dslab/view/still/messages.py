@@ -9,16 +9,17 @@ from typing import NamedTuple
 
 from dslab.sim import MessageRecord
 
-from ..captions import Wording
+from ..colours import LIGHT
 from ..gloss import message_classes
 from ..scene import Reading
 from ..svg import DANGER, INK, INK2, MARK, PAPER, circle, n, rect, term_fill
 from ..words import as_written, shorten
 from .canvas import Box, Canvas, centred, text_width
+from .captions import Lettering
 from .islands import Island, Spots
 from .nodes import cross
 
-MOST_MESSAGES, MOST_LABELS, MOST_LETTERS = 24, 8, 16
+MOST_MESSAGES, MOST_LABELS, MOST_LETTERS = 24, 8, 18
 CHIP_HEIGHT, CHIP_TYPE, TAIL = 11, 8, 14
 ANSWERS = ("reply", "yes", "no")
 
@@ -56,7 +57,7 @@ def draw_messages(
     spots: Spots,
     islands: list[Island],
     answers: frozenset[str],
-    wording: Wording,
+    lettering: Lettering,
 ) -> None:
     """Draws the messages in flight. One that is bound for another island gets no further than its own shore."""
     time, classify = reading.events[event].time_us, message_classes(reading, answers)
@@ -73,14 +74,14 @@ def draw_messages(
         shape, term = classify(record)
         gone = (time - record.sent_us) / max(1, record.due_us - record.sent_us)
         along = way.length * min(0.75, max(0.35, gone))
-        label = wording.label(record)
+        label, tint = lettering.wording.label(record), lettering.tints.of_message(record) if lettering.tints else 0
         if not label or shape == "heartbeat" or (shape == "yes" and _answers_heartbeat(reading, record, classify)):
             shape, label = "heartbeat", ""
         else:
             label = ("✓ " if shape == "yes" else "") + shorten(as_written(label), MOST_LETTERS)
         width = text_width(label, CHIP_TYPE) + 7
         if label and labels < MOST_LABELS and (found := _claim_place(canvas, way, along, width)) is not None:
-            canvas.marks.append(_chip(*way.point(found), width, label, shape, term))
+            canvas.marks.append(_chip(*way.point(found), width, label, shape, term, tint))
             tails += _tail(
                 way, found, min(width / 2 / max(0.01, abs(way.dx)), CHIP_HEIGHT / 2 / max(0.01, abs(way.dy)))
             )
@@ -88,7 +89,7 @@ def draw_messages(
         else:
             found = _claim_place(canvas, way, along, 5, 5)
             along = along if found is None else found
-            canvas.lines.append(_dot(*way.point(along), shape, term))
+            canvas.lines.append(_dot(*way.point(along), shape, term, tint))
             tails += _tail(way, along, 0)
     if tails:
         canvas.lines.insert(0, f'<path d="{tails}" fill="{MARK}" fill-opacity=".45"/>')
@@ -130,10 +131,13 @@ def _tail(way: Way, along: float, behind: float) -> str:
     return f"{corner}l{n(-length * way.dx - 2 * way.dy)} {n(-length * way.dy + 2 * way.dx)}z"
 
 
-def _chip(x: float, y: float, width: float, label: str, shape: str, term: int) -> str:
+def _chip(x: float, y: float, width: float, label: str, shape: str, term: int, tint: int) -> str:
     """A request is solid, an answer hollow, and an entry has the colour and the corners of its cell in the log."""
     fill, stroke, ink, corner = INK2, "", PAPER, CHIP_HEIGHT / 2
-    if shape == "entry":
+    if tint:
+        ink, fill = LIGHT.tint(tint)
+        stroke = DANGER if shape == "forged" else ink
+    elif shape == "entry":
         (fill, ink), stroke, corner = term_fill(term), "" if term else INK, 2
     elif shape == "forged":
         fill, stroke, ink = PAPER, DANGER, DANGER
@@ -143,9 +147,11 @@ def _chip(x: float, y: float, width: float, label: str, shape: str, term: int) -
     return chip + centred(x, y, label, ink, size=CHIP_TYPE)
 
 
-def _dot(x: float, y: float, shape: str, term: int) -> str:
+def _dot(x: float, y: float, shape: str, term: int, tint: int) -> str:
     if shape == "heartbeat":
         return circle(x, y, 1.8, MARK, "")
+    if tint:
+        return circle(x, y, 2.6, term_fill(tint)[0], DANGER if shape == "forged" else "")
     if shape == "entry" and term:
         return rect(x - 3, y - 3, 6, 6, term_fill(term)[0], "", rx=1)
     if shape == "forged":

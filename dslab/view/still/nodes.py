@@ -75,11 +75,11 @@ def draw_body(canvas: Canvas, node: NodeScene, spot: Spot, colours: tuple[str, s
         canvas.marks.append(cross(x + half - 0.2 * r, y - 0.8 * r, max(2, r / 4)))
 
 
-def draw_server(canvas: Canvas, scene: Scene, node: NodeScene, spot: Spot, emblem: str | None) -> None:
+def draw_server(canvas: Canvas, scene: Scene, node: NodeScene, spot: Spot, lettering: Lettering) -> None:
     """Draws a server with its emblem, or with the votes that it has collected for a crown."""
     x, y, r = spot[:3]
-    draw_body(canvas, node, spot, term_fill(node.era))
-    if emblem:
+    draw_body(canvas, node, spot, term_fill(lettering.colour(node)))
+    if emblem := lettering.emblem(node):
         scale = max(0.6, r / SERVER_R)
         canvas.marks += [
             _outline(x, y, r + 2, half_width(node.id, r) + 2, "none", INK),

@@ -165,8 +165,8 @@ export function termClass(term) {
 }
 
 /** The term roundel: fill and number. */
-export function roundel(doc, term) {
-  return h(doc, "span", { class: `ds-tm ${termClass(term)}` }, String(term));
+export function roundel(doc, term, colour = term) {
+  return h(doc, "span", { class: `ds-tm ${termClass(colour)}` }, String(term));
 }
 
 const MARKUP = /\{term:(\d+)\}|`([^`]*)`/g;
@@ -177,7 +177,8 @@ export function markup(doc, text) {
   let last = 0;
   for (const match of String(text ?? "").matchAll(MARKUP)) {
     parts.push(text.slice(last, match.index));
-    parts.push(match[1] ? roundel(doc, Number(match[1])) : h(doc, "code", { class: "ds-mono" }, match[2]));
+    const isBallot = /^\.\p{L}/u.test(text.slice(match.index + match[0].length));      // rivals share its number
+    parts.push(match[1] ? roundel(doc, Number(match[1]), isBallot ? 0 : Number(match[1])) : h(doc, "code", { class: "ds-mono" }, match[2]));
     last = match.index + match[0].length;
   }
   parts.push(String(text ?? "").slice(last));

@@ -5,11 +5,12 @@ import { lineName } from "../shared/format.js";
 import { cutToLetters } from "./values.js";
 /** @import { FrameNode } from "./types.js" */
 
-const DECLARED_FIELD = /\{(#?)([\p{L}\p{N}_.*]+)(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
+const DECLARED_FIELD =
+  /\{([#^]?)((?:\.-1|[\p{L}\p{N}_.*$])+)(?:\/([ =:]))?(?: of ([\p{L}\p{N}_]+))?(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
 const DECLARED_EMBLEM = /\[(crown|lock)\] ?/;
 const LABEL_LETTERS = 18;
 
-/** @type {WeakMap<object, {texts: string[], caption: ReturnType<typeof declaredCaption>}>} */
+/** @type {WeakMap<object, {texts: string[], subject: number | null, caption: ReturnType<typeof declaredCaption>}>} */
 const captionsOfState = new WeakMap();
 
 /**
@@ -20,6 +21,7 @@ const captionsOfState = new WeakMap();
 function declaredPart(value, [step, ...rest]) {
   if (step === undefined) return value;
   if (value === null || typeof value !== "object") return null;
+  if (step === "-1") return declaredPart(Object.values(value).at(-1) ?? null, rest);
   if (step !== "*") return Object.hasOwn(value, step) ? declaredPart(value[step], rest) : null;
   if (Array.isArray(value)) return value.map((item) => declaredPart(item, rest));
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, declaredPart(item, rest)]));
@@ -29,7 +31,7 @@ function declaredPart(value, [step, ...rest]) {
  * @param {any} value
  * @returns {string}
  */
-function declaredText(value) {
+export function declaredText(value) {
   if (Array.isArray(value)) return value.map(declaredText).join(", ");
   if (typeof value === "number") return String(Number.isInteger(value) ? value : Number(value.toPrecision(15)));
   if (typeof value === "boolean") return value ? "True" : "False";
@@ -39,18 +41,38 @@ function declaredText(value) {
   return String(value["@"] || items.join(", "));
 }
 
+/** @type {(heard: any, need: any) => string | null} */
+function declaredQuorum(heard, need) {
+  if (!heard || typeof heard !== "object" || !Number.isInteger(need)) return null;
+  const names = Array.isArray(heard) ? heard : Object.keys(heard);
+  const counted = names.slice(0, need);
+  return names.length ? `${counted.length} of ${need}: ${declaredText(counted)}` : null;
+}
+
+/** @param {any} value */
+function highestKey(value) {
+  const keys = value && typeof value === "object" && !Array.isArray(value) ? Object.keys(value) : [];
+  const numbers = keys.filter((key) => /^\d+$/.test(key)).map(Number);
+  return numbers.length ? numbers.reduce((a, b) => Math.max(a, b)) : null;
+}
+
 /**
  * What one pair of braces stands for; null if the text that holds it cannot be used.
  * @param {string[]} match of DECLARED_FIELD
  * @param {Record<string, any>} values
  */
-function declaredField([, counted, path, held, wanted, silent], values) {
-  let value = declaredPart(values, path.split("."));
+function declaredField([, measure, path, separator, needed, held, wanted, silent], values) {
+  const steps = path.split(".").map((step, i) => (i && step === "$" ? String(values.$) : step));
+  let value = declaredPart(values, steps);
+  if (needed) value = declaredQuorum(value, declaredPart(values, [...steps.slice(0, -1), needed]));
+  if (separator) value = typeof value === "string" ? value.split(separator).slice(1).join(separator) : null;
   if (held)
     value =
       value && typeof value === "object" && !Array.isArray(value)
         ? Object.keys(value).filter((key) => declaredText(value[key]) === held)
         : null;
+  if (measure === "^") value = highestKey(value);
+  const counted = measure === "#";
   const size = value !== null && typeof value === "object" ? Object.keys(value).length : null;
   if (counted) value = size;
   if (wanted !== undefined) return value !== null && declaredText(value) === wanted ? "" : null;
@@ -82,23 +104,56 @@ export function fillDeclared(texts, values) {
 }
 
 /**
+ * The number about which a property has broken by this event; null if there is none, or a question is open.
+ * @param {any} store
+ * @param {number} event
+ */
+export function brokenSubject({ branch, asking }, event) {
+  const broken = (branch?.verdicts ?? []).filter(
+    (verdict) => verdict.status === "violated" && verdict.event <= event && Number.isInteger(verdict.index),
+  );
+  return asking || !broken.length ? null : broken.reduce((a, b) => (b.event > a.event ? b : a)).index;
+}
+
+/**
+ * The state of a node, with "$" if its class has a subject: the given one, or else its own.
+ * @param {FrameNode} node
+ * @param {Record<string, any>} spec
+ * @param {number | null} subject
+ */
+export function withSubject({ id, state }, spec, subject) {
+  const texts = spec.subjects?.[id];
+  return Array.isArray(texts) ? { ...state, $: subject ?? fillDeclared(texts, state) } : state;
+}
+
+/**
+ * The word that the class of a node puts with its name, such as "coordinator"; null if none.
+ * @type {(spec: Record<string, any>, id: string) => string | null}
+ */
+export const declaredRole = (spec, id) => (typeof spec.node_roles?.[id] === "string" ? spec.node_roles[id] : null);
+
+/**
  * What the class of a node says about it now, in the parts between the declaration's commas; null if nothing.
  * @param {FrameNode} node
  * @param {Record<string, any>} spec
+ * @param {number | null} [subject]
  * @returns {{parts: string[], emblem: "crown" | "lock" | null} | null}
  */
-export function declaredCaption({ id, state }, spec) {
+export function declaredCaption(node, spec, subject = null) {
+  const { id, state } = node;
   const texts = spec.captions?.[id];
   if (!Array.isArray(texts)) return null;
-  if (captionsOfState.get(state)?.texts !== texts) {
-    const text = usableText(texts, state);
+  const known = captionsOfState.get(state);
+  if (known?.texts !== texts || known.subject !== subject) {
+    const values = withSubject(node, spec, subject);
+    const text = usableText(texts, values);
     const parts = text
       ?.replace(DECLARED_EMBLEM, "")
       .split(", ")
-      .map((part) => fillDeclared([part], state))
+      .map((part) => fillDeclared([part], values))
       .filter(Boolean);
     const emblem = /** @type {"crown" | "lock" | null} */ (text?.match(DECLARED_EMBLEM)?.[1] ?? null);
-    captionsOfState.set(state, { texts, caption: parts ? { parts, emblem } : null });
+    captionsOfState.set(state, { texts, subject, caption: parts ? { parts, emblem } : null });
   }
   return captionsOfState.get(state).caption;
 }

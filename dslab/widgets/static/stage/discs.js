@@ -61,7 +61,7 @@ export function paintNode(doc, built, view, look, isLive) {
   const { g, parts } = built;
   const { scale } = look;
   const absence = { crashed: " is-down", absent: " is-ghost", restarting: " is-ghost" }[view.status] ?? "";
-  const fill = view.isSet ? "ds-term-2" : termClass(view.kind === "client" || absence ? 0 : view.term);
+  const fill = view.isSet ? "ds-term-2" : termClass(view.kind === "client" || absence ? 0 : view.colour);
   const marks = nodeMarks(view);
   setAttrs(g, {
     "aria-label": view.name,

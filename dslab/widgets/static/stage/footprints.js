@@ -1,7 +1,7 @@
 // The room that one node takes: its disc, the emblem above it and the caption below. In design pixels.
 
 import { isPlain } from "../shared/trace.js";
-import { declaresWords } from "./captions.js";
+import { declaredRole, declaresWords } from "./captions.js";
 import { NODE } from "./geometry.js";
 import { standsInGroups } from "./groups.js";
 import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
@@ -53,7 +53,7 @@ function captionWishes(spec, beside) {
     const values = isPlain(spec, id) && !declaresWords(spec, id) ? (spec.shows[id]?.length ?? 0) : 0;
     const isElected = spec.shown_as?.[id].includes("election");
     mayWrap ||= declaresWords(spec, id) && !isElected;
-    rows = Math.max(rows, Math.min(MOST_VALUE_ROWS, values));
+    rows = Math.max(rows, Math.min(MOST_VALUE_ROWS, values + (declaredRole(spec, id) ? 1 : 0)));
     hasValues ||= values > 0;
   }
   if (beside || standsInGroups(spec)) rows += 1;

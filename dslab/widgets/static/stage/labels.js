@@ -70,14 +70,14 @@ export function createLabelLayer({ doc, store, spec }) {
  * @param {number} most
  * @returns {CaptionRow[]}
  */
-function captionRows({ captions, status, emblem, ring }, width, most) {
+function captionRows({ captions, status, emblem, ring, title }, width, most) {
   if (!captions.length) return [];
   const isSolid = Boolean(emblem) && status === "up";
   const klass = isSolid ? "ds-b ds-on-ink" : { crashed: "ds-b ds-danger", paused: "ds-b" }[status] ?? (ring ? "" : "ds-s");
   const widthOf = klass.includes("ds-b") ? boldWidth : labelWidth;
   const padding = isSolid ? 2 * PILL_PADDING : 0;
   const fits = (text) => widthOf(text) + padding <= width;
-  const halves = most > 1 && !isSolid && !fits(captions[0]) && twoRows(captions[0], fits);
+  const halves = most > 1 && (!isSolid || title) && !fits(captions[0]) && twoRows(captions[0], fits);
   const texts = halves || [captions.find(fits) ?? cutToWidth(captions.at(-1), width - padding, widthOf)];
   return texts.map((text) => ({ text, klass, isSolid, width: widthOf(text) + padding }));
 }
@@ -126,7 +126,8 @@ function serverRows(view, chosen, { w, rows: most }, isCrowd) {
 /** @returns {CaptionRow[]} */
 function clientRows(view, operations, { w, rows: most }) {
   if (w < LEAST_CAPTION_WIDTH) return [];
-  const rows = captionRows(view, w, 1);
+  const givesWay = most === 1 && operations.length && view.captions[0] === view.title;
+  const rows = givesWay ? [] : captionRows(view, w, 1);
   return [...rows, ...requestRows(operations, w, most - rows.length)];
 }
 

@@ -2,6 +2,7 @@
 
 import { h, listText, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { tintClasses, valueTint } from "../stage/tints.js";
 import { insetView, mono } from "./insetpieces.js";
 import { stampOverlay } from "./stamps.js";
 import { chatLines, isVectorStamp, lacksFor, quotedLine, stampEntries, stampText } from "./time/data.js";
@@ -71,7 +72,7 @@ function createChatView(ctx) {
   const { doc, spec } = ctx;
   const stamp = (value) => mono(doc, stampText(value, spec.servers));
 
-  const lineItem = (line) => h(doc, "li", { class: line.held ? "is-held" : null },
+  const lineItem = (line) => h(doc, "li", { class: line.held ? "is-held" : tintClasses(valueTint(ctx.store.trace, line.text)) },
     h(doc, "small", {}, `${line.author ?? ""} `), h(doc, "span", {}, valueText(line.text)), stamp(line.stamp),
     line.remark ? h(doc, "small", { class: line.wrong ? "ds-wrong" : null }, line.remark) : null);
 

@@ -166,8 +166,8 @@ function slotOf(slot) {
 /** How far a request is at a replica; the position is its rank. */
 export const SLOT_STATES = ["", "pre-prepared", "prepared", "committed", "executed"];
 
-/** Every replica's phases for one sequence number (without `wanted`: that of a conflict, or else the newest). */
-export function phaseModel(frame, spec, wanted = null) {
+/** Every replica's phases for one sequence number (without `wanted`: the `contested` one, that of a conflict, or else the newest). */
+export function phaseModel(frame, spec, wanted = null, contested = null) {
   const ids = serversWith(spec, ["slots"]);
   const n = ids.length;
   const faulty = Math.max(0, Math.floor((n - 1) / 3));
@@ -181,7 +181,7 @@ export function phaseModel(frame, spec, wanted = null) {
     }
   }
   const sequences = [...states.values()].sort((a, b) => a.number - b.number);
-  const followed = (sequences.find((item) => isConflict(nodes, item.number)) ?? sequences.at(-1))?.number ?? null;
+  const followed = (states.get(contested) ?? sequences.find((item) => isConflict(nodes, item.number)) ?? sequences.at(-1))?.number ?? null;
   const number = states.has(wanted) ? wanted : followed;
   const digests = digestsOf(nodes, number);
   const rows = nodes.map((node) => phaseRow(node, number, digests, ids));
@@ -221,7 +221,7 @@ function phaseRow({ id, status, treason, fields }, number, digests, ids) {
   return {
     id, status, traitor: Boolean(treason), view: Number.isInteger(fields.view) ? fields.view : null, primary: primary === id, changing: fields.role === "changing view",
     low: fields.low_mark ?? null, high: fields.high_mark ?? null,
-    digest: digests.find(({ digest }) => digest === own) ?? null,
+    digest: digests.find(({ digest }) => digest === own) ?? null, command: slot?.request?.[2] ?? null,
     rank: stateRank(slot), state: SLOT_STATES[stateRank(slot)],
     executed: number !== null && fields.last_executed >= number,      // a view change or a checkpoint empties the slot
     // The pre-prepare of the primary of the slot's view stands for its prepare.

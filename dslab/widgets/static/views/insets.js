@@ -2,6 +2,8 @@
 
 import { h, listText, markup, roundel, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { contestedSubject, tintClasses, valueTint } from "../stage/tints.js";
+import { cutToLetters } from "../stage/values.js";
 import { goTo, insetTable, insetView, meter, mono, roleWords, rowHead, unseen } from "./insetpieces.js";
 import { ballotModel, ballotSentence, insetsOf, phaseModel, slotModel, SLOT_STATES } from "./insetdata.js";
 import { entryBox } from "./log/cells.js";
@@ -25,9 +27,9 @@ export function createInsets(ctx) {
   return Object.fromEntries(insetsOf(ctx.spec).map((id) => [id, make[id](ctx)]));
 }
 
-function ballotMark(doc, ballot) {
+function ballotMark({ doc, store }, ballot) {
   if (!ballot) return h(doc, "span", { class: "ds-quiet" }, "none");
-  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter), ballot.by && h(doc, "small", {}, `.${ballot.by}`));
+  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter, valueTint(store.trace, ballot.by) || ballot.counter), ballot.by && h(doc, "small", {}, `.${ballot.by}`));
 }
 
 // ---- Paxos --------------------------------------------------------------------------------------------------------
@@ -67,10 +69,10 @@ export function createBallotsView(ctx) {
       h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 3 }, "accepted by"), columns.map((row) => h(doc, "td", {}, votes(row, model)))),
     ];
     return insetTable(doc, `Acceptors${hidden ? `, ${hidden} other ${hidden === 1 ? "ballot" : "ballots"} not shown` : ""}`,
-      ["acceptor", "promised", "accepted", ...columns.map(({ ballot, chosen }) => h(doc, "th", { scope: "col", class: chosen ? "is-chosen" : null }, unseen(doc, "ballot "), ballotMark(doc, ballot)))],
+      ["acceptor", "promised", "accepted", ...columns.map(({ ballot, chosen }) => h(doc, "th", { scope: "col", class: chosen ? "is-chosen" : null }, unseen(doc, "ballot "), ballotMark(ctx, ballot)))],
       model.acceptors.map((acceptor, i) => h(doc, "tr", { class: acceptor.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(acceptor.id), frame),
-        h(doc, "td", {}, ballotMark(doc, acceptor.promised)),
-        h(doc, "td", {}, acceptor.accepted ? [ballotMark(doc, acceptor.accepted), h(doc, "span", { class: "ds-accepted-value" }, " ", mono(doc, valueText(acceptor.value)))] : ballotMark(doc, null)),
+        h(doc, "td", {}, ballotMark(ctx, acceptor.promised)),
+        h(doc, "td", {}, acceptor.accepted ? [ballotMark(ctx, acceptor.accepted), h(doc, "span", { class: "ds-accepted-value" }, " ", mono(doc, valueText(acceptor.value)))] : ballotMark(ctx, null)),
         columns.map((row) => pipCell(row.marks[i], row)))), foot, "ds-acceptors");
   }
 
@@ -88,12 +90,12 @@ export function createBallotsView(ctx) {
     const need = store.asking ? null : model.need;
     return insetTable(doc, "Proposers", ["proposer", "ballot", "phase", "answers", "value"], model.proposers.map((item) => {
       const count = item.pips.filter(({ state }) => state === "granted").length;
-      return h(doc, "tr", { class: item.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(item.id), frame), h(doc, "td", {}, ballotMark(doc, item.ballot)),
+      return h(doc, "tr", { class: item.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(item.id), frame), h(doc, "td", {}, ballotMark(ctx, item.ballot)),
         h(doc, "td", {}, item.phase),
         h(doc, "td", {}, item.phase === "prepare" || item.phase === "accept" ? meter(doc, { pips: item.pips.map(({ state }) => state), count, need, of: item.pips.length, word: "quorum" }) : ""),
         h(doc, "td", {}, item.value !== null && mono(doc, valueText(item.value)),
           item.value !== null && item.wish !== null && valueText(item.wish) !== valueText(item.value) && h(doc, "small", { class: "ds-bound" }, "instead of ", mono(doc, valueText(item.wish))),
-          item.bound && h(doc, "small", { class: "ds-bound" }, store.asking ? "heard " : "highest so far: ", ballotMark(doc, item.bound.ballot), " ", mono(doc, valueText(item.bound.value)), ` from ${item.bound.from}`)));
+          item.bound && h(doc, "small", { class: "ds-bound" }, store.asking ? "heard " : "highest so far: ", ballotMark(ctx, item.bound.ballot), " ", mono(doc, valueText(item.bound.value)), ` from ${item.bound.from}`)));
     }), null, "ds-proposers");
   }
 
@@ -105,7 +107,7 @@ export function createBallotsView(ctx) {
     const shown = columns.slice(-MOST_SLOTS);
     const hidden = columns.length - shown.length;
     return insetTable(doc, `Slots${hidden ? `, ${hidden} earlier not shown` : ""}`, ["node", "ballot", ...shown.map(({ number }) => h(doc, "th", { scope: "col" }, unseen(doc, "slot "), String(number)))],
-      rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame), h(doc, "td", {}, ballotMark(doc, row.ballot)),
+      rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame), h(doc, "td", {}, ballotMark(ctx, row.ballot)),
         shown.map(({ number }) => h(doc, "td", {}, slotCell(row.slots.get(number)))))),
       shown.length > 0 && h(doc, "tr", {}, h(doc, "th", { scope: "row" }, "same at"), h(doc, "td", {}), shown.map(({ count, chosen }) => h(doc, "td", {}, count >= need && !store.asking ? h(doc, "b", {}, `${count} of ${n}`, unseen(doc, ", a quorum")) : `${count} of ${n}`,
         chosen.length > 1 && !store.asking && h(doc, "b", { class: "ds-wrong" }, " conflict")))), "ds-slots");
@@ -127,10 +129,11 @@ export function createBallotsView(ctx) {
 /** Replicas by phase for one sequence number, with conflicting digests in halves of their own. */
 export function createPhasesView(ctx) {
   const { doc, store, spec } = ctx;
-  let wanted = null;                     // null follows a conflict, or else the newest
+  let wanted = null;                     // null follows a broken property, a conflict, or else the newest
   let followed = null;
   const strip = h(doc, "div", { class: "ds-strip", role: "group", "aria-label": "Sequence number" });
-  const view = insetView(ctx, "ds-phases", (frame) => phaseModel(frame, spec, wanted), draw);
+  const view = insetView(ctx, "ds-phases", (frame) => phaseModel(frame, spec, wanted, contestedSubject(store, frame)), draw);
+  const tinted = (digest) => tintClasses(valueTint(store.trace, digest));
   view.el.prepend(strip);
   strip.addEventListener("keydown", (event) => {
     const step = { ArrowLeft: -1, ArrowRight: 1, Home: -Infinity, End: Infinity }[event.key];
@@ -191,7 +194,7 @@ export function createPhasesView(ctx) {
       [model.number === null ? "replica" : `number ${model.number}`, "pre-prepare", "prepare", "commit", "executed"],
       model.rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null },
         rowHead(ctx, frame.nodes.get(row.id), frame, [row.primary && primaryWords(row, model), row.traitor && "faulty"].filter(Boolean).join(", ")),
-        h(doc, "td", {}, row.digest && h(doc, "span", { class: "ds-digest" }, h(doc, "i", { class: `ds-sg is-granted is-look${row.digest.look}`, "aria-hidden": "true" }), row.digest.letter)),
+        h(doc, "td", {}, row.digest && h(doc, "span", { class: `ds-digest ${tinted(row.digest.digest)}` }, h(doc, "i", { class: `ds-sg is-granted is-look${row.digest.look}`, "aria-hidden": "true" }), row.digest.letter, row.command !== null && mono(doc, cutToLetters(valueText(row.command), 8)))),
         h(doc, "td", {}, halves(row.prepares, model)), h(doc, "td", {}, halves(row.commits, model)),
         h(doc, "td", {}, row.rank === 4 ? [ctx.icon("check"), unseen(doc, "executed")] : row.executed && "earlier"))));
   }
@@ -203,12 +206,12 @@ export function createPhasesView(ctx) {
 
   function halves(sides, model) {
     const split = model.digests.length > 1;
-    return h(doc, "div", { class: split ? "ds-halves is-split" : "ds-halves" }, sides.map((side) => h(doc, "span", {}, split && h(doc, "b", {}, side.letter),
+    return h(doc, "div", { class: split ? "ds-halves is-split" : "ds-halves" }, sides.map((side) => h(doc, "span", { class: tinted(side.digest) }, split && h(doc, "b", {}, side.letter),
       meter(doc, { pips: model.rows.map(({ id }) => (side.voters.includes(id) ? "granted" : "pending")), count: side.count, need: store.asking ? null : model.need, of: model.n, look: side.look }))));
   }
 
   function digestKey({ digests }) {
-    return h(doc, "p", { class: "ds-log-key" }, digests.map(({ digest, letter, look }) => h(doc, "span", {}, h(doc, "i", { class: `ds-sg is-granted is-look${look}`, "aria-hidden": "true" }), `${letter}: `, mono(doc, digest))));
+    return h(doc, "p", { class: "ds-log-key" }, digests.map(({ digest, letter, look }) => h(doc, "span", { class: tinted(digest) }, h(doc, "i", { class: `ds-sg is-granted is-look${look}`, "aria-hidden": "true" }), `${letter}: `, mono(doc, digest))));
   }
 
   function sentence({ digests, rows, need, faulty, number, n }) {

@@ -3,6 +3,8 @@
 import { h, markup, s, valueText } from "../shared/format.js";
 import { goTo, insetTable, insetView, mono, rowHead, unseen } from "./insetpieces.js";
 import { parts } from "../shared/parts.js";
+import { declaredText } from "../stage/captions.js";
+import { tintClasses, valueTint } from "../stage/tints.js";
 import { quorumModel, quorumSentence, storesOf } from "./quorumdata.js";
 
 const CALLS_SHOWN = { wide: 3, small: 2 };
@@ -63,10 +65,10 @@ export function createQuorumView(ctx) {
     return h(doc, "th", { scope: "col" }, what);
   }
 
-  // The newest version is filled, and an older one dashed: as in a log what is safe and what is not.
+  // The newest version has a solid outline, and an older one a dashed one: as in a log what is safe and what is not.
   function held({ held: items, hints }) {
     if (!items.length) return h(doc, "span", { class: "ds-quiet" }, hints.length ? "only a hint" : "nothing");
-    return h(doc, "span", { class: items.length > 1 ? "ds-halves is-split" : null }, items.map(({ version, value, newest }) => h(doc, "span", { class: `ds-version ${newest ? "is-newest" : "is-older"}` },
+    return h(doc, "span", { class: items.length > 1 ? "ds-halves is-split" : null }, items.map(({ version, value, newest }) => h(doc, "span", { class: `ds-version ${newest ? "is-newest" : "is-older"} ${tintClasses(valueTint(store.trace, declaredText(value)))}` },
       mono(doc, brief(value)), h(doc, "small", {}, unseen(doc, " version "), version.text, unseen(doc, newest ? ", the newest" : ", older")))));
   }
 

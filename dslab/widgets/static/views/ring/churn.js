@@ -22,6 +22,16 @@ export function churnAt(history, event) {
   }).reverse();
 }
 
+/**
+ * The keys that each server has got since the last join, leave or crash.
+ * @returns {Map<string, Set<number>>}
+ */
+export function movedKeys(history, event) {
+  const got = new Map();
+  for (const { to, keys } of churnAt(history, event)[0]?.moves ?? []) got.set(to, new Set([...got.get(to) ?? [], ...keys]));
+  return got;
+}
+
 /** key -> the servers that hold it; `eventOf` says when a server is looked at. */
 function keyHolders(history, ids, eventOf) {
   const holders = new Map();

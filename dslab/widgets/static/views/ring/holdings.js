@@ -61,7 +61,7 @@ export function unreachedArcs(doc, scene, { room, model }) {
  * @param {Document} doc
  * @param {RingScene} scene
  */
-export function keyRowShapes(doc, { room, model }) {
+export function keyRowShapes(doc, { room, model, moved }) {
   const ids = model.rest.slice(0, MOST_TRAY);
   const all = [...new Set(ids.flatMap((id) => model.nodes.get(id).keys))].sort((a, b) => a - b);
   const [left, right] = [62, room.width - 76];
@@ -69,8 +69,11 @@ export function keyRowShapes(doc, { room, model }) {
   return ids.flatMap((id, i) => {
     const { y, named } = trayPlace(room, i, ids.length);
     const keys = model.states.get(id) === "up" ? model.nodes.get(id).keys : [];
+    const hasMoved = (key) => moved.get(id)?.has(key);
+    const ticks = (some, half) => some.map((key) => `M${places.get(key)} ${fix(y - half)}v${2 * half}`).join("");
     return [s(doc, "path", { class: "ds-ring-lane", d: `M${left} ${fix(y)}H${fix(right)}` }),
-      s(doc, "path", { class: "ds-ring-keys", d: keys.map((key) => `M${places.get(key)} ${fix(y - 6)}v12`).join("") }),
+      s(doc, "path", { class: "ds-ring-keys", d: ticks(keys.filter((key) => !hasMoved(key)), 6) }),
+      s(doc, "path", { class: "ds-moved-keys", d: ticks(keys.filter(hasMoved), 9) }),
       ...(named || room.disc ? [ringText(doc, { x: right + 10, y: y + 4, anchor: "start" }, { down: "down", gone: "absent" }[model.states.get(id)] ?? countText(keys.length, "key"), "ds-s")] : [])];
   });
 }

@@ -49,11 +49,11 @@ function loadBars(room, model, counts) {
   }).join("");
 }
 
-function keyTicks(room, model) {
+function keyTicks(room, model, isDrawn = (_key) => true) {
   const keys = [...new Set([...model.nodes].flatMap(([id, dht]) => (model.states.get(id) === "up" && !dht.stored.length ? dht.keys : [])))];
   if (keys.length > MOST_KEY_TICKS) return "";
   const reach = room.disc || model.marks.length <= FEW_MARKS ? 11 : 3.5;
-  return keys.map((key) => {
+  return keys.filter(isDrawn).map((key) => {
     const a = placeOf(room, key / model.size, -reach);
     const b = placeOf(room, key / model.size, reach);
     return `M${fix(a.x)} ${fix(a.y)}L${fix(b.x)} ${fix(b.y)}`;
@@ -64,11 +64,12 @@ function keyTicks(room, model) {
 export const zeroPlace = (room, laned) => placeOf(room, 0, laned ? 15 : -24);
 
 /** The circle with its 0, keys and bars: SVG, for fewer than TICKS_FROM marks. */
-export function circleShapes(doc, { room, model, laned }, counts, bands) {
+export function circleShapes(doc, { room, model, laned, moved }, counts, bands) {
   const line = (klass, d) => (d ? [s(doc, "path", { class: klass, d })] : []);
   const [inner, outer] = [-10, laned ? 7 : 10].map((out) => placeOf(room, 0, out));
   const tick = `M${fix(inner.x)} ${fix(inner.y)}L${fix(outer.x)} ${fix(outer.y)}`;
-  const circle = [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }), ...bands, ...line("ds-ring-keys", keyTicks(room, model))];
+  const circle = [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }), ...bands, ...line("ds-ring-keys", keyTicks(room, model)),
+    ...line("ds-moved-keys", keyTicks(room, model, (key) => [...moved.values()].some((got) => got.has(key))))];
   if (room.disc) return [...circle, ...line("ds-ring-zero", tick)];
   const { x, y } = zeroPlace(room, laned);
   return [...circle, ...line("ds-ring-bars", severalTokens(model) ? "" : loadBars(room, model, counts)),

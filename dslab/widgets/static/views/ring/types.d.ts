@@ -110,6 +110,8 @@ export interface RingScene extends Subject {
   /** So many marks that they are ticks on a canvas. */
   readonly many: boolean;
   readonly health: RingHealth;
+  /** The keys that each server has got since the last join, leave or crash. */
+  readonly moved: Map<string, Set<number>>;
   readonly keys: { name: string; position: number; replicas: { id: string; value: string }[] }[];
   readonly sides: Side[];
   /** The sides of a partition that is being drafted or previewed. */

@@ -1,0 +1,80 @@
+"""A contested value has one colour and is named in words. The names of the declarations stay free."""
+
+import copy
+import pickle
+
+import pytest
+
+from dslab import System, at, explore, paxos, pbft, quorum, simulate, transfer
+from dslab.check.invariants import check_trace, first_violation
+from dslab.view.captions import wording
+from dslab.view.tints import Tints
+from tests.view.own_names import NAMES, USES, program
+
+
+def run(system, **options):
+    trace = simulate(system, **{"seed": 1, **options})
+    words = wording(trace, system)
+    return trace, words, Tints(trace, words)
+
+
+def test_values_are_numbered_as_they_appear_in_whatever_order_one_asks():
+    writes = [at(100 * i, "request", client="c1", command=f"x={value}") for i, value in enumerate("gfgedcba")]
+    trace, words, tints = run(quorum.cluster(), schedule=writes, until=1000)
+    replies = [record for record in trace.messages if record.type == "ClientReply"]
+    assert [tints.of_message(record) for record in reversed(replies)] == [1, 6, 5, 4, 3, 1, 2, 1]
+    assert words.label(replies[1]) == "reply f"
+    assert tints.of_node("n1", trace.state_at(replies[1].sent_event)["n1"]) == 2
+
+
+def test_a_quorum_names_those_who_counted_and_no_late_answer():
+    trace, words, _ = run(quorum.cluster(), schedule=[at(0, "request", command="x=5", to="n1")], until=200)
+    first, _late = sorted((m for m in trace.messages if m.type == "Stored"), key=lambda m: m.end_event)
+    state = trace.state_at(len(trace) - 1)["n1"]
+    assert words.parts("n1", state) == [f"stored at 2 of 2: n1, {first.source}", "holds x=5"]
+
+
+def test_rival_proposers_keep_their_colours_through_a_duel():
+    duel = paxos.cases.duel(8)
+    trace, _, tints = run(paxos.cases.stage(), schedule=duel.schedule, until=duel.until)
+    assert {(m.source, tints.of_message(m)) for m in trace.messages if m.type == "Prepare"} == {("p1", 1), ("p2", 2)}
+
+
+def test_lie_and_truth_differ_in_words_and_colour():
+    case = pbft.cases.TWO_LIARS
+    system = pbft.cluster(case.nodes, clients=case.clients)
+    trace, words, tints = run(system, seed=case.seed, schedule=case.schedule, until=100)
+    prepares = [m for m in trace.messages if m.type == "Prepare" and words.subject(m) == "1"]
+    assert {(words.label(m), tints.of_message(m)) for m in prepares} == {("Prepare 1: x=1", 1), ("Prepare 1: y=2", 2)}
+    broken = first_violation(trace, trace.always)
+    states = trace.state_at(broken.event)
+    seen = {(words.parts(n, states[n], "1")[-1][-6:], tints.of_node(n, states[n], "1")) for n in broken.violation.nodes}
+    assert seen == {("1: x=1", 1), ("1: y=2", 2)}
+
+
+def test_wording_is_still_a_pair_and_its_copies_are_whole():
+    trace, words, _ = run(transfer.bank(), until=100)
+    captions, labels = words
+    assert words._asdict() == {"captions": captions, "labels": labels}
+    for twin in (copy.deepcopy(words), pickle.loads(pickle.dumps(words))):
+        assert (twin.roles["n1"], twin.picture) == ("coordinator", "Lanes")
+    assert not any(name in trace.to_json() for name in NAMES)
+
+
+@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("use", USES)
+def test_the_name_of_a_declaration_is_free(name, use):
+    def is_intact(world):
+        server = world.nodes["n1"]
+        assert server.got in ([], ["own", "{default}"])
+        assert use == "method" or getattr(server, name) == "own"
+
+    defined = {"__name__": "__main__"}
+    exec(program(name, use), defined)
+    system = System(defined["Server"], 2, always=[is_intact])
+    trace, words, _ = run(system, until=50)
+    assert trace.state_at(len(trace) - 1)["n2"]["got"] == ["own", "{default}"]
+    assert [verdict.status for verdict in check_trace(trace)] == ["held"]
+    assert not words.message_tints and not words.message_subjects
+    assert ["own"] not in [*words.tints.values(), *words.subjects.values()]
+    assert explore(system).passed
