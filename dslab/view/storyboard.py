@@ -96,12 +96,12 @@ def _lanes(reading: Reading, declared: Wording, picture: str | None, violations:
     trace, in_order = reading.trace, sorted(violations, key=lambda found: found[0])
     for event, violation in in_order:
         if disagreement := lay_out_disagreement(trace, declared, event, violation):
-            return draw(trace, disagreement, violation, LANES_WINDOW, LANES_WIDTH)
+            return draw(trace, declared, disagreement, violation, LANES_WINDOW, LANES_WIDTH)
     if picture != "Lanes":
         return None
     last, first_violation = in_order[0] if in_order else (None, None)
-    layout = lay_out(trace, declared, last, beside)
-    return draw(trace, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
+    layout = lay_out(reading, declared, last, beside)
+    return draw(trace, declared, layout, first_violation, LANES_WINDOW, LANES_WIDTH) if layout.stop is None else None
 
 
 def _key_frames(reading: Reading, frames: list[int], scenes: list[Scene], captions: list[Said], declared: Wording,

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Literal
 
-from .marks import Arrow, Cross, Flight, FlyingLabel, Head, Mark, Rule, Span, Text, Time, text_mark
+from .flights import Flights
+from .marks import Arrow, Cross, Head, Mark, Rule, Span, Text, Time, text_mark
 from .recalls import Recalls
 from .space import Box, Plate, Segment, Space, make_plate
 from .steps import Lane, Message, Step
-from .text import one_line, text_width, truncate
+from .text import one_line, truncate
 
 # All in px.
 WIDTH, GUTTER, LEAST_PITCH = 560, 36, 74
@@ -48,7 +49,7 @@ class Layout:
         self.heads = [self._head(lane) for lane in lanes]
         self.marks: list[Mark] = []
         self.spans: list[Span] = []
-        self.flights: dict[int, Flight] = {}
+        self.flights = Flights(self.x)
         self.recalls = Recalls(self.pitch, self.width - 16)
         self.space = Space(GUTTER, self.width, list(self.x.values()))
         self.steps: list[Step] = []
@@ -65,9 +66,8 @@ class Layout:
         self._open_spans: dict[tuple[str, str], Span] = {}
         self._last_time: Time | None = None
         self._open_rule: Rule | None = None  # nothing is drawn below it yet
-        self._in_flight = 0
         for step in steps:
-            if len(self.marks) + self._in_flight >= MOST_MARKS or step.event >= MOST_EVENTS:
+            if len(self.marks) + len(self.flights.flying) + len(step.flying) >= MOST_MARKS or step.event >= MOST_EVENTS:
                 self.stop = step.event
                 self.stopped = f"This run is too long for lanes, so they end at {step.time_us // 1000:,} ms."
                 break
@@ -84,12 +84,13 @@ class Layout:
         elif step.node is None:
             if step.fault:
                 self._add_network_change(step)
-        elif step.arrival or step.fault or step.remark or step.news or step.spans or step.departures:
+        elif step.arrival or step.fault or step.remark or step.news or step.spans or step.sends:
             self._add_on_lane(step, step.node)
         self._origins.append(max(self._y, self._floors.get(step.node or "", 0)))
         for message in step.flying:
-            self._fly(step, message)
-        present = max(self._y, self.space.bottom) + (TIP_ROOM if self._in_flight else 8)
+            self.flights.update(step.event, message, self._origins[message.sent_event])
+        self.flights.name_targets(step.event, self._y)
+        present = max(self._y, self.space.bottom) + (TIP_ROOM if self.flights.flying else 8)
         self.now.append(max(present, self.now[-1]) if self.now else present)
         self.steps.append(step)
 
@@ -99,7 +100,7 @@ class Layout:
         gap = LATER if step.time_us > self._time_us and not step.continues else 0
         y = max(self._y, self._floors[node]) + gap
         if step.arrival:
-            y = self._land(step, step.arrival, max(y, self._lowest_arrival(step.arrival)))
+            y = self._land(step, step.arrival, max(y, self._least_arrival_y(step.arrival)))
         boxes = self._add_notes(step, node, y + 4 if step.arrival else y)
         if boxes and not step.arrival:
             y = boxes[0].top
@@ -107,12 +108,15 @@ class Layout:
             while self.space.covers_text(Box(self.x[node] - 2, y, self.x[node] + 2, y + 2)):
                 y += 2
         self._floors[node] = boxes[-1].bottom if boxes else y
+        if step.sends:  # a label right here would seem to belong to these messages
+            x, origin = self.x[node], self._floors[node]
+            self.space.take(Box(x - 4, origin, x + 4, origin + 7), tip=True)
         self._change_spans(step, y)
-        self.recalls.add(step, boxes[0].top if step.fault or step.news else y - FALL)
+        self.recalls.add(step, boxes[0 if step.fault else -1].top if step.fault or step.news else y - FALL)
         if not step.continues:
             self._advance(step, y)
 
-    def _lowest_arrival(self, message: Message) -> int:
+    def _least_arrival_y(self, message: Message) -> int:
         """Returns the least y for an arrival. Only equal messages of several senders may end in one point."""
         previous = self._last_arrival.get(message.target)
         self._last_arrival[message.target] = message
@@ -121,11 +125,11 @@ class Layout:
 
     def _add_notes(self, step: Step, node: str, top: int) -> list[Box]:
         boxes = []
-        for text, style in ((step.fault, "fault"), (step.remark, "quiet"), (step.news, "state")):
-            if text:
+        for parts, style in (((step.fault,), "fault"), ((step.remark,), "quiet"), (step.news, "state")):
+            if any(parts):
                 bold = style != "quiet"
-                width = min(self.pitch - 10 if style == "state" else self.pitch + 30, WIDEST_TEXT)
-                plate = make_plate(text, width, 3 if bold else 1, bold, padding=4 if bold else 1)
+                width = min(self.pitch - 10 if bold else self.pitch + 30, WIDEST_TEXT)
+                plate = make_plate(parts, width, 3 if bold else 1, bold, padding=4 if bold else 1)
                 box = self.space.first_free(self.x[node], top, plate)
                 self._write("note", step, plate, box, step.tint if style == "state" else 0, style)["node"] = node
                 boxes.append(box)
@@ -143,7 +147,7 @@ class Layout:
 
     def _add_network_change(self, step: Step) -> None:
         """Draws a rule with a note. Changes of links at one instant share their rule."""
-        plate = make_plate(step.fault, (WIDTH - GUTTER) // 2 - 8, 2, bold=True, padding=4)
+        plate = make_plate((step.fault,), (WIDTH - GUTTER) // 2 - 8, 2, bold=True, padding=4)
         middle = (GUTTER + self.width) // 2
         x = (self.x[step.link[0]] + self.x[step.link[1]]) // 2 if step.link else middle
         rule = self._open_rule
@@ -178,37 +182,16 @@ class Layout:
 
     # ---- messages
 
-    def _fly(self, step: Step, message: Message) -> None:
-        fault = bool(message.faults)
-        text = "" if message.faint else truncate(message.label, WIDEST_TEXT + 40, fault)
-        label = FlyingLabel(e=step.event, text=text, w=text_width(text, fault) + 6, fault=fault)
-        if message.id in self.flights:
-            self.flights[message.id].setdefault("changes", []).append(label)
-            return
-        self._in_flight += 1
-        self.flights[message.id] = {
-            **label,
-            "m": message.id,
-            "end": None,
-            "x1": self.x[message.source],
-            "y1": self._origins[message.sent_event],
-            "x2": self.x[message.target],
-            "tint": message.tint,
-            "style": _arrow_style(message),
-        }
-
     def _land(self, step: Step, message: Message, y: int) -> int:
         """Draws a message that ends at y, or as far below as its label needs. Returns where it ends."""
-        if message.id in self.flights:
-            self.flights[message.id]["end"] = step.event
-            self._in_flight -= 1
+        self.flights.end(step.event, message)
         x1, y1, x2 = self.x[message.source], self._origins[message.sent_event], self.x[message.target]
         if message.lost:
             x2 += SHORT_OF_LANE if x1 >= x2 else -SHORT_OF_LANE
         scaled = min(LONGEST_FALL, round(self._px_per_ms * (step.time_us - message.sent_us) / 1000))
-        least_fall = max(scaled, 6) if self._px_per_ms else FALL
+        least_fall = max(scaled, 6) if self._px_per_ms and not message.lost else FALL
         arrow = self._add_label(step, message, Segment(x1, y1, x2, max(y, y1 + least_fall)))
-        y, style = arrow.y2, _arrow_style(message)
+        y, style = arrow.y2, message.style
         self.marks.append(
             Arrow(kind="arrow", e=step.event, m=message.id, x1=x1, y1=y1, x2=x2, y2=y, tint=message.tint, style=style)
         )
@@ -225,7 +208,7 @@ class Layout:
         if self._px_per_ms and not message.lost:
             text += f", took {round((step.time_us - message.sent_us) / 1000, 1):g} ms"
         width = min(max(abs(arrow.x2 - arrow.x1) - 10, 104), WIDEST_TEXT + 40)
-        plate = make_plate(text, width, 2, fault, padding=3 if fault else 2)
+        plate = make_plate((text,), width, 2, fault, padding=3 if fault else 2)
         look = (text, message.tint, arrow.x1 < arrow.x2, arrow.x1 > arrow.x2)
         fans = [(message.sent_event, *look), (message.target, *look)]
         shares_until = max(self._labelled.get(fan, -SHARING) for fan in fans) + SHARING
@@ -233,16 +216,16 @@ class Layout:
             if not self.space.covers_text(arrow.tip):
                 if message.faint or (arrow.y2 < shares_until and not fault):
                     return arrow
-                if box := self._place_label(plate, arrow):
+                if box := self._place_label(plate, arrow, message.lost):
                     break
             arrow = Segment(arrow.x1, arrow.y1, arrow.x2, arrow.y2 + 4)
         self._write("label", step, plate, box, message.tint, "fault" if fault else "")["m"] = message.id
         self._labelled.update(dict.fromkeys(fans, arrow.y2))
         return arrow
 
-    def _place_label(self, plate: Plate, arrow: Segment) -> Box | None:
+    def _place_label(self, plate: Plate, arrow: Segment, lost: bool) -> Box | None:
         if arrow.x1 != arrow.x2:
-            return self.space.place_label(plate, arrow)
+            return self.space.place_label(plate, arrow, near_tip=lost)
         top = arrow.y2 - plate.height - 5
         for offset in (LOOP + 2 + plate.width // 2, -6 - plate.width // 2):
             box = self.space.box_at(arrow.x1 + offset, top, plate)
@@ -255,14 +238,6 @@ class Layout:
         self.marks.append(mark)
         self.space.take(box)
         return mark
-
-
-def _arrow_style(message: Message) -> str:
-    if message.lost:
-        return "lost"
-    if "lie" in message.faults:
-        return "forged"
-    return "faint" if message.faint else ""
 
 
 def _time_text(time_us: int) -> str:

@@ -8,14 +8,15 @@ from string import digits
 
 from dslab.sim import Trace
 from dslab.view.captions import Wording
-from dslab.view.scene import read, services_of
+from dslab.view.scene import Reading, read, services_of
 
 from .steps import Lane
 
 
-def lanes_of(trace: Trace, wording: Wording) -> list[Lane]:
+def lanes_of(run: Trace | Reading, wording: Wording) -> list[Lane]:
     """Returns the lanes in their declared order. The others follow; the order comes from the system, not the run."""
-    servers = read(trace).servers if services_of(trace) else trace.servers
+    trace = run.trace if isinstance(run, Reading) else run
+    servers = read(trace).servers if run is trace and services_of(trace) else run.servers
     usual = _flank(_server_order(trace, wording, servers), trace.clients)
     nodes = dict.fromkeys([*(node for node in wording.order if node in usual), *usual])
     return [Lane(node, node in trace.clients, wording.roles.get(node, "")) for node in nodes]

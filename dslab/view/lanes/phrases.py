@@ -66,6 +66,8 @@ def message_phrase(record: MessageRecord, wording: Wording) -> tuple[str, bool]:
         return one_line(declared) or one_line(record.type), not declared
     if record.fields.get("entries") == []:
         return "heartbeat", True
+    if record.type in wording.labels:
+        return one_line(record.type), False
     fields = {name: value for name, value in record.fields.items() if value is not None}
     telling = [name for name in (*(record.forged or ()), "command", "result") if name in fields]
     names = list(dict.fromkeys(telling)) or sorted(fields, key=lambda name: not is_simple(fields[name]))

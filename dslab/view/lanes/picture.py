@@ -10,8 +10,9 @@ from dslab.sim.properties import Violation
 from dslab.view.captions import Wording
 from dslab.view.charts.marks import line, note
 from dslab.view.colours import LIGHT
+from dslab.view.scene import Scene
 from dslab.view.svg import DANGER, INK, INK2, MARK
-from dslab.view.words import counted, plain_text
+from dslab.view.words import plain_text
 
 from .layout import GUTTER, LOOP, Layout
 from .marks import Flight, Recall, Text, text_mark
@@ -52,10 +53,12 @@ def still(
         width: in px. It is never less than the lanes need.
     """
     layout = lay_out_disagreement(trace, wording, last, violation) if violation and last is not None else None
-    return draw(trace, layout or lay_out(trace, wording, last), violation, window, width)
+    return draw(trace, wording, layout or lay_out(trace, wording, last), violation, window, width)
 
 
-def draw(trace: Trace, layout: Layout, violation: Violation | None, window: int | None, width: int) -> Still:
+def draw(
+    trace: Trace, wording: Wording, layout: Layout, violation: Violation | None, window: int | None, width: int
+) -> Still:
     """Draws a layout at its last step, as `still` does. The labels of flying messages stay in the layout's space."""
     width, present = max(width, layout.width), layout.now[-1] if layout.now else 0
     tips = list(_tips(trace, layout, present - 6))
@@ -77,7 +80,7 @@ def draw(trace: Trace, layout: Layout, violation: Violation | None, window: int 
     shapes = Shapes(layout, width, scroll, present)
     flying = "".join(shapes.message(segment, flight["tint"], flight["style"], flying=True) for flight, segment in tips)
     run = shapes.lanes() + flying + shapes.marks([*layout.marks, *labels])
-    body = _heads(layout, shapes, violation, recalls, head_height)
+    body = _heads(layout, shapes, violation, recalls, head_height) + _emblems(trace, wording, layout, shapes)
     body += f'<g transform="translate(0 {top - scroll})">{run}</g>'
     if scroll:
         body += line(1, top, width - 1, top, MARK, dash="2 3")
@@ -102,10 +105,21 @@ def _heads(
     return drawn
 
 
+def _emblems(trace: Trace, wording: Wording, layout: Layout, shapes: Shapes) -> str:
+    """Draws the crowns and locks that the nodes have at the last step."""
+    scene = Scene(trace.servers, trace.clients, trace.shown_as, in_place=True)
+    for event in trace.events[: len(layout.steps)]:
+        scene.apply(event)
+    emblems = [(head, wording.caption(scene.nodes[head["node"]])[1]) for head in layout.heads]
+    return "".join(shapes.emblem(head, emblem) for head, emblem in emblems if emblem)
+
+
 def _tips(trace: Trace, layout: Layout, y: int) -> Iterator[tuple[Flight, Segment]]:
     """Yields the messages on their way, each with a line that has covered its share of the distance."""
     taken: list[int] = []
-    for flight in [flight for flight in layout.flights.values() if flight["end"] is None][:MOST_TIPS]:
+    faulty_first = sorted(layout.flights.flying.values(), key=lambda message: (not message.faults, not message.tint))
+    for message in faulty_first[:MOST_TIPS]:
+        flight = layout.flights.items[message.id]
         record, x1, x2 = trace.messages[flight["m"]], flight["x1"], flight["x2"]
         share = (layout.steps[-1].time_us - record.sent_us) / max(1, record.due_us - record.sent_us)
         wanted = x1 + LOOP if x1 == x2 else round(x1 + (x2 - x1) * min(0.9, max(0.3, share)))
@@ -125,8 +139,8 @@ def _flying_labels(layout: Layout, tips: list[tuple[Flight, Segment]]) -> Iterat
         plate = Plate(label["text"], (label["text"],), label["w"] + label["w"] % 2, LINE_HEIGHT + 1)
         if not plate.text or (label["e"], plate.text) in written:
             continue
-        box = space.place_label(plate, segment) or space.box_at(segment.x2, segment.y2 + 6, plate)
-        if space.is_free(box):
+        box = space.place_label(plate, segment) or space.first_free(segment.x2, segment.y2 + 6, plate)
+        if box.top < segment.y2 + (2 if label["fault"] else 1) * LINE_HEIGHT:
             written.add((label["e"], plate.text))
             space.take(box)
             yield text_mark("label", label["e"], plate, box, flight["tint"], "fault" if label["fault"] else "")
@@ -134,18 +148,20 @@ def _flying_labels(layout: Layout, tips: list[tuple[Flight, Segment]]) -> Iterat
 
 def _small_print(layout: Layout) -> str:
     omitted = layout.steps[-1].omitted if layout.steps else 0
-    parts = [layout.about, f"{counted(omitted, 'message')} left out" if omitted else "", layout.stopped]
+    parts = [
+        layout.about,
+        f"{omitted:,} {'message' if omitted == 1 else 'messages'} left out" if omitted else "",
+        layout.stopped,
+    ]
     return one_line(" · ".join(filter(None, parts)))
 
 
 def _text_form(layout: Layout, verdict: str) -> str:
     """Tells the latest steps in order, and then what is still on its way."""
     sentences = [sentence for step in layout.steps if (sentence := _sentence(step))]
-    latest = {message.id: message for step in layout.steps for message in step.flying}
     sentences += [
         f"“{message.label}” is on its way from {message.source} to {message.target}"
-        for message in latest.values()
-        if layout.flights[message.id]["end"] is None
+        for message in layout.flights.flying.values()
     ]
     if len(sentences) > MOST_SENTENCES:
         sentences[:-MOST_SENTENCES] = ["Earlier steps are left out"]
@@ -158,6 +174,6 @@ def _sentence(step: Step) -> str:
     clauses = []
     if message := step.arrival:
         clauses.append(f"{message.source} to {message.target}, “{message.label}”")
-    if notes := ", ".join(filter(None, (step.fault, step.remark, step.news))):
+    if notes := ", ".join(filter(None, (step.fault, step.remark, *step.news))):
         clauses.append(notes if step.node is None else f"{step.node}: {notes}")
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""

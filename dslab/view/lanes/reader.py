@@ -9,9 +9,10 @@ from typing import NamedTuple
 from dslab.sim import Event, MessageRecord, Trace
 from dslab.view.captions import Wording
 from dslab.view.colours import ISLANDS
-from dslab.view.scene import STATUS, Scene, ignored, services_of
+from dslab.view.scene import STATUS, Reading, Scene, ignored, services_of
 from dslab.view.tints import Tints
 
+from .latencies import Latencies
 from .phrases import message_phrase, network_fault, node_fault, partition_sides, value_phrase
 from .states import States
 from .steps import Lane, Message, SpanChange, Step
@@ -19,6 +20,7 @@ from .text import one_line
 
 NETWORK_CHANGES = ("partition", "heal", "cut", "mend", "link")
 MESSAGE_FAULTS = {"hold": "held", "release": "delayed", "delay": "delayed", "deliver_now": "early"}
+TRIGGER_US = 5_000_000  # a timer that is farther off only waits for a schedule to fire it, which is no fault
 SPAN_OF_STATUS = {"crashed": "down", "paused": "paused", "absent": "absent"}
 
 
@@ -32,6 +34,13 @@ class Focus(NamedTuple):
         return record.target in self.nodes and wording.subject(record) == self.subject
 
 
+class Description(NamedTuple):
+    words: str
+    is_routine: bool
+    tint: int
+    subject: str | None
+
+
 class StepReader:
     """Yields one step for each event of a trace, and reads no further than it is asked to.
 
@@ -41,16 +50,21 @@ class StepReader:
 
     def __init__(
         self,
-        trace: Trace,
+        run: Trace | Reading,
         wording: Wording,
         lanes: Sequence[Lane],
         focus: Focus | None = None,
         beside: str | None = None,
     ) -> None:
-        self._trace, self._wording, self._focus = trace, wording, focus
+        trace = run.trace if isinstance(run, Reading) else run
+        self._events, self._records = run.events, run.messages
+        self._wording, self._focus = wording, focus
         self._lanes = {lane.node: lane for lane in lanes}
         self._scene = Scene(trace.servers, trace.clients, trace.shown_as, services=services_of(trace), in_place=True)
         self._states, self._tints = States(wording, beside), Tints(trace, wording)
+        self._latencies = Latencies(trace)
+        self._arrived_tint = 0
+        self._descriptions: dict[str, Description] = {}
         self._flying: dict[int, Message] = {}
         self._subjects: dict[int | None, str | None] = {}
         self._sent_at: defaultdict[int | None, list[int]] = defaultdict(list)
@@ -60,9 +74,11 @@ class StepReader:
         self._held_by_partition: set[int] = set()
 
     def __iter__(self) -> Iterator[Step]:
-        records = iter(self._trace.messages)
+        records = iter(self._records)
         record = next(records, None)
-        for event in self._trace.events:
+        for event in self._events:
+            is_timer = event.kind == "timer"
+            timer = self._scene.nodes[event.node].timers.get(str(event.detail)) if is_timer and event.node else None
             self._scene.apply(event)
             step = Step(event.id, event.time_us, event.node if event.node in self._lanes else None)
             if not ignored(event):
@@ -70,8 +86,8 @@ class StepReader:
             while record is not None and (record.sent_event or 0) <= event.id:
                 self._send(record, event, step)
                 record = next(records, None)
-            if event.kind == "timer" and (step.news or step.flying):
-                step.remark = one_line(f"timer: {event.detail}")
+            if is_timer and (step.news or step.flying):
+                self._name_timer(event, step, timer)
             step.omitted = len(self._omitted)
             yield step
 
@@ -98,6 +114,8 @@ class StepReader:
         subject = self._focus.subject if self._focus else self._subjects.get(event.message)
         if not self._focus or name in self._focus.nodes:
             step.news = self._states.news(event, node, self._lanes[name].client, subject)
+        if event.kind == "deliver" and not step.news:  # as most events are
+            return
         fault, afterwards = node_fault(event)
         if fault:
             step.fault, step.reminder = one_line(fault), one_line(f"{name} {afterwards}")
@@ -109,9 +127,22 @@ class StepReader:
             step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
         step.caption, step.continues = self._states.captions[name], event.kind == "write"
         if event.kind == "complete":
-            step.news = step.caption = one_line(f"gets {value_phrase(event.detail['result'])}")
+            step.news = step.caption = (one_line(f"gets {value_phrase(event.detail['result'])}"),)
+            step.tint = self._arrived_tint
+
+    def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:
+        """A timer that runs from the start only sets a node going. If any other fires early, that is a fault."""
+        set_us, due_us, *_ = timer or (0, 0)
+        is_forced = event.cause is not None and self._events[event.cause].kind == "timeout"
+        if is_forced and set_us > 0 and due_us - event.time_us < TRIGGER_US:
+            step.fault = one_line(f"early timer: {event.detail}")
+            step.reminder = one_line(f"{event.node} timed out early")
+        elif not (step.news and step.flying) or (set_us > 0 and not is_forced):
+            step.remark = one_line(f"timer: {event.detail}")
 
     def _change_network(self, event: Event, step: Step) -> None:
+        if event.kind == "link" and not self._latencies.change_link(event):
+            return
         step.fault = step.reminder = one_line(network_fault(event, self._scene))
         if event.kind in ("partition", "heal"):
             _, *smaller = sorted(partition_sides(self._scene), key=len, reverse=True)
@@ -142,21 +173,31 @@ class StepReader:
         if not has_lanes or (self._focus and not self._focus.keeps(record, self._wording)):
             self._omitted.add(record.id)
             return
-        words, is_routine = message_phrase(record, self._wording)
+        words, is_routine, tint, subject = self._describe(record)
         faint = self._focus is not None and record.source in self._focus.nodes
-        tint = self._tints.of_message(record)
         message = Message(record.id, record.source, record.target, event.id, record.sent_us, words, tint, faint=faint)
+        if self._latencies.is_slow(record.source, record.target) and not self._wording.to_scale:
+            message = message.with_fault("slow")
         if record.forged:
             message = message.with_fault("lie")
         if record.copy_of is not None and record.copy_of in self._flying:
             message = message._replace(sent_event=self._flying[record.copy_of].sent_event).with_fault("duplicate")
-        self._flying[record.id], self._subjects[record.id] = message, self._wording.subject(record)
+        self._flying[record.id], self._subjects[record.id] = message, subject
         self._sent_at[event.id].append(record.id)
         answers_routine = self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target
         if (is_routine or answers_routine) and event.kind != "duplicate":
             self._omitted.add(record.id)
         else:
             step.flying.append(message)
+
+    def _describe(self, record: MessageRecord) -> Description:
+        """Equal messages, such as those of a broadcast, are described once."""
+        key = f"{record.type}{record.fields}{record.forged}"
+        if key not in self._descriptions:
+            words, is_routine = message_phrase(record, self._wording)
+            tint, subject = self._tints.of_message(record), self._wording.subject(record)
+            self._descriptions[key] = Description(words, is_routine, tint, subject)
+        return self._descriptions[key]
 
     def _disturb(self, number: int, fault: str, step: Step) -> None:
         if number in self._flying:
@@ -168,8 +209,10 @@ class StepReader:
         """The event names only a link. Its message is the first on that link that its cause has sent."""
         for number in self._sent_at[event.cause]:
             message = self._flying.get(number)
-            if message and message.target == event.detail["target"] and "delayed" not in message.faults:
-                self._disturb(number, "delayed", step)
+            if message and message.target == event.detail["target"] and "duplicate" not in message.faults:
+                self._sent_at[event.cause].remove(number)
+                if fault := self._latencies.fault_of(event.detail["latency"]):
+                    self._disturb(number, fault, step)
                 return
 
     def _deliver(self, message: Message, step: Step) -> None:
@@ -178,8 +221,8 @@ class StepReader:
             self._routine_sender[step.event] = message.source
             return
         self._omitted.discard(message.id)
-        step.arrival = message
-        if message.faults and message.faults != ("lie",):
+        step.arrival, self._arrived_tint = message, message.tint
+        if message.faults and message.faults[-1] not in ("lie", "slow"):
             step.reminder = _reminder(message)
 
     def _lose(self, message: Message, reason: str, step: Step) -> None:

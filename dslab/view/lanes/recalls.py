@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 from .marks import Recall
 from .steps import Step
-from .text import text_width, truncate, wrap
+from .text import text_width, truncate, wrap, wrap_parts
 
 
 class Recalls:
@@ -29,7 +31,7 @@ class Recalls:
             self._last_fault[node] = step.reminder.removeprefix(f"{node} ")
         fault = self._last_fault.get(node, "")
         lines = list(wrap(fault, self._head_width, 1 if step.caption else 2))
-        lines += wrap(step.caption, self._head_width, 2 - len(lines))
+        lines += _last_parts(step.caption, self._head_width, 2 - len(lines))
         self.items.append(Recall(e=step.event, node=node, y=y, lines=lines, tint=step.tint, fault=bool(fault)))
 
     def _fault_line(self) -> str:
@@ -37,10 +39,19 @@ class Recalls:
         listed: list[str] = []
         line = ""
         for reminder, count in reversed(self._reminders.items()):
-            listed.insert(0, reminder if count == 1 else f"{reminder} ×{count}")
+            listed.insert(0, reminder if count == 1 else f"{reminder} ({count} times)")
             unlisted = len(self._reminders) - len(listed)
             longer = "Above: " + "; ".join([f"{unlisted} more", *listed] if unlisted else listed)
             if line and text_width(longer) > self._line_width:
                 break
             line = longer
         return truncate(line, self._line_width)
+
+
+@lru_cache(maxsize=1024)
+def _last_parts(parts: tuple[str, ...], width: int, most_lines: int) -> tuple[str, ...]:
+    """Wraps a caption, without as many of its first parts as it must lose to fit."""
+    lines = wrap_parts(parts, width, most_lines)
+    if len(parts) > 1 and " ".join(lines) != ", ".join(parts):
+        return _last_parts(parts[1:], width, most_lines)
+    return lines

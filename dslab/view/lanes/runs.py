@@ -9,18 +9,19 @@ from typing import Any
 from dslab.sim import Trace
 from dslab.sim.properties import Violation
 from dslab.view.captions import Wording
+from dslab.view.scene import Reading
 
 from .layout import GUTTER, MOST_EVENTS, Layout
 from .order import lanes_of
 from .reader import Focus, StepReader
 
-PX_PER_MS = 2.0  # where time is to scale
+PX_PER_MS = 1.5  # where time is to scale
 
 
-def lay_out(trace: Trace, wording: Wording, last: int | None = None, beside: str | None = None) -> Layout:
-    """Lays out a run, up to and including the event `last`."""
-    lanes = lanes_of(trace, wording)
-    steps = islice(StepReader(trace, wording, lanes, beside=beside), None if last is None else last + 1)
+def lay_out(run: Trace | Reading, wording: Wording, last: int | None = None, beside: str | None = None) -> Layout:
+    """Lays out a run, up to and including the event `last`. A caller that has read the trace saves time with that."""
+    lanes = lanes_of(run, wording)
+    steps = islice(StepReader(run, wording, lanes, beside=beside), None if last is None else last + 1)
     return Layout(lanes, steps, PX_PER_MS if wording.to_scale else 0)
 
 
@@ -46,10 +47,10 @@ def lay_out_disagreement(trace: Trace, wording: Wording, event: int, violation: 
 
 
 def pack_lanes(
-    trace: Trace, wording: Wording, violations: Iterable[tuple[int, Violation]] = (), beside: str | None = None
+    run: Trace | Reading, wording: Wording, violations: Iterable[tuple[int, Violation]] = (), beside: str | None = None
 ) -> dict[str, Any]:
     """Returns the lanes of a run as plain data. `violations` have their events; `beside` is a field to show."""
-    return _pack(lay_out(trace, wording, beside=beside), violations)
+    return _pack(lay_out(run, wording, beside=beside), violations)
 
 
 def pack_disagreement(trace: Trace, wording: Wording, event: int, violation: Violation) -> dict[str, Any] | None:
@@ -71,7 +72,7 @@ def _pack(layout: Layout, violations: Iterable[tuple[int, Violation]]) -> dict[s
         "about": layout.about,
         "marks": layout.marks,
         "spans": layout.spans,
-        "flights": list(layout.flights.values()),
+        "flights": list(layout.flights.items.values()),
         "recalls": layout.recalls.items,
         "violations": [{"e": event, "nodes": list(violation.nodes)} for event, violation in violations],
     }

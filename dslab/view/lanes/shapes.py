@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from dslab.view.charts.marks import arrow, cross, line, note
-from dslab.view.colours import LIGHT
+from dslab.view.colours import GOLD, LIGHT
+from dslab.view.still.nodes import EMBLEMS
 from dslab.view.svg import DANGER, INK, INK2, MARK, PAPER, WASH2, circle, n, path, rect
 
 from .layout import GUTTER, Layout
@@ -41,6 +42,10 @@ class Shapes:
         ring = rect(x - half - 3, 3, 2 * half + 6, HEAD_HEIGHT + 6, DANGER, "", rx=radius + 3) if guilty else ""
         disc = rect(x - half, 6, 2 * half, HEAD_HEIGHT, WASH2, "" if guilty else INK, rx=radius)
         return ring + disc + note(x, 24.5, head["name"], INK, True, "middle", 13)
+
+    def emblem(self, head: Head, name: str) -> str:
+        place = f"translate({n(head['x'] * self.stretch)} 12)scale(0.6)"
+        return f'<g transform="{place}">{path(EMBLEMS[name], INK, 1.5, fill=GOLD)}</g>'
 
     def lanes(self) -> str:
         """Draws the grounds of partitions, the lanes on them, and the other spans on the lanes."""

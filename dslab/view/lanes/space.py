@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict, deque
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
-from .text import LINE_HEIGHT, text_width, wrap
+from .text import LINE_HEIGHT, text_width, wrap_parts
 
 BAND = 32  # px; boxes are filed by height, so a search costs the same however long the run is
 LABEL_REACH = 130  # px above an arrow's tip; a label that is farther up would soon scroll away
@@ -31,7 +32,9 @@ class Segment(NamedTuple):
 
     @property
     def tip(self) -> Box:
-        return Box(self.x2 - 4, self.y2 - 4, self.x2 + 4, self.y2 + 3)
+        """The room for the arrowhead. A steep arrow needs more, to come out from under the notes of its target."""
+        is_steep = self.y2 - self.y1 > abs(self.x2 - self.x1) > 0
+        return Box(self.x2 - 4, self.y2 - (14 if is_steep else 4), self.x2 + 4, self.y2 + 3)
 
     def crosses(self, box: Box) -> bool:
         x1, y1, x2, y2 = self
@@ -51,11 +54,13 @@ class Plate(NamedTuple):
     height: int
 
 
-def make_plate(text: str, width: int, most_lines: int, bold: bool, padding: int) -> Plate:
-    """Wraps a text to a width. The plate grows up to twice as wide before any of the text is cut."""
+@lru_cache(maxsize=1024)
+def make_plate(parts: tuple[str, ...], width: int, most_lines: int, bold: bool, padding: int) -> Plate:
+    """Wraps the parts of a text. The plate widens before it takes a third line, and doubles before a word is cut."""
+    text = ", ".join(parts)
     for allowed in (width, width * 4 // 3, width * 2):
-        lines = wrap(text, allowed, most_lines, bold)
-        if " ".join(lines) == text:
+        lines = wrap_parts(parts, allowed, most_lines, bold)
+        if " ".join(lines) == text and (len(lines) < 3 or allowed > width):
             break
     widest = max(text_width(line, bold) for line in lines)
     return Plate(text, lines, widest + widest % 2 + 2 * padding, LINE_HEIGHT * len(lines) + padding - 1)
@@ -77,7 +82,7 @@ class Space:
         return Box(left, round(top), left + plate.width, round(top) + plate.height)
 
     def take(self, box: Box, tip: bool = False) -> None:
-        """Reserves a box, for a text or for the tip of an arrow."""
+        """Reserves a box, for a text or for an end of an arrow."""
         bands = self._tips if tip else self._texts
         for band in range(box.top // BAND, box.bottom // BAND + 1):
             bands[band].append(box)
@@ -95,19 +100,20 @@ class Space:
             top += 2
         return box
 
-    def place_label(self, plate: Plate, arrow: Segment) -> Box | None:
-        """Returns the free box on an arrow that covers the fewest arrows and lanes, nearest to its middle."""
+    def place_label(self, plate: Plate, arrow: Segment, near_tip: bool = False) -> Box | None:
+        """Returns the free box on an arrow that covers the fewest arrows and lanes, nearest to its middle or tip."""
         x1, y1, x2, y2 = arrow
         reach = min(1, LABEL_REACH / (y2 - y1))
+        others = [other for other in self.arrows if other.y2 > y1 - plate.height]
         best, least = None, 0
-        for share in LABEL_SHARES:
+        for share in sorted(LABEL_SHARES, reverse=True) if near_tip else LABEL_SHARES:
             back = (1 - share) * reach
             box = self.box_at(x2 - (x2 - x1) * back, y2 - (y2 - y1) * back - plate.height / 2, plate)
             hides_tip = box.left - 9 < x2 < box.right + 9 and box.bottom > y2 - 7
             hides_origin = box.left - 4 < x1 < box.right + 4 and box.top < y1 + 3
             if hides_tip or hides_origin or box.top < 0 or not self.is_free(box):
                 continue
-            cost = 2 * sum(other.crosses(box) for other in self.arrows)
+            cost = 2 * sum(other.crosses(box) for other in others)
             cost += sum(box.left < x < box.right for x in self.lanes)
             if not cost:
                 return box

@@ -19,7 +19,7 @@ class Message(NamedTuple):
 
     Attributes:
         sent_event: the event at which its arrow begins; a duplicate has that of its original.
-        faults: what has happened to it so far: "lie", "duplicate", "held", "delayed" or "lost".
+        faults: what has happened to it so far: "lie", "duplicate", "held", "delayed", "slow", "early" or "lost".
         faint: it is beside the point, and gets no label.
     """
 
@@ -40,6 +40,15 @@ class Message(NamedTuple):
     @property
     def lost(self) -> bool:
         return "lost" in self.faults
+
+    @property
+    def style(self) -> str:
+        """How its line is drawn."""
+        if self.lost:
+            return "lost"
+        if "lie" in self.faults:
+            return "forged"
+        return "faint" if self.faint else ""
 
     def with_fault(self, fault: str) -> Message:
         """Returns the message with one more fault. Any of them ends a hold."""
@@ -80,8 +89,8 @@ class Step:
     arrival: Message | None = None
     fault: str = ""
     remark: str = ""
-    news: str = ""
-    caption: str = ""
+    news: tuple[str, ...] = ()
+    caption: tuple[str, ...] = ()
     tint: int = 0
     flying: list[Message] = field(default_factory=list)
     spans: list[SpanChange] = field(default_factory=list)
@@ -90,5 +99,5 @@ class Step:
     omitted: int = 0
 
     @property
-    def departures(self) -> list[Message]:
-        return [message for message in self.flying if message.sent_event == self.event]
+    def sends(self) -> bool:
+        return bool(self.flying) and self.flying[-1].sent_event == self.event

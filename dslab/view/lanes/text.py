@@ -6,6 +6,8 @@ The widths are those of DejaVu Sans, rounded up. It is the font of saved PNGs, a
 from __future__ import annotations
 
 import math
+import re
+from collections.abc import Sequence
 from functools import lru_cache
 
 from dslab.view.charts.drawing import valid_xml
@@ -61,13 +63,23 @@ def truncate(text: str, width: float, bold: bool = False, size: int = FONT_SIZE)
 
 @lru_cache(maxsize=4096)
 def wrap(text: str, width: int, most_lines: int, bold: bool = False) -> tuple[str, ...]:
-    """Breaks a text into lines, after its commas if that takes no more of them. What does not fit is truncated."""
+    """Breaks a text into lines, at commas and colons if that takes no more. What does not fit is truncated."""
     lines = _fill(text.split(), width, most_lines, bold)
     if len(lines) > 1:
-        clauses = _fill(text.replace(", ", ",\n").split("\n"), width, len(lines), bold)
+        clauses = _fill(re.split(r"(?<=[,:]) ", text), width, len(lines), bold)
         if all(text_width(line, bold) <= width for line in clauses):
             return tuple(clauses)
     return tuple(truncate(line, width, bold) for line in lines)
+
+
+def wrap_parts(parts: Sequence[str], width: int, most_lines: int, bold: bool = False) -> tuple[str, ...]:
+    """Wraps the parts of a caption. Each begins a line, if there is more than one line and that takes no more."""
+    running = wrap(", ".join(parts), width, most_lines, bold)
+    if len(parts) < 2:
+        return running
+    pieces = [*(f"{part}," for part in parts[:-1]), parts[-1]]
+    apart = tuple(line for piece in pieces for line in wrap(piece, width, most_lines, bold))
+    return apart if len(apart) <= len(running) else running
 
 
 def _fill(pieces: list[str], width: int, most_lines: int, bold: bool) -> list[str]:
