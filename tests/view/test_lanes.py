@@ -309,6 +309,15 @@ def test_a_disagreement_keeps_what_its_servers_receive_about_it():
     assert pack_disagreement(trace, declared, last, violation("They differ", nodes=["n3", "n2"])) is None
 
 
+def test_a_disagreement_keeps_the_new_view_although_it_has_no_subject():
+    case = pbft.cases.NEW_PRIMARY_LIES
+    system = pbft.cluster(case.nodes, clients=case.clients, server=pbft.variants.TrustsNewPrimary)
+    trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
+    broken = min((verdict for verdict in check_trace(trace) if verdict.status == "violated"), key=lambda v: v.event)
+    lanes = pack_disagreement(trace, wording(trace, system), broken.event, broken.violation)
+    assert "NewView" in {trace.messages[arrow["m"]].type for arrow in marks_of(lanes, "arrow")}
+
+
 class Flood(Node):
     count = 0
 

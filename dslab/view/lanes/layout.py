@@ -21,8 +21,10 @@ LOOP = 17  # how far a message to oneself swings out
 SHORT_OF_LANE = 14  # where a lost message ends
 SHARING = 24  # arrows of a broadcast that end this close share a label
 TIP_ROOM = 22
+TIME_HEIGHT = 14
 WIDEST_TEXT = 170
 
+LONG_WAIT_US = 20_000  # after it, an event always has its time beside it
 MOST_MARKS, MOST_EVENTS = 3_000, 20_000
 
 
@@ -99,6 +101,8 @@ class Layout:
     def _add_on_lane(self, step: Step, node: str) -> None:
         gap = LATER if step.time_us > self._time_us and not step.continues else 0
         y = max(self._y, self._floors[node]) + gap
+        if gap and self._last_time and step.time_us - self._time_us >= LONG_WAIT_US:
+            y = max(y, self._last_time["y"] + TIME_HEIGHT)
         if step.arrival:
             y = self._land(step, step.arrival, max(y, self._least_arrival_y(step.arrival)))
         boxes = self._add_notes(step, node, y + 4 if step.arrival else y)
@@ -176,7 +180,7 @@ class Layout:
         """Makes y the height of this step's time, and writes the time if there is room."""
         self._y, self._time_us, self._open_rule = y, step.time_us, None
         text, last = _time_text(step.time_us), self._last_time
-        if last is None or (y - last["y"] >= 14 and text != last["text"]):
+        if last is None or (y - last["y"] >= TIME_HEIGHT and text != last["text"]):
             self._last_time = Time(kind="time", e=step.event, y=y, text=text)
             self.marks.append(self._last_time)
 

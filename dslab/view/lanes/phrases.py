@@ -15,6 +15,7 @@ from .text import one_line
 
 LONGEST_VALUE = 24  # characters
 MOST_ITEMS = 4
+ENVELOPE = ("msg_id", "in_reply_to")  # of the messages of programs
 SELF_EXPLAINING = ("state", "role", "phase", "status")
 
 # What a lane says at the event, and what is said of the node afterwards.
@@ -32,6 +33,7 @@ BEHAVIOURS = {"silent": "silent", "delay": "slow", "corrupt": "lies", "equivocat
 
 
 def is_simple(value: Any) -> bool:
+    """Whether a value is no collection."""
     return not isinstance(value, (list, dict))
 
 
@@ -68,7 +70,7 @@ def message_phrase(record: MessageRecord, wording: Wording) -> tuple[str, bool]:
         return "heartbeat", True
     if record.type in wording.labels:
         return one_line(record.type), False
-    fields = {name: value for name, value in record.fields.items() if value is not None}
+    fields = {name: value for name, value in record.fields.items() if value is not None and name not in ENVELOPE}
     telling = [name for name in (*(record.forged or ()), "command", "result") if name in fields]
     names = list(dict.fromkeys(telling)) or sorted(fields, key=lambda name: not is_simple(fields[name]))
     values = [

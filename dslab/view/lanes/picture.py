@@ -95,6 +95,8 @@ def _heads(
     layout: Layout, shapes: Shapes, violation: Violation | None, recalls: dict[str | None, Recall], recall_top: int
 ) -> str:
     drawn = note(GUTTER * shapes.stretch / 2, 24, "ms", INK2, anchor="middle", size=10)
+    if any(recalls):
+        drawn += note(3, recall_top + 10.3, "earlier", INK2, size=10)
     for head in layout.heads:
         x = head["x"] * shapes.stretch
         drawn += shapes.head(head, guilty=violation is not None and head["node"] in violation.nodes)

@@ -20,21 +20,24 @@ from .text import one_line
 
 NETWORK_CHANGES = ("partition", "heal", "cut", "mend", "link")
 MESSAGE_FAULTS = {"hold": "held", "release": "delayed", "delay": "delayed", "deliver_now": "early"}
-TRIGGER_US = 5_000_000  # a timer that is farther off only waits for a schedule to fire it, which is no fault
+TRIGGER_US = 5_000_000  # a timer that is farther off only waits for a schedule to fire it, and is never early
 SPAN_OF_STATUS = {"crashed": "down", "paused": "paused", "absent": "absent"}
 
 
 class Focus(NamedTuple):
-    """Two servers that disagree about a subject, such as the number of a slot."""
+    """The one or two servers of a violation, and its subject, such as the number of a slot."""
 
-    nodes: tuple[str, str]
+    nodes: Sequence[str]
     subject: str
 
-    def keeps(self, record: MessageRecord, wording: Wording) -> bool:
-        return record.target in self.nodes and wording.subject(record) == self.subject
+    def may_keep(self, record: MessageRecord, wording: Wording) -> bool:
+        """A message without a subject, such as one that begins a new view, may be about every subject."""
+        return record.target in self.nodes and wording.subject(record) in (self.subject, None)
 
 
 class Description(NamedTuple):
+    """What the content of a message says about how to show it."""
+
     words: str
     is_routine: bool
     tint: int
@@ -45,7 +48,7 @@ class StepReader:
     """Yields one step for each event of a trace, and reads no further than it is asked to.
 
     Routine messages and their replies are left out, unless they change a caption or a fault picks them. With a `focus`,
-    so is everything that its servers do not receive about its subject.
+    so is everything that its servers do not receive about its subject, and what is sent again counts as routine.
     """
 
     def __init__(
@@ -70,6 +73,7 @@ class StepReader:
         self._sent_at: defaultdict[int | None, list[int]] = defaultdict(list)
         self._omitted: set[int] = set()
         self._routine_sender: dict[int | None, str] = {}  # by the event at which its message arrived
+        self._already_sent: set[tuple[str, ...]] = set()
         self._losing_links: set[tuple[str, str]] = set()
         self._held_by_partition: set[int] = set()
 
@@ -131,14 +135,13 @@ class StepReader:
             step.tint = self._arrived_tint
 
     def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:
-        """A timer that runs from the start only sets a node going. If any other fires early, that is a fault."""
+        """Names a timer, unless it only sets a node going and the caption and messages show that."""
         set_us, due_us, *_ = timer or (0, 0)
         is_forced = event.cause is not None and self._events[event.cause].kind == "timeout"
-        if is_forced and set_us > 0 and due_us - event.time_us < TRIGGER_US:
-            step.fault = one_line(f"early timer: {event.detail}")
-            step.reminder = one_line(f"{event.node} timed out early")
-        elif not (step.news and step.flying) or (set_us > 0 and not is_forced):
-            step.remark = one_line(f"timer: {event.detail}")
+        if step.news and step.flying and (is_forced or set_us == 0):
+            return
+        is_early = is_forced and set_us > 0 and due_us - event.time_us < TRIGGER_US
+        step.remark = one_line(f"{'early timer' if is_early else 'timer'}: {event.detail}")
 
     def _change_network(self, event: Event, step: Step) -> None:
         if event.kind == "link" and not self._latencies.change_link(event):
@@ -170,11 +173,18 @@ class StepReader:
 
     def _send(self, record: MessageRecord, event: Event, step: Step) -> None:
         has_lanes = record.source in self._lanes and record.target in self._lanes
-        if not has_lanes or (self._focus and not self._focus.keeps(record, self._wording)):
+        if not has_lanes or (self._focus and not self._focus.may_keep(record, self._wording)):
             self._omitted.add(record.id)
             return
         words, is_routine, tint, subject = self._describe(record)
-        faint = self._focus is not None and record.source in self._focus.nodes
+        faint = False
+        if self._focus:
+            content = record.source, record.target, record.type, str(record.fields)
+            is_routine = (subject is None and not record.forged) or content in self._already_sent
+            self._already_sent.add(content)
+            faint = subject is not None and record.source in self._focus.nodes
+        elif self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target:
+            is_routine = True
         message = Message(record.id, record.source, record.target, event.id, record.sent_us, words, tint, faint=faint)
         if self._latencies.is_slow(record.source, record.target) and not self._wording.to_scale:
             message = message.with_fault("slow")
@@ -184,8 +194,7 @@ class StepReader:
             message = message._replace(sent_event=self._flying[record.copy_of].sent_event).with_fault("duplicate")
         self._flying[record.id], self._subjects[record.id] = message, subject
         self._sent_at[event.id].append(record.id)
-        answers_routine = self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target
-        if (is_routine or answers_routine) and event.kind != "duplicate":
+        if is_routine and event.kind != "duplicate":
             self._omitted.add(record.id)
         else:
             step.flying.append(message)
@@ -228,7 +237,7 @@ class StepReader:
     def _lose(self, message: Message, reason: str, step: Step) -> None:
         """Of routine messages that a link loses in a row, only the first is drawn."""
         link = message.source, message.target
-        if message.id in self._omitted and reason != "action" and link in self._losing_links:
+        if message.id in self._omitted and reason != "action" and (self._focus or link in self._losing_links):
             return
         self._losing_links.add(link)
         self._omitted.discard(message.id)

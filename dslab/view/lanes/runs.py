@@ -26,23 +26,26 @@ def lay_out(run: Trace | Reading, wording: Wording, last: int | None = None, bes
 
 
 def lay_out_disagreement(trace: Trace, wording: Wording, event: int, violation: Violation) -> Layout | None:
-    """Lays out what two servers received about the index of a violation. They stand outermost.
+    """Lays out what the servers of a violation received about its index. They stand outermost.
 
-    Returns None unless the violation names two servers and an index, and some of their messages have it as subject.
+    Returns None unless it names one or two servers and an index, and some of their messages have that as subject.
     """
-    pair = [server for server in trace.servers if server in violation.nodes]
-    if len(pair) != 2 or violation.index is None or not wording.message_subjects or event >= MOST_EVENTS:
+    named = [server for server in trace.servers if server in violation.nodes]
+    if len(named) not in (1, 2) or violation.index is None or not wording.message_subjects or event >= MOST_EVENTS:
         return None
-    focus = Focus((pair[0], pair[1]), str(violation.index))
+    focus = Focus(named, str(violation.index))
     sent = takewhile(lambda record: (record.sent_event or 0) <= event, trace.messages)
-    senders = {record.source for record in sent if focus.keeps(record, wording)}
+    received = [record for record in sent if focus.may_keep(record, wording)]
+    senders = {record.source for record in received if wording.subject(record) is not None}
     if not senders:
         return None
+    senders |= {record.source for record in received if record.source in trace.servers}
     everyone = lanes_of(trace, wording)
-    left, right = (lane for lane in everyone if lane.node in pair)
-    lanes = [left, *(lane for lane in everyone if lane.node in senders and lane.node not in pair), right]
+    *left, right = (lane for lane in everyone if lane.node in named)
+    lanes = [*left, *(lane for lane in everyone if lane.node in senders and lane.node not in named), right]
     layout = Layout(lanes, islice(StepReader(trace, wording, lanes, focus), event + 1))
-    layout.about = f"Only what {left.node} and {right.node} receive about number {violation.index}"
+    who_receives = f"{left[0].node} and {right.node} receive" if left else f"{right.node} receives"
+    layout.about = f"Only what {who_receives} about number {violation.index}"
     return layout if layout.stop is None else None
 
 

@@ -20,6 +20,7 @@ LANE_DASHES = {"down": "1.5 5", "paused": "7 4"}
 
 
 def centred_lines(x: float, top: float, lines: Sequence[str], ink: str, bold: bool = False) -> str:
+    """Draws lines of text in which nothing is markup."""
     return "".join(
         note(x, top + 10.3 + LINE_HEIGHT * row, text, ink, bold, "middle", FONT_SIZE) for row, text in enumerate(lines)
     )

@@ -16,6 +16,8 @@ RECENT_ARROWS = 16
 
 
 class Box(NamedTuple):
+    """A rectangle, by its edges in px."""
+
     left: int
     top: int
     right: int

@@ -57,7 +57,7 @@ class States:
         """Returns the first fields that changed, and a collection only if it is short and nothing simple did."""
         unwanted = {name for word in node.shown_as for name in BOOKKEEPING.get(word, ())}
         phrases, values = self._phrases[node.id], self._values[node.id]
-        fresh = {}
+        fresh: dict[str, str] = {}
         for name in sorted(changed, key=lambda name: (name != self._beside, not is_simple(node.state[name]))):
             value = node.state[name]
             is_empty = value is None or value is False or value in ("", [], {})
