@@ -23,12 +23,14 @@ const PASSED_TO_PICTURE = /** @type {const} */ ([
 ]);
 
 /**
- * Whether the lab rests at the instant in which two servers came to disagree.
+ * Whether the lab rests at an instant in which a property broke over the subject of the branch's disagreement.
  * @param {Store} store
  */
-function standsAtDisagreement({ branch: { disagreement }, cursor, trace, playing, asking }) {
+function standsAtDisagreement({ branch: { disagreement, verdicts }, cursor, trace, playing, asking }) {
   if (!disagreement || playing || asking) return false;
-  return cursor.event >= disagreement.event && Math.floor(cursor.time_us) === trace.time(disagreement.event);
+  const broken = verdicts.filter(({ status, event }) => status === "violated" && event <= disagreement.event);
+  const subject = broken.find(({ event }) => event === disagreement.event)?.index;
+  return broken.some(({ event, index }) => index === subject && event <= cursor.event && trace.time(event) === trace.time(cursor.event));
 }
 
 /**

@@ -5,8 +5,9 @@ import { labelWidth } from "../stage/labelboxes.js";
 /** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
 
 export const LANE_LINE = 13; // px of a line of text
-const LANE_ZOOM = { least: 0.58, presenting: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
+const LANE_ZOOM = { least: 0.58, large: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
 const LANES_GROW_FROM = 450; // px of height
+const FEW_LANES = 3;
 const LEAST_LANE_PITCH = 56;
 const LANE_SCROLLBAR = 10;
 
@@ -47,8 +48,8 @@ function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
  */
 export function fitLanes(layout, size) {
   const leastWidth = leastStretch(layout) * layout.width + LANE_SCROLLBAR;
-  const usual = Math.max(1, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
-  const wanted = size.bare ? LANE_ZOOM.presenting : usual;
+  const usual = Math.max(layout.lanes.length > FEW_LANES ? 1 : LANE_ZOOM.large, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
+  const wanted = size.bare ? LANE_ZOOM.large : usual;
   const zoom = Math.max(LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
   const width = Math.max(leastWidth, size.width / zoom);
   const stretch = (width - LANE_SCROLLBAR) / layout.width;

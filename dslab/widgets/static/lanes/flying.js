@@ -25,6 +25,8 @@ export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { mes
     const change = flight.changes?.findLast(({ e }) => e <= event);
     flights.push({ ...flight, ...change, x1: flight.x1 * stretch, x2: flight.x2 * stretch });
   }
+  // Of a broadcast, the longest way gets the top row, so that the arrows fan out without crossing.
+  flights.sort((a, b) => a.y1 - b.y1 || Math.abs(b.x2 - b.x1) - Math.abs(a.x2 - a.x1));
   for (const m of layout.about ? [] : routine) {
     const [x1, x2] = [xOf.get(messages.from(m)), xOf.get(messages.to(m))];
     if (x1 && x2 && flights.length < SVG_MESSAGES)
@@ -52,6 +54,7 @@ function buildLaneChip(doc, flight) {
     s(doc, "circle", { r: width ? 5 : 3.5, class: "ds-lane-chip ds-bead" }),
     width ? chip : null,
   ]);
+  g.classList.toggle("is-tampered", Boolean(flight.fault));
   const [flown, ahead] = ["ds-lane-shaft", "ds-lane-ahead"].map((name) => s(doc, "path", { class: name }));
   const strokes =
     flight.y1 === undefined ? [] : [flown, ahead, s(doc, "circle", { cx: fix(flight.x1), cy: flight.y1, r: 2.5 })];

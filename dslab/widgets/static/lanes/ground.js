@@ -23,8 +23,8 @@ function runningLanePath(x, spans, present) {
 export function createLaneGround(doc) {
   const el = s(doc, "g", { class: "ds-lane-ground" });
 
-  /** @type {(fit: LaneFit, event: number, present: number) => void} */
-  function draw({ layout, xOf, stretch }, event, present) {
+  /** @type {(fit: LaneFit, event: number, present: number, bottom: number) => void} */
+  function draw({ layout, xOf, stretch }, event, present, bottom) {
     const spans = layout.spans
       .filter(({ e }) => e <= event)
       .map((span) => (span.end !== null && span.end <= event ? span : { ...span, y2: present }));
@@ -35,7 +35,9 @@ export function createLaneGround(doc) {
         present,
       ),
     );
+    const ahead = [...xOf.values()].map((x) => `M${fix(x)} ${present}V${fix(Math.max(present, bottom))}`);
     const paths = [
+      { d: ahead.join(""), class: "ds-lane-line is-ahead" },
       { d: lanes.join(""), class: "ds-lane-line", "data-mark": "lane" },
       ...spans.map(({ kind, node, y1, y2, side }) => ({
         d: `M${fix(xOf.get(node))} ${y1}V${y2}`,

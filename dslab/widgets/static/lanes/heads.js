@@ -27,7 +27,7 @@ export function laneHeadRow({ xOf, zoom, width, height }, { guided, bare }, spec
   const places = new Map([...xOf].map(([id, x]) => [id, { x, y, scale }]));
   const order = spec.servers.filter((id) => places.has(id));
   const nodes = new Map(order.map((id) => [id, places.get(id)]));
-  return { width, height, places, nodes, order, footprint: { named: true }, y, scale, bottom: y + NODE.focus * scale };
+  return { width, height, places, nodes, order, footprint: { named: true }, many: false, y, scale, bottom: y + NODE.focus * scale };
 }
 
 /**
@@ -61,7 +61,7 @@ function keptLaneGroup(doc, name) {
 }
 
 /** @param {Context} ctx */
-export function createHeadLayer({ doc, store }) {
+export function createHeadLayer({ doc, store, spec }) {
   const groups = ["ds-preview", "ds-lane-blame", "ds-lane-words", "ds-lane-words ds-lane-recalls"].map((name) =>
     keptLaneGroup(doc, name),
   );
@@ -73,8 +73,9 @@ export function createHeadLayer({ doc, store }) {
    * @type {(fit: LaneFit, row: HeadRow, frame: Frame, blamed: string[]) => number}
    */
   function draw({ layout, xOf, stretch }, row, frame, blamed) {
+    const beside = store.beside === spec.beside ? null : store.beside; // the cell's own choice stands on the lanes
     const words = layout.lanes.map(({ node, role }) => {
-      const chosen = besideValue(frame.nodes.get(node), store.beside);
+      const chosen = besideValue(frame.nodes.get(node), beside);
       const lines = [role, chosen && valueLine(chosen)].filter(Boolean);
       return {
         x: xOf.get(node),
@@ -89,7 +90,7 @@ export function createHeadLayer({ doc, store }) {
     blame.show(row, blamed, () =>
       blamed.map((id) => s(doc, "circle", { ...ring, cx: fix(xOf.get(id)), "data-of": id })),
     );
-    const rows = [layout.lanes.some(({ role }) => role), store.beside].filter(Boolean);
+    const rows = [layout.lanes.some(({ role }) => role), beside].filter(Boolean);
     bottom = row.bottom + rows.length * LANE_LINE;
     return bottom;
   }

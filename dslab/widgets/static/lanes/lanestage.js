@@ -1,6 +1,7 @@
 // Lanes as a stage: the nodes stand in a row, and time runs down. Python lays the marks out; see view/lanes/.
 
 import { h, s, setAttrs } from "../shared/format.js";
+import { brokenSubject } from "../stage/captions.js";
 import { fix } from "../stage/geometry.js";
 import { clusterName, nodeView } from "../stage/glyphs.js";
 import { createNodeLayer } from "../stage/nodes.js";
@@ -126,7 +127,7 @@ export function createLaneStage(ctx, handlers, shownLayout) {
  * @param {string[]} blamed
  */
 function laneHeadView({ store, spec }, frame, { node, role }, blamed) {
-  const view = nodeView(frame.nodes.get(node), frame, store.trace, spec, store.asking);
+  const view = nodeView(frame.nodes.get(node), frame, store.trace, spec, store.asking, brokenSubject(store, frame.event));
   const chosen = besideValue(frame.nodes.get(node), store.beside);
   const more = [role, chosen && valueLine(chosen), blamed.includes(node) && "named by a broken property"];
   return {

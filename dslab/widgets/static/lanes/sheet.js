@@ -99,7 +99,7 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     const hasJumped = !store.playing && event !== shown?.event;
     if (hasJumped || (store.playing && !shown?.playing)) scroll.follow();
     shown = { fit, event, flights, length, height: box.height, playing: store.playing };
-    ground.draw(fit, event, length);
+    ground.draw(fit, event, length, box.height);
     scroll.resize(fit, box, length);
     reveal();
     flying.draw(flights, frame, { top: floor, right: fit.stretch * fit.layout.width });

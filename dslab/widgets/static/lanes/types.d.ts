@@ -65,7 +65,9 @@ export interface LaneFlight {
   style: string;
   text: string;
   w: number;
-  changes?: { e: number; text: string; w: number }[];
+  /** It is forged, held, delayed or a copy. */
+  fault?: boolean;
+  changes?: { e: number; text: string; w: number; fault: boolean }[];
 }
 
 /** A layout in a stage of some size. Every x is multiplied by `stretch`, and then all is drawn at `zoom`. */
