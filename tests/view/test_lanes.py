@@ -278,6 +278,19 @@ def test_faults_that_scrolled_away_are_recalled():
     assert "Above" not in still(trace, wording(trace), window=None).body
 
 
+def test_a_restart_shows_what_an_undeclared_class_forgot():
+    class Forgetful(Node):
+        def on_start(self):
+            self.count = 0
+
+        def on_client_request(self, sender, m):
+            self.count, self.asker = 1, sender
+
+    schedule = [at(1, "request", command="hi"), at(50, "crash", node="n1"), at(60, "restart", node="n1")]
+    trace = simulate(System(Forgetful, nodes=1, clients=1), seed=1, schedule=schedule, until=99)
+    assert texts_of(packed(trace)) == ["count: 0", "hi", "count: 1, asker: c1", "crashes", "restarts", "count: 0"]
+
+
 def test_heartbeats_are_only_counted():
     short, long = (packed(simulate(raft.cluster(3), seed=1, until=until)) for until in (1000, 3000))
     assert short["marks"] == long["marks"] and short["omitted"][-1] < long["omitted"][-1]

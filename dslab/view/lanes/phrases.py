@@ -16,7 +16,7 @@ from .text import one_line
 LONGEST_VALUE = 24  # characters
 MOST_ITEMS = 4
 ENVELOPE = ("msg_id", "in_reply_to")  # of the messages of programs
-SELF_EXPLAINING = ("state", "role", "phase", "status")
+SELF_EXPLAINING = ("state", "role", "phase", "status", "logged")
 
 # What a lane says at the event, and what is said of the node afterwards.
 NODE_FAULTS = {
@@ -51,7 +51,7 @@ def field_phrase(name: str, value: Any, before: Any = None) -> str:
     """Returns a field with its value. Of a dict that is too long, only what differs from `before` is kept."""
     if isinstance(value, bool):
         return name if value else f"not {name}"
-    if name in SELF_EXPLAINING and isinstance(value, str) and value:
+    if name in SELF_EXPLAINING and isinstance(value, (str, list)) and value:
         return value_phrase(value)
     words = value_phrase(value)
     if words.endswith("…") and isinstance(value, dict) and isinstance(before, dict):

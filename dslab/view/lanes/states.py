@@ -57,6 +57,8 @@ class States:
         """Returns the first fields that changed, and a collection only if it is short and nothing simple did."""
         unwanted = {name for word in node.shown_as for name in BOOKKEEPING.get(word, ())}
         phrases, values = self._phrases[node.id], self._values[node.id]
+        if event.kind in BOOTS:  # a node that starts anew shows all that it has
+            phrases = {name: phrase for name, phrase in phrases.items() if name in changed and name != "logged"}
         fresh: dict[str, str] = {}
         for name in sorted(changed, key=lambda name: (name != self._beside, not is_simple(node.state[name]))):
             value = node.state[name]
@@ -65,7 +67,8 @@ class States:
                 continue
             phrase = field_phrase(name, value, values.get(name))
             values[name] = value
-            if not is_simple(value) and name not in (self._beside, "logged") and (fresh or phrase.endswith("…")):
+            is_wanted = is_simple(value) or is_empty or name in (self._beside, "logged")
+            if not is_wanted and (fresh or phrase.endswith("…")):
                 phrases.pop(name, None)
             elif phrase != phrases.get(name):
                 fresh[name] = phrase
