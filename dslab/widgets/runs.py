@@ -194,15 +194,15 @@ class Run:
         if (judged, beside) not in self._lanes:
             declared = wording(self.trace, self._properties.system)
             violations = self.violations if judged else []
-            self._lanes[judged, beside] = pack_lanes(self.trace, declared, violations, beside=beside)
+            self._lanes[judged, beside] = pack_lanes(self.reading, declared, violations, beside=beside)
         return self._lanes[judged, beside]
 
     @cached_property
     def disagreement(self) -> dict[str, Any] | None:
-        """The first event at which two servers disagree about a number, with the lanes of what they heard about it."""
-        for event, violation in self.violations:
-            if violation.index is None:
-                continue
+        """The lanes of the first disagreement about a number, up to the last property that it breaks."""
+        latest = {(violation.index, frozenset(violation.nodes)): (event, violation)
+                  for event, violation in self.violations if isinstance(violation.index, (int, str))}
+        for event, violation in latest.values():
             declared = wording(self.trace, self._properties.system)
             if lanes := pack_disagreement(self.trace, declared, event, violation):
                 return {"event": event, "lanes": lanes}

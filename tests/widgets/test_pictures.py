@@ -170,7 +170,7 @@ def test_pbft_plays_on_the_cluster_and_brings_the_lanes_of_its_disagreement():
     lab = two_liars()
     broken = next(verdict for verdict in lab.verdicts() if verdict.name == "same_order")
     disagreement = lab.branches[0]["disagreement"]
-    assert lab.spec["picture"] == "Cluster" and disagreement["event"] <= broken.event
+    assert lab.spec["picture"] == "Cluster" and disagreement["event"] == broken.event
     assert {lab.trace().messages[number].target for number in arrows(disagreement)} == {"n3", "n4"}
     assert "disagreement" not in two_liars(hide_properties=True).branches[0]
 

@@ -73,7 +73,8 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # 1. Play the run with one Byzantine server.
 # 2. Add `"n2"` to `byzantine`, and run the cell. The lab stops at each broken property, so press play until *One
 #    request per number* is broken.
-# 3. Choose number 1 in the lab's table of phases. Which two quorums have decided, and which servers do they share?
+# 3. The lab now shows what n3 and n4 have received about number 1. Which two quorums have decided, and which servers
+#    do they share?
 
 # %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""]
 byzantine = ["n1"]
