@@ -225,7 +225,7 @@ from dslab.protocols.quorum import workshop_cases, workshop_questions
 # %% name="staleness-predict" tags=["predict"]
 case = workshop_cases.FAR_BEHIND
 Lab(quorum.cluster(3, clients=2, R=1, W=1), schedule=case.schedule, until=case.until, start=270,
-    predict=Prediction(**workshop_questions.FAR_BEHIND), title="Four writes in a row")
+    predict=Prediction(**workshop_questions.FAR_BEHIND), picture="Cluster", title="Four writes in a row")
 
 # %% [markdown] name="quorum-pbs-task" tags=["experiment"]
 # Keep playing, and n3 catches up. The store is eventually consistent, but that sets no limit on the age of an answer.

@@ -50,7 +50,7 @@ shopping = [
 ]
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
     schedule=[*shopping, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
-    until=900, hide_properties=True, title="Writes on both sides")
+    until=900, hide_properties=True, picture="Cluster", title="Writes on both sides")
 
 # %% [markdown] name="siblings-explain" tags=["explain"]
 # <details><summary>What happened?</summary>
@@ -222,7 +222,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 # %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"]
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
     schedule=[*shopping, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
-    until=900, hide_properties=True, title="Your store")
+    until=900, hide_properties=True, picture="Cluster", title="Your store")
 
 # %% [markdown] name="siblings-causal" tags=["explain"]
 # ### Causes before their effects

@@ -53,7 +53,7 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 # ### Make money disappear
 #
 # In the next lab, the accounts abort if no decision comes within 100 ms. The coordinator n1 has just decided to commit.
-# Click one of n1's two messages, and choose *Drop*. How much money is there in the end?
+# Click one of its two `Commit` messages, and choose *Drop*. How much money is there in the end?
 
 # %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('drop' where type == 'Decision') then end"]
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")
