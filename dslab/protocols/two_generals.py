@@ -40,7 +40,6 @@ class General(Node):
 
     shows = ("missing", "decision")
     shown_as = ("two_generals",)
-    caption = ("will {decision}", "{missing=0?}has heard all", "waits for {missing} more")
     tint = "{decision}"
     staging = Staging(picture="Lanes")
     acknowledgements = 1

@@ -36,18 +36,19 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from dslab.sim import Message, MessageRecord, Node, System, Trace
 from dslab.sim.node import handler_name
 from dslab.sim.staging import staging_of
 
+from .placeholders import FIELD, fill_text
+from .placeholders import fill_in as fill_in
 from .scene import NodeScene
 
-FIELD = re.compile(r"\{([#^]?)((?:\.-1|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
 SILENT = re.compile(r"\{[^{}]*\?\}")
-BALLOT = re.compile(r"(ballot|promised)$")
 
 
 class _Words(NamedTuple):
@@ -92,10 +93,10 @@ class Wording(_Words):
     def parts(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> list[str] | None:
         """Splits a node's caption at the commas of its declaration. Returns None if its class declares no words."""
         texts, values = self.captions.get(node, []), self.with_subject(node, state, subject)
-        if not any(SILENT.sub("", EMBLEM.sub("", text)) for text in texts):
+        if not any(map(_split_caption, texts)):
             return None
-        chosen = EMBLEM.sub("", _usable(texts, values) or "")
-        return [words for part in chosen.split(", ") if (words := fill_in([part], values))]
+        chosen = _usable(texts, values) or ""
+        return [words for part in _split_caption(chosen) if (words := fill_text(part, values))]
 
     def emblem(self, node: str, state: Mapping[str, Any]) -> str | None:
         """Returns "crown" or "lock" if the node's caption has one now. The role "leader" always has a crown."""
@@ -189,71 +190,12 @@ def _texts(declared: object) -> list[str]:
     return [text for text in texts if isinstance(text, str)]
 
 
-def fill_in(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
-    """The first of the texts whose fields all have a value, filled in; None if there is none."""
-    text = _usable(texts, values)
-    return None if text is None else FIELD.sub(lambda field: _field_text(field, values) or "", text)
-
-
 def _usable(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
-    for text in texts:
-        if all(_field_text(field, values) is not None for field in FIELD.finditer(text)):
-            return text
-    return None
+    return next((text for text in texts if fill_text(text, values) is not None), None)
 
 
-def _field_text(field: re.Match[str], values: Mapping[str, Any]) -> str | None:
-    measure, path, separator, needed, held, wanted, silent = field.groups()
-    name, *steps = path.split(".")
-    steps = [name, *(str(values.get("$")) if step == "$" else step for step in steps)]
-    value = _part(values, steps)
-    if needed:
-        value = _quorum(value, _part(values, [*steps[:-1], needed]))
-    if separator:
-        value = value.partition(separator)[2] if isinstance(value, str) else None
-    if held:
-        value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
-    if measure == "^":
-        keys = map(str, value) if isinstance(value, dict) else ()
-        value = max((int(key) for key in keys if key.isdecimal()), default=None)
-    if measure == "#":
-        value = len(value) if isinstance(value, (list, dict)) else None
-    if wanted is not None:
-        return "" if value is not None and _written(value) == wanted else None
-    if value is None or value is False or value in ("", [], {}):
-        return None
-    if silent:
-        return ""
-    return ".".join(map(_written, value)) if BALLOT.search(path) and isinstance(value, list) else _written(value)
-
-
-def _quorum(heard: object, need: object) -> str | None:
-    if not heard or not isinstance(heard, (list, dict)) or type(need) is not int:
-        return None
-    counted = list(heard)[:need]
-    return f"{len(counted)} of {need}: {_written(counted)}"
-
-
-def _part(value: Any, path: list[str]) -> Any:
-    if not path:
-        return value
-    step, rest = path[0], path[1:]
-    if step == "-1" and value and isinstance(value, (list, dict)):
-        return _part(value[-1] if isinstance(value, list) else next(reversed(value.values())), rest)
-    if isinstance(value, Mapping):
-        return {key: _part(item, rest) for key, item in value.items()} if step == "*" else _part(value.get(step), rest)
-    if isinstance(value, list) and step == "*":
-        return [_part(item, rest) for item in value]
-    if isinstance(value, list) and step.isdecimal() and int(step) < len(value):
-        return _part(value[int(step)], rest)
-    return None
-
-
-def _written(value: Any) -> str:
-    if isinstance(value, list):
-        return ", ".join(map(_written, value))
-    if isinstance(value, dict):
-        if "command" in value:
-            return "no-op" if value["command"] is None else _written(value["command"])
-        return str(value.get("@") or ", ".join(f"{key}={_written(item)}" for key, item in value.items()))
-    return f"{value:.15g}" if isinstance(value, float) else str(value)
+@lru_cache(maxsize=1024)
+def _split_caption(text: str) -> tuple[str, ...]:
+    """Returns the parts between the commas, without the emblem; none if the text writes no words."""
+    words = EMBLEM.sub("", text)
+    return tuple(words.split(", ")) if SILENT.sub("", words) else ()

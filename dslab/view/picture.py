@@ -67,7 +67,7 @@ def cluster(
     logs = has_logs(scene)
     canvas = Canvas(FRAME._replace(right=FRAME.right - LOGS_WIDTH - 5) if logs else FRAME)
     declared = declared or wording(reading.trace)
-    lettering = Lettering(declared, beside, asking, Tints(reading.trace, declared))
+    lettering = Lettering(declared, beside, asking, Tints(reading, declared))
     spots, islands = draw_cluster(canvas, scene, clients, lettering)
     if beside and any(0 < spot.room < NAMED_FROM_LETTERS * MONO_LETTER + 8 for spot in spots.values()):
         words = f"with {shorten(beside, 14)}"

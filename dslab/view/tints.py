@@ -13,16 +13,16 @@ from dslab.sim import MessageRecord, Trace
 
 from .captions import Wording, fill_in
 from .colours import TERMS
-from .scene import Scene
+from .scene import Reading, Scene, changed_state
 
 
 class Tints:
     """The colours of one run: 0 for none, else a place in `colours.TERMS`, from 1. It reads only as far as it must."""
 
-    def __init__(self, trace: Trace, wording: Wording) -> None:
+    def __init__(self, run: Trace | Reading, wording: Wording) -> None:
         self._wording = wording
         self._numbers: dict[str, int] = {}
-        self._unread = self._appearances(trace)
+        self._unread = self._appearances(run)
 
     def of_message(self, record: MessageRecord) -> int:
         return self._number(self._message_value(record))
@@ -46,12 +46,13 @@ class Tints:
                     break
         return self._numbers.get(value, 0)
 
-    def _appearances(self, trace: Trace) -> Iterator[str | None]:
+    def _appearances(self, run: Trace | Reading) -> Iterator[str | None]:
+        trace = run.trace if isinstance(run, Reading) else run
         scene = Scene(trace.servers, trace.clients, trace.shown_as, in_place=True)
-        records = iter(trace.messages)
+        records = iter(run.messages)
         record = next(records, None)
-        for event in trace.events:
-            if event.node in self._wording.tints and event.patch:
+        for event in run.events:
+            if event.node in self._wording.tints and changed_state(event):
                 scene.apply(event)
                 yield self._node_value(event.node, scene.nodes[event.node].state)
             while record and (record.sent_event or 0) <= event.id:

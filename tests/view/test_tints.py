@@ -31,7 +31,7 @@ def test_a_quorum_names_those_who_counted_and_no_late_answer():
     trace, words, _ = run(quorum.cluster(), schedule=[at(0, "request", command="x=5", to="n1")], until=200)
     first, _late = sorted((m for m in trace.messages if m.type == "Stored"), key=lambda m: m.end_event)
     state = trace.state_at(len(trace) - 1)["n1"]
-    assert words.parts("n1", state) == [f"stored at 2 of 2: n1, {first.source}", "holds x=5"]
+    assert words.parts("n1", state) == [f"acks 2 of 2: n1, {first.source}", "holds x=5"]
 
 
 def test_rival_proposers_keep_their_colours_through_a_duel():

@@ -30,7 +30,7 @@ class Server(Node):
 
     shows: tuple[str, ...] = ("news",)
     shown_as = ("broadcast",)
-    caption = ("has {news}", "has no news")
+    caption = ("has “{news}”", "no news")
     tint = "{news}"
     staging = Staging(picture="Lanes")
     news: str | None = None

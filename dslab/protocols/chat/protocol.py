@@ -11,7 +11,7 @@ from typing import Any, ClassVar, NamedTuple
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, Violation, World, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, assumes
-from dslab.sim.staging import Staging
+from dslab.sim.staging import Staging, Texts
 
 PEERS = ("Ada", "Ben", "Cem")
 SERVER = "Server"
@@ -56,7 +56,7 @@ class Peer(Node):
 
     shown_as: ClassVar[tuple[str, ...]] = ("chat",)
     shows: tuple[str, ...] = ("window",)
-    caption = "sees {window.*.text}"
+    caption: ClassVar[Texts] = "sees {window.*.text}"
     tint = "{window.-1.text}"
     staging = Staging(picture="Lanes")
     script: tuple[Cue, ...] = LUNCH

@@ -37,7 +37,7 @@ class Ordered:
 
     after: int
     entries: list
-    label = "copy {entries.*.0}"
+    label = "{entries.*.0}"
     tint = "{entries.-1.0/=}"
 
 

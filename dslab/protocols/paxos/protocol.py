@@ -9,10 +9,11 @@ multi_paxos). A proposal number is called a ballot: [counter, proposer], compare
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import ClassVar
 
 from dslab.protocols.as_code import keywords
 from dslab.sim import ClientReply, Network, Node, System, message
-from dslab.sim.staging import Staging
+from dslab.sim.staging import Staging, Texts
 
 from .properties import ALWAYS, EVENTUALLY
 
@@ -77,7 +78,11 @@ class Acceptor(Node):
     durable = {"promised": None, "accepted_ballot": None, "accepted_value": None}
     shows: tuple[str, ...] = ("promised", "accepted_ballot", "accepted_value")
     shown_as = ("ballots",)
-    caption = ("promised {promised}, accepted {accepted_value} ({accepted_ballot})", "promised {promised}", "no promise")
+    caption: ClassVar[Texts] = (
+        "promised {promised}, accepted {accepted_value} ({accepted_ballot})",
+        "promised {promised}",
+        "no promise",
+    )
     tint = ("{promised.1}", "{accepted_value}")
     staging = Staging(role="acceptor")
 
@@ -100,7 +105,7 @@ class Learner(Node):
 
     shows: tuple[str, ...] = ("chosen",)
     shown_as = ("ballots",)
-    caption = "learned {chosen}"
+    caption: ClassVar[Texts] = "learned {chosen}"
     staging = Staging(role="learner", picture="Lanes")
 
     def on_start(self):
@@ -119,7 +124,12 @@ class Proposer(Learner):
 
     durable = {"ballot": None}
     shows: tuple[str, ...] = ("ballot", "phase", "wish", "value", "promises", "accepts", "chosen")
-    caption = ("learned {chosen}", "ballot {ballot}, proposes {value}", "ballot {ballot}, wants {wish}", "wants {wish}")
+    caption: ClassVar[Texts] = (
+        "learned {chosen}",
+        "ballot {ballot}, proposes {value}",
+        "ballot {ballot}, wants {wish}",
+        "wants {wish}",
+    )
     tint = ("{ballot.1}", "{value}")
     staging = Staging(role="proposer")
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not

@@ -44,7 +44,7 @@ class Write:
     key: str
     version: object
     value: object
-    label = ("{key}={value} (v{version.0})", "{key}={value}")
+    label = ("{key}={value} (v{version.0})", "{key}={value}", "{key}=nothing")
     tint = "{value}"
 
 
@@ -62,7 +62,7 @@ REQUEST_LABEL = ("{command/=?}write {command}", "read {command}")
 
 def with_quorums(*captions: str) -> tuple[str, ...]:
     """Puts the quorums of a server's latest write and read before each caption."""
-    write, read = "stored at {writes.-1.acks of need}, ", "heard {reads.-1.answers of need}, "
+    write, read = "acks {writes.-1.acks of need}, ", "heard {reads.-1.answers of need}, "
     return tuple(quorums + caption for quorums in (write + read, write, read, "") for caption in captions)
 
 

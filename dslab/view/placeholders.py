@@ -1,0 +1,110 @@
+"""Fills in the fields of a declared text, such as "term {term}". `dslab.view.captions` lists their forms."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+FIELD = re.compile(r"\{([#^]?)((?:\.-1|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+BALLOT = re.compile(r"(ballot|promised)$")
+
+
+class Field(NamedTuple):
+    """One pair of braces: the steps of its path, then the groups of `FIELD`."""
+
+    steps: list[str]
+    measure: str
+    path: str
+    separator: str | None
+    needed: str | None
+    held: str | None
+    wanted: str | None
+    silent: str
+
+
+def fill_in(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
+    """The first of the texts whose fields all have a value, filled in; None if there is none."""
+    for text in texts:
+        if (filled := fill_text(text, values)) is not None:
+            return filled
+    return None
+
+
+def fill_text(text: str, values: Mapping[str, Any]) -> str | None:
+    """Fills in one text. Returns None if one of its fields has no value."""
+    filled = ""
+    for piece in _parse(text):
+        words = piece if isinstance(piece, str) else _field_text(piece, values)
+        if words is None:
+            return None
+        filled += words
+    return filled
+
+
+@lru_cache(maxsize=2048)
+def _parse(text: str) -> tuple[str | Field, ...]:
+    pieces: list[str | Field] = []
+    end = 0
+    for match in FIELD.finditer(text):
+        pieces += text[end : match.start()], Field(match[2].split("."), *match.groups())
+        end = match.end()
+    return tuple(filter(None, [*pieces, text[end:]]))
+
+
+def _field_text(field: Field, values: Mapping[str, Any]) -> str | None:
+    steps, measure, path, separator, needed, held, wanted, silent = field
+    if ".$" in path:
+        steps = [str(values.get("$")) if step == "$" else step for step in steps]
+    value = _part(values, steps)
+    if needed:
+        value = _quorum(value, _part(values, [*steps[:-1], needed]))
+    if separator:
+        value = value.partition(separator)[2] if isinstance(value, str) else None
+    if held:
+        value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
+    if measure == "^":
+        keys = map(str, value) if isinstance(value, dict) else ()
+        value = max((int(key) for key in keys if key.isdecimal()), default=None)
+    if measure == "#":
+        value = len(value) if isinstance(value, (list, dict)) else None
+    if wanted is not None:
+        return "" if value is not None and _written(value) == wanted else None
+    if value is None or value is False or value in ("", [], {}):
+        return None
+    if silent:
+        return ""
+    return ".".join(map(_written, value)) if isinstance(value, list) and BALLOT.search(path) else _written(value)
+
+
+def _quorum(heard: object, need: object) -> str | None:
+    if not heard or not isinstance(heard, (list, dict)) or type(need) is not int:
+        return None
+    counted = list(heard)[:need]
+    return f"{len(counted)} of {need}: {_written(counted)}"
+
+
+def _part(value: Any, path: list[str]) -> Any:
+    if not path or value is None:
+        return value
+    step, rest = path[0], path[1:]
+    if step == "-1" and value and isinstance(value, (list, dict)):
+        return _part(value[-1] if isinstance(value, list) else next(reversed(value.values())), rest)
+    if isinstance(value, (dict, Mapping)):
+        return {key: _part(item, rest) for key, item in value.items()} if step == "*" else _part(value.get(step), rest)
+    if isinstance(value, list) and step == "*":
+        return [_part(item, rest) for item in value]
+    if isinstance(value, list) and step.isdecimal() and int(step) < len(value):
+        return _part(value[int(step)], rest)
+    return None
+
+
+def _written(value: Any) -> str:
+    if isinstance(value, list):
+        return ", ".join(map(_written, value))
+    if isinstance(value, dict):
+        if "command" in value:
+            return "no-op" if value["command"] is None else _written(value["command"])
+        return str(value.get("@") or ", ".join(f"{key}={_written(item)}" for key, item in value.items()))
+    return f"{value:.15g}" if isinstance(value, float) else str(value)
