@@ -1,12 +1,15 @@
 // Gives the frame its sizes, and has the stage and the time line drawn for the boxes that the style sheet then gives them.
 
+import { presentedLaneWidth } from "../lanes/fit.js";
 import { designPixel, rememberedLayout } from "../shared/host.js";
 import { frameSizes } from "./fitting.js";
+import { wantedLanes } from "./pictures.js";
 /** @import { Context, View } from "../shared/context.js" */
 
 const UNDER_STAGE_FROM_PX = 540; // from this height on, a view has room under the stage
 const MORE_LANES_FROM_PX = 600; // the height of a lab whose time line shows the most branches
 const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
+const SLIM_COLUMN = 130; // px that presented lanes leave to the sentence
 const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
 
 /**
@@ -19,9 +22,14 @@ const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time take
  * @param {ReturnType<typeof import("./tabs.js").createTabs>} needs.tabs
  * @param {{tab: string, view: View}} [needs.under] a view that stands under a high stage
  * @param {HTMLElement[]} needs.words what should be read without scrolling
+ * @param {() => boolean} needs.inspects whether a node or a message is inspected
  * @param {() => void} needs.redrawView
  */
-export function createBoxes({ doc, store }, root, { stageArea, stages, timeline, tabs, under, words, redrawView }) {
+export function createBoxes(
+  { doc, store },
+  root,
+  { stageArea, stages, timeline, tabs, under, words, inspects, redrawView },
+) {
   const win = doc.defaultView;
   const shapeMemory = rememberedLayout(win);
   const observer = win.ResizeObserver && new win.ResizeObserver(measure);
@@ -51,11 +59,24 @@ export function createBoxes({ doc, store }, root, { stageArea, stages, timeline,
     return true;
   }
 
+  // Half a stage, or one beside an inspected message, keeps its lanes even if they get small.
+  const isForBackRow = () => Boolean(room.presenting) && stages().length === 1 && !inspects();
+
+  /** The width that presented lanes take while the column holds only the sentence; otherwise 0. */
+  function widthForLanes() {
+    const lanes = isForBackRow() && wantedLanes(store);
+    if (!lanes || store.viewAsked || tabs.shown() !== tabs.home || words.some((el) => el.offsetWidth)) return 0;
+    const width = presentedLaneWidth(lanes) + 2; // boxes are rounded
+    return width + SLIM_COLUMN <= room.width ? width : 0;
+  }
+
   function relayout() {
     if (!room) return;
     const need = tabs.need();
     const widens = crowded && (need === "picture" || need === "table");
-    const { labHeight, stacked, left } = frameSizes(room, widens ? "words" : need);
+    const { labHeight, stacked, left: usual } = frameSizes(room, widens ? "words" : need);
+    const left = Math.max(usual, widthForLanes());
+    root.classList.toggle("has-slim-column", left > usual);
     for (const [name, px] of Object.entries({ left, height: labHeight, picture: stacked })) {
       root.style.setProperty(`--ds-${name}`, `${px / 13}em`);
     }
@@ -81,7 +102,7 @@ export function createBoxes({ doc, store }, root, { stageArea, stages, timeline,
     if (under) under.view.el.hidden = height < UNDER_STAGE_FROM_PX || tabs.shown() === under.tab;
     const taken = (under?.view.el.offsetHeight ?? 0) / designPixel(root);
     const box = { width: Math.floor(width), height: Math.floor(height - taken) };
-    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting };
+    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting, legible: isForBackRow() };
     for (const stage of stages()) if (isNew(stage, size)) stage.relayout(size);
   }
 

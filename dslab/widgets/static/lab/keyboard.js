@@ -91,6 +91,7 @@ export function listenToKeys(ctx, root, { controls, cluster, arrangement, panels
     if (!id) return;
     root.focus();
     ctx.close();
+    store.viewAsked = id === tabs.home && !store.viewAsked;
     if (id === "question") question.show(question.el.hidden);
     showTab(id === "question" || id === tabs.shown() ? tabs.home : id);
   }

@@ -106,13 +106,16 @@ function timeItems({ store }, { controls: { go, reason }, panels }) {
  * @param {MenuNeeds} needs
  * @returns {MenuGroup}
  */
-function showItems({ spec, showTab }, { arrangement: { tabs, question, shape }, stage }) {
+function showItems({ spec, store, showTab }, { arrangement: { tabs, question, shape }, stage }) {
   const views = tabs.offered().map(([id, label]) => ({
     name: `show-${id}`,
     label,
     key: VIEW_KEYS[id],
     icon: id === tabs.shown() ? "check" : undefined,
-    run: () => showTab(id),
+    run: () => {
+      store.viewAsked = store.presenting && id === tabs.home;
+      showTab(id);
+    },
   }));
   const otherPictures = stage.pictures.names.filter((name) => name !== stage.pictures.shown());
   const pictures = otherPictures.map((label) => ({ name: "picture", label, run: () => stage.pictures.show(label) }));

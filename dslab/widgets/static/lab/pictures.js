@@ -1,11 +1,12 @@
 // The stage of a lab: its own picture (the cluster diagram or the key ring), or lanes. Only one is in the page.
 
+import { presentedLaneWidth } from "../lanes/fit.js";
 import { createLaneStage } from "../lanes/lanestage.js";
 import { h, setAttrs } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { createStage } from "../stage/stage.js";
 /** @import { Context, Store } from "../shared/context.js" */
-/** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
+/** @import { Frame, Stage, StageHandlers, StageSize } from "../stage/types.js" */
 
 const PASSED_TO_PICTURE = /** @type {const} */ ([
   "tick",
@@ -30,7 +31,19 @@ function standsAtDisagreement({ branch: { disagreement, verdicts }, cursor, trac
   if (!disagreement || playing || asking) return false;
   const broken = verdicts.filter(({ status, event }) => status === "violated" && event <= disagreement.event);
   const subject = broken.find(({ event }) => event === disagreement.event)?.index;
-  return broken.some(({ event, index }) => index === subject && event <= cursor.event && trace.time(event) === trace.time(cursor.event));
+  return broken.some(
+    ({ event, index }) => index === subject && event <= cursor.event && trace.time(event) === trace.time(cursor.event),
+  );
+}
+
+/**
+ * The layout of the lanes that belong on the stage now, if any do.
+ * @param {Store} store
+ * @returns {import("../lanes/types.js").LaneLayout | undefined}
+ */
+export function wantedLanes(store) {
+  if (!store.unfiltered && standsAtDisagreement(store)) return store.branch.disagreement.lanes;
+  return store.picture === "Lanes" ? store.branch.lanes : undefined;
 }
 
 /**
@@ -46,21 +59,21 @@ export function createPictures(ctx, handlers) {
   let shown = own;
   let lanes = null;
   let layout = null;
+  /** @type {Partial<StageSize>} */
   let size = {};
   let frame = null;
   let pending = null;
-  let isDismissed = false; // at this disagreement, the reader wants the whole picture
   store.picture ??= spec.picture ?? ownName();
+  store.viewAsked ??= Boolean(spec.tab);
   own.pictures?.show(store.picture);
   const nameOnShow = () => (shown === own ? ownName() : "Lanes");
 
   /** @param {Frame} next */
   function update(next) {
     frame = next;
-    const isExplained = standsAtDisagreement(store);
-    isDismissed &&= isExplained;
-    layout = store.picture === "Lanes" ? store.branch.lanes : null;
-    if (isExplained && !isDismissed && !shown.drafting()) layout = store.branch.disagreement.lanes;
+    store.unfiltered &&= shown.drafting() || standsAtDisagreement(store);
+    layout = wantedLanes(store);
+    if (layout && size.legible && size.width < presentedLaneWidth(layout)) layout = null;
     if (layout) lanes ??= createLaneStage(ctx, handlers, () => layout);
     const wanted = layout ? lanes : own;
     if (wanted === shown) shown.update(frame);
@@ -86,10 +99,11 @@ export function createPictures(ctx, handlers) {
 
   /** @param {string} name */
   async function show(name) {
-    store.picture = name;
-    isDismissed = name !== "Lanes";
+    Object.assign(store, { picture: name, unfiltered: name !== "Lanes", viewAsked: false });
     if (name !== "Lanes") own.pictures?.show(name);
     ctx.showTab("cluster");
+    if (wantedLanes(store) && !layout)
+      ctx.notice("In presenter mode, lanes need more room. Close what stands beside them.");
     if (!spec.pictures || !ctx.isLive()) return;
     const reply = await ctx.query("picture", { name });
     if (!reply.ok) ctx.notice(reply.error);
@@ -118,15 +132,18 @@ export function createPictures(ctx, handlers) {
 
     economize: own.economize,
     relayout: (next) => {
+      const mayGiveWay = size.legible || next.legible;
       size = { ...size, ...next };
       shown.relayout(size);
+      if (mayGiveWay && frame && wantedLanes(store))
+        update(store.trace.frameAt(store.cursor.event, store.cursor.time_us));
     },
     setPending: (next) => {
       pending = next;
       shown.setPending(next);
     },
     startDraft: () => {
-      isDismissed = true; // a partition needs every server
+      store.unfiltered = true; // a partition needs every server
       if (layout?.about) update(frame);
       shown.startDraft();
     },

@@ -1,6 +1,6 @@
 // Fits a layout of lanes into a stage: lanes move together while their words allow it, and then everything shrinks.
 
-import { labelWidth } from "../stage/labelboxes.js";
+import { boldWidth, labelWidth } from "../stage/labelboxes.js";
 /** @import { StageSize } from "../stage/types.js" */
 /** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
 
@@ -9,6 +9,7 @@ const LANE_ZOOM = { least: 0.58, large: 1.1, most: 1.25 }; // below the least, t
 const LANES_GROW_FROM = 450; // px of height
 const FEW_LANES = 3;
 const LEAST_LANE_PITCH = 56;
+const NAME_PLATE_PADDING = 12;
 const LANE_SCROLLBAR = 10;
 
 /** @type {(text: string) => number} */
@@ -29,8 +30,10 @@ export function laneMarkExtent({ kind, y, h, y1, y2 }) {
  */
 function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
   const underHeads = recalls.filter(({ node }) => node).flatMap(({ lines }) => lines);
-  const headWords = new Set([...underHeads, ...lanes.flatMap(({ node, role }) => [`__${node}__`, role])]);
-  let least = Math.max(LEAST_LANE_PITCH, ...[...headWords].map(laneTextWidth)) / pitch;
+  const headWords = new Set([...underHeads, ...lanes.map(({ role }) => role)]);
+  const namePlates = lanes.map(({ name }) => boldWidth(name) + NAME_PLATE_PADDING);
+  const widestHead = Math.max(LEAST_LANE_PITCH, ...namePlates, ...[...headWords].map(laneTextWidth));
+  let least = Math.max(widestHead / pitch, (gutter + widestHead / 2) / lanes[0].x);
   const boxes = marks.filter(({ w }) => w).sort((a, b) => a.y - b.y);
   for (const [i, { x, y, w, h }] of boxes.entries()) {
     least = Math.max(least, (gutter + w / 2) / x, w / 2 / (width - x));
@@ -41,14 +44,34 @@ function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
   return Math.min(1, least);
 }
 
+/** @type {WeakMap<LaneLayout, number>} */
+const leastLaneWidths = new WeakMap();
+
+/** @param {LaneLayout} layout */
+function leastLaneWidth(layout) {
+  if (!leastLaneWidths.has(layout)) leastLaneWidths.set(layout, leastStretch(layout) * layout.width + LANE_SCROLLBAR);
+  return leastLaneWidths.get(layout);
+}
+
+/**
+ * The width from which the back row can read these lanes in presenter mode.
+ * @param {LaneLayout} layout
+ */
+export function presentedLaneWidth(layout) {
+  return Math.ceil(LANE_ZOOM.large * leastLaneWidth(layout));
+}
+
 /**
  * @param {LaneLayout} layout
  * @param {StageSize} size
  * @returns {LaneFit}
  */
 export function fitLanes(layout, size) {
-  const leastWidth = leastStretch(layout) * layout.width + LANE_SCROLLBAR;
-  const usual = Math.max(layout.lanes.length > FEW_LANES ? 1 : LANE_ZOOM.large, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
+  const leastWidth = leastLaneWidth(layout);
+  const usual = Math.max(
+    layout.lanes.length > FEW_LANES ? 1 : LANE_ZOOM.large,
+    Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM),
+  );
   const wanted = size.bare ? LANE_ZOOM.large : usual;
   const zoom = Math.max(LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
   const width = Math.max(leastWidth, size.width / zoom);

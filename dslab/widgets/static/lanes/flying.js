@@ -84,6 +84,7 @@ export function createLaneFlights({ doc, store, settings }) {
   const chips = s(doc, "g", { class: "ds-lane-words" });
   /** @type {Map<number, ReturnType<typeof buildLaneChip>>} */
   let drawn = new Map();
+  let before = drawn;
   let room = { top: 0, right: 0 };
 
   /** @type {(flight: LaneFlight, frame: Frame) => ReturnType<typeof buildLaneChip>} */
@@ -115,11 +116,12 @@ export function createLaneFlights({ doc, store, settings }) {
       item.g.remove();
       item.trail.remove();
     }
-    drawn = next;
+    [before, drawn] = [drawn, next];
     room = free;
   }
 
   /**
+   * Moves the chips, and returns the height at which their rows end.
    * @param {number} us
    * @param {number} easing the share of the way to its row that a chip goes now
    */
@@ -129,12 +131,14 @@ export function createLaneFlights({ doc, store, settings }) {
       const share = knotFraction(motion, us);
       return { x1, x2, width, share: settings.reducedMotion ? quarterOf(share) : share };
     });
-    placeTips(wishes, room.right).forEach(({ x, row, isFolded }, i) => {
+    const places = placeTips(wishes, room.right);
+    places.forEach(({ x, row, isFolded }, i) => {
       const goal = room.top + (row + 0.5) * LANE_CHIP.row;
       const from = store.playing && !settings.reducedMotion ? (items[i].tip?.y ?? items[i].flight.y1 ?? goal) : goal;
       moveLaneChip(items[i], { x: fix(x), y: fix(from + easing * (goal - from)), isFolded });
     });
+    return room.top + Math.max(0, ...places.map(({ row }) => row + 1)) * LANE_CHIP.row;
   }
 
-  return { trails, chips, draw, tick, tipOf: (k) => drawn.get(k)?.tip };
+  return { trails, chips, draw, tick, tipOf: (k) => (drawn.get(k) ?? before.get(k))?.tip };
 }

@@ -27,7 +27,18 @@ export function laneHeadRow({ xOf, zoom, width, height }, { guided, bare }, spec
   const places = new Map([...xOf].map(([id, x]) => [id, { x, y, scale }]));
   const order = spec.servers.filter((id) => places.has(id));
   const nodes = new Map(order.map((id) => [id, places.get(id)]));
-  return { width, height, places, nodes, order, footprint: { named: true }, many: false, y, scale, bottom: y + NODE.focus * scale };
+  return {
+    width,
+    height,
+    places,
+    nodes,
+    order,
+    footprint: { named: true },
+    many: false,
+    y,
+    scale,
+    bottom: y + NODE.focus * scale,
+  };
 }
 
 /**
@@ -95,14 +106,19 @@ export function createHeadLayer({ doc, store, spec }) {
     return bottom;
   }
 
-  /** @type {(fit: LaneFit, row: HeadRow, latest: LaneFit["layout"]["recalls"]) => void} */
-  function recall({ xOf }, row, latest) {
-    recalls.show(row, [latest, bottom], () =>
-      latest.map(({ node, lines, tint, fault }) => {
-        const attributes = { class: laneLook({ tint, style: fault ? "fault" : "" }), "data-of": node };
+  /** @type {(fit: LaneFit, row: HeadRow, latest: (LaneFit["layout"]["recalls"][0] & {isOutdated?: boolean})[]) => void} */
+  function recall({ xOf, layout }, row, latest) {
+    recalls.show(row, [latest, bottom], () => [
+      ...laneLines(doc, latest.length ? ["was"] : [], layout.gutter / 2, bottom + 1),
+      ...latest.map(({ node, lines, tint, fault, isOutdated }) => {
+        const attributes = {
+          class: laneLook({ tint, style: fault ? "fault" : "" }),
+          "data-of": node,
+          "data-outdated": isOutdated,
+        };
         return s(doc, "g", attributes, laneLines(doc, lines, xOf.get(node), bottom));
       }),
-    );
+    ]);
   }
 
   /** @type {(fit: LaneFit, row: HeadRow, previewed: Side[]) => void} */

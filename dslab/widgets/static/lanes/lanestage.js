@@ -62,12 +62,11 @@ export function createLaneStage(ctx, handlers, shownLayout) {
     if (!frame || !size) return;
     if (fit?.layout !== layout) refit();
     const blamed = blamedNodes(store, frame.event).filter((id) => fit.xOf.has(id));
-    const views = new Map(
-      layout.lanes.map(({ node, role }) => [
-        node,
-        partition.withDraft(laneHeadView(ctx, frame, { node, role }, blamed)),
-      ]),
-    );
+    const views = new Map();
+    for (const lane of layout.lanes) {
+      const view = partition.withDraft(laneHeadView(ctx, frame, lane, blamed));
+      views.set(lane.node, { ...view, id: lane.name }); // the disc bears the shortened name
+    }
     const groups = (partition.active() && partition.groups()) || previewed;
     el.classList.toggle("is-drafting", partition.active());
     setAttrs(svg, { "aria-label": `${clusterName(frame)}, on lanes` });
@@ -75,14 +74,18 @@ export function createLaneStage(ctx, handlers, shownLayout) {
     heads.preview(fit, row, groups ? sidesOfGroups(groups, spec) : []);
     const top = heads.draw(fit, row, frame, blamed);
     sheet.draw(fit, frame, { top, height: fit.height - top - foot.height(fit, frame.event) });
-    tick(store.cursor.time_us);
+    nodes.drawTimers(store.cursor.time_us);
   }
 
   /** @param {number} above */
   function recall(above) {
     const { event } = state.frame;
     const latest = new Map();
-    for (const item of fit.layout.recalls) if (item.e <= event && item.y < above) latest.set(item.node, item);
+    for (const item of fit.layout.recalls) {
+      if (item.e > event) break;
+      if (item.y < above) latest.set(item.node, item);
+      else if (latest.has(item.node)) latest.set(item.node, { ...latest.get(item.node), isOutdated: true });
+    }
     foot.draw(fit, event, latest.get(null)?.lines ?? []);
     latest.delete(null);
     heads.recall(fit, row, [...latest.values()]);
@@ -127,7 +130,14 @@ export function createLaneStage(ctx, handlers, shownLayout) {
  * @param {string[]} blamed
  */
 function laneHeadView({ store, spec }, frame, { node, role }, blamed) {
-  const view = nodeView(frame.nodes.get(node), frame, store.trace, spec, store.asking, brokenSubject(store, frame.event));
+  const view = nodeView(
+    frame.nodes.get(node),
+    frame,
+    store.trace,
+    spec,
+    store.asking,
+    brokenSubject(store, frame.event),
+  );
   const chosen = besideValue(frame.nodes.get(node), store.beside);
   const more = [role, chosen && valueLine(chosen), blamed.includes(node) && "named by a broken property"];
   return {

@@ -6,7 +6,6 @@ import { createLaneFlights, laneFlightsAt } from "./flying.js";
 import { createLaneGround } from "./ground.js";
 import { createLanePast } from "./past.js";
 import { createLaneScroll } from "./scroll.js";
-import { roomForTips } from "./tips.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, StageHandlers } from "../stage/types.js" */
 /** @import { LaneFit, LaneFlight } from "./types.js" */
@@ -92,24 +91,21 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     const { event } = frame;
     const flights = laneFlightsAt(fit, frame, store.trace);
     const floor = laneFloor(fit, event, flights);
-    const needed = floor + roomForTips(flights.length) + SHEET_MARGIN;
-    // While it plays, the sheet does not shrink at each arrival, or the window would rock.
-    const goesOn = shown?.fit === fit && (event === shown.event || (store.playing > 0 && event > shown.event));
-    const length = goesOn ? Math.max(needed, shown.length) : needed;
     const hasJumped = !store.playing && event !== shown?.event;
     if (hasJumped || (store.playing && !shown?.playing)) scroll.follow();
-    shown = { fit, event, flights, length, height: box.height, playing: store.playing };
-    ground.draw(fit, event, length, box.height);
-    scroll.resize(fit, box, length);
-    reveal();
+    // While it plays, the sheet does not shrink at each arrival, or the window would rock. A verdict needs all the room.
+    const isVerdict = !store.playing && store.branch.verdicts?.some((verdict) => verdict.event === event);
+    const goesOn = shown?.fit === fit && event >= shown.event && !hasJumped && !isVerdict;
     flying.draw(flights, frame, { top: floor, right: fit.stretch * fit.layout.width });
+    shown = { fit, event, flights, box, length: goesOn ? shown.length : 0, playing: store.playing };
+    tick(store.cursor.time_us, true);
   }
 
   function reveal() {
     const top = scroll.top();
     const above = top > 0 ? top + RECALL_ROOM : -Infinity;
     scroll.el.classList.toggle("is-scrolled", top > 0);
-    past.draw(shown.fit, shown.event, { top: above, bottom: top + shown.height });
+    past.draw(shown.fit, shown.event, { top: above, bottom: top + shown.box.height });
     scrolled(above);
   }
 
@@ -118,8 +114,8 @@ export function createLaneSheet(ctx, handlers, scrolled) {
   /** @param {number} k */
   function focus(k) {
     const y = pastArrows().find(({ m }) => m === k)?.y2 ?? flying.tipOf(k)?.y;
-    if (y < scroll.top() + 2 * RECALL_ROOM || y > scroll.top() + shown.height - LANE_LINE)
-      scroll.show(y - shown.height / 2);
+    if (y < scroll.top() + 2 * RECALL_ROOM || y > scroll.top() + shown.box.height - LANE_LINE)
+      scroll.show(y - shown.box.height / 2);
     svg.querySelector(`[data-message="${Number(k)}"]`)?.focus({ preventScroll: true });
   }
 
@@ -132,13 +128,22 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     focus(k);
   }
 
-  /** @param {number} us */
-  function tick(us) {
+  /**
+   * @param {number} us
+   * @param {boolean} isNewFrame
+   */
+  function tick(us, isNewFrame = false) {
     const now = doc.defaultView.performance.now();
     const easing = 1 - Math.exp((tickedAt - now) / SHEET_EASING_MS);
     tickedAt = now;
+    const needed = flying.tick(us, easing) + SHEET_MARGIN;
+    if (isNewFrame || needed > shown.length) {
+      shown.length = Math.max(shown.length, needed);
+      ground.draw(shown.fit, shown.event, shown.length, shown.box.height);
+      scroll.resize(shown.fit, shown.box, shown.length);
+      reveal();
+    }
     scroll.tick(easing);
-    flying.tick(us, easing);
   }
 
   listenToLaneMessages(scroll.el, { open: handlers.openMessage, walk });

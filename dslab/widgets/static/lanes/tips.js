@@ -12,14 +12,6 @@ export const LANE_CHIP = { height: 18, row: 21, mostRows: 3, bead: 14, padding: 
  * @property {number} width of its chip; 0 if it has no words
  */
 
-/**
- * The height that so many messages may need. Those without room for their words are beads in a last, lower row.
- * @param {number} count
- */
-export function roomForTips(count) {
-  return Math.min(count, LANE_CHIP.mostRows + 1) * LANE_CHIP.row;
-}
-
 /** @param {TipWish} wish */
 function wishedTipX({ x1, x2, share, width }) {
   if (x1 === x2) return x1 + LANE_LOOP / 2 + width / 2;
@@ -28,7 +20,7 @@ function wishedTipX({ x1, x2, share, width }) {
 }
 
 /**
- * A place for each message. Earlier wishes come first.
+ * A place for each message. Earlier wishes come first. One without room for its words is folded to a bead.
  * @param {TipWish[]} wishes
  * @param {number} right the edge of the sheet
  * @returns {{x: number, row: number, isFolded: boolean}[]}

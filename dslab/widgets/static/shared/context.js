@@ -65,6 +65,8 @@
  * @property {any} [race]
  * @property {string} [entry] the server of a ring to which requests go
  * @property {string} [picture] the one that the cell or the reader has chosen: Cluster, Ring or Lanes
+ * @property {boolean} [unfiltered] at this disagreement, the reader wants the whole picture
+ * @property {boolean} [viewAsked] in presenter mode, the first view stays although lanes could use its room
  * @property {string | null} [beside] the field that is written beside every server
  */
 
