@@ -300,6 +300,11 @@ def test_a_coordinator_stands_between_its_two_participants():
     assert [lane["node"] for lane in packed(simulate(transfer.bank(), seed=1, until=1))["lanes"]] == ["n2", "n1", "n3"]
 
 
+def test_long_names_stay_distinct():
+    system = System({f"warehouse_{number}": Gossip for number in range(7)})
+    assert len({lane["name"] for lane in packed(simulate(system, seed=1, until=1))["lanes"]}) == 7
+
+
 def test_time_to_scale_shows_unequal_legs():
     class Timed(echo.Server):
         staging = Staging(to_scale=True)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from .marks import Flight, FlyingLabel
 from .steps import Message
-from .text import one_line, text_width, truncate
+from .text import text_width, truncate, truncate_name
 
 WIDEST_LABEL, WIDEST_TARGET = 190, 70  # px
 STRAGGLING = 80  # px below its origin, a line is too steep to point at its target
@@ -57,5 +57,5 @@ def _label(event: int, message: Message, with_target: bool) -> FlyingLabel:
     fault = bool(message.faults)
     text = "" if message.faint else truncate(message.label, WIDEST_LABEL, fault)
     if text and with_target:
-        text += f" → {truncate(one_line(message.target), WIDEST_TARGET, fault)}"
+        text += f" → {truncate_name(message.target, WIDEST_TARGET, fault)}"
     return FlyingLabel(e=event, text=text, w=text_width(text, fault) + 6, fault=fault)

@@ -10,7 +10,7 @@ from .marks import Arrow, Cross, Head, Mark, Rule, Span, Text, Time, text_mark
 from .recalls import Recalls
 from .space import Box, Plate, Segment, Space, make_plate
 from .steps import Lane, Message, Step
-from .text import one_line, truncate
+from .text import one_line, truncate, truncate_name
 
 # All in px.
 WIDTH, GUTTER, LEAST_PITCH = 560, 36, 74
@@ -76,7 +76,7 @@ class Layout:
             self._add(step)
 
     def _head(self, lane: Lane) -> Head:
-        name = truncate(one_line(lane.node), self.pitch - 14, bold=True, size=13)
+        name = truncate_name(lane.node, self.pitch - 14, bold=True, size=13)
         role = truncate(one_line(lane.role), self.pitch - 4)
         return Head(node=lane.node, name=name, x=self.x[lane.node], client=lane.client, role=role)
 

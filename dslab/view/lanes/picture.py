@@ -96,7 +96,7 @@ def _heads(
 ) -> str:
     drawn = note(GUTTER * shapes.stretch / 2, 24, "ms", INK2, anchor="middle", size=10)
     if any(recalls):
-        drawn += note(3, recall_top + 10.3, "earlier", INK2, size=10)
+        drawn += note(GUTTER * shapes.stretch / 2, recall_top + 10.3, "was", INK2, anchor="middle", size=10)
     for head in layout.heads:
         x = head["x"] * shapes.stretch
         drawn += shapes.head(head, guilty=violation is not None and head["node"] in violation.nodes)

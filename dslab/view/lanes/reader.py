@@ -64,7 +64,7 @@ class StepReader:
         self._wording, self._focus = wording, focus
         self._lanes = {lane.node: lane for lane in lanes}
         self._scene = Scene(trace.servers, trace.clients, trace.shown_as, services=services_of(trace), in_place=True)
-        self._states, self._tints = States(wording, beside), Tints(trace, wording)
+        self._states, self._tints = States(wording, beside), Tints(run, wording)
         self._latencies = Latencies(trace)
         self._arrived_tint = 0
         self._descriptions: dict[str, Description] = {}

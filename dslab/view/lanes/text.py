@@ -61,6 +61,14 @@ def truncate(text: str, width: float, bold: bool = False, size: int = FONT_SIZE)
     return kept.rstrip() + "…"
 
 
+def truncate_name(name: str, width: float, bold: bool = False, size: int = FONT_SIZE) -> str:
+    """Shortens a node's name, but keeps its end, which is what tells most names apart."""
+    name = one_line(name)
+    if text_width(name, bold, size) <= width:
+        return name
+    return truncate(name, width - text_width(name[-2:], bold, size), bold, size) + name[-2:]
+
+
 @lru_cache(maxsize=4096)
 def wrap(text: str, width: int, most_lines: int, bold: bool = False) -> tuple[str, ...]:
     """Breaks a text into lines, at commas and colons if that takes no more. What does not fit is truncated."""
