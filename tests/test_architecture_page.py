@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[1]
 MANUAL = ROOT / "dslab/docs/using-the-library.md"
 PAGE = MANUAL.read_text("utf-8")
 MAP = (ROOT / "dslab/docs/changing-the-code.md").read_text("utf-8")
-*EXAMPLE, _, CAPTIONED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+*EXAMPLE, _, CAPTIONED, TINTED = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
 
 
 def run(code: str, folder: Path) -> dict:
@@ -61,6 +61,13 @@ def test_the_captioned_replicas_say_what_the_page_quotes(tmp_path):
     captions = [fill_in(lab.spec["captions"][server], states[server]) for server in trace.servers]
     assert captions == ["[crown] writer", "holds 1", "holds 1"]
     assert {fill_in(lab.spec["labels"][sent.type], sent.fields) for sent in trace.messages} == {"copy x=1"}
+
+
+def test_the_racing_writers_open_on_lanes_in_two_colours(tmp_path):
+    lab = run(TINTED, tmp_path)["shown"]
+    lanes = lab.branches[0]["lanes"]
+    assert [lane["node"] for lane in lanes["lanes"]] == ["Ada", "n1", "Ben"]
+    assert {flight["tint"] for flight in lanes["flights"]} == {1, 2}
 
 
 def test_raft_declares_what_the_page_says():

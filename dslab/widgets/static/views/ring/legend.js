@@ -56,7 +56,7 @@ function legendEntries(scene) {
     disputed.length && { words: `Some servers place keys without ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.` },
     cuts.length && { words: cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}` },
     stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its replicas" : "key", "M12 1V11"),
-    stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", "moved here", "M12 0V12"),
+    stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", room.shape === "rows" ? "moved here" : "moved key", "M12 0V12"),
     several && !many && sample("ds-dn", "point of a server", "M9 6a3 3 0 1 0 0 -.01"),
     laned && sample("ds-token-arc", "what the server of this circle owns"),
     several && !laned && { words: "An arc has its owner's colour." },

@@ -49,11 +49,13 @@ function loadBars(room, model, counts) {
   }).join("");
 }
 
-function keyTicks(room, model, isDrawn = (_key) => true) {
+/** A tick for each key, or a long one for each of those that have `moved`. */
+function keyTicks(room, model, moved = null) {
   const keys = [...new Set([...model.nodes].flatMap(([id, dht]) => (model.states.get(id) === "up" && !dht.stored.length ? dht.keys : [])))];
   if (keys.length > MOST_KEY_TICKS) return "";
-  const reach = room.disc || model.marks.length <= FEW_MARKS ? 11 : 3.5;
-  return keys.filter(isDrawn).map((key) => {
+  const reach = moved || room.disc || model.marks.length <= FEW_MARKS ? 11 : 3.5;
+  const drawn = moved ? keys.filter((key) => [...moved.values()].some((got) => got.has(key))) : keys;
+  return drawn.map((key) => {
     const a = placeOf(room, key / model.size, -reach);
     const b = placeOf(room, key / model.size, reach);
     return `M${fix(a.x)} ${fix(a.y)}L${fix(b.x)} ${fix(b.y)}`;
@@ -69,7 +71,7 @@ export function circleShapes(doc, { room, model, laned, moved }, counts, bands) 
   const [inner, outer] = [-10, laned ? 7 : 10].map((out) => placeOf(room, 0, out));
   const tick = `M${fix(inner.x)} ${fix(inner.y)}L${fix(outer.x)} ${fix(outer.y)}`;
   const circle = [s(doc, "circle", { class: "ds-ring-line", cx: fix(room.cx), cy: fix(room.cy), r: fix(room.r) }), ...bands, ...line("ds-ring-keys", keyTicks(room, model)),
-    ...line("ds-moved-keys", keyTicks(room, model, (key) => [...moved.values()].some((got) => got.has(key))))];
+    ...line("ds-moved-keys", keyTicks(room, model, moved))];
   if (room.disc) return [...circle, ...line("ds-ring-zero", tick)];
   const { x, y } = zeroPlace(room, laned);
   return [...circle, ...line("ds-ring-bars", severalTokens(model) ? "" : loadBars(room, model, counts)),
