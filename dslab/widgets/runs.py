@@ -131,7 +131,7 @@ class Run:
         self.packed: dict[tuple[Any, ...], bytes] = {}
         self._reader: Reader | None = None
         self._story: dict[str, list[Any]] | None = None
-        self._lanes: dict[tuple[bool, str | None], dict[str, Any]] = {}
+        self._lanes: dict[str | None, dict[str, Any]] = {}
 
     @property
     def long(self) -> bool:
@@ -189,13 +189,12 @@ class Run:
                  if v.status == VIOLATED and v.event is not None and v.violation]
         return sorted(found, key=lambda pair: pair[0])
 
-    def lanes(self, judged: bool, beside: str | None) -> dict[str, Any]:
-        """Lays the run out as lanes, once. They mark its violations only if it is `judged`."""
-        if (judged, beside) not in self._lanes:
+    def lanes(self, beside: str | None) -> dict[str, Any]:
+        """Lays the run out as lanes, once. They hold no verdict."""
+        if beside not in self._lanes:
             declared = wording(self.trace, self._properties.system)
-            violations = self.violations if judged else []
-            self._lanes[judged, beside] = pack_lanes(self.reading, declared, violations, beside=beside)
-        return self._lanes[judged, beside]
+            self._lanes[beside] = pack_lanes(self.reading, declared, beside=beside)
+        return self._lanes[beside]
 
     @cached_property
     def disagreement(self) -> dict[str, Any] | None:
@@ -264,7 +263,7 @@ class Run:
         """After the properties have changed."""
         for judged in ("verdicts", "assumptions", "dead_end", "disagreement"):
             self.__dict__.pop(judged, None)
-        self._histories, self._lanes = {}, {}
+        self._histories = {}
 
     @cached_property
     def digest(self) -> str:
@@ -415,7 +414,7 @@ class Runs:
             **({"long": True, "pending": run.pending} if run.long else {}),
             **({"histories": histories} if histories else {}),
             **({"strip": run.strip} if run.strip else {}),
-            **({"lanes": self.lanes(branch)} if self.shows_lanes else {}),
+            **({"lanes": run.lanes(self.beside)} if self.shows_lanes else {}),
             **({"disagreement": disagreement} if disagreement else {}),
             "truncated": run.stopped,
             "bookmarks": [
@@ -431,11 +430,6 @@ class Runs:
         if (first,) not in run.packed:
             run.packed[first,] = pack(run.reading, None, first, glossed=False)
         return description, run.packed[first,]
-
-    def lanes(self, branch: Branch) -> dict[str, Any]:
-        """The lanes of a branch, without the verdicts that its reader may not know."""
-        run = self.of(branch)
-        return run.lanes(not (self.hidden or run.pending or self.reader.is_predicting), self.beside)
 
     def _acts(self, branch: Branch) -> list[tuple[int, str]]:
         """The time and the verb of each action that the reader has added."""

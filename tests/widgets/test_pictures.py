@@ -135,10 +135,11 @@ def test_a_foreseen_click_brings_the_lanes_of_the_real_one():
     assert foreseen[1]["lanes"] == lab.branches[1]["lanes"] != lab.branches[0]["lanes"]
 
 
-def test_a_new_property_marks_the_lanes():
+def test_a_new_property_ends_the_saved_lanes_at_its_violation():
     lab = Lab(System(Player, 2), until=200)
+    assert ">hits: 5<" in lab.export_svg()
     lab.watch(few_hits)
-    assert [found["e"] for found in lab.branches[0]["lanes"]["violations"]] == [lab.verdicts()[0].event]
+    assert ">hits: 4<" in lab.export_svg() and ">hits: 5<" not in lab.export_svg()
 
 
 def test_the_switch_gives_what_the_argument_gives():
