@@ -143,7 +143,7 @@ def test_a_chart_fills_the_window_and_grows(page: Page):
 
 
 def test_the_stage_shows_no_names_of_the_code(page: Page):
-    show(page, Lab(two_generals.cluster(), start=5))
+    show(page, Lab(two_generals.cluster(), start=5, picture="Cluster"))
     expect(page.locator(".ds-stage")).to_contain_text("decision: not set")
     expect(page.locator("[data-node=n1] title")).to_contain_text("n1 waits for its “dawn” timer")
     show(page, Lab(chat.cluster(), start=118))

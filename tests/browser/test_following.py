@@ -98,7 +98,7 @@ def test_a_dead_end_and_a_broken_assumption_can_be_read_whole(page: Page) -> Non
 def test_a_client_that_was_told_of_a_failure_waits_no_longer(page: Page) -> None:
     schedule = [at(1, "partition", groups=[["n1"]]), at(5, "request", command="x=1", to="n1"),
                 at(6, "request", command="x=2", to="n2")]
-    show(page, Lab(quorum.cluster(3, clients=1), schedule=schedule, start=7, until=5_000))
+    show(page, Lab(quorum.cluster(3, clients=1), schedule=schedule, start=7, until=5_000, picture="Cluster"))
     expect(page.locator(".ds-client-list text")).to_have_text(["x=1 waiting", "x=2 queued"])
     choose_item(page, "To end")
     expect(page.locator(".ds-client-list text")).to_have_text(["x=1 failed", "x=2 done"])

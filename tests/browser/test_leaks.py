@@ -79,7 +79,7 @@ def later_captions(widget: chart.Chart) -> list[str]:
 def saved_texts(widget) -> dict[str, str]:
     """What a notebook shows without the widget."""
     data, _ = widget._repr_mimebundle_()
-    pieces = re.findall(r"<(?:text|title)\b.*?</(?:text|title)>", data["image/svg+xml"], re.DOTALL)
+    pieces = re.findall(r"<(?:text|title|desc)\b.*?</(?:text|title|desc)>", data["image/svg+xml"], re.DOTALL)
     texts = [data["text/plain"], *(html.unescape(re.sub("<.*?>", "", piece)) for piece in pieces)]
     if isinstance(widget, chart.Chart):  # its question may take several lines
         texts = [text for text in texts if text not in f"Predict: {plain_text(widget._predict.question)}"]
@@ -127,7 +127,8 @@ def test_no_open_prediction_of_any_notebook_leaks(page: Page):
     student, visited, widgets = Student(page), set(), list(course_questions())
     assert len(widgets) == sum(python_of(source).count("Prediction(") for source in shipped_sources()) > 0
     found = [f"{name}, {leak}" for name, widget in widgets for leak in leaks(student, widget, visited)]
-    one_of_each_kind = {widget._parts: (name, widget) for name, widget in widgets if isinstance(widget, Lab)}
+    one_of_each_kind = {(widget._parts, widget.spec["picture"]): (name, widget)
+                        for name, widget in widgets if isinstance(widget, Lab)}
     found += [f"{name}, answered, {leak}" for name, lab in one_of_each_kind.values()
               for leak in news_after_answering(student, lab)]
     assert not found and not errors, "\n".join([*found, *errors])

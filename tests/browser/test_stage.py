@@ -64,7 +64,7 @@ def test_a_ring_has_only_its_links_and_one_click_shows_another_field(page, tmp_p
 
 
 def test_an_entry_shows_its_command_and_a_store_has_no_timer_rings(page, tmp_path):
-    lab = Lab(local_reads.cluster(), schedule=ASK, until=60)
+    lab = Lab(local_reads.cluster(), schedule=ASK, until=60, picture="Cluster")
     sent = next(m for m in lab.trace().messages if m.type == "Ordered")
     lab.seek((sent.sent_us + sent.due_us) // 2000)
     show(page, lab, tmp_path)

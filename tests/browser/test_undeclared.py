@@ -36,7 +36,7 @@ def show(page: Page, lab: Lab, path: Path) -> None:
 
 
 def test_a_worker_has_its_values_and_no_view_of_a_protocol(page: Page, tmp_path: Path):
-    show(page, Lab(System(OWN["Worker"], 3), until=100, start=20), tmp_path / "lab.html")
+    show(page, Lab(System(OWN["Worker"], 3), until=100, start=20, picture="Cluster"), tmp_path / "lab.html")
     expect(page.locator(".ds-node-value")).to_have_text(["ready: True", "log: [loaded]"] * 3)
     expect(page.locator("[data-tab]", has_text=re.compile("Log|Views"))).to_have_count(0)
     page.get_by_role("button", name="n1, ready: True, log: [loaded]").focus()
@@ -54,14 +54,14 @@ def test_other_names_change_nothing_but_the_names(page: Page, tmp_path: Path, ki
     page.on("pageerror", lambda error: errors.append(error))
     for spell in (str, str.upper):
         system = System({f"n{i}": OWN["system"](kind, spell).classes["n1"] for i, kind in enumerate(kinds, start=1)})
-        lab = Lab(system, until=70, start=25)
+        lab = Lab(system, until=70, start=25, picture="Cluster")
         show(page, lab, tmp_path / f"{len(seen)}.html")
         seen.append(page.evaluate(EVERYTHING))
     assert seen[0] == seen[1] and not errors
 
 
 def test_text_stays_text_and_long_values_stay_on_the_stage(page: Page, tmp_path: Path):
-    show(page, Lab(OWN["system"]("Poet"), until=55), tmp_path / "lab.html")
+    show(page, Lab(OWN["system"]("Poet"), until=55, picture="Cluster"), tmp_path / "lab.html")
     values = page.locator(".ds-node-value")
     expect(values.first).to_have_text("line: <b>`x`</b>")
     page.locator(".dslab-node").first.press("End")
