@@ -2,12 +2,15 @@
 
 Each lab has a few requests. A click crashes a server, through the handler of the browser's commands, and is undone.
 The two checkouts take turns click by click, so a busy machine slows both alike. A ratio should be at most 1.2.
+With `--against Cluster`, a lab on lanes takes turns with the same lab on the cluster. Since a picture costs time on
+both sides, the action is then made in Chromium, and counts until it is drawn. That ratio should be at most 1.3.
 Reported, not asserted.
 
 Run: python tests/benchmarks/click.py [PROTOCOL ...] [--against COMMIT]
 """
 
 import argparse
+import json
 import os
 import sys
 import tempfile
@@ -31,18 +34,38 @@ COMMANDS = {
     "ring": None,
     "swim": None,
     "echo": "hello {}",
+    "two_phase_commit": None,
 }
+ON_LANES = ("paxos", "quorum", "two_phase_commit", "raft")
+CLICKS_IN_BROWSER = 12
+CRASH = """name => {
+  const node = document.querySelector(`.dslab-node[data-node=${name}]`);
+  node.focus();
+  node.dispatchEvent(new KeyboardEvent("keydown", { key: "k", bubbles: true }));
+  return outbox.splice(outbox.findIndex((sent) => sent.command?.do === "act"), 1)[0].command;
+}"""
+# Waits for one frame, and pauses the lab if it plays on.
+DRAWN = """async () => {
+  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+  document.querySelector("[data-playing=true] [data-control=play]")?.click();
+}"""
 
 
-def serve(protocol):
-    """Clicks at each time that it reads, and prints the CPU seconds."""
+def open_lab(protocol, **options):
     from dslab import Lab, at
 
     system, command = import_module(f"dslab.protocols.{protocol}").cluster(), COMMANDS[protocol]
     requests = [at(400 * k, "request", command=command.format(k)) for k in range(1, 6) if command]
-    lab, replies = Lab(system, seed=7, schedule=requests), []
+    return Lab(system, seed=7, schedule=requests, **options)
+
+
+def serve(protocol):
+    """Clicks at each time that it reads, and prints the CPU seconds."""
+    lab, replies = open_lab(protocol), []
+    if lab.spec.get("picture") == "Lanes":  # an earlier commit may have none
+        lab = open_lab(protocol, picture="Cluster")
     lab.send = replies.append
-    crash = {"id": 1, "do": "act", "branch": "A", "verb": "crash", "args": {"node": system.servers[-1]}}
+    crash = {"id": 1, "do": "act", "branch": "A", "verb": "crash", "args": {"node": lab.spec["servers"][-1]}}
     for line in sys.stdin:
         seconds, _ = timed(partial(lab._receive, lab, crash | {"at_us": int(line), "seen_us": 1_000_000}, []))
         lab._receive(lab, {"id": 2, "do": "undo"}, [])
@@ -68,9 +91,62 @@ def compare(protocol, earlier):
     print(f"{protocol}: {ms:.1f} ms, ratio {ratio:.2f}", flush=True)
 
 
+def click_in_browser(page, lab, ms):
+    """Crashes a server, unforeseen. Returns the CPU seconds of Python and of the page's main thread."""
+    from tests.browser.beside_python import answer
+
+    def page_seconds():
+        return next(m["value"] for m in meter.send("Performance.getMetrics")["metrics"] if m["name"] == "ThreadTime")
+
+    def serve_click():
+        lab._receive(lab, command, [])
+        traits = {name: getattr(lab, name) for name in ("branches", "chunks", "cursor")}
+        return json.dumps([traits, replies], default=bytes.decode)
+
+    lab.cursor = lab.cursor | {"stamp": lab.cursor["stamp"] + 100}  # later than the moves that the page has not told
+    lab.seek(ms)
+    answer(page, lab)
+    page.evaluate(DRAWN)
+    meter, replies = page.context.new_cdp_session(page), []
+    meter.send("Performance.enable")
+    lab.send = replies.append
+    before = page_seconds()
+    command = page.evaluate(CRASH, lab.spec["servers"][-1])
+    assert command["at_us"] == 1000 * ms  # a new time, since a lab keeps its runs
+    python, text = timed(serve_click)
+    page.evaluate(f"text => {{ hear(JSON.parse(text)); return ({DRAWN})(); }}", text)
+    drawing = page_seconds() - before
+    assert replies[-1]["ok"] and page.locator(".dslab-node[data-status=crashed]").count() == 1, replies
+    lab.undo()
+    return python, drawing
+
+
+def compare_pictures(protocols):
+    sys.path.insert(0, str(ROOT))
+    from playwright.sync_api import sync_playwright
+
+    from tests.browser.beside_python import show
+    from tests.browser.conftest import CHROMIUM, FLAGS
+
+    with sync_playwright() as playwright, playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS) as browser:
+        pages = [browser.new_page(viewport={"width": 934, "height": 650}) for _ in range(2)]
+        for protocol in protocols:
+            labs = [open_lab(protocol, picture=picture, start=1_000) for picture in ("Lanes", "Cluster")]
+            for page, lab in zip(pages, labs):
+                show(page, lab)
+            pairs = [
+                [click_in_browser(page, lab, 500 + k) for page, lab in zip(pages, labs)]
+                for k in range(CLICKS_IN_BROWSER)
+            ]
+            ms = 1000 * median(sum(lanes) for lanes, _ in pairs)
+            ratio = median(sum(lanes) / sum(cluster) for lanes, cluster in pairs)
+            in_python = median(lanes[0] / cluster[0] for lanes, cluster in pairs)
+            print(f"{protocol}: {ms:.1f} ms, ratio {ratio:.2f} (Python alone: {in_python:.2f})", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("protocols", nargs="*", default=list(COMMANDS), help=", ".join(COMMANDS))
+    parser.add_argument("protocols", nargs="*", help=", ".join(COMMANDS))
     parser.add_argument("--against", default="d183a06", metavar="COMMIT", help="or a checkout (default: %(default)s)")
     parser.add_argument("--serve", help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -79,9 +155,12 @@ def main():
         return
     if hasattr(os, "sched_setaffinity"):  # cores differ in speed
         os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+    if options.against == "Cluster":
+        compare_pictures(options.protocols or ON_LANES)
+        return
     with tempfile.TemporaryDirectory() as folder:
         earlier = unpack(options.against, folder)
-        for protocol in options.protocols:
+        for protocol in options.protocols or COMMANDS:
             compare(protocol, earlier)
 
 
