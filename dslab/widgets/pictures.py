@@ -8,14 +8,17 @@ from dslab.sim import DslabError, System
 from dslab.sim.bytecode import is_own
 from dslab.sim.shown_as import drawing_words
 from dslab.sim.staging import staging_of
+from dslab.view.captions import wording
+from dslab.view.lanes import lay_out
 
 from .runs import Run
 
 CLUSTER, LANES, RING = "Cluster", "Lanes", "Ring"
 MOST_LANES = 9
 MOST_LANES_BY_DEFAULT = 7
-SHORT_RUN = 40  # messages, heartbeats included; they fill about two windows
-MOST_DECLARED = 1_000  # messages; a busier run opens on the cluster, although its class declares lanes
+SHORT_RUN = 40  # messages; they fill about two windows
+SHORT_COUNTEREXAMPLE = 100  # messages before its violation, without heartbeats
+MOST_MESSAGES = 1_000  # a busier run opens on the cluster, even if its class declares lanes
 
 
 def offered_pictures(spec: dict[str, Any]) -> list[str]:
@@ -62,11 +65,13 @@ def _suits_lanes(spec: dict[str, Any], system: System, run: Run, is_counterexamp
     if CLUSTER in declared:
         return False
     last, is_broken = _find_climax(spec, run)
-    messages = sum((message.sent_event or 0) <= last for message in run.reading.messages[: MOST_DECLARED + 1])
-    if LANES in declared:
-        return messages <= MOST_DECLARED
-    if messages > SHORT_RUN or (run.long and not spec["predict"]):
+    messages = sum((message.sent_event or 0) <= last for message in run.reading.messages[: MOST_MESSAGES + 1])
+    if messages > MOST_MESSAGES or (run.long and not spec["predict"]):
         return False
+    if LANES in declared:
+        return True
+    if messages > SHORT_RUN:
+        return is_counterexample and is_broken and messages - _count_routine(system, run, last) <= SHORT_COUNTEREXAMPLE
     has_own_code = any(is_own(cls.__module__) or "program" in cls.shown_as for cls in classes)
     return is_counterexample or (is_broken and has_own_code) or all(map(_is_undeclared, classes))
 
@@ -82,6 +87,11 @@ def _find_climax(spec: dict[str, Any], run: Run) -> tuple[int, bool]:
     if not spec["hide_properties"] and not run.long and run.violations:
         return run.violations[0][0], True
     return len(events) - 1, False
+
+
+def _count_routine(system: System, run: Run, last: int) -> int:
+    """Counts the messages up to this event that lanes leave out, such as heartbeats."""
+    return lay_out(run.reading, wording(run.trace, system), last).steps[-1].omitted
 
 
 def _is_undeclared(cls: Any) -> bool:

@@ -85,14 +85,23 @@ def test_a_lab_opens_on_the_picture_that_suits_it(system, more, picture):
 
 
 def test_a_short_counterexample_opens_on_lanes_whatever_its_protocol():
-    system, case = raft.cluster(3).expecting(nobody_leads), Case("a leader", 1, [], 1_000)
+    system, case = raft.cluster(3).expecting(nobody_leads), Case("a leader", "", [], 1_000)
     found = [
         CheckLab(system, case, "fails", 0),
         find_failure(system, runs=1, until=1_000).lab(),
-        show_finding(Finding("A leader.", "", system, case, 1)),
+        show_finding(Finding(True, "A leader.", system, case, 1)),
     ]
     assert [lab.spec["picture"] for lab in found] == ["Lanes"] * 3
     assert CheckLab(raft.cluster(3), case, "is long", 0).spec["picture"] == "Cluster"
+
+
+def test_heartbeats_do_not_make_a_counterexample_long():
+    def first_term_lasts(world):
+        return "a second term" if any(server.term > 1 for server in world.servers) else None
+
+    case = Case("late", "", [at(3_000, "partition", groups=[["n1"], ["n2"]])], 3_500)
+    lab = CheckLab(raft.cluster(3).expecting(first_term_lasts), case, "fails", 0)
+    assert len(lab.trace().messages) > 150 and lab.spec["picture"] == "Lanes"
 
 
 @pytest.mark.parametrize("secret", [{"hide_properties": True}, {"predict": question()}])
