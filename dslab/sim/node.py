@@ -22,6 +22,7 @@ from .frames import is_own_frame
 from .message import NEVER_COPIED, Message
 from .runtime import Runtime
 from .source_texts import keep_module
+from .staging import hide_declarations
 from .timers import Timer, split_timer, timer_name
 from .values import own
 
@@ -99,6 +100,7 @@ class Node:
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
         keep_module(cls.__module__)
+        hide_declarations(cls)
 
     def on_start(self) -> None:
         """Runs when the node starts and at each restart; durable attributes are there already."""

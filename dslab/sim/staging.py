@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal, NamedTuple
 
+from .errors import NodeError
+
 Texts = str | tuple[str, ...]
+DECLARATIONS = ("tint", "subject", "staging")
 
 
 class Staging(NamedTuple):
@@ -39,10 +42,42 @@ def staging_of(*classes: type) -> Staging:
     """Merges what these classes and their parents declare. An attribute `staging` of another type is the user's own."""
     merged = Staging()
     for owner in dict.fromkeys(base for cls in classes for base in reversed(cls.__mro__)):
-        declared = vars(owner).get("staging")
+        declared = getattr(owner, "staging", None) if "staging" in vars(owner) else None
         if isinstance(declared, Staging):
+            _check(declared, owner.__name__)
             given = {name: value for name, value in declared._asdict().items() if value is not None}
             given["labels"] = {**(merged.labels or {}), **(declared.labels or {})}
             given["tints"] = {**(merged.tints or {}), **(declared.tints or {})}
             merged = merged._replace(**given)
     return merged
+
+
+def _check(staging: Staging, owner: str) -> None:
+    if staging.picture not in (None, "Lanes", "Cluster"):
+        raise NodeError(f"{owner}.staging has picture={staging.picture!r}; choose 'Lanes' or 'Cluster'")
+    for name, table in (("labels", staging.labels or {}), ("tints", staging.tints or {})):
+        if not isinstance(table, Mapping) or not all(isinstance(kind, str) for kind in table):
+            raise NodeError(
+                f"{owner}.staging has {name}={table!r}; give a dict whose keys are the names of messages, "
+                "such as {'ClientReply': '{result}'}"
+            )
+
+
+class ClassOnly:
+    """A declaration that a class has and its nodes have not, so that a subclass may use the name for its own state."""
+
+    def __init__(self, name: str, value: object) -> None:
+        self._name, self._value = name, value
+
+    def __get__(self, node: object, cls: type) -> object:
+        if node is None:
+            return self._value
+        raise AttributeError(f"{cls.__name__!r} object has no attribute {self._name!r}", name=self._name, obj=node)
+
+
+def hide_declarations(cls: type) -> None:
+    """Hides the declarations of one of the course's classes from its nodes. A user's may be constants."""
+    if cls.__module__.startswith("dslab.protocols."):
+        for name in DECLARATIONS:
+            if name in vars(cls):
+                setattr(cls, name, ClassOnly(name, getattr(cls, name)))

@@ -11,10 +11,10 @@ from typing import Any
 from .bytecode import function_of, is_own, nested, reached_from
 from .errors import NotRecorded
 from .node import Node
+from .staging import DECLARATIONS
 from .values import is_fixed
 
 Unshown = Mapping[str, tuple[Any, ...]]     # {attribute: (the class's value,) where that is the node's too, or else ()}
-FOR_PICTURES = ("tint", "subject", "staging")       # in the course's classes; a user's may be constants
 
 
 def read_unshown(node: str, name: str, unshown: Unshown) -> tuple[Any, ...]:
@@ -41,7 +41,7 @@ def unshown_in(classes: Mapping[str, type[Node]], options: Iterable[str]) -> dic
 @lru_cache(maxsize=512)
 def _unshown(cls: type[Node], options: tuple[str, ...]) -> Unshown:
     members = {name: value for owner in reversed(_owners(cls)) for name, value in vars(owner).items()
-               if name not in FOR_PICTURES or is_own(owner.__module__)}
+               if name not in DECLARATIONS or is_own(owner.__module__)}
     changing = set() if cls.shows is None else {*_assigned_in(cls), *cls.durable, *(members.keys() & options)}
     changing.update(getattr(cls, "_unshown", ()))       # the grader's proxy for a class is told
     found: dict[str, tuple[Any, ...]] = dict.fromkeys(["now", "peers", *changing], ())

@@ -16,7 +16,7 @@ from dslab.lessons.whole_raft.cluster import cluster as raft_cluster
 from dslab.protocols import raft
 from dslab.sim import DslabError, Network, Simulation, System, simulate
 from dslab.sim.case import at
-from tests.view.own_names import NAMES, USES, program
+from tests.view.own_names import NAMES, SUBCLASS, USES, program
 
 pytestmark = pytest.mark.slow
 BUILDS = Path(__file__).parents[1] / "inputs" / "builds"
@@ -469,3 +469,10 @@ def test_the_name_of_a_declaration_is_free_for_an_answer(remote, name, use):
     there, here = (simulate(System(make(text, "Server"), 2), seed=1, until=50) for make in (remote, local))
     assert there.digest() == here.digest()
     assert there.state_at(len(there) - 1)["n2"]["got"] == ["own", "{default}"]
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_an_answer_does_not_inherit_the_declarations_of_the_course(remote, name):
+    text = SUBCLASS.replace("NAME", name)
+    there, here = (simulate(System(make(text, "Server"), 4), seed=1, until=50) for make in (remote, local))
+    assert there.digest() == here.digest()

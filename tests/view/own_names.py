@@ -31,6 +31,14 @@ class Server(Declaring):
     def on_answer(self, sender, m):
         self.got = [m.quoted, m.NAME]
 """
+SUBCLASS = """
+from dslab import pbft
+class Server(pbft.Replica):
+    shows = (*pbft.Replica.shows, "NAME")
+    def on_start(self):
+        super().on_start()
+        self.NAME = getattr(self, "NAME", 0) + 1
+"""
 
 
 def program(name, use):
