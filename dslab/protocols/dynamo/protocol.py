@@ -131,7 +131,12 @@ class Customer(Client):
     staging = Staging(
         labels={
             "ClientRequest": ("put {command.value}", "get {command}"),
-            "ClientReply": ("{#result.1.0?}reply {result.1.*.1}", "stored {result.1}", "reply: empty"),
+            "ClientReply": (
+                "{ok=False?}failed",
+                "{#result.1.0?}reply {result.1.*.1}",
+                "stored {result.1}",
+                "reply: empty",
+            ),
         },
         tints={"ClientRequest": "{command.value}", "ClientReply": ("{#result.1.1?}", "{result.1.0.1}", "{result.1}")},
     )

@@ -38,7 +38,7 @@ class Promise:
     ballot: list
     accepted_ballot: list | None
     accepted_value: object
-    label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}")
+    label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}: none")
     tint = ("{accepted_ballot.1}", "{ballot.1}")
 
 

@@ -12,14 +12,15 @@ from dslab.sim import title, violation
 @title("One request per number")
 def same_order(world):
     """No two correct replicas execute different requests under the same sequence number."""
-    return _conflict(world, ("executed",), lambda slot, sequence: sequence, "executed")
+    return _conflict(world, ("executed",), lambda slot, sequence: sequence, "executed", "executed")
 
 
 @title("Prepared agree")
 def prepared_agree(world):
     """No two correct replicas are prepared for different requests under the same sequence number in the same view."""
     states = ("prepared", "committed", "executed")
-    return _conflict(world, states, lambda slot, sequence: (slot.get("view"), sequence), "are prepared for")
+    return _conflict(world, states, lambda slot, sequence: (slot.get("view"), sequence),
+                     "are prepared for", "was prepared for")
 
 
 @title("Only the primary proposes")
@@ -90,7 +91,7 @@ def answers(world):
     return any(getattr(client, "accepted", None) is not None for client in world.clients)
 
 
-def _conflict(world, states, key_of, done):
+def _conflict(world, states, key_of, done, done_alone):
     """The first replica that did something to another digest than a correct replica before it."""
     replica = world.changed
     if replica is None or replica.traitor or not hasattr(replica, "slots"):
@@ -100,7 +101,8 @@ def _conflict(world, states, key_of, done):
             continue
         first, digest = world.memory.setdefault(key_of(slot, sequence), (replica.id, slot["digest"]))
         if digest != slot["digest"] and not world.nodes[first].traitor:
-            return violation(f"{first} and {replica.id} {done} different requests as number {sequence}",
+            who = f"{first} {done_alone}" if first == replica.id else f"{first} and {replica.id} {done}"
+            return violation(f"{who} different requests as number {sequence}",
                              nodes=[first, replica.id], index=int(sequence), expected=f"`{digest}`",
                              found=f"`{slot['digest']}`")
     return None

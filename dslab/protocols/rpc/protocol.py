@@ -151,7 +151,8 @@ class SavesFirst(Node):
         "done: #{table:done}, started: #{table:started}",
         "done: #{table:done}",
         "started: #{table:started}",
-        "no id saved",
+        "{#table=0?}no id saved",
+        "saved {table}",
     )
     staging = Staging(role="server")
     table: dict[str, str]

@@ -50,7 +50,6 @@ class Ask:
     """{source} asks {target} for the decision."""
 
 
-
 class Coordinator(Node):
     """Commits if both accounts vote yes in time. The decision is on its disk before any account hears of it."""
 
