@@ -48,6 +48,7 @@ from .placeholders import fill_in as fill_in
 from .scene import NodeScene
 
 EMBLEM = re.compile(r"\[(crown|lock)\] ?")
+COMMA_OUTSIDE_BRACES = re.compile(r", (?![^{}]*\?\})")
 SILENT = re.compile(r"\{[^{}]*\?\}")
 
 
@@ -93,10 +94,18 @@ class Wording(_Words):
     def parts(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> list[str] | None:
         """Splits a node's caption at the commas of its declaration. Returns None if its class declares no words."""
         texts, values = self.captions.get(node, []), self.with_subject(node, state, subject)
-        if not any(map(_split_caption, texts)):
+        if not any(map(_has_words, texts)):
             return None
-        chosen = _usable(texts, values) or ""
-        return [words for part in _split_caption(chosen) if (words := fill_text(part, values))]
+        filled: dict[str, str | None] = {}  # the texts of a caption often share parts
+        for parts in map(_split_caption, texts):
+            for part in parts:
+                if part not in filled:
+                    filled[part] = fill_text(part, values)
+                if filled[part] is None:
+                    break
+            else:
+                return [words for part in parts if (words := filled[part])]
+        return []
 
     def emblem(self, node: str, state: Mapping[str, Any]) -> str | None:
         """Returns "crown" or "lock" if the node's caption has one now. The role "leader" always has a crown."""
@@ -109,16 +118,16 @@ class Wording(_Words):
         """Returns what a message is about, if its class says so."""
         return fill_in(self.message_subjects.get(record.type, []), record.fields)
 
-    def caption(self, node: NodeScene) -> tuple[str, str | None]:
+    def caption(self, node: NodeScene, subject: str | None = None) -> tuple[str, str | None]:
         """The words under a node, and its emblem: "crown", "lock" or None."""
         if node.status in ("crashed", "absent"):
             return node.status, None
         emblem = self.emblem(node.id, node.state) or ("crown" if node.leads else None)
-        if _usable(self.captions.get(node.id, []), self.with_subject(node.id, node.state)) is None:
+        if _usable(self.captions.get(node.id, []), self.with_subject(node.id, node.state, subject)) is None:
             era = next((name for name in ("term", "view", "epoch") if name in node.fields), "ballot")
             words = ", ".join(str(part) for part in (node.role, node.era and f"{era} {node.era}") if part)
         else:
-            words = ", ".join(self.parts(node.id, node.state) or [])
+            words = ", ".join(self.parts(node.id, node.state, subject) or [])
         return "paused" if node.status == "paused" else words, emblem
 
     def label(self, record: MessageRecord) -> str:
@@ -196,6 +205,10 @@ def _usable(texts: Sequence[str], values: Mapping[str, Any]) -> str | None:
 
 @lru_cache(maxsize=1024)
 def _split_caption(text: str) -> tuple[str, ...]:
-    """Returns the parts between the commas, without the emblem; none if the text writes no words."""
-    words = EMBLEM.sub("", text)
-    return tuple(words.split(", ")) if SILENT.sub("", words) else ()
+    """Returns the parts between the commas, without the emblem."""
+    return tuple(COMMA_OUTSIDE_BRACES.split(EMBLEM.sub("", text)))
+
+
+@lru_cache(maxsize=1024)
+def _has_words(text: str) -> bool:
+    return bool(SILENT.sub("", EMBLEM.sub("", text)))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from .captions import Wording, wording
+from .churn import moved_keys
 from .places import graph_places
 from .ringpicture import ring
 from .scene import Reading, Scene
@@ -61,13 +62,14 @@ def cluster(
         declared: the captions and labels of the system's classes; without it, those that the trace knows.
     """
     if any(bits_of(scene.nodes[server].fields) is not None for server in scene.servers):
-        return ring(scene, reading.events[event].node, asking)
+        return ring(scene, reading.events[event].node, asking, moved_keys(reading, scene, event))
     busy = {*said.replace("'", " ").split(), *(end for m in in_flight(reading, event) for end in (m.source, m.target))}
     clients = [client for client in scene.clients if len(scene.clients) <= MOST_IDLE_CLIENTS or client in busy]
     logs = has_logs(scene)
     canvas = Canvas(FRAME._replace(right=FRAME.right - LOGS_WIDTH - 5) if logs else FRAME)
     declared = declared or wording(reading.trace)
-    lettering = Lettering(declared, beside, asking, Tints(reading, declared))
+    tints = Tints(reading, declared)
+    lettering = Lettering(declared, beside, asking, tints, tints.contested_subject(scene))
     spots, islands = draw_cluster(canvas, scene, clients, lettering)
     if beside and any(0 < spot.room < NAMED_FROM_LETTERS * MONO_LETTER + 8 for spot in spots.values()):
         words = f"with {shorten(beside, 14)}"

@@ -86,21 +86,30 @@ def _quorum(heard: object, need: object) -> str | None:
 
 
 def _part(value: Any, path: list[str]) -> Any:
-    if not path or value is None:
-        return value
-    step, rest = path[0], path[1:]
-    if step == "-1" and value and isinstance(value, (list, dict)):
-        return _part(value[-1] if isinstance(value, list) else next(reversed(value.values())), rest)
-    if isinstance(value, (dict, Mapping)):
-        return {key: _part(item, rest) for key, item in value.items()} if step == "*" else _part(value.get(step), rest)
-    if isinstance(value, list) and step == "*":
-        return [_part(item, rest) for item in value]
-    if isinstance(value, list) and step.isdecimal() and int(step) < len(value):
-        return _part(value[int(step)], rest)
-    return None
+    for depth, step in enumerate(path, start=1):
+        if value is None:
+            break
+        if step == "*":
+            return _part_of_each(value, path[depth:])
+        if isinstance(value, list):
+            is_inside = bool(value) if step == "-1" else step.isdecimal() and int(step) < len(value)
+            value = value[int(step)] if is_inside else None
+        elif isinstance(value, dict):
+            value = next(reversed(value.values()), None) if step == "-1" else value.get(step)
+        else:
+            value = value.get(step) if isinstance(value, Mapping) else None
+    return value
+
+
+def _part_of_each(items: Any, path: list[str]) -> Any:
+    if isinstance(items, list):
+        return [_part(item, path) for item in items]
+    return {key: _part(item, path) for key, item in items.items()} if isinstance(items, Mapping) else None
 
 
 def _written(value: Any) -> str:
+    if type(value) is str:
+        return value
     if isinstance(value, list):
         return ", ".join(map(_written, value))
     if isinstance(value, dict):

@@ -13,13 +13,14 @@ from .still.ground import round_ground
 from .still.islands import Spot, divide, sides_of
 from .still.nodes import cross, draw_body
 from .svg import DANGER, INK, INK2, LINE, MARK, PAPER, circle, n, path, term_fill
-from .words import as_written, shorten
+from .words import as_written, counted, shorten
 
 FRAME = Box(0, 0, 302, 176)
 LARGEST_R, SERVER_R, MARGIN = 68, 10, 19
 MOST_NAMED_KEYS, MOST_WITH_TOKENS, MOST_DOTS = 8, 9, 300
 MORE_HUES = ("#f0e442", "#a99bf0", "#a5e0c0", "#ffb8c6", "#aaaa33", "#b8e6ff")  # as in static/ring.css
 COLOURS = [*map(term_fill, range(1, 7)), *((hue, "#000000") for hue in MORE_HUES)]  # a fill, and the name on it
+MOVED = term_fill(6)[0]
 
 Colours = dict[str, tuple[str, str]]
 
@@ -59,13 +60,14 @@ class Lookup(NamedTuple):
     fields: dict[str, Any]
 
 
-def ring(scene: Scene, node: str | None, asking: bool = False) -> str:
+def ring(scene: Scene, node: str | None, asking: bool = False, moved: dict[str, set[int]] | None = None) -> str:
     """The rings, within FRAME.
 
     Args:
         scene: the state after an event.
         node: whose event it was; a lookup of its own is drawn before those of others.
         asking: a prediction is open, so the answer of a lookup is not judged.
+        moved: the keys that each server has got from others.
     """
     placed = [scene.nodes[server] for server in scene.servers if bits_of(scene.nodes[server].fields) is not None]
     servers = [server for server in placed if server.status != "absent"]
@@ -83,6 +85,7 @@ def ring(scene: Scene, node: str | None, asking: bool = False) -> str:
             circle(shape.x, shape.y, shape.r, "none", LINE, width=4),
         ]
         shape, spots = _draw_servers(canvas, shape, here, colours, lookup)
+        _draw_moved_keys(canvas, shape, here, moved or {})
         keys = _stored_keys(here)
         if lookup and lookup.asker.id in spots:
             _draw_lookup(canvas, shape, spots, lookup, None if asking else _owner(servers, lookup.fields["key"]))
@@ -264,6 +267,23 @@ def _stored_keys(servers: list[NodeScene]) -> dict[float, str]:
         for name, item in stored_of(server.fields).items()
     }
     return keys if len(keys) <= MOST_NAMED_KEYS else {}
+
+
+def _draw_moved_keys(canvas: Canvas, shape: Ring, servers: list[NodeScene], moved: dict[str, set[int]]) -> None:
+    """Draws a tick across the ring for each key that has moved to these servers, and counts them in a corner."""
+    parts = sorted({_part(server, key) for server in servers for key in moved.get(server.id, ())})
+    if not 0 < len(parts) <= MOST_DOTS:
+        return
+    ticks = ""
+    for part in map(shape.drawn_place, parts):
+        (x1, y1), (x2, y2) = shape.point(part, -8), shape.point(part, 8)
+        ticks += f"M{n(x1)} {n(y1)}L{n(x2)} {n(y2)}"
+    words = f"{counted(len(parts), 'key')} moved"
+    x, y, width = shape.room.left + 8, shape.room.bottom - 8, text_width(words)
+    if canvas.claim(Box.around(x + 2 + width / 2, y, width + 6, LINE_HEIGHT)):
+        ticks += f"M{n(x)} {n(y - 5)}v10"
+        canvas.marks.append(centred(x + 5 + width / 2, y, words))
+    canvas.ground.append(path(ticks, MOVED, 1.6))
 
 
 def _draw_key(canvas: Canvas, shape: Ring, part: float, name: str, ink: str) -> bool:

@@ -133,8 +133,8 @@ def sheet(width: float, height: float, paragraph: str, body: str) -> str:
     size = f'viewBox="0 0 {n(width)} {n(height)}" width="{n(width)}" height="{n(height)}"'
     style = f'style="max-width:100%;height:auto" role="img" font-family="{SANS}"'
     title = f"<title>{escape(paragraph, quote=False)}</title>"
-    return (f'<svg xmlns="http://www.w3.org/2000/svg" {size} {style}>{title}'
-            + rect(0.5, 0.5, width - 1, height - 1, PAPER, LINE, rx=8) + body + "</svg>")
+    paper = rect(0.5, 0.5, width - 1, height - 1, PAPER, LINE, rx=8)
+    return valid_xml(f'<svg xmlns="http://www.w3.org/2000/svg" {size} {style}>{title}{paper}{body}</svg>')
 
 
 def _heading(number: int, time_us: int, caption: Said) -> str:

@@ -15,6 +15,8 @@ from .captions import Wording, fill_in
 from .colours import TERMS
 from .scene import Reading, Scene, changed_state
 
+RECENT_SUBJECTS = 8
+
 
 class Tints:
     """The colours of one run: 0 for none, else a place in `colours.TERMS`, from 1. It reads only as far as it must."""
@@ -29,6 +31,17 @@ class Tints:
 
     def of_node(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> int:
         return self._number(self._node_value(node, state, subject))
+
+    def contested_subject(self, scene: Scene) -> str | None:
+        """Returns the first recent number for which running nodes have different values, if there is one."""
+        subjects = self._wording.subjects
+        nodes = [scene.nodes[node] for node in subjects if scene.is_up(node)]
+        own = (fill_in(subjects[node.id], node.state) for node in nodes)
+        newest = max((int(subject) for subject in own if subject and subject.isdecimal()), default=0)
+        for subject in map(str, range(newest - RECENT_SUBJECTS, newest + 1)):
+            if len({self._node_value(node.id, node.state, subject) for node in nodes} - {None, ""}) > 1:
+                return subject
+        return None
 
     def _message_value(self, record: MessageRecord) -> str | None:
         return fill_in(self._wording.message_tints.get(record.type, []), record.fields)

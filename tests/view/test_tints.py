@@ -2,20 +2,31 @@
 
 import copy
 import pickle
+import re
 
 import pytest
 
-from dslab import System, at, explore, paxos, pbft, quorum, simulate, transfer
+from dslab import System, at, consistent_hashing, explore, paxos, pbft, quorum, simulate, total_order, transfer
 from dslab.check.invariants import check_trace, first_violation
-from dslab.view.captions import wording
+from dslab.sim import Node, NodeError
+from dslab.sim.staging import Staging
+from dslab.view.captions import Wording, wording
+from dslab.view.picture import cluster
+from dslab.view.scene import read, scene_at
 from dslab.view.tints import Tints
-from tests.view.own_names import NAMES, USES, program
+from tests.view.own_names import NAMES, SUBCLASS, USES, program
 
 
 def run(system, **options):
     trace = simulate(system, **{"seed": 1, **options})
     words = wording(trace, system)
     return trace, words, Tints(trace, words)
+
+
+def saved_words(trace, words, event):
+    reading = read(trace)
+    svg = cluster(reading, scene_at(reading, event), event, frozenset(), declared=words)
+    return " ".join(re.findall(r">([^<]+)</text>", svg))
 
 
 def test_values_are_numbered_as_they_appear_in_whatever_order_one_asks():
@@ -52,6 +63,43 @@ def test_lie_and_truth_differ_in_words_and_colour():
     assert seen == {("1: x=1", 1), ("1: y=2", 2)}
 
 
+def test_saved_islands_show_the_contested_number_and_not_the_newest():
+    case = pbft.cases.TWO_LIARS
+    system = pbft.cluster(case.nodes, clients=case.clients)
+    trace, words, _ = run(system, seed=case.seed, schedule=case.schedule, until=200)
+    assert "2" in trace.state_at(len(trace) - 1)["n3"]["slots"]
+    saved = saved_words(trace, words, len(trace) - 1)
+    assert "executed 1: x=1" in saved and "executed 1: y=2" in saved
+
+
+def test_a_saved_ring_counts_the_keys_that_have_moved():
+    case = consistent_hashing.cases.ONE_MORE
+    system = consistent_hashing.cluster(case.nodes, clients=case.clients, absent=["n6"])
+    trace, words, _ = run(system, schedule=case.schedule, until=3900)
+    got = trace.state_at(len(trace) - 1)["n6"]["keys"]
+    assert re.findall(r"(\d+) keys moved", saved_words(trace, words, len(trace) - 1)) == [str(len(got))]
+    assert "moved" not in saved_words(trace, words, next(event.id for event in trace.events if event.kind == "join"))
+
+
+def test_saved_islands_list_each_delivery_once():
+    trace, words, _ = run(total_order.cluster(2), until=200)
+    assert saved_words(trace, words, len(trace) - 1).count("+50") == 2
+
+
+def test_a_comma_in_a_condition_does_not_split_a_caption():
+    words = Wording({"n1": ["{votes=n1, n2?}both, done", "waits"]}, {})
+    assert [words.parts("n1", {"votes": votes}) for votes in (["n1"], ["n1", "n2"])] == [["waits"], ["both", "done"]]
+
+
+@pytest.mark.parametrize("wrong", [{"picture": "lanes"}, {"tints": "{value}"}, {"labels": {paxos.Prepare: "ask"}}])
+def test_a_wrong_staging_is_named(wrong):
+    class Mine(Node):
+        staging = Staging(**wrong)
+
+    with pytest.raises(NodeError, match=f"Mine.staging has {next(iter(wrong))}="):
+        run(System(Mine, 1), until=1)
+
+
 def test_wording_is_still_a_pair_and_its_copies_are_whole():
     trace, words, _ = run(transfer.bank(), until=100)
     captions, labels = words
@@ -78,3 +126,12 @@ def test_the_name_of_a_declaration_is_free(name, use):
     assert not words.message_tints and not words.message_subjects
     assert ["own"] not in [*words.tints.values(), *words.subjects.values()]
     assert explore(system).passed
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_node_does_not_inherit_the_declarations_of_the_course(name):
+    defined = {"__name__": "__main__"}
+    exec(SUBCLASS.replace("NAME", name), defined)
+    trace, words, _ = run(System(defined["Server"], 4), until=50)
+    assert trace.state_at(len(trace) - 1)["n1"][name] == 1
+    assert words.picture == "Cluster"

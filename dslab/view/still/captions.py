@@ -23,11 +23,12 @@ class Lettering(NamedTuple):
     beside: str | None = None
     asking: bool = False
     tints: Tints | None = None
+    subject: str | None = None
 
     def colour(self, node: NodeScene) -> int:
         """The number of a server's colour: that of its contested value if its class declares one, else its term."""
         if self.tints and node.id in self.wording.tints:
-            return self.tints.of_node(node.id, node.state)
+            return self.tints.of_node(node.id, node.state, self.subject)
         return node.era
 
     def emblem(self, node: NodeScene) -> str | None:
@@ -38,14 +39,17 @@ class Lettering(NamedTuple):
         """The lines that may stand under a server, from the best form to the shortest."""
         if node.traitor and node.status == "up":
             return [["faulty"]]
-        words = self.wording.caption(node)[0]
+        words = self.wording.caption(node, self.subject)[0]
         role = self.wording.roles.get(node.id) if node.status == "up" else None
         if not words or (node.status == "up" and lines_of(node.fields)):  # a chat's window stands there line by line
             return [[role]] if role else []
+        parts = self.wording.parts(node.id, node.state, self.subject) if node.status == "up" else None
+        if parts and "total_order" in node.shown_as and words.startswith("delivered "):  # `values` lists those
+            words = parts[-1]
         words = as_written(words)
         brief = words.removeprefix(f"{node.role}, ")
         forms = [[words], brief.split(", ", 1), [brief]]
-        if ", " in brief and node.status == "up" and (parts := self.wording.parts(node.id, node.state)):
+        if ", " in brief and parts:
             forms = [[words], [as_written(part) for part in parts[-2:]], [as_written(parts[-1])]]
         if role:
             forms = [[f"{role}, {words}"], [role, words], *forms]
@@ -53,7 +57,7 @@ class Lettering(NamedTuple):
 
     def values(self, node: NodeScene) -> dict[str, object]:
         """The values to write under a server, without those that its caption tells."""
-        caption = self.wording.caption(node)[0]
+        caption = self.wording.caption(node, self.subject)[0]
         values = _values_of(node, self.beside)
         if not node.shown_as and self.wording.parts(node.id, node.state):
             return {name: value for name, value in values.items() if name == self.beside}
