@@ -13,6 +13,8 @@ from PIL import ImageFont
 
 from dslab import (
     ClientReply,
+    Exponential,
+    LogNormal,
     Network,
     Node,
     System,
@@ -34,7 +36,7 @@ from dslab.sim.staging import Staging
 from dslab.sim.verbs import VERB_TABLE
 from dslab.view import read, storyboard
 from dslab.view.captions import wording
-from dslab.view.lanes import layout, pack_disagreement, pack_lanes, space, still
+from dslab.view.lanes import lay_out, layout, pack_disagreement, pack_lanes, space, still
 from dslab.view.storyboard import sheet
 from dslab.widgets.png import png_of
 
@@ -105,6 +107,11 @@ def packed(trace):
     return pack_lanes(trace, wording(trace, trace.source))
 
 
+def with_present(trace):
+    """Adds the y at which a still ends after each event."""
+    return packed(trace) | {"now": lay_out(trace, wording(trace, trace.source)).now}
+
+
 def marks_of(lanes, *kinds):
     return [mark for mark in lanes["marks"] if mark["kind"] in kinds]
 
@@ -139,17 +146,17 @@ def known_at(lanes, event):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_mark_depends_only_on_the_past(seed):
     trace = seeded_run(seed)
-    whole = packed(trace)
+    whole = with_present(trace)
     for until in Random(seed).sample(range(UNTIL), 3):
         schedule = [action for action in trace.schedule if action["at"] <= until]
         part = simulate(trace.source, seed=seed, schedule=schedule, until=until)
-        assert known_at(packed(part), len(part) - 1) == known_at(whole, len(part) - 1)
+        assert known_at(with_present(part), len(part) - 1) == known_at(whole, len(part) - 1)
 
 
 @pytest.mark.parametrize("from_json", [False, True])
 @pytest.mark.parametrize("seed", SEEDS)
 def test_no_text_is_cut_or_lies_on_another(seed, from_json):
-    lanes = packed(Trace.from_json(seeded_run(seed).to_json()) if from_json else seeded_run(seed))
+    lanes = with_present(Trace.from_json(seeded_run(seed).to_json()) if from_json else seeded_run(seed))
     assert json.loads(json.dumps(lanes)) == lanes
     boxes = marks_of(lanes, "label", "note")
     for box in boxes:
@@ -167,7 +174,7 @@ def test_no_text_is_cut_or_lies_on_another(seed, from_json):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_each_arrow_agrees_with_the_trace(seed):
     trace = seeded_run(seed)
-    lanes = packed(trace)
+    lanes = with_present(trace)
     x = {lane["node"]: lane["x"] for lane in lanes["lanes"]}
     crossed = {mark["m"] for mark in marks_of(lanes, "cross")}
     ends = {node: [] for node in x}
@@ -257,6 +264,39 @@ def test_an_action_without_effect_leaves_no_mark():
     assert texts_of(packed(asked(*idle))) == texts_of(packed(asked()))
 
 
+@pytest.mark.parametrize("latency", [Exponential(5, minimum=2), LogNormal(10)])
+def test_a_link_is_slow_also_beside_a_distribution(latency):
+    system = System(echo.Server, nodes=1, clients=1, network=Network(latency=latency))
+    schedule = [at(0, "link", **LINK, latency=90), at(10, "request", command="hi")]
+    assert {"slow: hi", "reply hi"} <= set(texts_of(packed(simulate(system, seed=1, schedule=schedule, until=200))))
+
+
+def test_a_cut_link_crosses_out_every_retry_and_labels_the_first():
+    schedule = [at(1, "cut", **LINK), at(10, "request", command="hi")]
+    trace = simulate(System(echo.Server, nodes=1, clients=1), seed=1, schedule=schedule, until=3000)
+    lanes = packed(trace)
+    assert len(marks_of(lanes, "cross")) == sum(m.fate == "dropped" for m in trace.messages) > 1
+    assert texts_of(lanes).count("lost: hi") == 1
+
+
+def test_a_long_list_keeps_its_newest_item():
+    class Listener(Flood):
+        caption = "heard {heard}"
+        heard = ()
+
+        def on_rumour(self, sender, m):
+            self.heard = [*self.heard, f"line {m.hops}"]
+
+    system = System(Listener, nodes=2, network=Network(fifo=True), options={"count": 15})
+    assert texts_of(packed(simulate(system, seed=1, until=100)))[-1] == "heard line 0, …, line 13, line 14"
+
+
+@pytest.mark.parametrize("picture", ["Lanes", "Cluster"])
+def test_a_saved_picture_is_xml_whatever_a_command_holds(picture):
+    trace = simulate(echo.cluster(), seed=1, schedule=[at(1, "request", command="a\x00b")], until=99)
+    ElementTree.fromstring(storyboard(read(trace), picture=picture).svg)
+
+
 def test_a_held_message_names_its_target():
     (flight,) = packed(asked(at(12, "hold", message=0)))["flights"]
     assert (flight["text"], flight["changes"][0]["text"], flight["end"]) == ("hi", "held: hi → n1", None)
@@ -296,6 +336,19 @@ def test_heartbeats_are_only_counted():
     assert short["marks"] == long["marks"] and short["omitted"][-1] < long["omitted"][-1]
 
 
+def test_entries_that_follow_a_heartbeat_are_drawn():
+    schedule = [
+        at(1, "crash", node="n3"),
+        at(500, "request", command="x=1"),
+        at(1000, "restart", node="n3"),
+        at(1200, "crash", node="n3"),
+        at(1210, "restart", node="n3", disk=False),
+    ]
+    trace = simulate(raft.cluster(3), seed=1, schedule=schedule, until=1500)
+    carrying = {m.id for m in trace.messages if m.fields.get("entries")}
+    assert carrying and carrying <= {flight["m"] for flight in packed(trace)["flights"]}
+
+
 def test_a_coordinator_stands_between_its_two_participants():
     assert [lane["node"] for lane in packed(simulate(transfer.bank(), seed=1, until=1))["lanes"]] == ["n2", "n1", "n3"]
 
@@ -333,6 +386,7 @@ def test_a_disagreement_keeps_the_new_view_although_it_has_no_subject():
     trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
     broken = min((verdict for verdict in check_trace(trace) if verdict.status == "violated"), key=lambda v: v.event)
     lanes = pack_disagreement(trace, wording(trace, system), broken.event, broken.violation)
+    assert " and " not in broken.violation.text, "it names its one server once"
     assert "NewView" in {trace.messages[arrow["m"]].type for arrow in marks_of(lanes, "arrow")}
 
 
@@ -366,7 +420,7 @@ def test_the_search_for_room_is_linear(loss, monkeypatch):
 def test_a_run_that_is_too_long_says_so_and_is_saved_in_key_frames(count, monkeypatch):
     monkeypatch.setattr(layout, "MOST_MARKS", 50)
     trace = flood(count)
-    lanes = packed(trace)
+    lanes = with_present(trace)
     assert lanes["stop"] == len(lanes["now"]) < len(trace) and len(lanes["flights"]) <= 50
     assert "too long for lanes" in still(trace, wording(trace)).body
     assert storyboard(read(trace), picture="Lanes") == storyboard(read(trace))

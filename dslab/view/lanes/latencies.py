@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Event, Network, Trace
-from dslab.sim.network import latency_range_us
+from dslab.sim.network import Exponential, LogNormal, latency_range_us
 from dslab.sim.topology import covers
 
 
@@ -44,5 +44,11 @@ class Latencies:
 
 
 def _bounds_us(latency: Any) -> tuple[int, int]:
+    """A distribution has no bounds, so a range stands for it in which most of its draws lie."""
+    if isinstance(latency, Exponential):
+        return round(1000 * latency.minimum), round(1000 * (latency.minimum + 3 * latency.mean))
+    if isinstance(latency, LogNormal):
+        factor = 1 + 3 * abs(latency.sigma)
+        return round(1000 * latency.median / factor), round(1000 * latency.median * factor)
     lowest, spread = latency_range_us(latency, "latency")
     return lowest, lowest + spread

@@ -67,6 +67,7 @@ class Layout:
         self._last_arrival: dict[str, Message] = {}
         self._open_spans: dict[tuple[str, str], Span] = {}
         self._last_time: Time | None = None
+        self._fault_bottom = 0  # a much later time must not stand beside a node's fault
         self._open_rule: Rule | None = None  # nothing is drawn below it yet
         for step in steps:
             if len(self.marks) + len(self.flights.flying) + len(step.flying) >= MOST_MARKS or step.event >= MOST_EVENTS:
@@ -102,7 +103,7 @@ class Layout:
         gap = LATER if step.time_us > self._time_us and not step.continues else 0
         y = max(self._y, self._floors[node]) + gap
         if gap and self._last_time and step.time_us - self._time_us >= LONG_WAIT_US:
-            y = max(y, self._last_time["y"] + TIME_HEIGHT)
+            y = max(y, self._last_time["y"] + TIME_HEIGHT, self._fault_bottom + TIME_HEIGHT // 2)
         if step.arrival:
             y = self._land(step, step.arrival, max(y, self._least_arrival_y(step.arrival)))
         boxes = self._add_notes(step, node, y + 4 if step.arrival else y)
@@ -112,6 +113,8 @@ class Layout:
             while self.space.covers_text(Box(self.x[node] - 2, y, self.x[node] + 2, y + 2)):
                 y += 2
         self._floors[node] = boxes[-1].bottom if boxes else y
+        if step.fault:
+            self._fault_bottom = boxes[0].bottom
         if step.sends:  # a label right here would seem to belong to these messages
             x, origin = self.x[node], self._floors[node]
             self.space.take(Box(x - 4, origin, x + 4, origin + 7), tip=True)
@@ -208,7 +211,7 @@ class Layout:
 
     def _add_label(self, step: Step, message: Message, arrow: Segment) -> Segment:
         """Lengthens an arrow until its tip and its label have room, writes the label, and returns the arrow."""
-        text, fault = message.label, bool(message.faults)
+        text, fault = (message.words, False) if message.expected else (message.label, bool(message.faults))
         if self._px_per_ms and not message.lost:
             text += f", took {round((step.time_us - message.sent_us) / 1000, 1):g} ms"
         width = min(max(abs(arrow.x2 - arrow.x1) - 10, 104), WIDEST_TEXT + 40)

@@ -47,8 +47,9 @@ class Description(NamedTuple):
 class StepReader:
     """Yields one step for each event of a trace, and reads no further than it is asked to.
 
-    Routine messages and their replies are left out, unless they change a caption or a fault picks them. With a `focus`,
-    so is everything that its servers do not receive about its subject, and what is sent again counts as routine.
+    Routine messages and their replies are left out, unless they change a caption or a fault picks them. A reply that
+    is forged or carries `entries` is not routine. With a `focus`, everything is left out that its servers do not
+    receive about its subject, and what is sent again counts as routine.
     """
 
     def __init__(
@@ -74,7 +75,7 @@ class StepReader:
         self._omitted: set[int] = set()
         self._routine_sender: dict[int | None, str] = {}  # by the event at which its message arrived
         self._already_sent: set[tuple[str, ...]] = set()
-        self._losing_links: set[tuple[str, str]] = set()
+        self._losses: dict[tuple[str, str], set[tuple[str, int]]] = {}  # types and tints since a link's last delivery
         self._held_by_partition: set[int] = set()
 
     def __iter__(self) -> Iterator[Step]:
@@ -184,7 +185,7 @@ class StepReader:
             self._already_sent.add(content)
             faint = subject is not None and record.source in self._focus.nodes
         elif self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target:
-            is_routine = True
+            is_routine = is_routine or not (record.forged or record.fields.get("entries"))
         message = Message(record.id, record.source, record.target, event.id, record.sent_us, words, tint, faint=faint)
         if self._latencies.is_slow(record.source, record.target) and not self._wording.to_scale:
             message = message.with_fault("slow")
@@ -225,7 +226,7 @@ class StepReader:
                 return
 
     def _deliver(self, message: Message, step: Step) -> None:
-        self._losing_links.discard((message.source, message.target))
+        self._losses.pop((message.source, message.target), None)
         if message.id in self._omitted and not step.news:
             self._routine_sender[step.event] = message.source
             return
@@ -235,15 +236,18 @@ class StepReader:
             step.reminder = _reminder(message)
 
     def _lose(self, message: Message, reason: str, step: Step) -> None:
-        """Of routine messages that a link loses in a row, only the first is drawn."""
-        link = message.source, message.target
-        if message.id in self._omitted and reason != "action" and (self._focus or link in self._losing_links):
+        """Draws a loss. What a link loses in a row is drawn ever more quietly, and of routine only the first."""
+        earlier = self._losses.setdefault((message.source, message.target), set())
+        if message.id in self._omitted and reason != "action" and (self._focus or earlier):
             return
-        self._losing_links.add(link)
+        look = self._records[message.id].type, message.tint
         self._omitted.discard(message.id)
         step.arrival = message.with_fault("lost")
         if reason in ("action", "loss"):  # any other loss follows from a fault that has its own reminder
             step.reminder = _reminder(step.arrival)
+        elif earlier and not message.faults:
+            step.arrival = step.arrival._replace(expected=True, faint=look in earlier)
+        earlier.add(look)
 
 
 def _reminder(message: Message) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from itertools import islice, takewhile
 from typing import Any
 
@@ -49,26 +48,23 @@ def lay_out_disagreement(trace: Trace, wording: Wording, event: int, violation: 
     return layout if layout.stop is None else None
 
 
-def pack_lanes(
-    run: Trace | Reading, wording: Wording, violations: Iterable[tuple[int, Violation]] = (), beside: str | None = None
-) -> dict[str, Any]:
-    """Returns the lanes of a run as plain data. `violations` have their events; `beside` is a field to show."""
-    return _pack(lay_out(run, wording, beside=beside), violations)
+def pack_lanes(run: Trace | Reading, wording: Wording, beside: str | None = None) -> dict[str, Any]:
+    """Returns the lanes of a run as plain data. `beside` is a field to show."""
+    return _pack(lay_out(run, wording, beside=beside))
 
 
 def pack_disagreement(trace: Trace, wording: Wording, event: int, violation: Violation) -> dict[str, Any] | None:
     """Returns the result of `lay_out_disagreement` as plain data."""
     layout = lay_out_disagreement(trace, wording, event, violation)
-    return None if layout is None else _pack(layout, [(event, violation)])
+    return None if layout is None else _pack(layout)
 
 
-def _pack(layout: Layout, violations: Iterable[tuple[int, Violation]]) -> dict[str, Any]:
+def _pack(layout: Layout) -> dict[str, Any]:
     return {
         "width": layout.width,
         "gutter": GUTTER,
         "pitch": layout.pitch,
         "lanes": layout.heads,
-        "now": layout.now,
         "omitted": [step.omitted for step in layout.steps],
         "stop": layout.stop,
         "stopped": layout.stopped,
@@ -77,5 +73,4 @@ def _pack(layout: Layout, violations: Iterable[tuple[int, Violation]]) -> dict[s
         "spans": layout.spans,
         "flights": list(layout.flights.items.values()),
         "recalls": layout.recalls.items,
-        "violations": [{"e": event, "nodes": list(violation.nodes)} for event, violation in violations],
     }

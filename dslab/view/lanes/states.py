@@ -13,6 +13,7 @@ from .phrases import field_phrase, is_simple
 from .text import one_line
 
 MOST_FIELDS = 2
+LONGEST_LIST = 40  # characters
 BOOKKEEPING = {"client": ("number", "command", "contact"), "messages": ("sent_messages", "sent_bytes")}
 BOOTS = ("start", "restart", "join")
 
@@ -45,7 +46,7 @@ class States:
         self._parts[key] = self.captions[node.id] = parts
         if event.kind == "restart" and before and not parts:
             return (one_line(f"forgot: {', '.join(before)}"),)
-        fresh = tuple(part for part in parts if part not in before)
+        fresh = tuple(_abridge(part, before) for part in parts if part not in before)
         has_only_shrunk = parts != before and not fresh
         return parts if event.kind in BOOTS or has_only_shrunk else fresh
 
@@ -75,6 +76,16 @@ class States:
         self._phrases[node.id] = fresh | {name: phrase for name, phrase in phrases.items() if name not in fresh}
         self.captions[node.id] = _first_phrases(self._phrases[node.id])
         return self.captions[node.id] if event.kind in BOOTS else _first_phrases(fresh)
+
+
+def _abridge(part: str, before: Parts) -> str:
+    """Leaves out the unchanged middle of a long list, so that its new items fit."""
+    if len(part) > LONGEST_LIST:
+        items = part.split(", ")
+        for known in range(len(items) - 1, 2, -1):
+            if any(old.split(", ")[:known] == items[:known] for old in before):
+                return ", ".join([items[0], "…", *items[known - 1 :]])
+    return part
 
 
 def _first_phrases(phrases: dict[str, str]) -> Parts:

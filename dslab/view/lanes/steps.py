@@ -21,6 +21,7 @@ class Message(NamedTuple):
         sent_event: the event at which its arrow begins; a duplicate has that of its original.
         faults: what has happened to it so far: "lie", "duplicate", "held", "delayed", "slow", "early" or "lost".
         faint: it is beside the point, and gets no label.
+        expected: it is lost to a fault that has already cost its link a message, so its label is plain.
     """
 
     id: int
@@ -32,6 +33,7 @@ class Message(NamedTuple):
     tint: int = 0
     faults: tuple[str, ...] = ()
     faint: bool = False
+    expected: bool = False
 
     @property
     def label(self) -> str:

@@ -81,13 +81,14 @@ def wrap(text: str, width: int, most_lines: int, bold: bool = False) -> tuple[st
 
 
 def wrap_parts(parts: Sequence[str], width: int, most_lines: int, bold: bool = False) -> tuple[str, ...]:
-    """Wraps the parts of a caption. Each begins a line, if there is more than one line and that takes no more."""
+    """Wraps the parts of a caption. Each begins a line, if that takes no more lines or a part would be torn."""
     running = wrap(", ".join(parts), width, most_lines, bold)
     if len(parts) < 2:
         return running
     pieces = [*(f"{part}," for part in parts[:-1]), parts[-1]]
     apart = tuple(line for piece in pieces for line in wrap(piece, width, most_lines, bold))
-    return apart if len(apart) <= len(running) else running
+    is_torn = not all(line.endswith(",") for line in running[:-1])
+    return apart if len(apart) <= (most_lines if is_torn else len(running)) else running
 
 
 def _fill(pieces: list[str], width: int, most_lines: int, bold: bool) -> list[str]:
