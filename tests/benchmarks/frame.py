@@ -3,6 +3,7 @@
 Raft runs on 5 and on 30 servers, through an election, a request and a partition. Each checkout exports its lab as a
 page. One Chromium plays the pages in turns, with the same steps of simulated time, and the CPU time of all its
 processes counts: script, layout and painting. Reported, not asserted.
+In the same way, this checkout plays two-phase commit and a duel of Paxos on lanes and on islands.
 
 Run: python tests/benchmarks/frame.py [--against COMMIT]
 """
@@ -29,6 +30,15 @@ import sys
 from dslab import Lab, at, raft
 schedule = [at(260, "request", command="x=1"), at(330, "partition", groups=[["n1", "n3"]])]
 Lab(raft.cluster(int(sys.argv[1])), schedule=schedule, start=150, until=900, speed=0.1).export_html(sys.argv[2])
+"""
+LABS_ON_LANES = {
+    "two-phase commit": "transfer.bank(), start=18, until=200, speed=0.008",
+    "Paxos duel": "paxos.cases.stage(), schedule=paxos.cases.duel(10).schedule, start=100, until=400, speed=0.02",
+}
+EXPORT_PICTURE = """
+import sys
+from dslab import Lab, paxos, transfer
+Lab({arguments}, picture=sys.argv[1]).export_html(sys.argv[2])
 """
 # Every frame seems to take a sixtieth of a second, so a slow machine draws the same pictures as a fast one.
 STEADY_CLOCK = """
@@ -69,10 +79,24 @@ def compare(browser: Browser, roots: list[Path], servers: int, rounds: int, fold
     for root, file in zip(roots, files, strict=True):
         call = [sys.executable, "-c", EXPORT, str(servers), str(file)]
         subprocess.run(call, cwd=root, env=os.environ | {"PYTHONPATH": str(root)}, check=True)
+    return play_in_turns(browser, files, rounds, "earlier_ms")
+
+
+def compare_pictures(browser: Browser, arguments: str, rounds: int, folder: Path) -> dict[str, object]:
+    """The figures for the lab with these arguments on lanes, beside the same lab on islands."""
+    files = [folder / "Lanes.html", folder / "Cluster.html"]
+    for file in files:
+        call = [sys.executable, "-c", EXPORT_PICTURE.format(arguments=arguments), file.stem, str(file)]
+        subprocess.run(call, cwd=ROOT, check=True)
+    return play_in_turns(browser, files, rounds, "islands_ms")
+
+
+def play_in_turns(browser: Browser, files: list[Path], rounds: int, peer: str) -> dict[str, object]:
+    """The medians of two pages and their ratio; `peer` names the figure of the second."""
     played = [[play(browser, file) for file in files] for _ in range(rounds)]
     now, then = (statistics.median(ms for ms, _ in runs) for runs in zip(*played, strict=True))
     events = [event for _, event in played[0]]
-    return {"ms": round(now, 2), "earlier_ms": round(then, 2), "ratio": round(now / then, 2), "events": events}
+    return {"ms": round(now, 2), peer: round(then, 2), "ratio": round(now / then, 2), "events": events}
 
 
 def main() -> None:
@@ -87,6 +111,8 @@ def main() -> None:
         roots = [ROOT, Path(unpack(options.against, folder))]
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-gpu"])
         found = {f"{size} servers": compare(browser, roots, size, options.rounds, Path(folder)) for size in SIZES}
+        for name, arguments in LABS_ON_LANES.items():
+            found[f"lanes, {name}"] = compare_pictures(browser, arguments, options.rounds, Path(folder))
         browser.close()
     print(json.dumps({"against": options.against, **found}))
 

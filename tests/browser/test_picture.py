@@ -1,4 +1,4 @@
-"""Random moments of the cluster picture: protocols, sizes, partitions, widths and themes, all drawn from a seed.
+"""Random moments of islands and lanes: protocols, sizes, faults, widths and themes, all drawn from a seed.
 
 To try many more by hand: PICTURE_SEEDS=300 python -m pytest -m slow tests/browser/test_picture.py
 """
@@ -12,12 +12,13 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from dslab import Lab, System
-from dslab.protocols import broadcast, bully, multi_paxos, mutual_exclusion, paxos, quorum, raft
+from dslab import Lab, System, simulate
+from dslab.protocols import broadcast, bully, multi_paxos, mutual_exclusion, paxos, quorum, raft, transfer
 from dslab.sim.case import at
 from dslab.view.scene import read, scene_at
 
 from .beside_python import show
+from .lanes import lane_faults, messages_on_show, seek
 
 SEEDS = range(int(os.environ.get("PICTURE_SEEDS", "7")))
 PROTOCOLS: list[Callable[[int], System]] = [
@@ -28,6 +29,15 @@ PROTOCOLS: list[Callable[[int], System]] = [
     multi_paxos.cluster,
     bully.cluster,
     broadcast.cluster,
+]
+ON_LANES: list[Callable[[], System]] = [  # of 2 to 7 nodes
+    lambda: bully.cluster(2),
+    transfer.bank,
+    lambda: mutual_exclusion.cluster(4),
+    lambda: quorum.cluster(3, clients=2),
+    lambda: raft.cluster(5),
+    lambda: quorum.cluster(5, clients=2),
+    lambda: paxos.cluster(3),
 ]
 PHONE = 390
 MOST_ON_A_PHONE = 7
@@ -77,7 +87,7 @@ def test_nothing_overlaps_and_each_side_has_its_island(page: Page, seed: int) ->
         schedule.append(at(dice.randint(2, 250), "partition", groups=sides))
     schedule.append(at(250, dice.choice(["crash", "pause"]), node=dice.choice(system.servers)))
     start = dice.randint(251, 600)
-    lab = Lab(system, seed=seed, schedule=schedule, start=start, until=start + 1)
+    lab = Lab(system, seed=seed, schedule=schedule, start=start, until=start + 1, picture="Cluster")
     page.set_viewport_size({"width": width, "height": 800 if width == PHONE else 650})
     page.emulate_media(color_scheme="dark" if seed % 2 else "light")
     show(page, lab)
@@ -87,6 +97,38 @@ def test_nothing_overlaps_and_each_side_has_its_island(page: Page, seed: int) ->
     scene = scene_at(read(lab.trace()), lab.cursor["event"])
     crowned = page.locator(".dslab-node:has(.ds-crown)").evaluate_all("all => all.map(node => node.dataset.node)")
     assert {node.id for node in scene.leaders()} == set(crowned)
+
+
+def lanes_with_faults(seed: int, dice: random.Random) -> Lab:
+    """A run in which a server stops and returns, the network is cut and healed, and messages are tampered with."""
+    system = ON_LANES[seed % len(ON_LANES)]()
+    victim, loner = dice.sample(system.servers, 2)
+    stop, go_on = dice.choice([("crash", "restart"), ("pause", "resume")])
+    schedule = [at(1, "request", client=client, command=f"x={i}") for i, client in enumerate(system.clients)]
+    schedule += [at(dice.randint(25, 90), stop, node=victim), at(dice.randint(91, 200), go_on, node=victim)]
+    schedule += [at(dice.randint(25, 150), "partition", groups=[[loner]]), at(dice.randint(151, 300), "heal")]
+    for verb in dice.sample(["drop", "hold", "duplicate"], 2):
+        message = dice.choice(simulate(system, seed=seed, schedule=schedule, until=400).messages[:8])
+        schedule.append(at(message.sent_us // 1000 + 1, verb, message=message.id))
+    return Lab(system, seed=seed, schedule=schedule, until=400, picture="Lanes")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_on_lanes_no_words_are_cut_or_covered_and_no_message_shows_early(page: Page, seed: int) -> None:
+    dice = random.Random(seed)
+    lab = lanes_with_faults(seed, dice)
+    trace = lab.trace()
+    width = [PHONE, 700, 934, 1200][seed % 4]
+    page.set_viewport_size({"width": width, "height": 800 if width == PHONE else 650})
+    page.emulate_media(color_scheme=dice.choice(["dark", "light"]))
+    show(page, lab)
+    for message in dice.choices(trace.messages, k=6):
+        event = seek(page, message.sent_us + dice.choice([0, 2000, 6000]))
+        assert lane_faults(page) == []
+        sent = {message.id for message in trace.messages if message.sent_event <= event}
+        ended = {past.message for past in trace.events[: event + 1] if past.kind in ("deliver", "drop")}
+        assert messages_on_show(page, "flying") == sent - ended
+        assert messages_on_show(page, "past") <= ended
 
 
 @pytest.mark.parametrize("motion", ["no-preference", "reduce"])

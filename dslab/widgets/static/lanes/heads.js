@@ -10,7 +10,7 @@ import { laneLines, laneLook } from "./shapes.js";
 /** @import { Frame, Side, StageSize } from "../stage/types.js" */
 /** @import { LaneFit } from "./types.js" */
 
-const LANE_HEAD = { scale: 0.68, crown: 46, tools: 37, smallTools: 26 };
+const LANE_HEAD = { scale: 0.68, crown: 50, tools: 38, smallTools: 26 };
 
 /** @typedef {ReturnType<typeof laneHeadRow>} HeadRow */
 

@@ -1,12 +1,12 @@
 // Lanes as a stage: the nodes stand in a row, and time runs down. Python lays the marks out; see view/lanes/.
 
 import { h, s, setAttrs } from "../shared/format.js";
-import { brokenSubject } from "../stage/captions.js";
 import { fix } from "../stage/geometry.js";
 import { clusterName, nodeView } from "../stage/glyphs.js";
 import { createNodeLayer } from "../stage/nodes.js";
 import { createPartitionTool } from "../stage/partition.js";
 import { sidesOfGroups } from "../stage/sides.js";
+import { contestedSubject } from "../stage/tints.js";
 import { besideValue, valueLine } from "../stage/values.js";
 import { fitLanes, laneLength } from "./fit.js";
 import { createLaneFoot } from "./foot.js";
@@ -136,7 +136,7 @@ function laneHeadView({ store, spec }, frame, { node, role }, blamed) {
     store.trace,
     spec,
     store.asking,
-    brokenSubject(store, frame.event),
+    contestedSubject(store, frame),
   );
   const chosen = besideValue(frame.nodes.get(node), store.beside);
   const more = [role, chosen && valueLine(chosen), blamed.includes(node) && "named by a broken property"];

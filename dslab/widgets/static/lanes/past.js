@@ -31,7 +31,7 @@ function laneMarkKey(mark) {
  */
 function settleLaneMark(el, mark, tip, stretch) {
   el.classList.add("is-new");
-  el.addEventListener("animationend", () => el.classList.remove("is-new"));
+  for (const end of ["animationend", "animationcancel"]) el.addEventListener(end, () => el.classList.remove("is-new"));
   if (tip && mark.kind === "label") {
     el.style.setProperty(
       "--ds-from",

@@ -7,6 +7,7 @@ import { laneLength } from "./fit.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { LaneFit } from "./types.js" */
 
+const SHEET_GROWTH = 2000; // px at a time, since a resized SVG is laid out and painted anew
 const SCROLL_SLACK = 3; // px by which the browser may round
 
 /**
@@ -16,27 +17,33 @@ const SCROLL_SLACK = 3; // px by which the browser may round
  */
 export function createLaneScroll({ doc, store, settings }, sheet, moved) {
   const name = "Messages so far. Left and right arrows choose one; up and down arrows scroll.";
+  const roll = h(doc, "div", { class: "ds-lane-roll" }, sheet);
   const el = h(
     doc,
     "div",
     { class: "ds-lane-window", role: "group", "aria-label": name, tabindex: "0", ...OWN_KEYS },
-    sheet,
+    roll,
   );
   let [top, end, zoom] = [0, 0, 1];
   let follows = true;
+  let pixel = 0;
+  const measuredPixel = () => (pixel ||= zoom * designPixel(el));
 
   /** @param {number} next */
   function moveTo(next) {
-    if (next || top) el.scrollTop = next * zoom * designPixel(el);
+    if (next || top) el.scrollTop = Math.ceil(next * measuredPixel());
     top = next;
   }
 
   /** @type {(fit: LaneFit, box: {top: number, height: number}, length: number) => void} */
   function resize(fit, box, length) {
     const height = Math.max(box.height, length);
-    const [width, from, high, long] = [fit.width, box.top, box.height, height].map((px) => laneLength(fit, px));
+    const paper = SHEET_GROWTH * Math.ceil(height / SHEET_GROWTH);
+    const [width, from, high, long] = [fit.width, box.top, box.height, paper].map((px) => laneLength(fit, px));
     setAttrs(el, { style: `top: ${from}; width: ${width}; height: ${high}` });
-    setAttrs(sheet, { viewBox: `0 0 ${fix(fit.width)} ${fix(height)}`, style: `width: ${width}; height: ${long}` });
+    setAttrs(sheet, { viewBox: `0 0 ${fix(fit.width)} ${paper}`, style: `width: ${width}; height: ${long}` });
+    setAttrs(roll, { style: `height: ${laneLength(fit, height)}` });
+    pixel = 0;
     [end, zoom] = [height - box.height, fit.zoom];
     const glides = store.playing && !settings.reducedMotion && top <= end && end - top < box.height / 2;
     if (!glides) moveTo(follows ? end : Math.min(top, end));
@@ -45,7 +52,7 @@ export function createLaneScroll({ doc, store, settings }, sheet, moved) {
   /** @param {number} easing the share of the way to the present that it goes now */
   function tick(easing) {
     if (!follows || top === end) return;
-    moveTo(Math.min(end, top + Math.max(1, easing * (end - top))));
+    moveTo(Math.min(end, top + Math.max(2, easing * (end - top))));
     moved();
   }
 
@@ -57,7 +64,7 @@ export function createLaneScroll({ doc, store, settings }, sheet, moved) {
   }
 
   el.addEventListener("scroll", () => {
-    const actual = el.scrollTop / (zoom * designPixel(el));
+    const actual = el.scrollTop / measuredPixel();
     if (!el.clientHeight || Math.abs(actual - top) < (follows ? SCROLL_SLACK : 0.1)) return;
     follows = actual > end - SCROLL_SLACK;
     top = follows ? end : actual;

@@ -136,14 +136,15 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     const now = doc.defaultView.performance.now();
     const easing = 1 - Math.exp((tickedAt - now) / SHEET_EASING_MS);
     tickedAt = now;
+    if (!isNewFrame) scroll.tick(easing); // before anything changes, or scrolling would force a layout
     const needed = flying.tick(us, easing) + SHEET_MARGIN;
     if (isNewFrame || needed > shown.length) {
       shown.length = Math.max(shown.length, needed);
       ground.draw(shown.fit, shown.event, shown.length, shown.box.height);
       scroll.resize(shown.fit, shown.box, shown.length);
+      if (isNewFrame) scroll.tick(easing);
       reveal();
     }
-    scroll.tick(easing);
   }
 
   listenToLaneMessages(scroll.el, { open: handlers.openMessage, walk });
