@@ -40,7 +40,7 @@ GLOSSARY = {
                     "A program that waits for messages and answers them. Labs draw it as a circle."),
     "term": Entry("{era}", "is shown as a number and a colour",
                   "A numbered period that begins with an election and has at most one leader.", "log"),
-    "tint": Entry("colour", "is the same for the same value, request or proposer"),
+    "tint": Entry("colour", "stands for one value, request or proposer"),
     "lock": Entry("lock", "marks who holds a lock, or believes so"),
     "client": Entry("client", "sends requests to the servers"),
     "crashed": Entry("crashed", "does nothing until it restarts"),
