@@ -548,7 +548,7 @@ class Reading(Writing):
 # %% name="quorum-play-abd" tags=["play"]
 case = quorum.cases.HALF_WRITTEN
 Lab(abd.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
-    properties=[linearizable()], title="The reader writes back")
+    properties=[linearizable()], picture="Cluster", title="The reader writes back")
 
 # %% [markdown] name="write-back-predict-task" tags=["predict"]
 # <details><summary>Answer</summary>
@@ -726,7 +726,7 @@ dslab.verify("quorum-repair", Repairing, dslab.quorum.steps.repairing, like=dsla
 
 # %% name="write-back-own" tags=["play"]
 Lab(quorum.steps.repairing(Repairing, 3, clients=3), schedule=quorum.cases.HALF_WRITTEN.schedule, until=800, start=233,
-    properties=[linearizable()], title="Your reads")
+    properties=[linearizable()], picture="Cluster", title="Your reads")
 
 # %% [markdown] name="write-back-own-answer" tags=["play"]
 # Your store is linearizable without a leader or an election. What can Raft do that it can't?

@@ -23,7 +23,8 @@ from dslab.protocols import chat
 #
 # ![](peers.svg)
 #
-# In this lab, a message needs 50 ms to arrive. This time is called its *latency*.
+# In this lab, a message needs 50 ms to arrive. This time is called its *latency*. A dotted line leads from each
+# travelling message to its receiver.
 #
 # 1. Ada's question "Lunch?" is on its way. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
 # 2. Watch the messages arrive, and compare the three windows.

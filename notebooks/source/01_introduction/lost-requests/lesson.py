@@ -23,6 +23,8 @@ from dslab.protocols.lost_requests import Reply
 # ![](counter.svg)
 #
 # In the lab, each computer has a vertical line, and time runs downwards. A message leaves an arrow between the lines.
+# The label "#1" marks the client's first request.
+#
 # Answer the question in the lab as if you were the client. Then press play to see what happened, before you read on.
 
 # %% name="lost-predict" tags=["predict"]
@@ -359,7 +361,8 @@ Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.case
 
 # %% [markdown] name="lost-without-task" tags=["notes"]
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on, and see the
-# same faults do no harm. An entry of the server's `table` holds the client, the request's number and the result.
+# same faults do no harm. *Inspect* shows the server's `table`. An entry holds the client, the request's number and the
+# result.
 
 # %% name="lost-without" tags=["notes"]
 show_without(lost_requests.theory.PROOF, "R6")

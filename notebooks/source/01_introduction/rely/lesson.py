@@ -50,7 +50,7 @@ Lab(broadcast.cluster(), schedule=faults, until=40, title="The sender fails")
 #
 # Here a crashed server never returns, which is the *crash-stop* model. In the *crash-recovery* model, it may restart
 # with its disk. A server can also keep running but leave out messages, which is called an *omission*. A *Byzantine*
-# server may do anything, even lie, and the lab marks it as "faulty". A server that never fails is *correct*.
+# server may do anything, even lie, and the lab marks it for you. A server that never fails is *correct*.
 #
 # ### When can the sender be sure?
 #
@@ -310,8 +310,8 @@ show_finding(broadcast.search(Relay, "crash"))
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on, and see
 # every line hold. With M2, the copies are only late, and with M3, n1 only crashes.
 #
-# A server's `deliveries` counts how often it has delivered. `told` lists the servers that it sends to, and `heard`
-# lists those that it has a copy from.
+# Under *Inspect*, a server's `deliveries` counts how often it has delivered. `told` lists the servers that it sends to,
+# and `heard` lists those that it has a copy from.
 
 # %% name="rely-without" tags=["notes"]
 show_without(broadcast.theory.PROOF, "R2")

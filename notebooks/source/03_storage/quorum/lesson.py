@@ -32,7 +32,8 @@ Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), see
 # ### Let the client remember
 #
 # Each write gets a version, such as `[2, "n1"]`. It consists of a counter and the name of the replica that the client
-# asked. The higher counter is newer, and the name decides if the counters are equal.
+# asked. The higher counter is newer, and the name decides if the counters are equal. The lab's messages show only the
+# counter, as in `v2`.
 #
 # Now each request of c2 includes the newest version that c2 has seen. So n3 can tell that it is behind. Press play.
 # What happens to the second read?
@@ -40,7 +41,8 @@ Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), see
 # %% name="sessions-play" tags=["play"] done=["end"]
 case = quorum.cases.BOUNCING
 Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
-    properties=[linearizable(consistency="monotonic reads")], title="The client remembers its version")
+    properties=[linearizable(consistency="monotonic reads")], picture="Cluster",
+    title="The client remembers its version")
 
 # %% [markdown] name="quorum-explain" tags=["explain"]
 # <details><summary>Answer</summary>
@@ -58,7 +60,7 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 #
 # To help all clients, the replica that receives a request can wait for other replicas. There are N replicas. A write is
 # finished when W of them have stored it. A read waits for R answers and takes the newest. In both cases, the replica
-# that received the request counts itself, too.
+# that received the request counts itself, too. The lab shows its count as `acks` for a write, and `heard` for a read.
 #
 # Below, N is 3, and c1 writes `x=5` at n1. As soon as c1 has its reply, c2 reads at n3. Play the run with values from 1
 # to 3 for `R` and `W`. With which pairs does c2 get the old value 3? If it does, the lab reports that the run is not
