@@ -59,7 +59,7 @@ def expect_picture(page, name):
 
 
 def blamed(page):
-    return set(page.locator("[data-mark=blamed]").evaluate_all("all => all.map(ring => ring.dataset.of)"))
+    return set(page.locator(".dslab-node:has(.ds-blame)").evaluate_all("all => all.map(node => node.dataset.node)"))
 
 
 def test_a_dropped_decision_stays_in_the_picture_and_the_accounts_are_marked(page):

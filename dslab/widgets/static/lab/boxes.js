@@ -1,6 +1,6 @@
 // Gives the frame its sizes, and has the stage and the time line drawn for the boxes that the style sheet then gives them.
 
-import { presentedLaneWidth } from "../lanes/fit.js";
+import { legibleLaneWidth } from "../lanes/fit.js";
 import { designPixel, rememberedLayout } from "../shared/host.js";
 import { frameSizes } from "./fitting.js";
 import { wantedLanes } from "./pictures.js";
@@ -66,7 +66,7 @@ export function createBoxes(
   function widthForLanes() {
     const lanes = isForBackRow() && wantedLanes(store);
     if (!lanes || store.viewAsked || tabs.shown() !== tabs.home || words.some((el) => el.offsetWidth)) return 0;
-    const width = presentedLaneWidth(lanes) + 2; // boxes are rounded
+    const width = legibleLaneWidth(lanes, true) + 2; // boxes are rounded
     return width + SLIM_COLUMN <= room.width ? width : 0;
   }
 
@@ -102,7 +102,8 @@ export function createBoxes(
     if (under) under.view.el.hidden = height < UNDER_STAGE_FROM_PX || tabs.shown() === under.tab;
     const taken = (under?.view.el.offsetHeight ?? 0) / designPixel(root);
     const box = { width: Math.floor(width), height: Math.floor(height - taken) };
-    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting, legible: isForBackRow() };
+    const legible = isForBackRow() || (room.mode !== "small" && ["broad", "whole"].includes(tabs.need()));
+    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting, legible };
     for (const stage of stages()) if (isNew(stage, size)) stage.relayout(size);
   }
 

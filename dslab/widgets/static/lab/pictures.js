@@ -1,6 +1,6 @@
 // The stage of a lab: its own picture (the cluster diagram or the key ring), or lanes. Only one is in the page.
 
-import { presentedLaneWidth } from "../lanes/fit.js";
+import { legibleLaneWidth } from "../lanes/fit.js";
 import { createLaneStage } from "../lanes/lanestage.js";
 import { h, setAttrs } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
@@ -73,7 +73,7 @@ export function createPictures(ctx, handlers) {
     frame = next;
     store.unfiltered &&= shown.drafting() || standsAtDisagreement(store);
     layout = wantedLanes(store);
-    if (layout && size.legible && size.width < presentedLaneWidth(layout)) layout = null;
+    if (layout && size.legible && size.width < legibleLaneWidth(layout, size.bare)) layout = null;
     if (layout) lanes ??= createLaneStage(ctx, handlers, () => layout);
     const wanted = layout ? lanes : own;
     if (wanted === shown) shown.update(frame);
@@ -102,8 +102,7 @@ export function createPictures(ctx, handlers) {
     Object.assign(store, { picture: name, unfiltered: name !== "Lanes", viewAsked: false });
     if (name !== "Lanes") own.pictures?.show(name);
     ctx.showTab("cluster");
-    if (wantedLanes(store) && !layout)
-      ctx.notice("In presenter mode, lanes need more room. Close what stands beside them.");
+    if (wantedLanes(store) && !layout) ctx.notice("Lanes need more room. Close the view or question beside them.");
     if (!spec.pictures || !ctx.isLive()) return;
     const reply = await ctx.query("picture", { name });
     if (!reply.ok) ctx.notice(reply.error);

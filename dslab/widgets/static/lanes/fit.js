@@ -5,7 +5,7 @@ import { boldWidth, labelWidth } from "../stage/labelboxes.js";
 /** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
 
 export const LANE_LINE = 13; // px of a line of text
-const LANE_ZOOM = { least: 0.58, large: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
+const LANE_ZOOM = { least: 0.52, legible: 0.7, large: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
 const LANES_GROW_FROM = 450; // px of height
 const FEW_LANES = 3;
 const LEAST_LANE_PITCH = 56;
@@ -54,11 +54,12 @@ function leastLaneWidth(layout) {
 }
 
 /**
- * The width from which the back row can read these lanes in presenter mode.
+ * The width from which these lanes can be read at a desk, or in presenter mode from the back row.
  * @param {LaneLayout} layout
+ * @param {boolean} isPresented
  */
-export function presentedLaneWidth(layout) {
-  return Math.ceil(LANE_ZOOM.large * leastLaneWidth(layout));
+export function legibleLaneWidth(layout, isPresented) {
+  return Math.ceil((isPresented ? LANE_ZOOM.large : LANE_ZOOM.legible) * leastLaneWidth(layout));
 }
 
 /**

@@ -23,7 +23,8 @@ export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { mes
   for (const flight of layout.flights) {
     if (flight.e > event || !routine.delete(flight.m)) continue;
     const change = flight.changes?.findLast(({ e }) => e <= event);
-    flights.push({ ...flight, ...change, x1: flight.x1 * stretch, x2: flight.x2 * stretch });
+    const style = layout.about ? "faint" : flight.style; // what has not arrived cannot have caused a disagreement
+    flights.push({ ...flight, ...change, style, x1: flight.x1 * stretch, x2: flight.x2 * stretch });
   }
   // Of a broadcast, the longest way gets the top row, so that the arrows fan out without crossing.
   flights.sort((a, b) => a.y1 - b.y1 || Math.abs(b.x2 - b.x1) - Math.abs(a.x2 - a.x1));

@@ -1,4 +1,4 @@
-// What stays above the lanes: where the nodes stand, their roles, the state that has scrolled away, and who is to blame.
+// What stays above the lanes: where the nodes stand, their roles, and the state that has scrolled away.
 
 import { s } from "../shared/format.js";
 import { NODE, fix } from "../stage/geometry.js";
@@ -6,7 +6,7 @@ import { cutToWidth } from "../stage/labelboxes.js";
 import { besideValue, valueLine } from "../stage/values.js";
 import { LANE_LINE, laneTextWidth } from "./fit.js";
 import { laneLines, laneLook } from "./shapes.js";
-/** @import { Context, Store } from "../shared/context.js" */
+/** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Side, StageSize } from "../stage/types.js" */
 /** @import { LaneFit } from "./types.js" */
 
@@ -42,17 +42,6 @@ export function laneHeadRow({ xOf, zoom, width, height }, { guided, bare }, spec
 }
 
 /**
- * The nodes that the properties broken so far name. While a question is open, nobody is judged.
- * @param {Store} store
- * @param {number} event
- * @returns {string[]}
- */
-export function blamedNodes({ asking, branch }, event) {
-  const broken = (branch.verdicts ?? []).filter((verdict) => verdict.status === "violated" && verdict.event <= event);
-  return asking ? [] : [...new Set(broken.flatMap(({ nodes }) => nodes ?? []))];
-}
-
-/**
  * A group that is built anew only when what it shows has changed.
  * @param {Document} doc
  * @param {string} name its class
@@ -73,17 +62,17 @@ function keptLaneGroup(doc, name) {
 
 /** @param {Context} ctx */
 export function createHeadLayer({ doc, store, spec }) {
-  const groups = ["ds-preview", "ds-lane-blame", "ds-lane-words", "ds-lane-words ds-lane-recalls"].map((name) =>
+  const groups = ["ds-preview", "ds-lane-words", "ds-lane-words ds-lane-recalls"].map((name) =>
     keptLaneGroup(doc, name),
   );
-  const [sides, blame, titles, recalls] = groups;
+  const [sides, titles, recalls] = groups;
   let bottom = 0;
 
   /**
    * Returns the height at which the lanes begin.
-   * @type {(fit: LaneFit, row: HeadRow, frame: Frame, blamed: string[]) => number}
+   * @type {(fit: LaneFit, row: HeadRow, frame: Frame) => number}
    */
-  function draw({ layout, xOf, stretch }, row, frame, blamed) {
+  function draw({ layout, xOf, stretch }, row, frame) {
     const beside = store.beside === spec.beside ? null : store.beside; // the cell's own choice stands on the lanes
     const words = layout.lanes.map(({ node, role }) => {
       const chosen = besideValue(frame.nodes.get(node), beside);
@@ -97,10 +86,6 @@ export function createHeadLayer({ doc, store, spec }) {
       s(doc, "text", { x: layout.gutter / 2, y: fix(row.bottom - 4), class: "ds-lane-time" }, "ms"),
       ...words.flatMap(({ x, lines }) => laneLines(doc, lines, x, row.bottom - 1)),
     ]);
-    const ring = { cy: fix(row.y), r: fix((NODE.focus - 1) * row.scale), "data-mark": "blamed" };
-    blame.show(row, blamed, () =>
-      blamed.map((id) => s(doc, "circle", { ...ring, cx: fix(xOf.get(id)), "data-of": id })),
-    );
     const rows = [layout.lanes.some(({ role }) => role), beside].filter(Boolean);
     bottom = row.bottom + rows.length * LANE_LINE;
     return bottom;
@@ -116,7 +101,17 @@ export function createHeadLayer({ doc, store, spec }) {
           "data-of": node,
           "data-outdated": isOutdated,
         };
-        return s(doc, "g", attributes, laneLines(doc, lines, xOf.get(node), bottom));
+        return s(
+          doc,
+          "g",
+          attributes,
+          laneLines(
+            doc,
+            isOutdated && !fault && lines.length === 1 ? ["earlier:", ...lines] : lines,
+            xOf.get(node),
+            bottom,
+          ),
+        );
       }),
     ]);
   }

@@ -10,7 +10,7 @@ import { contestedSubject } from "../stage/tints.js";
 import { besideValue, valueLine } from "../stage/values.js";
 import { fitLanes, laneLength } from "./fit.js";
 import { createLaneFoot } from "./foot.js";
-import { blamedNodes, createHeadLayer, laneHeadRow } from "./heads.js";
+import { createHeadLayer, laneHeadRow } from "./heads.js";
 import { createLaneSheet } from "./sheet.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
@@ -24,7 +24,7 @@ import { createLaneSheet } from "./sheet.js";
  */
 export function createLaneStage(ctx, handlers, shownLayout) {
   const { doc, store, spec } = ctx;
-  const partition = createPartitionTool(ctx, handlers, draw);
+  const partition = createPartitionTool(ctx, handlers, drawNodes);
   const nodes = createNodeLayer(ctx, {
     choose: (id) => (partition.active() ? partition.assign(id) : handlers.openNode(id)),
     enterIsTaken: partition.byKey,
@@ -43,7 +43,8 @@ export function createLaneStage(ctx, handlers, shownLayout) {
   function change(changes) {
     Object.assign(state, changes);
     if (changes.size) fit = null;
-    draw();
+    if (changes.size || changes.frame) draw();
+    else drawNodes();
   }
 
   function refit() {
@@ -58,13 +59,20 @@ export function createLaneStage(ctx, handlers, shownLayout) {
   }
 
   function draw() {
-    const { size, frame, layout, pending, previewed } = state;
+    const { size, frame, layout } = state;
     if (!frame || !size) return;
     if (fit?.layout !== layout) refit();
-    const blamed = blamedNodes(store, frame.event).filter((id) => fit.xOf.has(id));
+    drawNodes();
+    const top = heads.draw(fit, row, frame);
+    sheet.draw(fit, frame, { top, height: fit.height - top - foot.height(fit, frame.event) });
+  }
+
+  function drawNodes() {
+    const { frame, layout, pending, previewed } = state;
+    if (!fit) return;
     const views = new Map();
     for (const lane of layout.lanes) {
-      const view = partition.withDraft(laneHeadView(ctx, frame, lane, blamed));
+      const view = partition.withDraft(laneHeadView(ctx, frame, lane));
       views.set(lane.node, { ...view, id: lane.name }); // the disc bears the shortened name
     }
     const groups = (partition.active() && partition.groups()) || previewed;
@@ -72,8 +80,6 @@ export function createLaneStage(ctx, handlers, shownLayout) {
     setAttrs(svg, { "aria-label": `${clusterName(frame)}, on lanes` });
     nodes.draw({ frame, layout: row, views, named: new Set() }, pending?.node);
     heads.preview(fit, row, groups ? sidesOfGroups(groups, spec) : []);
-    const top = heads.draw(fit, row, frame, blamed);
-    sheet.draw(fit, frame, { top, height: fit.height - top - foot.height(fit, frame.event) });
     nodes.drawTimers(store.cursor.time_us);
   }
 
@@ -84,7 +90,7 @@ export function createLaneStage(ctx, handlers, shownLayout) {
     for (const item of fit.layout.recalls) {
       if (item.e > event) break;
       if (item.y < above) latest.set(item.node, item);
-      else if (latest.has(item.node)) latest.set(item.node, { ...latest.get(item.node), isOutdated: true });
+      else if (latest.has(item.node)) latest.set(item.node, comparedRecall(latest.get(item.node), item));
     }
     foot.draw(fit, event, latest.get(null)?.lines ?? []);
     latest.delete(null);
@@ -123,23 +129,25 @@ export function createLaneStage(ctx, handlers, shownLayout) {
 }
 
 /**
+ * A recall that knows whether a later one of its node has dropped any part of it.
+ * @param {LaneLayout["recalls"][0]} recall
+ * @param {LaneLayout["recalls"][0]} later
+ */
+function comparedRecall(recall, later) {
+  const [before, after] = [recall, later].map(({ lines }) => lines.join(" ").split(", "));
+  return { ...recall, isOutdated: before.some((part) => !after.includes(part)) };
+}
+
+/**
  * A node's view, whose name tells a screen reader what stands around its head.
  * @param {Context} ctx
  * @param {Frame} frame
  * @param {{node: string, role: string}} lane
- * @param {string[]} blamed
  */
-function laneHeadView({ store, spec }, frame, { node, role }, blamed) {
-  const view = nodeView(
-    frame.nodes.get(node),
-    frame,
-    store.trace,
-    spec,
-    store.asking,
-    contestedSubject(store, frame),
-  );
+function laneHeadView({ store, spec }, frame, { node, role }) {
+  const view = nodeView(frame.nodes.get(node), frame, store.trace, spec, store.asking, contestedSubject(store, frame));
   const chosen = besideValue(frame.nodes.get(node), store.beside);
-  const more = [role, chosen && valueLine(chosen), blamed.includes(node) && "named by a broken property"];
+  const more = [role, chosen && valueLine(chosen)];
   return {
     ...view,
     group: null,

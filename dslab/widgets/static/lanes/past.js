@@ -8,6 +8,7 @@ import { LANE_SHAPES } from "./shapes.js";
 /** @import { Point } from "../stage/types.js" */
 /** @import { LaneFit, LaneMark, LaneSight } from "./types.js" */
 
+const MOST_MARKS_WITH_MOTION = 80; // among more, an animation repaints too much
 const DRAWN_BEYOND_SIGHT = 200; // px, since the browser scrolls before it tells
 
 /** @type {WeakMap<LaneMark, string>} */
@@ -71,7 +72,7 @@ export function createLanePast({ doc, store, settings }, tipOf) {
   function add(mark, fit) {
     const el = LANE_SHAPES[mark.kind](doc, mark, fit);
     if (mark.kind === "arrow") el.setAttribute("aria-label", pastMessageName(store.trace, mark, fit));
-    if (store.playing && mark.e > last.event && !settings.reducedMotion)
+    if (store.playing && mark.e > last.event && !settings.reducedMotion && drawn.size < MOST_MARKS_WITH_MOTION)
       settleLaneMark(el, mark, tipOf(mark.m), fit.stretch);
     (mark.kind === "arrow" || mark.kind === "rule" ? arrows : words).append(el);
     drawn.set(laneMarkKey(mark), { mark, el });

@@ -12,6 +12,7 @@ import { createLaneScroll } from "./scroll.js";
 
 const RECALL_ROOM = 2 * LANE_LINE + 3; // px of a scrolled window that the heads take
 const SHEET_MARGIN = 6;
+const SHEET_FEED = 0.25; // of a window, by which a long run scrolls ahead, so that it mostly stands still
 const SHEET_EASING_MS = 70;
 
 /**
@@ -139,7 +140,8 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     if (!isNewFrame) scroll.tick(easing); // before anything changes, or scrolling would force a layout
     const needed = flying.tick(us, easing) + SHEET_MARGIN;
     if (isNewFrame || needed > shown.length) {
-      shown.length = Math.max(shown.length, needed);
+      const isLong = store.playing > 0 && needed > 2 * shown.box.height;
+      if (needed > shown.length) shown.length = needed + (isLong ? SHEET_FEED * shown.box.height : 0);
       ground.draw(shown.fit, shown.event, shown.length, shown.box.height);
       scroll.resize(shown.fit, shown.box, shown.length);
       if (isNewFrame) scroll.tick(easing);

@@ -18,7 +18,7 @@ const SMALL_MARKS = {        // the path for each class
   partition: { "ds-small-island ds-tint-1": "M-7 -8a5 8 0 1 0 .01 0", "ds-small-island ds-tint-2": "M7 -8a5 8 0 1 0 .01 0" }, match: { "ds-seg is-on": SMALL_TRIANGLE }, next: { "ds-seg": SMALL_TRIANGLE },
   lane: { "ds-lane-line": SMALL_LANE }, stopped: { "ds-lane-down": SMALL_LANE }, waits: { "ds-lane-waits": SMALL_LANE },
   flying: { "ds-lane-chip": "M-11 -6H6l5 6-5 6H-11z" }, arrived: { "ds-lane-shaft": SMALL_ARROW }, lie: { "ds-lane-shaft is-forged": SMALL_ARROW },
-  state: { "ds-small-state": SMALL_BOX }, fault: { "ds-pill": SMALL_BOX }, blamed: { "ds-small-blame": SMALL_RING },
+  state: { "ds-small-state": SMALL_BOX }, fault: { "ds-pill": SMALL_BOX }, blamed: { "ds-blame": SMALL_RING },
   apart: { "ds-small-island ds-tint-1": "M-8 -11H8V11H-8z", "ds-lane-line": SMALL_LANE },
 };
 

@@ -57,7 +57,7 @@ export interface StageSize {
   guided?: boolean;
   /** With small tools, as in presenter mode, or none. */
   bare?: boolean;
-  /** Lanes that the back row could not read at this width give way to the lab's own picture. */
+  /** Lanes that could not be read at this width give way to the lab's own picture. */
   legible?: boolean;
   /** ring or rows */
   shape?: string;
