@@ -259,6 +259,13 @@ def test_every_verb_that_is_a_fault_has_a_case():
     assert set(VERB_TABLE) - {action["do"] for _, schedule in FAULTS for action in schedule} == {"request", "load_dice"}
 
 
+def test_no_message_is_early_where_only_the_schedule_delivers():
+    system = System(echo.Server, nodes=1, clients=1, network=Network(latency=86_400_000))
+    schedule = [at(10, "request", command="hi"), at(20, "deliver", message=0)]
+    texts = texts_of(packed(simulate(system, seed=1, schedule=schedule, until=30)))
+    assert "hi" in texts and "early: hi" not in texts
+
+
 def test_an_action_without_effect_leaves_no_mark():
     idle = [at(0, "link", **LINK, latency=10), at(1, "restart", node="n1"), at(2, "drop", message=7)]
     assert texts_of(packed(asked(*idle))) == texts_of(packed(asked()))

@@ -17,6 +17,7 @@ class Eager(Server):
     """Treats its first copy as a broadcast of its own. It notes its deliveries, whom it has told, and who told it."""
 
     shows = ("news", "told", "deliveries", "heard")
+    caption = ("has “{news}”, deliveries: {deliveries}", "no news")
 
     def on_start(self) -> None:
         super().on_start()

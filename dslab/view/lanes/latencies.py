@@ -8,6 +8,8 @@ from dslab.sim import Event, Network, Trace
 from dslab.sim.network import Exponential, LogNormal, latency_range_us
 from dslab.sim.topology import covers
 
+TRIGGER_US = 5_000_000  # a timer or a message that is farther off only waits for a schedule, and is never early
+
 
 class Latencies:
     """Follows the changes of links. Usual is what the system's network does, or without it the default network."""
@@ -15,6 +17,7 @@ class Latencies:
     def __init__(self, trace: Trace) -> None:
         network = trace.source.network if trace.source else Network()
         self._lowest_us, self._highest_us = _bounds_us(network.latency)
+        self.waits_for_schedule = self._lowest_us >= TRIGGER_US  # as in a run that `explore` has found
         self._slow: dict[tuple[str, str], bool] = {}  # by the ends of a change, the latest last
 
     def change_link(self, event: Event) -> bool:

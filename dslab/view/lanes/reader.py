@@ -12,7 +12,7 @@ from dslab.view.colours import ISLANDS
 from dslab.view.scene import STATUS, Reading, Scene, ignored, services_of
 from dslab.view.tints import Tints
 
-from .latencies import Latencies
+from .latencies import TRIGGER_US, Latencies
 from .phrases import message_phrase, network_fault, node_fault, partition_sides, value_phrase
 from .states import States
 from .steps import Lane, Message, SpanChange, Step
@@ -20,7 +20,6 @@ from .text import one_line
 
 NETWORK_CHANGES = ("partition", "heal", "cut", "mend", "link")
 MESSAGE_FAULTS = {"hold": "held", "release": "delayed", "delay": "delayed", "deliver_now": "early"}
-TRIGGER_US = 5_000_000  # a timer that is farther off only waits for a schedule to fire it, and is never early
 SPAN_OF_STATUS = {"crashed": "down", "paused": "paused", "absent": "absent"}
 
 
@@ -101,7 +100,8 @@ class StepReader:
         if event.kind in NETWORK_CHANGES and event.node is None:
             self._change_network(event, step)
         elif event.kind in MESSAGE_FAULTS and "message" in detail:
-            self._disturb(detail["message"], MESSAGE_FAULTS[event.kind], step)
+            if event.kind != "deliver_now" or not self._latencies.waits_for_schedule:
+                self._disturb(detail["message"], MESSAGE_FAULTS[event.kind], step)
         elif event.kind == "delay_next":
             self._delay_next(event, step)
         elif step.node is not None:

@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.view.captions import FIELD, Wording
 from dslab.view.scene import NodeScene, changed_state
 
-from .phrases import field_phrase, is_simple
+from .phrases import field_phrase, is_simple, value_phrase
 from .text import one_line
 
 MOST_FIELDS = 2
@@ -39,7 +39,7 @@ class States:
         if declared is None:
             return () if is_client else self._undeclared_news(event, node, changed)
         if self._beside is not None and self._beside in node.state and not self._names_field(node.id, self._beside):
-            declared = [*declared, field_phrase(self._beside, node.state[self._beside])]
+            declared = [*declared, f"{self._beside}: {value_phrase(node.state[self._beside])}"]
         parts = tuple(filter(None, map(one_line, declared)))
         key = node.id, self._wording.with_subject(node.id, node.state, subject).get("$")
         before = self._parts.get(key, ())
