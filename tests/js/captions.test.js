@@ -43,3 +43,10 @@ test("messages that travel together on one link stand above each other", () => {
     [100, 121, 142, 100],
   );
 });
+
+test("in a crowd, messages stay on their links", () => {
+  const way = { ux: 1, shore: null };
+  const flights = Array.from({ length: 20 }, (_, k) => ({ k, x: 100, y: 100, label: "x?", width: 40, way }));
+  stackCompanions(flights, { messages: { from: () => "n1", to: () => "n2" } }, { height: 400 });
+  assert.ok(flights.every(({ y }) => y === 100));
+});
