@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import doctest
 import io
+import json
 import re
 import runpy
 from contextlib import redirect_stdout
@@ -65,7 +66,7 @@ def test_the_captioned_replicas_say_what_the_page_quotes(tmp_path):
 
 def test_the_racing_writers_open_on_lanes_in_two_colours(tmp_path):
     lab = run(TINTED, tmp_path)["shown"]
-    lanes = lab.branches[0]["lanes"]
+    lanes = json.loads(lab.branches[0]["lanes"]["json"])
     assert [lane["node"] for lane in lanes["lanes"]] == ["Ada", "n1", "Ben"]
     assert {flight["tint"] for flight in lanes["flights"]} == {1, 2}
 

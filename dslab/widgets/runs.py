@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence
@@ -193,7 +194,7 @@ class Run:
         """Lays the run out as lanes, once. They hold no verdict."""
         if beside not in self._lanes:
             declared = wording(self.trace, self._properties.system)
-            self._lanes[beside] = pack_lanes(self.reading, declared, beside=beside)
+            self._lanes[beside] = _as_text(pack_lanes(self.reading, declared, beside=beside))
         return self._lanes[beside]
 
     @cached_property
@@ -204,7 +205,7 @@ class Run:
         for event, violation in latest.values():
             declared = wording(self.trace, self._properties.system)
             if lanes := pack_disagreement(self.trace, declared, event, violation):
-                return {"event": event, "lanes": lanes}
+                return {"event": event, "lanes": _as_text(lanes)}
         return None
 
     @cached_property
@@ -526,6 +527,11 @@ class Once(Runs):
         if branch.parent or tuple(branch.actions) != earlier or branch.until > first.until:
             raise ScheduleError(f"{REAL_TIME}; for another run, give Lab(...) a schedule with your actions")
         return run if branch.until == first.until else super().of(branch)   # the beginning, behind a prediction
+
+
+def _as_text(lanes: dict[str, Any]) -> dict[str, str]:
+    """Lanes travel as one text, or ipywidgets would search every mark of every branch for buffers at each click."""
+    return {"json": json.dumps(lanes, separators=(",", ":"))}
 
 
 def _apart(trace: Trace) -> Trace:

@@ -414,8 +414,8 @@ def flood(count, loss=0):
 
 @pytest.mark.parametrize("loss", [0, 1])
 def test_the_search_for_room_is_linear(loss, monkeypatch):
-    searches, touches = [], space._touches
-    monkeypatch.setattr(space, "_touches", lambda *arguments: searches.append(1) or touches(*arguments))
+    searches, overlap = [], space._overlap
+    monkeypatch.setattr(space, "_overlap", lambda *arguments: searches.append(1) or overlap(*arguments))
     packed(flood(100, loss))
     for_a_hundred = len(searches)
     searches.clear()

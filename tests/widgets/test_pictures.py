@@ -52,7 +52,7 @@ def two_liars(**more):
 
 
 def arrows(branch):
-    return {mark["m"] for mark in branch["lanes"]["marks"] if mark["kind"] == "arrow"}
+    return {mark["m"] for mark in json.loads(branch["lanes"]["json"])["marks"] if mark["kind"] == "arrow"}
 
 
 def exported(lab):

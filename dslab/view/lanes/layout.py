@@ -82,6 +82,15 @@ class Layout:
         return Head(node=lane.node, name=name, x=self.x[lane.node], client=lane.client, role=role)
 
     def _add(self, step: Step) -> None:
+        is_drawn = step.arrival or step.fault or step.remark or step.news or step.spans
+        if is_drawn or step.flying or not self.now:
+            self._draw(step)
+        else:  # as with most events among heartbeats
+            self._origins.append(max(self._y, self._floors.get(step.node or "", 0)))
+            self.now.append(self.now[-1])
+        self.steps.append(step)
+
+    def _draw(self, step: Step) -> None:
         if step.arrival and step.arrival.lost:
             self._add_loss(step, step.arrival)
         elif step.node is None:
@@ -95,7 +104,6 @@ class Layout:
         self.flights.name_targets(step.event, self._y)
         present = max(self._y, self.space.bottom) + (TIP_ROOM if self.flights.flying else 8)
         self.now.append(max(present, self.now[-1]) if self.now else present)
-        self.steps.append(step)
 
     # ---- steps
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections import defaultdict, deque
 from collections.abc import Sequence
 from functools import lru_cache
@@ -72,7 +73,7 @@ class Space:
     """The room between `left` and `right`, with lanes at these x. `bottom` is the lowest point taken."""
 
     def __init__(self, left: int, right: int, lanes: Sequence[int]) -> None:
-        self.left, self.right, self.lanes = left, right, lanes
+        self.left, self.right, self.lanes = left, right, sorted(lanes)
         self.bottom = 0
         self.arrows: deque[Segment] = deque(maxlen=RECENT_ARROWS)
         self._texts: defaultdict[int, list[Box]] = defaultdict(list)
@@ -91,15 +92,17 @@ class Space:
         self.bottom = max(self.bottom, box.bottom)
 
     def covers_text(self, box: Box) -> bool:
-        return _touches(box, self._texts)
+        return _overlap(box, self._texts) > 0
 
     def is_free(self, box: Box) -> bool:
-        return not _touches(box, self._texts) and not _touches(box, self._tips)
+        return not _overlap(box, self._texts) and not _overlap(box, self._tips)
 
     def first_free(self, x: int, top: int, plate: Plate) -> Box:
         """Returns the highest free box on x that is not above `top`."""
-        while not self.is_free(box := self.box_at(x, top, plate)):
-            top += 2
+        box = self.box_at(x, top, plate)
+        while depth := _overlap(box, self._texts) or _overlap(box, self._tips):
+            top += depth + depth % 2
+            box = self.box_at(x, top, plate)
         return box
 
     def place_label(self, plate: Plate, arrow: Segment, near_tip: bool = False) -> Box | None:
@@ -113,10 +116,12 @@ class Space:
             box = self.box_at(x2 - (x2 - x1) * back, y2 - (y2 - y1) * back - plate.height / 2, plate)
             hides_tip = box.left - 9 < x2 < box.right + 9 and box.bottom > y2 - 7
             hides_origin = box.left - 4 < x1 < box.right + 4 and box.top < y1 + 3
-            if hides_tip or hides_origin or box.top < 0 or not self.is_free(box):
+            if hides_tip or hides_origin or box.top < 0:
                 continue
-            cost = 2 * sum(other.crosses(box) for other in others)
-            cost += sum(box.left < x < box.right for x in self.lanes)
+            cost = bisect_left(self.lanes, box.right) - bisect_right(self.lanes, box.left)
+            if (best and cost >= least) or not self.is_free(box):
+                continue
+            cost += 2 * sum(other.crosses(box) for other in others)
             if not cost:
                 return box
             if best is None or cost < least:
@@ -124,10 +129,11 @@ class Space:
         return best
 
 
-def _touches(box: Box, bands: dict[int, list[Box]]) -> bool:
+def _overlap(box: Box, bands: dict[int, list[Box]]) -> int:
+    """Returns how far a box must move down to clear the first one that it touches; 0 if it touches none."""
     left, top, right, bottom = box
     for band in range(top // BAND, bottom // BAND + 1):
         for other_left, other_top, other_right, other_bottom in bands.get(band, ()):
             if top <= other_bottom and other_top <= bottom and left < other_right + 2 and other_left < right + 2:
-                return True
-    return False
+                return other_bottom - top + 1
+    return 0

@@ -5,6 +5,7 @@ import { createLaneStage } from "../lanes/lanestage.js";
 import { h, setAttrs } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { createStage } from "../stage/stage.js";
+/** @import { LaneLayout } from "../lanes/types.js" */
 /** @import { Context, Store } from "../shared/context.js" */
 /** @import { Frame, Stage, StageHandlers, StageSize } from "../stage/types.js" */
 
@@ -36,14 +37,20 @@ function standsAtDisagreement({ branch: { disagreement, verdicts }, cursor, trac
   );
 }
 
+/** @type {WeakMap<{json: string}, LaneLayout>} */
+const parsedLanes = new WeakMap();
+
 /**
  * The layout of the lanes that belong on the stage now, if any do.
  * @param {Store} store
- * @returns {import("../lanes/types.js").LaneLayout | undefined}
+ * @returns {LaneLayout | undefined}
  */
 export function wantedLanes(store) {
-  if (!store.unfiltered && standsAtDisagreement(store)) return store.branch.disagreement.lanes;
-  return store.picture === "Lanes" ? store.branch.lanes : undefined;
+  const isFiltered = !store.unfiltered && standsAtDisagreement(store);
+  const { lanes } = isFiltered ? store.branch.disagreement : store.branch;
+  if (!lanes || !(isFiltered || store.picture === "Lanes")) return undefined;
+  if (!parsedLanes.has(lanes)) parsedLanes.set(lanes, JSON.parse(lanes.json));
+  return parsedLanes.get(lanes);
 }
 
 /**
@@ -79,6 +86,7 @@ export function createPictures(ctx, handlers) {
     if (wanted === shown) shown.update(frame);
     else replaceWith(wanted);
     setAttrs(el, { "data-picture": nameOnShow() });
+    el.parentElement?.classList.toggle("has-lanes", shown !== own);
   }
 
   /** @param {Stage} next */

@@ -14,7 +14,7 @@ import { createHeadLayer, laneHeadRow } from "./heads.js";
 import { createLaneSheet } from "./sheet.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
-/** @import { LaneLayout } from "./types.js" */
+/** @import { LaneFit, LaneLayout } from "./types.js" */
 
 /**
  * @param {Context} ctx
@@ -48,7 +48,9 @@ export function createLaneStage(ctx, handlers, shownLayout) {
   }
 
   function refit() {
+    const before = fit;
     fit = fitLanes(state.layout, state.size);
+    if (before && lanePlacesKey(before) === lanePlacesKey(fit)) return; // as after most actions
     row = laneHeadRow(fit, state.size, spec);
     setAttrs(svg, {
       viewBox: `0 0 ${fix(fit.width)} ${fix(fit.height)}`,
@@ -127,6 +129,9 @@ export function createLaneStage(ctx, handlers, shownLayout) {
     draftGroups: partition.groups,
   };
 }
+
+/** @type {(fit: LaneFit) => string} */
+const lanePlacesKey = ({ zoom, width, xOf }) => JSON.stringify([zoom, width, ...xOf]);
 
 /**
  * A recall that knows whether a later one of its node has dropped any part of it.

@@ -29,10 +29,14 @@ export function createLaneScroll({ doc, store, settings }, sheet, moved) {
   let pixel = 0;
   const measuredPixel = () => (pixel ||= zoom * designPixel(el));
 
+  function applyPlace() {
+    el.scrollTop = Math.ceil(top * measuredPixel());
+  }
+
   /** @param {number} next */
   function moveTo(next) {
-    if (next || top) el.scrollTop = Math.ceil(next * measuredPixel());
     top = next;
+    applyPlace();
   }
 
   /** @type {(fit: LaneFit, box: {top: number, height: number}, length: number) => void} */
@@ -46,7 +50,9 @@ export function createLaneScroll({ doc, store, settings }, sheet, moved) {
     pixel = 0;
     [end, zoom] = [height - box.height, fit.zoom];
     const glides = store.playing && !settings.reducedMotion && top <= end && end - top < box.height / 2;
-    if (!glides) moveTo(follows ? end : Math.min(top, end));
+    if (glides || !(top || end)) return;
+    top = follows ? end : Math.min(top, end);
+    doc.defaultView.queueMicrotask(applyPlace); // once the whole lab is drawn, so that it is laid out only once
   }
 
   /** @param {number} easing the share of the way to the present that it goes now */

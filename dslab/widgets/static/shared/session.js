@@ -49,10 +49,10 @@ function listenTo(model, handlers) {
   return () => Object.entries(handlers).forEach(([event, handler]) => model.off?.(event, handler));
 }
 
-/** Whether the model has anything to draw that it did not have at the last `read()`. Digests are not drawn. */
+/** Whether the model has anything to draw that it did not have at the last `read()`. Digests are not drawn, and lanes follow from the rest. */
 function newsOf(model) {
   const look = () => [model.get("spec"), JSON.stringify([
-    model.get("prediction"), model.get("feedback"), model.get("branches").map((branch) => ({ ...branch, digest: null })),
+    model.get("prediction"), model.get("feedback"), model.get("branches").map((branch) => ({ ...branch, digest: null, lanes: Boolean(branch.lanes) })),
   ]), ...Object.values(model.get("chunks"))];
   let known = [];
   return { read: () => { known = look(); }, any: () => look().some((value, i) => !sameBytes(value, known[i])) };
