@@ -149,6 +149,22 @@ def test_a_finger_scrolls_opens_a_message_and_picks_a_side(browser):
         assert any(["a2"] in action.get("groups", []) for action in actions(page, lab))
 
 
+@pytest.mark.parametrize("gesture", ["click", "tap", "key"])
+def test_the_note_of_a_cut_opens_its_link(browser, gesture):
+    with browser.new_context(viewport=SIZE, has_touch=gesture == "tap", reduced_motion="reduce") as context:
+        page, lab = context.new_page(), bank(schedule=[at(43, "cut", source="n3", target="n2")])
+        show(page, lab)
+        note = page.get_by_role("button", name="cut n3 → n2: show this link")
+        if gesture == "key":
+            page.locator(".ds-lane-window").press("Tab")
+            page.keyboard.press("Enter")
+            expect(note).to_be_focused()
+        else:
+            getattr(note, gesture)()
+        page.locator(".ds-lk[tabindex='0']").press("Enter")
+        assert actions(page, lab)[-1] == {"do": "mend", "source": "n3", "target": "n2"}
+
+
 def test_a_long_run_scrolls_under_its_heads_and_leaves_the_wheel_to_the_page_at_its_end(page):
     show(page, duel())
     page.evaluate("document.body.style.height = '3000px'")
@@ -173,6 +189,15 @@ def test_a_long_run_scrolls_under_its_heads_and_leaves_the_wheel_to_the_page_at_
     page.wait_for_function(f"el => !({AT_PRESENT})(el)", arg=window.element_handle())
 
 
+def test_lanes_keep_their_place_when_a_notebook_takes_them_out_of_the_page(page):
+    show(page, duel())
+    page.locator(".dslab-lab").evaluate(
+        f"async lab => {{ const cell = lab.parentNode; await {PAINTED}; lab.remove(); await {PAINTED}; "
+        f"cell.append(lab); await {PAINTED}; }}"
+    )
+    assert page.locator(".ds-lane-window").evaluate(AT_PRESENT)
+
+
 @pytest.mark.parametrize("motion", ["no-preference", "reduce"])
 def test_play_follows_the_present_and_animates_only_if_motion_is_welcome(page, motion):
     page.emulate_media(reduced_motion=motion)
@@ -185,6 +210,14 @@ def test_play_follows_the_present_and_animates_only_if_motion_is_welcome(page, m
     assert window.evaluate(AT_PRESENT)
     assert lane_faults(page) == []
     assert page.evaluate("Boolean(window.animated)") == (motion != "reduce")
+
+
+def test_a_guide_can_open_on_lanes(page):
+    show(page, Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE, picture="Lanes"))
+    expect_picture(page, "Lanes")
+    for server in ("n1", "n2", "n3"):
+        page.locator(f".dslab-node[data-node={server}]").click(trial=True)
+    assert lane_faults(page) == []
 
 
 def test_runs_with_different_futures_look_alike(page):

@@ -3,6 +3,7 @@
 import { lineName, s } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
 import { laneMarkExtent } from "./fit.js";
+import { linkOfLaneMark, makeLinkButton } from "./links.js";
 import { LANE_SHAPES } from "./shapes.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Point } from "../stage/types.js" */
@@ -61,7 +62,9 @@ function pastMessageName({ messages }, { m, style }, { layout }) {
  * @param {Context} ctx
  * @param {(k: number) => Point | undefined} tipOf where a message was last drawn in flight
  */
-export function createLanePast({ doc, store, settings }, tipOf) {
+export function createLanePast(ctx, tipOf) {
+  const { doc, store, settings } = ctx;
+  const links = s(doc, "g", { class: "ds-lane-words" });
   const arrows = s(doc, "g", {});
   const words = s(doc, "g", { class: "ds-lane-words", "aria-hidden": "true" });
   /** @type {Map<string, {mark: LaneMark, el: SVGElement}>} */
@@ -74,19 +77,25 @@ export function createLanePast({ doc, store, settings }, tipOf) {
     if (mark.kind === "arrow") el.setAttribute("aria-label", pastMessageName(store.trace, mark, fit));
     if (store.playing && mark.e > last.event && !settings.reducedMotion && drawn.size < MOST_MARKS_WITH_MOTION)
       settleLaneMark(el, mark, tipOf(mark.m), fit.stretch);
-    (mark.kind === "arrow" || mark.kind === "rule" ? arrows : words).append(el);
+    const link = linkOfLaneMark(ctx, mark);
+    if (link) makeLinkButton(ctx, el, mark, link);
+    const layer = mark.kind === "arrow" || mark.kind === "rule" ? arrows : words;
+    (link ? links : layer).append(el);
     drawn.set(laneMarkKey(mark), { mark, el });
   }
 
   /** @type {(fit: LaneFit, event: number, sight: LaneSight) => void} */
   function draw(fit, event, sight) {
     const chosen = store.selection?.kind === "message" ? store.selection.id : -1;
+    const { activeElement } = doc;
+    const focused = [...drawn.keys()].find((key) => drawn.get(key).el === activeElement);
     const wanted = new Map();
     for (const mark of fit.layout.marks) {
       if (mark.e > event) break;
       const { top, bottom } = laneMarkExtent(mark);
       const isNear = bottom > sight.top - DRAWN_BEYOND_SIGHT && top < sight.bottom + DRAWN_BEYOND_SIGHT;
-      if (isNear || mark.m === chosen) wanted.set(laneMarkKey(mark), mark);
+      if (isNear || mark.m === chosen || (focused && laneMarkKey(mark) === focused))
+        wanted.set(laneMarkKey(mark), mark);
     }
     for (const [key, { el }] of drawn) {
       if (wanted.has(key) && fit.stretch === last.stretch) continue;
@@ -94,6 +103,7 @@ export function createLanePast({ doc, store, settings }, tipOf) {
       drawn.delete(key);
     }
     for (const [key, mark] of wanted) if (!drawn.has(key)) add(mark, fit);
+    drawn.get(focused)?.el.focus({ preventScroll: true }); // at another width, it is a new element
     for (const { mark, el } of drawn.values()) {
       const { top, bottom } = laneMarkExtent(mark);
       el.classList.toggle("is-selected", mark.m === chosen);
@@ -102,5 +112,5 @@ export function createLanePast({ doc, store, settings }, tipOf) {
     last = { stretch: fit.stretch, event };
   }
 
-  return { arrows, words, draw };
+  return { arrows, words, links, draw };
 }

@@ -81,6 +81,7 @@ export function createLaneSheet(ctx, handlers, scrolled) {
     flying.trails,
     past.arrows,
     past.words,
+    past.links,
     flying.chips,
   );
   const scroll = createLaneScroll(ctx, svg, reveal);
