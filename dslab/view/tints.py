@@ -65,7 +65,7 @@ class Tints:
         records = iter(run.messages)
         record = next(records, None)
         for event in run.events:
-            if event.node in self._wording.tints and changed_state(event):
+            if event.node and event.node in self._wording.tints and changed_state(event):
                 scene.apply(event)
                 yield self._node_value(event.node, scene.nodes[event.node].state)
             while record and (record.sent_event or 0) <= event.id:
