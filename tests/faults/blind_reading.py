@@ -32,7 +32,7 @@ from tests.browser.conftest import CHROMIUM, FLAGS
 from tests.readme_picture import DRAWN
 
 NOTEBOOK = {"width": 934, "height": 523}  # what JupyterLab leaves of 1366 x 650
-ATTEMPTS = 12  # searches for each protocol
+ATTEMPTS = 40  # searches for each protocol
 EVENTS = 40_000  # for each search
 FRESH_READS = "A read returns the latest acknowledged write, or a newer one."
 
