@@ -44,8 +44,8 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 # ### A second proposer
 #
 # Now a second proposer, p2, wants the value w. Two links are cut: p1 can't reach a3, and p2 can't reach a1. When the
-# lab opens, p1 has already finished, but p2 does not know that. Each proposer's ballots have one colour, whatever
-# their value. Answer the question, and then press play.
+# lab opens, p1 has already finished, but p2 does not know that. Each proposer has a colour. A promise that reports a
+# value has the colour of the proposer that this value came from. Answer the question, and then press play.
 
 # %% name="paxos-predict-own-mind" tags=["predict"]
 case = paxos.cases.OWN_MIND
