@@ -11,7 +11,7 @@ function election({ quorums = {}, asking = false, groups = null, cut = cutBetwee
   const state = modelState(electionRun());
   const spec = { ...state.spec, quorums, labels, fields: { n1: ["votes"] } };
   const trace = assembleTrace(state.branches, { A: decodeChunk(state.chunks.A) }, "A", spec);
-  const ctx = { doc: new JSDOM().window.document, spec, store: { trace, asking, cursor: { event: trace.eventAt(us), time_us: us } }, settings: {}, uid: (name) => name };
+  const ctx = { doc: new JSDOM().window.document, spec, store: { trace, asking, branch: state.branches[0], cursor: { event: trace.eventAt(us), time_us: us } }, settings: {}, uid: (name) => name };
   const stage = createStage(ctx, { drafted() {}, focused() {} });
   stage.relayout({ width: 640, height: 435 });
   stage.update({ ...trace.frameAt(trace.eventAt(us), us), groups, cut });
