@@ -22,6 +22,7 @@ from dslab import (
     at,
     check_trace,
     echo,
+    lost_requests,
     message,
     paxos,
     pbft,
@@ -445,3 +446,10 @@ def test_a_saved_picture_ends_at_the_violation_and_becomes_a_png():
     assert png_of(svg).startswith(b"\x89PNG")
     asking = storyboard(read(trace), asking=True, picture="Lanes", violations=[(verdict.event, verdict.violation)])
     assert "c1 has an answer" not in asking.svg
+
+
+def test_a_retry_stands_below_the_loss_that_caused_it():
+    lanes = packed(simulate(lost_requests.cluster(), seed=1, schedule=lost_requests.cases.NO_REPLY, until=500))
+    (cross,) = marks_of(lanes, "cross")
+    (timer,) = [note for note in marks_of(lanes, "note") if note["lines"] == ["timer: retry"]]
+    assert cross["y"] < timer["y"]

@@ -65,6 +65,7 @@ class Layout:
         self._origins: list[int] = []  # the y at which the messages of each event leave
         self._labelled: dict[tuple[object, ...], int] = {}  # where the last arrow of each fan ended
         self._last_arrival: dict[str, Message] = {}
+        self._last_loss: dict[str, int] = {}  # the y of the latest cross beside each lane
         self._open_spans: dict[tuple[str, str], Span] = {}
         self._last_time: Time | None = None
         self._fault_bottom = 0  # a much later time must not stand beside a node's fault
@@ -114,6 +115,8 @@ class Layout:
             y = max(y, self._last_time["y"] + TIME_HEIGHT, self._fault_bottom + TIME_HEIGHT // 2)
         if step.arrival:
             y = self._land(step, step.arrival, max(y, self._least_arrival_y(step.arrival)))
+        elif step.remark and step.sends and node in self._last_loss:  # a timer that sends, as for a retry
+            y = max(y, self._last_loss[node] + LATER)
         boxes = self._add_notes(step, node, y + 4 if step.arrival else y)
         if boxes and not step.arrival:
             y = boxes[0].top
@@ -152,12 +155,13 @@ class Layout:
         return boxes
 
     def _add_loss(self, step: Step, message: Message) -> None:
-        """Nobody notices a loss, so it pushes no later event down. But it must lie where its target is down."""
+        """Draws a loss, which pushes down only its target's retries. It must lie where its target is down."""
         if any((message.target, kind) in self._open_spans for kind in ("down", "absent")):
             y = self._land(step, message, max(self._y, self._floors[message.target] + 6))
             self._floors[message.target] = y
         else:
             y = self._land(step, message, max(self._y, self.space.bottom - 2 * FALL))
+            self._last_loss[message.target] = y
         self.recalls.add(step, y - FALL)
 
     def _add_network_change(self, step: Step) -> None:
