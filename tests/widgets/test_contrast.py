@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+from dslab.places import PACKAGE
+from dslab.view.colours import DARK, LIGHT, TERMS
 from dslab.widgets import bundle
 
 ANCHORS = {
@@ -76,3 +78,11 @@ def test_the_formula_is_that_of_wcag():
     """Known pairs: black on white is 21, and #767676 is the lightest grey that passes on white."""
     assert ratio((0, 0, 0), (255, 255, 255)) == pytest.approx(21)
     assert ratio(rgb("#767676"), (255, 255, 255)) == pytest.approx(4.54, abs=0.01)
+
+
+def test_a_saved_picture_gets_the_dark_tints_of_a_live_lab():
+    """The extension runs without Python, so it has its own copy of them."""
+    script = (PACKAGE / "widgets/labextensions/dslab/saved.js").read_text("utf-8")
+    in_the_dark = dict(re.findall(r'"(#\w{6})": "(#\w{6})"', script))
+    for number in range(1, len(TERMS) + 1):
+        assert tuple(in_the_dark.get(colour) for colour in LIGHT.tint(number)) == DARK.tint(number)

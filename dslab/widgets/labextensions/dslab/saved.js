@@ -38,7 +38,11 @@ body[data-jp-theme-light="false"] .dslab-saved img { color-scheme: dark; }`;
 // The picture's neutral colours (see dslab/view/svg.py) in a dark theme; those of the terms stay.
 const NEUTRAL = { "#ffffff": "#111317", "#23262b": "#dcdee2", "#5e6064": "#a6a8ac", "#7b7d80": "#85878b", "#e2e2e3": "#2d2f34",
   "#ebecec": "#23252a", "#b3261e": "#ff8f80" };
-const DARK = Object.entries(NEUTRAL).map(([light, dark]) =>
+// The line of a lane, and the ink and ground of each contested value; see `Theme.tint` in dslab/view/colours.py.
+const LANE_COLOURS = { "#c9cacb": "#434549", "#0063a0": "#62aef5", "#d6e8f3": "#0e2230", "#935600": "#f0b43c", "#fbf0d6": "#332913",
+  "#00704f": "#3fcfa0", "#d6efe9": "#0e2926", "#9a3a78": "#e8a0c8", "#f7eaf1": "#2f232e", "#256a86": "#9fdcf5",
+  "#e4f3fb": "#1c2d39", "#a83f00": "#ff9557", "#f8e5d6": "#301f13" };
+const DARK = Object.entries({ ...NEUTRAL, ...LANE_COLOURS }).map(([light, dark]) =>
   `[fill="${light}"]:not(text[fill="#ffffff"]) { fill: ${dark} } [stroke="${light}"] { stroke: ${dark} }`).join("\n");
 const THEMES = `<style>@media (prefers-color-scheme: dark) {
 ${DARK}
