@@ -7,7 +7,8 @@ from playwright.sync_api import Page
 # The box of a line is about a third higher than its letters.
 _FAULTS = """() => {
   const stage = document.querySelector(".ds-lane-stage"), view = stage.querySelector(".ds-lane-window");
-  const parts = ".ds-lane-words text, .ds-nf, .ds-emblem, .ds-bead, .ds-lane-foot:not(:empty), .ds-tools button";
+  const parts = ".ds-lane-words text, .ds-nf, .ds-emblem, .ds-bead, .ds-lane-cross, .ds-lane-foot:not(:empty), "
+    + ".ds-tools button";
   const all = [...stage.closest(".ds-stage-area").querySelectorAll(parts)]
     .map((el) => ({ el, box: el.getBoundingClientRect(), name: el.textContent || el.getAttribute("class") }))
     .filter(({ el, box }) => box.width && el.checkVisibility({ visibilityProperty: true }));
@@ -15,6 +16,7 @@ _FAULTS = """() => {
     && Math.min(a.bottom, b.bottom) > Math.max(a.top, b.top) + 3;
   const leaves = (a, b) => Math.max(b.left - a.left, a.right - b.right, b.top - a.top, a.bottom - b.bottom) > 1.5;
   const faults = all.flatMap((a, i) => all.slice(i + 1).filter((b) => meet(a.box, b.box))
+    .filter((b) => a.name !== "ds-lane-cross" || b.name !== a.name) // two lost arrows may end at one place
     .map((b) => `${a.name} meets ${b.name}`));
   for (const { el, box, name } of all) {
     const plate = el.matches("g:not(.ds-lane-words) > text") && el.parentNode.querySelector("rect, path");
@@ -31,7 +33,7 @@ _SEEK = """(us) => {
 
 
 def lane_faults(page: Page) -> list[str]:
-    """Returns each text, disc or bead that is cut or lies on another."""
+    """Returns each text, disc, bead or cross that is cut or lies on another."""
     return page.evaluate(_FAULTS)
 
 

@@ -310,3 +310,15 @@ def test_the_legend_explains_lanes_and_axe_finds_nothing(page, axe, theme):
     expect(page.locator(".ds-legend-list [data-word=island]")).to_be_hidden()
     page.add_script_tag(path=axe)
     assert axe_violations(page, ".dslab-lab") == []
+
+
+@pytest.mark.parametrize("width", [848, 934])
+def test_lanes_stay_beside_the_code_and_a_cross_covers_no_label(page, width):
+    page.set_viewport_size({**SIZE, "width": width})
+    lab = bank(tab="Code", schedule=[at(44, "drop", message=COMMIT_TO_N3)])
+    lab.seek(200)
+    show(page, lab)
+    answer(page, lab)
+    expect(page.locator(".ds-pictures")).to_have_attribute("data-picture", "Lanes")
+    expect(page.locator(".ds-lane-cross")).to_be_visible()
+    assert lane_faults(page) == []

@@ -10,6 +10,7 @@ const UNDER_STAGE_FROM_PX = 540; // from this height on, a view has room under t
 const MORE_LANES_FROM_PX = 600; // the height of a lab whose time line shows the most branches
 const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
 const SLIM_COLUMN = 130; // px that presented lanes leave to the sentence
+const BESIDE_CODE = { lanes: 402, leastCode: 440 }; // px; at this width, even the densest lanes are legible
 const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
 
 /**
@@ -70,13 +71,20 @@ export function createBoxes(
     return width + SLIM_COLUMN <= room.width ? width : 0;
   }
 
+  /** A failed check opens on its code, and its lanes must not give way to that. Otherwise 0. */
+  function widthBesideCode() {
+    if (room.presenting || store.picture !== "Lanes" || tabs.shown() !== "code") return 0;
+    return room.width >= BESIDE_CODE.lanes + BESIDE_CODE.leastCode ? BESIDE_CODE.lanes : 0;
+  }
+
   function relayout() {
     if (!room) return;
     const need = tabs.need();
     const widens = crowded && (need === "picture" || need === "table");
     const { labHeight, stacked, left: usual } = frameSizes(room, widens ? "words" : need);
-    const left = Math.max(usual, widthForLanes());
-    root.classList.toggle("has-slim-column", left > usual);
+    const presented = widthForLanes();
+    const left = Math.max(usual, presented, widthBesideCode());
+    root.classList.toggle("has-slim-column", presented > usual);
     for (const [name, px] of Object.entries({ left, height: labHeight, picture: stacked })) {
       root.style.setProperty(`--ds-${name}`, `${px / 13}em`);
     }

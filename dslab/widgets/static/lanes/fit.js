@@ -11,6 +11,7 @@ const FEW_LANES = 3;
 const LEAST_LANE_PITCH = 56;
 const NAME_PLATE_PADDING = 12;
 const LANE_SCROLLBAR = 10;
+const LOSS_CROSS = 8; // px of width and of height
 
 /** @type {(text: string) => number} */
 export const laneTextWidth = (text) => (11 / 12) * labelWidth(text);
@@ -25,7 +26,7 @@ export function laneMarkExtent({ kind, y, h, y1, y2 }) {
 }
 
 /**
- * The least factor for every x at which no words meet each other, the times or the edge.
+ * The least factor for every x at which no words meet each other, a cross, the times or the edge.
  * @param {LaneLayout} layout
  */
 function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
@@ -34,7 +35,10 @@ function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
   const namePlates = lanes.map(({ name }) => boldWidth(name) + NAME_PLATE_PADDING);
   const widestHead = Math.max(LEAST_LANE_PITCH, ...namePlates, ...[...headWords].map(laneTextWidth));
   let least = Math.max(widestHead / pitch, (gutter + widestHead / 2) / lanes[0].x);
-  const boxes = marks.filter(({ w }) => w).sort((a, b) => a.y - b.y);
+  const crosses = marks
+    .filter(({ kind }) => kind === "cross")
+    .map(({ x, y }) => ({ x, y: y - LOSS_CROSS / 2, w: LOSS_CROSS, h: LOSS_CROSS }));
+  const boxes = [...marks.filter(({ w }) => w), ...crosses].sort((a, b) => a.y - b.y);
   for (const [i, { x, y, w, h }] of boxes.entries()) {
     least = Math.max(least, (gutter + w / 2) / x, w / 2 / (width - x));
     for (let j = i + 1; j < boxes.length && boxes[j].y < y + h; j++) {
