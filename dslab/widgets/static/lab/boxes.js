@@ -10,7 +10,7 @@ const UNDER_STAGE_FROM_PX = 540; // from this height on, a view has room under t
 const MORE_LANES_FROM_PX = 600; // the height of a lab whose time line shows the most branches
 const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
 const SLIM_COLUMN = 130; // px that presented lanes leave to the sentence
-const BESIDE_CODE = { lanes: 402, leastCode: 440 }; // px; at this width, even the densest lanes are legible
+const BESIDE_CODE = { lanes: 402, leastCode: 440 }; // px; at this width, up to seven lanes are legible
 const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
 
 /**

@@ -37,11 +37,12 @@ function leastStretch({ width, gutter, pitch, lanes, marks, recalls }) {
   let least = Math.max(widestHead / pitch, (gutter + widestHead / 2) / lanes[0].x);
   const crosses = marks
     .filter(({ kind }) => kind === "cross")
-    .map(({ x, y }) => ({ x, y: y - LOSS_CROSS / 2, w: LOSS_CROSS, h: LOSS_CROSS }));
+    .map(({ kind, x, y }) => ({ kind, x, y: y - LOSS_CROSS / 2, w: LOSS_CROSS, h: LOSS_CROSS }));
   const boxes = [...marks.filter(({ w }) => w), ...crosses].sort((a, b) => a.y - b.y);
   for (const [i, { x, y, w, h }] of boxes.entries()) {
     least = Math.max(least, (gutter + w / 2) / x, w / 2 / (width - x));
     for (let j = i + 1; j < boxes.length && boxes[j].y < y + h; j++) {
+      if (boxes[i].kind === "cross" && boxes[j].kind === "cross") continue;
       least = Math.max(least, ((w + boxes[j].w) / 2 + 1) / Math.abs(x - boxes[j].x));
     }
   }
