@@ -474,5 +474,6 @@ def test_the_name_of_a_declaration_is_free_for_an_answer(remote, name, use):
 @pytest.mark.parametrize("name", NAMES)
 def test_an_answer_does_not_inherit_the_declarations_of_the_course(remote, name):
     text = SUBCLASS.replace("NAME", name)
-    there, here = (simulate(System(make(text, "Server"), 4), seed=1, until=50) for make in (remote, local))
+    # The local one comes first: as a set-up cell would, it loads the messages that the judge accepts.
+    here, there = (simulate(System(make(text, "Server"), 4), seed=1, until=50) for make in (local, remote))
     assert there.digest() == here.digest()
