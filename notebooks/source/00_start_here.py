@@ -7,7 +7,7 @@
 # Three [servers](#lab-server) have chosen a [leader](#lab-leader). Select the cell below, and run it with
 # <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
 
-# %% name="start-play" tags=["play"]
+# %% name="start-play" tags=["play"] fold="Lab: Your first lab"
 from dslab import Lab
 from dslab.protocols import raft
 

@@ -78,7 +78,7 @@ for line in sys.stdin:
 # 2. Go back to the start. Click n0 and choose *Crash*. Which client still gets replies?
 # 3. Remove `, file=sys.stderr` from the program, and run both cells again. What does the lab say?
 
-# %% name="programs-play" tags=["play"]
+# %% name="programs-play" tags=["play"] fold=true
 Lab(cluster(echo, "echo", nodes=2, rate=10, seconds=1), until=1_200, title="Echo", tab="Standard error")
 
 # %% [markdown] name="programs-play-answer" tags=["play"]
@@ -110,7 +110,7 @@ for line in sys.stdin:
         print("gives out", reply["id"], file=sys.stderr)
     print(json.dumps({"src": me, "dest": message["src"], "body": reply}), flush=True)
 
-# %% name="programs-predict" tags=["predict"]
+# %% name="programs-predict" tags=["predict"] fold=true
 Lab(cluster(counting, "unique-ids", nodes=2, rate=0), schedule=questions.RESTART, until=3_400,
     predict=Prediction(**questions.AFTER_RESTART), title="A restart")
 
@@ -240,7 +240,7 @@ dslab_lesson.judge_program("unique-ids", ids, [dslab_lesson.trials.random_ids(71
 # Run the cell when you have answered the exercise. Crash and restart your servers. Does the property *Unique ids* hold?
 # A red banner tells you if it breaks.
 
-# %% name="programs-own" tags=["experiment", "skip-needs-answer"]
+# %% name="programs-own" tags=["experiment", "skip-needs-answer"] fold=true
 Lab(cluster(ids, "unique-ids", rate=10, seconds=3), until=3_500, title="Your ids")
 
 # %% [markdown] name="programs-reading" tags=["reading"]
@@ -303,7 +303,7 @@ for message in map(json.loads, sys.stdin):
 # %% [markdown] name="gossip-predict-task" tags=["predict"]
 # c1 broadcasts 1, 2 and 3 through n0. Answer the question, and then press play.
 
-# %% name="gossip-predict" tags=["predict"]
+# %% name="gossip-predict" tags=["predict"] fold=true
 Lab(cluster(once, "broadcast", rate=0), schedule=questions.SHORT_SPLIT, until=2_800,
     predict=Prediction(**questions.AFTER_HEALING), title="A short partition")
 
@@ -316,7 +316,7 @@ Lab(cluster(once, "broadcast", rate=0), schedule=questions.SHORT_SPLIT, until=2_
 # 2. Go back to the first second, click one message between two servers, and choose *Drop*. What do the last reads show
 #    now?
 
-# %% name="gossip-break" tags=["play"]
+# %% name="gossip-break" tags=["play"] fold=true
 Lab(cluster(once, "broadcast", rate=8, seconds=1), until=11_200, title="No faults yet")
 
 # %% [markdown] name="gossip-break-answer" tags=["play"]
@@ -696,7 +696,7 @@ dslab_lesson.judge_program("broadcast-anyway", gossip, [
 #
 # </details>
 
-# %% name="gossip-own" tags=["experiment", "skip-needs-answer"]
+# %% name="gossip-own" tags=["experiment", "skip-needs-answer"] fold=true
 Lab(cluster(gossip, "broadcast", rate=5, seconds=3), until=13_200, title="Your broadcast")
 
 # %% [markdown] name="gossip-reading" tags=["reading"]

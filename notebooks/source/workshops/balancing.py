@@ -55,7 +55,7 @@ def at_random(loads, order):
 # is a waiting request. The bars at the bottom show how long the replies took. Half of them came within the time p50,
 # and 99% within p99. After the last request is sent, the headline gives the mean time of the whole run.
 
-# %% name="news-predict" tags=["predict"]
+# %% name="news-predict" tags=["predict"] fold="Chart: Old reports"
 show_policies(scenes.OLD_REPORTS, least_loaded, at_random, predict=Prediction(**questions.SHORTER_WAIT))
 
 # %% [markdown] name="news-break-task" tags=["play"]
@@ -135,7 +135,7 @@ dslab.judge_policy("pick-a-server", pick, dslab.balancing.steps.old_reports(seed
 # `at_random`, the mean time is always about 950 ms. How old may the reports be while your policy still does better?
 # If all servers are equally fast, a very old report says almost nothing about their queues.
 
-# %% name="news-own" tags=["play"]
+# %% name="news-own" tags=["play"] fold="Chart: Your policy"
 show_policies(scenes.OLD_REPORTS, least_loaded, pick)
 
 # %% [markdown] name="news-formula-task" tags=["experiment"]
@@ -210,7 +210,7 @@ def least_loaded(loads, order):
 # In the chart, A always picks the owner, and B picks the server with the lowest load. Each large dot is a waiting
 # request.
 
-# %% name="video-predict" tags=["predict"]
+# %% name="video-predict" tags=["predict"] fold="Chart: A popular video"
 show_policies(scenes.POPULAR_VIDEO, owner, least_loaded, predict=Prediction(**questions.QUEUES_ON_THE_RING))
 
 # %% [markdown] name="video-explain" tags=["explain"]
@@ -232,7 +232,7 @@ show_policies(scenes.POPULAR_VIDEO, owner, least_loaded, predict=Prediction(**qu
 # share of the requests. Move this slider and *Factor* until the mean time in B is above 500 ms. There are two different
 # ways.
 
-# %% name="video-break" tags=["play"]
+# %% name="video-break" tags=["play"] fold="Chart: Bounded loads"
 show_policies(scenes.BOUNDED_LOADS, owner, policies.first_with_room)
 
 # %% [markdown] name="video-break-answer" tags=["play"]
@@ -313,7 +313,7 @@ dslab.judge_calls("bound-the-load", bounded, dslab.balancing.steps.full_servers(
 # Now A uses `least_loaded`, and B uses your function. Compare their mean times and their cache misses in the chart's
 # sentence. Then make the video more popular, and see how B shares its requests among several servers.
 
-# %% name="video-own" tags=["play"]
+# %% name="video-own" tags=["play"] fold="Chart: Your balancer"
 show_policies(scenes.BOUNDED_LOADS, least_loaded, bounded)
 
 # %% [markdown] name="video-reading" tags=["reading"]
@@ -366,7 +366,7 @@ def deep(checks):
 # In the chart, a server that is "marked down" gets no new requests. The database is not drawn. It works for the first
 # second of the run, and the percentages include that second.
 
-# %% name="health-predict" tags=["predict"]
+# %% name="health-predict" tags=["predict"] fold="Chart: The database is down"
 show_policies(scenes.DATABASE_DOWN, shallow, deep, predict=Prediction(**questions.WHICH_REQUESTS_FAIL))
 
 # %% [markdown] name="health-break-task" tags=["play"]
@@ -379,7 +379,7 @@ show_policies(scenes.DATABASE_DOWN, shallow, deep, predict=Prediction(**question
 # requests, and they get stripes when their users give up. How many servers must lose the database before B is worse
 # than A?
 
-# %% name="health-break" tags=["play"]
+# %% name="health-break" tags=["play"] fold="Chart: Some servers lose the database"
 show_policies(scenes.SOME_CUT_OFF, shallow, deep)
 
 # %% [markdown] name="health-break-answer" tags=["play"]
@@ -457,7 +457,7 @@ dslab.judge_policy("keep-serving", usable, dslab.balancing.steps.lost_databases(
 # Now A uses `deep`, and B uses your function. Move *Without database* to 6 and *Crashed* to 1. Your shop can't take
 # orders any more, but it should still send its pages.
 
-# %% name="health-own" tags=["play"]
+# %% name="health-own" tags=["play"] fold="Chart: Your shop"
 show_policies(scenes.SOME_CUT_OFF, deep, usable)
 
 # %% [markdown] name="health-real-task" tags=["experiment"]

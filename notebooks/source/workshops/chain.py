@@ -48,7 +48,7 @@ from dslab.protocols.primary_backup import shortcut_questions, shortcuts, varian
 #    allowed?
 # 2. Play on. At 900 ms, n2 crashes, and c1 writes x=3. How does this write reach the tail?
 
-# %% name="chain-play" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x=3')"]
+# %% name="chain-play" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x=3')"] fold=true
 case = chain.cases.ON_ITS_WAY
 Lab(chain.cluster(3, clients=2, latency=10, disk=0), schedule=case.schedule, until=1_400, start=580,
     properties=[linearizable()], title="On its way to the tail")
@@ -248,7 +248,7 @@ dslab.judge_runs("repair-the-chain", dslab.protocols.chain.steps.server_with(rep
 #
 # Two writes are stuck at n2, which then crashes. Press play, and watch your n1 send the two writes to n3.
 
-# %% name="chain-own" tags=["play"]
+# %% name="chain-own" tags=["play"] fold=true
 own_repair = dslab.yours_or("repair", None)
 server = chain.steps.server_with(own_repair) if own_repair else chain.Server
 if own_repair is None:
@@ -295,7 +295,7 @@ from dslab.protocols.primary_backup import shortcut_questions, shortcuts, varian
 #
 # Below, x is 1. The primary n1 crashes, and c1 asks for x. Press play. What has to happen before c1 gets its reply?
 
-# %% name="primary-play" tags=["play"]
+# %% name="primary-play" tags=["play"] fold=true
 crash = [
     {"at": 300, "do": "request", "command": "x=1", "to": "n1"},
     {"at": 800, "do": "crash", "node": "n1"},
@@ -326,7 +326,7 @@ Lab(primary_backup.cluster(3, clients=2), schedule=crash, until=2_000, start=780
 # Our view service waits if both the primary and the backup are silent. The one in the next lab is less patient: it
 # chooses any server that is still running.
 
-# %% name="primary-predict" tags=["predict"] catalogue="T9"
+# %% name="primary-predict" tags=["predict"] catalogue="T9" fold=true
 impatient = primary_backup.cluster(3, service=shortcuts.PromotesAnyone, clients=2, latency=10, disk=0)
 Lab(impatient, schedule=shortcuts.two_crashes(800), until=2_200, start=790, properties=[linearizable()],
     predict=Prediction(**shortcut_questions.BOTH_CRASH), title="Both servers crash")

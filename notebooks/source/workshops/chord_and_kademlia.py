@@ -46,7 +46,7 @@ from dslab.protocols.identifiers import between
 # have switched off the repair of fingers (R12). A finger of n7 still names n5 for positions that now belong to n4. Then
 # a client asks n7 for the owner of one such position, 25.
 
-# %% name="fingers-predict" tags=["predict"]
+# %% name="fingers-predict" tags=["predict"] fold=true
 Lab(joining.with_old_fingers(), schedule=joining.three_join(lookup_at=5_900), until=6_200, start=5_890,
     predict=Prediction(**chord.questions.STALE_FINGERS), title="Old fingers")
 
@@ -170,7 +170,7 @@ dslab.verify("chord-closest", closest_preceding_node, dslab.chord.steps.routing,
 # These sixteen servers use your function. n1, at position 2, looks for the owner of 62. From successor to successor,
 # that would take 14 hops. Press play, and count the hops of your lookup in the tab *Lookup*.
 
-# %% name="fingers-own" tags=["play"]
+# %% name="fingers-own" tags=["play"] fold=true
 lookup = [{"at": 60, "do": "request", "command": "#62", "to": "n1"}]
 Lab(chord.steps.routing(closest_preceding_node, 16), schedule=lookup, until=400, start=58, tab="Lookup",
     title="Your lookups")
@@ -213,7 +213,7 @@ from dslab.protocols.identifiers import between
 # These steps are called *stabilization*, and the message of step 3 is `Notify`. The ring below has the positions 0 to
 # 63.
 
-# %% name="churn-predict" tags=["predict"]
+# %% name="churn-predict" tags=["predict"] fold=true
 join = [{"at": 300, "do": "join", "node": "n6", "to": "n3"}]
 Lab(chord.steps.stabilized(6, latency=10), schedule=join, until=1_500, start=290,
     predict=Prediction(**joining_questions.NEW_NEIGHBOUR), title="n6 joins")
@@ -231,7 +231,7 @@ Lab(chord.steps.stabilized(6, latency=10), schedule=join, until=1_500, start=290
 # In the next ring, n2, n3 and n4 are not there yet. Click n2, n3 or n4, and choose *Join*. Then let another server
 # *Leave*, and *Crash* a third. Which of these changes do the neighbours notice first?
 
-# %% name="chord-churn-play" tags=["play"]
+# %% name="chord-churn-play" tags=["play"] fold=true
 Lab(chord.steps.stabilized(8), seed=4, start=200, tab="Put and get", title="Coming and going")
 
 # %% [markdown] name="churn-break-task" tags=["play"]
@@ -404,7 +404,7 @@ dslab.verify("chord-stabilize", Mending, dslab.chord.steps.stabilizing, like=dsl
 # These servers run your class. n2, n3 and n4 join at the same moment, all between n1 and n5. Press play, and watch the
 # new servers sort themselves into the ring, although no server sees all of it.
 
-# %% name="churn-own" tags=["play"]
+# %% name="churn-own" tags=["play"] fold=true
 joins = [{"at": 300, "do": "join", "node": name, "to": "n6"} for name in ("n2", "n3", "n4")]
 Lab(chord.steps.stabilizing(Mending, 8), schedule=joins, until=5_000, start=290, title="Your ring")
 
@@ -444,7 +444,7 @@ from dslab.protocols.chord.failures import Ping
 #
 # The servers below take none of them.
 
-# %% name="chord-never-mends-play" tags=["predict"]
+# %% name="chord-never-mends-play" tags=["predict"] fold=true
 case = chord.cases.GONE_BETWEEN
 Lab(chord.cases.three(chord.variants.Chord2001), schedule=case.schedule, until=case.until, start=255,
     predict=Prediction(**joining_questions.DEAD_BETWEEN), title="The rules of 2001")
@@ -510,14 +510,14 @@ print(f"{result.owners} of {result.lookups} lookups found the owner, with {resul
 # That is close to half of log₂ 1,000, which is 5. The next figure shows the hops in rings of 8 to 8,192 servers. Each
 # time the ring doubles, a lookup needs about half a hop more.
 
-# %% name="chord-paths" tags=["experiment"]
+# %% name="chord-paths" tags=["experiment"] fold="Figure: The hops of a lookup"
 figure_paths()
 
 # %% [markdown] name="chord-failures-task" tags=["experiment"]
 # In the last experiment, up to half of 1,000 servers crash at once, and the lookups start before anything is repaired.
 # Each server has a list of 20 successors. The lines are our results, and the markers are those of Chord's authors.
 
-# %% name="chord-failures" tags=["experiment"]
+# %% name="chord-failures" tags=["experiment"] fold="Figure: Lookups after crashes"
 figure_failures()
 
 # %% [markdown] name="chord-failures-answer" tags=["experiment"]
@@ -660,7 +660,7 @@ dslab.judge_runs("find-the-missing-check", Checking, dslab.chord.checking, seeds
 # These servers take the other two precautions and run your check. As in the first lab, n2 joins and crashes. Press
 # play, and watch n3 forget n2 and accept n1.
 
-# %% name="chord-repairs-source" tags=["play"]
+# %% name="chord-repairs-source" tags=["play"] fold=true
 Lab(chord.cases.three(Checking), schedule=chord.cases.GONE_BETWEEN.schedule, until=4_000, start=255, title="Your check")
 
 # %% [markdown] name="mends-reading" tags=["reading"]
@@ -697,7 +697,7 @@ from dslab.protocols import kademlia
 # This operation is the *exclusive or* (XOR), which Python writes as `6 ^ 3`. Kademlia uses the result as the distance
 # between two positions. A key is stored on the servers that are nearest to it.
 
-# %% name="kademlia-predict" tags=["predict"]
+# %% name="kademlia-predict" tags=["predict"] fold=true
 case = kademlia.cases.NEAREST
 Lab(kademlia.cluster(6, bits=4, positions=(1, 4, 7, 10, 12, 15)), schedule=case.schedule, until=case.until, start=52,
     predict=Prediction(**kademlia.questions.NEAREST), title="Nearest to 8")
@@ -744,7 +744,7 @@ show_source(kademlia.Server.seen)
 # Below, k is 4, and n1 looks for the server nearest to 200. Press play and watch the questions. Then press
 # *Start over*, click n16, and choose *Crash*. Does the lookup stop while it waits for n16?
 
-# %% name="kademlia-play" tags=["play"]
+# %% name="kademlia-play" tags=["play"] fold=true
 lookup = [{"at": 50, "do": "request", "command": "#200", "to": "n1"}]
 Lab(kademlia.cluster(16, bits=8), seed=3, schedule=lookup, until=800, start=45, title="Sixteen servers")
 
@@ -791,7 +791,7 @@ lab
 # In a Chord ring of 16,384 servers, a lookup takes about 7 hops. The figure shows Kademlia with buckets of 1, 8 and 20
 # names. Guess the three numbers before you look.
 
-# %% name="kademlia-race" tags=["experiment"]
+# %% name="kademlia-race" tags=["experiment"] fold="Figure: Hops in Kademlia"
 figure_hops()
 
 # %% [markdown] name="kademlia-race-answer" tags=["experiment"]
@@ -897,7 +897,7 @@ dslab.judge_calls("nearest-nodes", nearest_to_ask, [
 #
 # These sixteen servers use your function, and n16 has crashed. Press play, and watch your lookup of 200 find n15.
 
-# %% name="kademlia-own" tags=["play"]
+# %% name="kademlia-own" tags=["play"] fold=true
 lab = Lab(kademlia.asking.led_by(nearest_to_ask, 16, bits=8), seed=3, until=800, start=45, title="Your lookup")
 lab.crash("n16", at=40)
 lab.request("#200", to="n1", at=50)

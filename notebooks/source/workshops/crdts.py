@@ -33,7 +33,7 @@ from dslab.protocols import crdt
 # The counter only grows, so a larger number looks like a newer one. In our first attempt, the state is one total, and
 # a merge keeps the larger of two totals. The request `inc 3` adds 3.
 
-# %% name="merging-predict-total" tags=["predict"]
+# %% name="merging-predict-total" tags=["predict"] fold=true
 Lab(crdt.cases.stage(server=crdt.variants.SingleTotal), schedule=crdt.cases.TWO_COUNT.schedule, until=200, start=55,
     beside="value", predict=Prediction(**crdt.questions.ONE_TOTAL), title="The larger total")
 
@@ -69,7 +69,7 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until
 # merges. It draws each state above the older states whose visitors it includes. Does the second copy change the
 # picture?
 
-# %% name="merging-play" tags=["play"]
+# %% name="merging-play" tags=["play"] fold=true
 Lab(crdt.cases.stage(crdt="g-counter"), schedule=crdt.cases.DELIVERED_TWICE.schedule, until=200, start=55,
     beside="value", tab="Merges", title="One number for each replica")
 
@@ -261,7 +261,7 @@ dslab.verify("crdt-counter", MyCounter, dslab.crdt.steps.counting, like=dslab.cr
 # These replicas use your class, and send their states about ten times a second. Press play until the diagram of merges
 # shows 8 for both. Then go back, click some messages, and choose *Drop* or *Twice*. Both should still reach 8.
 
-# %% name="merging-own" tags=["play"]
+# %% name="merging-own" tags=["play"] fold=true
 Lab(crdt.steps.counting(MyCounter, 2, clients=2, latency=10), schedule=crdt.cases.TWO_COUNT.schedule, until=600,
     tab="Merges", title="Your counter")
 
@@ -294,7 +294,7 @@ from dslab.protocols import crdt
 #
 # When the lab opens, both replicas have milk. Press *Request*, and send `remove milk` to n1. Is the milk gone?
 
-# %% name="list-break" tags=["play"]
+# %% name="list-break" tags=["play"] fold=true
 lab = Lab(crdt.cluster(2, server=crdt.variants.TakesOut, latency=10), until=600, beside="value", request="remove milk",
           title="The union")
 lab.request("add milk", to="n1", at=10)
@@ -317,7 +317,7 @@ lab
 # The list shows the elements that are in the first set but not in the second. This CRDT is called a *two-phase set*,
 # or *2P-set*.
 
-# %% name="merging-predict-again" tags=["predict"]
+# %% name="merging-predict-again" tags=["predict"] fold=true
 Lab(crdt.cases.stage(crdt="2p-set"), schedule=crdt.cases.ADDED_AGAIN.schedule, until=320, start=65, beside="value",
     predict=Prediction(**crdt.questions.BACK_AGAIN), title="Milk, no milk, milk")
 
@@ -340,7 +340,7 @@ Lab(crdt.cases.stage(crdt="2p-set"), schedule=crdt.cases.ADDED_AGAIN.schedule, u
 # In the lab, both replicas have milk. n2 adds milk again, while n1 adds bread and then removes milk. The removal is the
 # last of these changes. Press play, and see whether the removal wins.
 
-# %% name="merging-predict-or-set" tags=["play"]
+# %% name="merging-predict-or-set" tags=["play"] fold=true
 Lab(crdt.cases.stage(crdt="or-set"), schedule=crdt.cases.ADD_AND_REMOVE.schedule, until=490, start=195,
     beside="value", title="Add and remove at once")
 
@@ -562,7 +562,7 @@ dslab.verify("or-set", MySet, dslab.crdt.steps.sets, like=dslab.crdt.steps.or_se
 # *Request* to send `remove milk` to n1 and `add eggs` to n2. When both phones have answered, press *Heal*. In the
 # diagram of merges, both lists should end with only the eggs.
 
-# %% name="list-own" tags=["play"]
+# %% name="list-own" tags=["play"] fold=true
 lab = Lab(crdt.steps.sets(MySet, 2, latency=10), until=1_000, tab="Merges", request="remove milk",
           title="Your shopping list")
 lab.request("add milk", to="n1", at=10)
@@ -606,7 +606,7 @@ from dslab.protocols import crdt
 # We can build such a counter from two counters that only grow. One counts the deliveries, and the other counts the
 # sales. The stock is their difference. In the lab, `inc 1` is a delivery, and `dec 1` is a sale.
 
-# %% name="merging-predict-stock" tags=["predict"]
+# %% name="merging-predict-stock" tags=["predict"] fold=true
 Lab(crdt.cases.stage(server=crdt.variants.Sells), schedule=crdt.cases.BOTH_SELL.schedule, until=400, start=95,
     beside="value", predict=Prediction(**crdt.questions.LAST_ONE), title="The last one")
 
@@ -628,7 +628,7 @@ Lab(crdt.cases.stage(server=crdt.variants.Sells), schedule=crdt.cases.BOTH_SELL.
 # 1. Press play. Both replicas get an order. Which customer gets the bicycle?
 # 2. Now break it. Go back to 75 ms, click the message, and choose *Drop*. Which customer gets the bicycle this time?
 
-# %% name="merging-rights-play" tags=["play"] done=["answered('read') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('read')"]
+# %% name="merging-rights-play" tags=["play"] done=["answered('read') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('read')"] fold=true
 Lab(crdt.cases.stage(crdt="bounded-counter"), schedule=crdt.cases.RIGHT_GIVEN.schedule, until=400, start=75,
     beside="value", title="The right to sell")
 
@@ -650,11 +650,11 @@ Lab(crdt.cases.stage(crdt="bounded-counter"), schedule=crdt.cases.RIGHT_GIVEN.sc
 # The next two labs send operations and run them as soon as they arrive. In the first, a message arrives twice. In the
 # second, one link is slow. Play each lab, and find the replica that ends with a wrong value.
 
-# %% name="merging-predict-operation" tags=["play"]
+# %% name="merging-predict-operation" tags=["play"] fold=true
 Lab(crdt.cases.stage(server=crdt.variants.RunsAgain), schedule=crdt.cases.COUNTED_TWICE.schedule, until=200,
     beside="value", title="The same operation again")
 
-# %% name="merging-predict-early" tags=["play"]
+# %% name="merging-predict-early" tags=["play"] fold=true
 Lab(crdt.cases.stage(3, server=crdt.variants.RunsAtOnce), schedule=crdt.cases.REMOVED_BEFORE_ADDED.schedule,
     until=300, beside="value", title="Removed before it was added")
 
@@ -803,7 +803,7 @@ from dslab.protocols.crdt.shared_text import ByPosition, ByTag, at_once, editors
 # Our first editor sends the position and the letter to the other laptop. Every edit arrives exactly once, and in the
 # order in which it was typed.
 
-# %% name="text-predict" tags=["predict"]
+# %% name="text-predict" tags=["predict"] fold=true
 Lab(editors(ByPosition), schedule=at_once(["insert 1 h"], ["insert 3 s"]), until=160, start=60, beside="value",
     predict=Prediction(**crdt.questions.POSITIONS), title="Two edits at once")
 

@@ -38,7 +38,7 @@ from dslab.lessons.debugging.seats import CheckCard
 #
 # Answer the question, and then press play.
 
-# %% name="seats-predict" tags=["predict"]
+# %% name="seats-predict" tags=["predict"] fold=true
 Lab(seats.cluster(clients=1), schedule=[seats.slow_bank(0, 700), seats.book(0, "c1", "A")], until=900,
     predict=Prediction(**questions.SLOW_BANK), title="A slow bank")
 
@@ -196,7 +196,7 @@ from dslab.lessons.debugging.photos import Ready, Resize
 #
 # Answer the question, and then press play.
 
-# %% name="stuck-predict" tags=["predict"]
+# %% name="stuck-predict" tags=["predict"] fold=true
 Lab(photos.cluster(clients=1), schedule=[photos.upload(0, "c1", "cat")], until=800,
     predict=Prediction(**questions.STUCK), title="A photo waits")
 

@@ -180,7 +180,7 @@ dslab.judge_phi("phi-timeout", phi_timeout, seeds=builtins.range(7300, 7330))
 # slider *Threshold* to the lowest value that gives no false alarm in the whole minute. Does an equally fast fixed
 # timeout do as well?
 
-# %% name="phi-own" tags=["play"]
+# %% name="phi-own" tags=["play"] fold="Chart: Your detector"
 show_detector(phi_accrual.cases.busy_spell(), phi_accrual.detector(phi_timeout))
 
 # %% [markdown] name="phi-own-answer" tags=["play"]

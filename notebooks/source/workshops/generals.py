@@ -43,7 +43,7 @@ from dslab.protocols import generals, pbft
 #
 # The commander is n1. You can see who is faulty, but the generals can't. Press play. Can n2 know who lies?
 
-# %% name="generals-predict" tags=["play"]
+# %% name="generals-predict" tags=["play"] fold=true
 case = generals.cases.THREE_COMMANDER
 Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=18, title="Three generals")
 
@@ -51,7 +51,7 @@ Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.unti
 # n2 and n3 both found no majority and retreated. In the next run, the commander is correct and n3 lies. Press play, and
 # compare the messages that n2 receives.
 
-# %% name="generals-lieutenant" tags=["play"]
+# %% name="generals-lieutenant" tags=["play"] fold=true
 case = generals.cases.THREE_LIEUTENANT
 Lab(generals.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=18, title="Now n3 lies")
 
@@ -103,7 +103,7 @@ for f in 1, 2, 3, 4:
 # The next lab runs PBFT, whose servers can't forge each other's messages. Its primary n1 equivocates, and otherwise
 # follows the protocol. Answer the question, and then press play.
 
-# %% name="liars-predict-signed" tags=["predict"]
+# %% name="liars-predict-signed" tags=["predict"] fold=true
 case = pbft.cases.HALF_AND_HALF
 Lab(pbft.cluster(4, clients=2), seed=case.seed, schedule=case.schedule, until=case.until, start=25,
     predict=Prediction(**pbft.questions.SIGNED), title="Signed lies")

@@ -37,7 +37,7 @@ from dslab.protocols import quorum
 # In the next lab, a network partition separates n1 and n2 from n3 and n4. Then c1 asks n3 to write `b=1`. Press play.
 # Does c1's write succeed?
 
-# %% name="stand-in-strict" tags=["play"]
+# %% name="stand-in-strict" tags=["play"] fold=true
 case = quorum.cases.HOMES_CUT_OFF
 Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=190,
     picture="Cluster", title="Only replicas count")
@@ -60,7 +60,7 @@ Lab(quorum.handoff.cluster(4, clients=3), seed=case.seed, schedule=case.schedule
 # it takes the place of a replica. A quorum that may include stand-ins is called a *sloppy quorum*. The network
 # partition and the requests are the same as before.
 
-# %% name="quorum-predict-homes" tags=["predict"]
+# %% name="quorum-predict-homes" tags=["predict"] fold=true
 case = quorum.cases.HOMES_CUT_OFF
 Lab(quorum.handoff.cluster(4, server=quorum.handoff.Sloppy, clients=3), seed=case.seed, schedule=case.schedule,
     until=case.until, start=660, predict=Prediction(**quorum.questions.HOMES_CUT_OFF),
@@ -222,7 +222,7 @@ from dslab.protocols.quorum import workshop_cases, workshop_questions
 # The next store has N=3 replicas. With W=1, a replica confirms a write as soon as it has stored it, and the other two
 # get it later. With R=1, a replica answers a read alone.
 
-# %% name="staleness-predict" tags=["predict"]
+# %% name="staleness-predict" tags=["predict"] fold=true
 case = workshop_cases.FAR_BEHIND
 Lab(quorum.cluster(3, clients=2, R=1, W=1), schedule=case.schedule, until=case.until, start=270,
     predict=Prediction(**workshop_questions.FAR_BEHIND), picture="Cluster", title="Four writes in a row")
@@ -249,7 +249,7 @@ Lab(quorum.cluster(3, clients=2, R=1, W=1), schedule=case.schedule, until=case.u
 #
 # How long must you wait with `LNKD-DISK` until 99.9% of the reads see the write?
 
-# %% name="quorum-pbs" tags=["experiment"]
+# %% name="quorum-pbs" tags=["experiment"] fold="Figure: Reads that see a write"
 figure_pbs()
 
 # %% [markdown] name="staleness-break-task" tags=["play"]

@@ -290,7 +290,7 @@ from dslab.protocols import flooding
 #
 # Answer the question, and then press play.
 
-# %% name="split-predict" tags=["predict"]
+# %% name="split-predict" tags=["predict"] fold=true
 towns = nx.Graph(flooding.cases.TOWNS)
 Lab(flooding.cluster(towns), schedule=flooding.cases.FEWEST_CRASHES, until=100,
     predict=Prediction(**flooding.questions.HOW_MANY_CRASHES), title="Twelve servers")

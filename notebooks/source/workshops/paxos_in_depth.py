@@ -36,7 +36,7 @@ from dslab.protocols.paxos import Accepted, Promise
 # In this lab, p1 wants the value v and p2 wants w. There are five acceptors, and their reports differ. Answer the
 # question, and then press play.
 
-# %% name="paxos-predict-commonest" tags=["predict"]
+# %% name="paxos-predict-commonest" tags=["predict"] fold=true
 case = paxos.cases.COMMONEST
 Lab(paxos.cases.stage(5), seed=case.seed, schedule=case.schedule, until=case.until, start=222,
     predict=Prediction(**paxos.questions.COMMONEST), title="v, v and w")
@@ -47,7 +47,7 @@ Lab(paxos.cases.stage(5), seed=case.seed, schedule=case.schedule, until=case.unt
 # Here is the same run with proposers that take the value that is reported most often. Press play, and find the moment
 # when the property *One value chosen* is broken. Which acceptor has accepted both values?
 
-# %% name="paxos-commonest-broken" tags=["play"]
+# %% name="paxos-commonest-broken" tags=["play"] fold=true
 case = paxos.cases.COMMONEST
 Lab(paxos.cases.stage(5, proposer=paxos.variants.CommonestValueProposer), seed=case.seed, schedule=case.schedule,
     until=case.until, start=222, title="p1 counts reports")
@@ -393,7 +393,7 @@ dslab.verify("paxos-acceptor", MyAcceptor, dslab.paxos.steps.accepting, like=dsl
 #
 # Now change your class to `durable = {}`, run its cell and this lab again, and compare. Undo the change afterwards.
 
-# %% name="acceptor-own" tags=["play"]
+# %% name="acceptor-own" tags=["play"] fold=true
 case = paxos.cases.RESTARTED_ACCEPTOR
 Lab(paxos.cases.stage(acceptor=MyAcceptor), seed=case.seed, schedule=case.schedule, until=case.until, start=95,
     title="Your acceptors")
@@ -444,7 +444,7 @@ from dslab.protocols.paxos import flexible
 #
 # Answer the question, and then press play.
 
-# %% name="hasty-predict" tags=["predict"]
+# %% name="hasty-predict" tags=["predict"] fold=true
 case = paxos.cases.LATE_ACCEPT
 Lab(paxos.cases.stage(), seed=case.seed, schedule=case.schedule, until=case.until, start=218,
     predict=Prediction(**paxos.questions.LATE_ACCEPT), title="A late request")
@@ -464,7 +464,7 @@ show_source(paxos.variants.HastyAcceptor)
 #
 # Note when each `Accept` is on its way. You will need these times.
 
-# %% name="paxos-break-it-lab" tags=["play"]
+# %% name="paxos-break-it-lab" tags=["play"] fold=true
 Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=paxos.cases.TWO_BALLOTS, until=200,
     title="Break it")
 
@@ -616,7 +616,7 @@ from dslab.protocols.multi_paxos.variants import LeavesHoles, OutOfOrder
 # Below, all three servers are acceptors, and n1 also becomes the leader. Then a client sends x=1. Press play, and see
 # which messages n1 needs before the command arrives, and which after it.
 
-# %% name="multi-paxos-calm" tags=["play"]
+# %% name="multi-paxos-calm" tags=["play"] fold=true
 case = multi_paxos.cases.CALM
 Lab(multi_paxos.cluster(3), seed=case.seed, schedule=case.schedule, until=200, title="One command")
 
@@ -630,7 +630,7 @@ Lab(multi_paxos.cluster(3), seed=case.seed, schedule=case.schedule, until=200, t
 # are lost. In the next lab this has happened, and then the leader has crashed. Answer the question, and then press
 # play.
 
-# %% name="multi-paxos-predict" tags=["predict"]
+# %% name="multi-paxos-predict" tags=["predict"] fold=true
 case = multi_paxos.cases.HOLE
 Lab(multi_paxos.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=258,
     predict=Prediction(**multi_paxos.questions.HOLE), title="A hole in the log")
@@ -661,7 +661,7 @@ Lab(multi_paxos.cluster(3, clients=3, server=server), seed=case.seed, schedule=c
 # The next cell runs all three classes for three seconds. It prints the slots that n2 and n3 have executed, in the order
 # of execution.
 
-# %% name="multi-paxos-compare" tags=["experiment"]
+# %% name="multi-paxos-compare" tags=["experiment"] fold="Comparison: Three classes"
 case = multi_paxos.cases.HOLE
 for server in multi_paxos.Server, OutOfOrder, LeavesHoles:
     system = multi_paxos.cluster(3, clients=3, server=server)
@@ -785,7 +785,7 @@ dslab.judge_calls("fill-the-gap", take_over, [
 # Now every new leader uses your function. Five clients send a command each. n1's messages for slots 2 and 4 are lost,
 # and then n1 crashes. Run the cell and press play. In which slots do the two lost commands end up?
 
-# %% name="multi-paxos-own" tags=["play"]
+# %% name="multi-paxos-own" tags=["play"] fold="Lab: Your new leader"
 show_finding(multi_paxos.gaps.at_work(yours_or("take_over", None)))
 
 # %% [markdown] name="multi-paxos-own-answer" tags=["play"]
@@ -820,7 +820,7 @@ from dslab.protocols.paxos.flp import decides_within, pair
 #
 # When a ballot has not succeeded in time, its proposer tries a higher one. Answer the question, and then press play.
 
-# %% name="flp-predict-duel" tags=["predict"]
+# %% name="flp-predict-duel" tags=["predict"] fold=true
 case = paxos.cases.duel(40)
 Lab(paxos.cases.stage(), seed=case.seed, schedule=case.schedule, until=case.until, start=29,
     predict=Prediction(**paxos.undecided.WHAT_IT_TAKES), title="Two proposers")
@@ -840,7 +840,7 @@ for ballots in (1, 2, 3):
 # Each further ballot takes four more actions, and this can go on forever. Play the last run, and watch what arrives
 # just before each `Accept`.
 
-# %% name="flp-search-lab" tags=["play"]
+# %% name="flp-search-lab" tags=["play"] fold="Lab: The last run of the search"
 show_counterexample(found)
 
 # %% [markdown] name="flp-safety-task" tags=["play"]
@@ -887,7 +887,7 @@ for wait in [(35, 35), (35, 50), (35, 70), (50, 50)]:
 # Press play. Then press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash two
 # servers, and play again. What happens if you crash three?
 
-# %% name="flp-ben-or" tags=["play"]
+# %% name="flp-ben-or" tags=["play"] fold=true
 Lab(ben_or.cluster(5, clients=0), seed=2, until=500, beside="decided", title="Toss a coin")
 
 # %% [markdown] name="flp-ben-or-answer" tags=["play"]

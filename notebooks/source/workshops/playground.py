@@ -12,7 +12,7 @@
 # random choices, so the same seed and the same actions give the same run. Most protocols also have broken variants.
 # Choose one, and press *Find a failure*.
 
-# %% name="playground-choose" tags=["play"]
+# %% name="playground-choose" tags=["play"] fold="Lab: The playground"
 from dslab import Playground
 
 Playground("raft", nodes=5, loss=0.05, seed=1)
@@ -30,7 +30,7 @@ Playground("raft", nodes=5, loss=0.05, seed=1)
 # also happens in the other. Crash Raft's leader, and compare latencies and messages in the table below the labs.
 # Then try a partition.
 
-# %% name="playground-compare" tags=["play"]
+# %% name="playground-compare" tags=["play"] fold="Lab: Two protocols side by side"
 from dslab import Playground
 
 Playground("raft", nodes=3, beside="quorum", load=True)

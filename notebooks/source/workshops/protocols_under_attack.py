@@ -62,7 +62,7 @@ show_attack(Party, may_call=["Bob"])
 # Now Mallory also runs a shop, with her own name and her own keys. So Alice may call her, too. Answer the question in
 # the chart.
 
-# %% name="handshake-predict" tags=["predict"]
+# %% name="handshake-predict" tags=["predict"] fold="Chart: One more partner"
 show_attack(Party, may_call=["Bob", "Mallory"], predict=Prediction(**needham_schroeder.questions.DISHONEST_PARTNER))
 
 # %% [markdown] name="handshake-break-task" tags=["play"]

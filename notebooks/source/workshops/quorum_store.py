@@ -50,7 +50,7 @@ from dslab.protocols.quorum import abd
 # it gave up and told c1 that the write has failed. (A coordinator in the notes keeps trying, by R11.) Answer the
 # question, and then press play. The tab *Operations* shows what each client got.
 
-# %% name="quorum-predict-unknown" tags=["predict"]
+# %% name="quorum-predict-unknown" tags=["predict"] fold=true
 case = quorum.cases.UNKNOWN_WRITE
 Lab(quorum.cluster(3, clients=3, tries=1), seed=case.seed, schedule=case.schedule, until=case.until, start=890,
     properties=[linearizable()], predict=Prediction(**quorum.questions.UNKNOWN_WRITE), title="A write that failed")
@@ -311,7 +311,7 @@ dslab.verify("quorum-write", Writing, dslab.quorum.steps.writing, like=dslab.quo
 # These replicas run your class. c1 writes `x=1` at n1 while c2 writes `x=2` at n2. Press play. Which value do the
 # replicas keep, and why?
 
-# %% name="versions-own" tags=["play"]
+# %% name="versions-own" tags=["play"] fold=true
 Lab(quorum.steps.writing(Writing, 3, clients=2), schedule=quorum.steps_cases.SAME_TIME.schedule, until=200,
     title="Your writes")
 
@@ -354,7 +354,7 @@ from dslab.protocols.quorum import abd
 # n2 and n3 are slow. c2 reads from n1 and n2, and then c3 reads from n2 and n3. Answer the question, and press play.
 # The tab *Operations* shows what each client got.
 
-# %% name="quorum-predict-half-written" tags=["predict"]
+# %% name="quorum-predict-half-written" tags=["predict"] fold=true
 case = quorum.cases.HALF_WRITTEN
 Lab(quorum.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
     properties=[linearizable()], predict=Prediction(**quorum.questions.HALF_WRITTEN), title="R + W > N")
@@ -383,7 +383,7 @@ show_source(quorum.Replica.found)
 # In the next lab, every message takes exactly 10 ms. c1 starts to write `x=0` at 10 ms. Press play. Between which two
 # times is n1 the only replica with the new value?
 
-# %% name="quorum-break-it-lab" tags=["play"]
+# %% name="quorum-break-it-lab" tags=["play"] fold=true
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
     schedule=quorum.cases.X_IS_ZERO, until=600, title="The steps of one write")
 
@@ -493,7 +493,7 @@ dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS
 #
 # Run this cell after each change to your list, and press play. The tab *Operations* shows what the clients got.
 
-# %% name="goes-back-own" tags=["play"]
+# %% name="goes-back-own" tags=["play"] fold=true
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
     schedule=[*quorum.cases.X_IS_ZERO, *my_actions], until=600, start=150, title="Your attack")
 
@@ -545,7 +545,7 @@ class Reading(Writing):
 # Here is the run of the last part with write-back. Press play, and then open the tab *Operations*. c3 still gets 0. Why
 # is that correct now?
 
-# %% name="quorum-play-abd" tags=["play"]
+# %% name="quorum-play-abd" tags=["play"] fold=true
 case = quorum.cases.HALF_WRITTEN
 Lab(abd.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
     properties=[linearizable()], picture="Cluster", title="The reader writes back")
@@ -563,7 +563,7 @@ Lab(abd.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=cas
 # In the notes, ABD uses majorities for R and W. Your store must work with any sizes for which R + W > N, because the
 # proof needs only that overlap. The next store has five replicas, and neither R nor W is 3.
 
-# %% name="write-back-predict" tags=["predict"]
+# %% name="write-back-predict" tags=["predict"] fold=true
 case = quorum.steps_cases.AGREED
 Lab(quorum.steps.repaired(5, clients=3), schedule=case.schedule, until=700, start=238, properties=[linearizable()],
     predict=Prediction(**workshop_questions.AGREED), title="Two answers that agree")
@@ -724,7 +724,7 @@ dslab.verify("quorum-repair", Repairing, dslab.quorum.steps.repairing, like=dsla
 # This is the run that broke the store in the last part, now with your class. Press play, and see whether the property
 # "Linearizable" holds to the end. A red banner tells you if it breaks.
 
-# %% name="write-back-own" tags=["play"]
+# %% name="write-back-own" tags=["play"] fold=true
 Lab(quorum.steps.repairing(Repairing, 3, clients=3), schedule=quorum.cases.HALF_WRITTEN.schedule, until=800, start=233,
     properties=[linearizable()], picture="Cluster", title="Your reads")
 
@@ -801,7 +801,7 @@ Lab(abd.cluster(3, clients=2, server=quorum.variants.Volatile), until=400, start
 # A client that gets no reply sends the same request again, to the same replica, which is the request's *coordinator*.
 # Answer the question, and press play. The tab *Operations* shows what each client got.
 
-# %% name="restart-predict" tags=["predict"]
+# %% name="restart-predict" tags=["predict"] fold=true
 case = quorum.steps_cases.ASKED_AGAIN
 Lab(abd.cluster(3, clients=3, server=quorum.variants.EveryTryIsNew), schedule=case.schedule, until=600, start=240,
     properties=[linearizable()], predict=Prediction(**workshop_questions.ASKED_AGAIN), title="A retry after a restart")

@@ -34,7 +34,7 @@ from dslab.protocols.raft.variants import Truncating
 # The [leader](#lab-leader) sends `AppendEntries` for each new command (R9), and also regularly as a *heartbeat* (R8).
 # The next lab runs the correct Raft. One such message to n2 is slow, so a newer message overtakes it.
 
-# %% name="deleting-predict" tags=["predict"]
+# %% name="deleting-predict" tags=["predict"] fold=true
 case = raft.steps_cases.LATE_APPEND
 Lab(raft.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=135,
     predict=Prediction(**workshop_questions.LATE_MESSAGE), title="A late message")
@@ -76,7 +76,7 @@ show_source(Truncating.append)
 #
 # </details>
 
-# %% name="raft-break-it-lab" tags=["play"]
+# %% name="raft-break-it-lab" tags=["play"] fold=true
 lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=400, tabs=["Log", "Links"], title="Break it")
 lab
 
@@ -168,7 +168,7 @@ from dslab.protocols import raft
 # Each server applies [committed](#lab-committed) entries to a dictionary, its store. In the next lab, a
 # [leader](#lab-leader) answers a read at once from its store.
 
-# %% name="reads-predict-new" tags=["predict"]
+# %% name="reads-predict-new" tags=["predict"] fold=true
 case = raft.reads_cases.NOT_YET_KNOWN
 Lab(raft.reads.cluster(3, server=raft.reads_variants.AnswersAtOnce, clients=2), seed=case.seed,
     schedule=case.schedule, until=case.until, start=308,
@@ -184,7 +184,7 @@ Lab(raft.reads.cluster(3, server=raft.reads_variants.AnswersAtOnce, clients=2), 
 # The next servers follow this rule. n1 is cut off, and the others have elected n2 and committed x=2. Now c4 reads x at
 # n1. Press play. Which value does c4 get?
 
-# %% name="reads-predict-old" tags=["play"]
+# %% name="reads-predict-old" tags=["play"] fold=true
 case = raft.reads_cases.TWO_TRUTHS
 Lab(raft.reads.cluster(3, server=raft.reads_variants.LocalReads, clients=4), seed=case.seed,
     schedule=case.schedule, until=case.until, start=498, title="An old leader is asked")
@@ -321,7 +321,7 @@ dslab.judge_calls("confirm-the-leader", may_answer, [
 # Here is the run with the old leader again, and now the servers use your function. Until you have written it, they use
 # a ready one. Press play. Which server answers c4 now?
 
-# %% name="reads-play" tags=["play"]
+# %% name="reads-play" tags=["play"] fold=true
 rule = dslab.yours_or("may_answer", raft.practice.ready_may_answer)
 print(f"The servers use {rule.__name__}.")
 
@@ -370,7 +370,7 @@ from dslab.protocols import raft
 # The obvious way is to put the new configuration into the log. Each server uses it as soon as the entry arrives. In the
 # next lab, a network partition keeps the entry from n1 and n2.
 
-# %% name="members-predict" tags=["predict"]
+# %% name="members-predict" tags=["predict"] fold=true
 case = raft.membership_cases.TWO_MAJORITIES
 Lab(raft.membership.cluster(5, server=raft.membership_variants.SwitchesAtOnce), seed=case.seed,
     schedule=case.schedule, until=case.until, start=125,
@@ -418,7 +418,7 @@ if not apart:
 #
 # Here is the same network partition again, now with joint consensus. Press play. Which side can commit entries now?
 
-# %% name="members-joint" tags=["play"]
+# %% name="members-joint" tags=["play"] fold=true
 case = raft.membership_cases.TWO_MAJORITIES
 Lab(raft.membership.cluster(5), seed=case.seed, schedule=case.schedule, until=case.until, start=125,
     title="Joint consensus in a network partition")
@@ -512,7 +512,7 @@ dslab.judge_calls("add-two-servers", may_decide, [
 # delay later commits. Press play, and find the two entries of the change in the logs. When x=1 is committed, crash any
 # two servers and send another request. The remaining three can still commit it.
 
-# %% name="members-grows" tags=["play"]
+# %% name="members-grows" tags=["play"] fold=true
 rule = dslab.yours_or("may_decide", raft.practice.ready_may_decide)
 print(f"The servers use {rule.__name__}.")
 
@@ -552,7 +552,7 @@ from dslab.protocols.raft import workshop_questions
 # The servers in the next lab do this in two writes to disk: first the snapshot, and then the shorter log. After a
 # restart, they look at the snapshot to find out where their log begins.
 
-# %% name="snapshots-play" tags=["predict"]
+# %% name="snapshots-play" tags=["predict"] fold=true
 case = raft.snapshots_cases.BETWEEN_TWO_WRITES
 Lab(raft.snapshots.cluster(3, server=raft.snapshots_variants.TrimsAfterwards, clients=5, snapshot_after=4),
     seed=case.seed, schedule=case.schedule, until=case.until, start=165,
@@ -765,7 +765,7 @@ dslab.verify("cut-the-log", Installing,
 # These servers run your class, or a ready one until you have written it. n3 has missed four entries. Press play, and
 # watch n3 install a snapshot and store y=1. Then a slow copy of the snapshot arrives. Does n3 still have y=1?
 
-# %% name="snapshots-behind" tags=["play"]
+# %% name="snapshots-behind" tags=["play"] fold=true
 follower = dslab.yours_or("Installing", raft.practice.Installed)
 print("The servers use", "a ready class." if follower is raft.practice.Installed else "your class.")
 

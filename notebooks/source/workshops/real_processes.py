@@ -44,7 +44,7 @@ from dslab.services.etcd import etcd, probe
 # After a crash, most of the time without a leader is spent waiting for this timeout. So let's try a much shorter one,
 # with more frequent heartbeats. Answer the question, and then press play.
 
-# %% name="real-predict" tags=["predict"]
+# %% name="real-predict" tags=["predict"] fold=true
 Lab(raft.cluster(5, clients=0, election_timeout=(10, 20), heartbeat=5), until=300, beside="term",
     predict=Prediction(**raft.workshop_questions.SHORT_TIMEOUTS), title="Very short timeouts")
 
@@ -75,7 +75,7 @@ Lab(raft.cluster(5, clients=0, latency=latency), until=3_000, beside="term", tit
 # simulator, with three ranges of timeouts. The lines show our results, and the markers show theirs. The earlier a curve
 # rises, the shorter the time without a leader.
 
-# %% name="raft-experiment-run" tags=["experiment"]
+# %% name="raft-experiment-run" tags=["experiment"] fold="Figure: Three ranges of timeouts"
 figure_16(trials=100, seed=1, ranges=[(150, 155), (150, 200), (150, 300)])
 
 # %% [markdown] name="raft-experiment-answer" tags=["experiment"]
@@ -102,7 +102,7 @@ times, trace = compare_with_processes(system, kills=5, trials=100)
 for verdict in check_trace(trace, system.always):
     print(f"{verdict.title}: {verdict.status}")
 
-# %% name="real-downtime" tags=["experiment"]
+# %% name="real-downtime" tags=["experiment"] fold="Figure: The time without a leader"
 figure_downtimes(times.times, "Raft's leader killed: five processes, and the simulator with their latency and disk")
 
 # %% [markdown] name="real-recorded-task" tags=["play"]
@@ -199,7 +199,7 @@ dslab.judge_calls("choose-a-timeout", choose_timeouts, dslab_timeouts.situations
 # The simulator runs our own Raft, first with the same timeouts and then with yours. If etcd is not installed, the
 # figure tells you how to get it.
 
-# %% name="etcd-kill" tags=["play"]
+# %% name="etcd-kill" tags=["play"] fold="Figure: The leader of etcd is killed"
 downtimes = probe().why_not
 if not downtimes:
     with etcd(3) as cluster:
@@ -261,7 +261,7 @@ from dslab.protocols import quorum
 #
 # At first, x is 1. Then the client c1 sends x=2 to n1. Answer the question, and then press play.
 
-# %% name="killed-predict" tags=["predict"]
+# %% name="killed-predict" tags=["predict"] fold=true
 case = quorum.workshop_cases.CRASH_IN_A_WRITE
 Lab(quorum.steps.restarted(3, clients=3, latency=10), seed=case.seed, schedule=case.schedule, until=case.until,
     start=338, predict=Prediction(**quorum.workshop_questions.AFTER_THE_RESTART),

@@ -62,7 +62,7 @@ from dslab.protocols.anti_entropy import cases, merkle_steps
 # n1 first asks n2 for the hash of the root. Whenever n2's hash of a node differs from n1's, n1 asks for the hashes of
 # that node's two children. The lab counts these hashes beside n1.
 
-# %% name="repair-hashes" tags=["predict"]
+# %% name="repair-hashes" tags=["predict"] fold=true
 Lab(cases.two_trees(), schedule=cases.ONE_KEY, until=200, start=45, beside="hashes",
     predict=Prediction(**anti_entropy.questions.HASHES), title="One key differs")
 
@@ -189,7 +189,7 @@ dslab.verify("merkle-diff", descend, dslab.anti_entropy.merkle_steps.differing,
 #
 # Amazon's store Dynamo repaired its replicas with such trees, and the database Cassandra still does.
 
-# %% name="repair-own" tags=["play"]
+# %% name="repair-own" tags=["play"] fold=true
 Lab(merkle_steps.differing(descend, 2, clients=2), schedule=merkle_steps.SEVERAL.schedule, until=1_000,
     title="Your comparison")
 
@@ -225,7 +225,7 @@ from dslab.protocols.anti_entropy import cases, delete_steps
 #
 # The lab shows under each replica which keys it has. A client is about to delete tea.
 
-# %% name="repair-predict-deleted" tags=["predict"]
+# %% name="repair-predict-deleted" tags=["predict"] fold=true
 Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, start=90, beside="has",
     predict=Prediction(**anti_entropy.questions.DELETED), title="Deleted at one of three")
 
@@ -245,7 +245,7 @@ Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, 
 # 1. Press play. When the network heals, n3's tea meets the tombstone. Which one wins?
 # 2. Then press *Request*, and send `tea=3`. Can a deleted key be used again?
 
-# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"]
+# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"] fold=true
 Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", request="tea=3",
     title="A tombstone for tea")
 
@@ -432,7 +432,7 @@ dslab.verify("remember-deletes", MyStore, dslab.anti_entropy.delete_steps.replic
 # These replicas use your class. n3 is away for 1,500 ms again, while a client deletes tea. Press play. After the
 # network has healed, all three should have only milk.
 
-# %% name="deleted-own" tags=["play"]
+# %% name="deleted-own" tags=["play"] fold=true
 Lab(delete_steps.replicas(MyStore), schedule=cases.away(1_500), until=2_000, beside="has", title="Your tombstones")
 
 # %% [markdown] name="deleted-reading" tags=["reading"]
@@ -494,7 +494,7 @@ for number, share in enumerate(spread(peers, trials=1).knowing):
 # The lab has ten peers, and `k` is 1. A round takes 100 ms. A peer shows "tells" while it passes the update on, and
 # "knows" after it has stopped.
 
-# %% name="rumour-predict" tags=["predict"]
+# %% name="rumour-predict" tags=["predict"] fold=true
 Lab(cases.peers(k=1), schedule=cases.NEWS, until=1_000, start=50, beside="news",
     predict=Prediction(**anti_entropy.questions.WHO_HEARS), title="Ten peers and a rumour")
 
@@ -531,7 +531,7 @@ lab
 # - "Feedback and counter" is the rule that you have just seen.
 # - With "blind and coin", a peer needs no replies. After each call, it stops with a chance of 1 in `k`.
 
-# %% name="repair-gossip" tags=["experiment"]
+# %% name="repair-gossip" tags=["experiment"] fold="Figure: How far a rumour spreads"
 figure_rumours()
 
 # %% [markdown] name="rumour-result" tags=["explain"]

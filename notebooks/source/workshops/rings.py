@@ -41,7 +41,7 @@ def owner(points, position):
 # Below, a client writes the value `a` to the key at position 5. The next servers are n1, n2 and n3. Then the rack of n1
 # and n2 loses its power, and the client reads the key. Answer the question, and watch the run.
 
-# %% name="ring-copies-play" tags=["predict"]
+# %% name="ring-copies-play" tags=["predict"] fold=true
 case = placement_steps_cases.NEIGHBOURS
 Lab(placement_steps.by_point(6), schedule=case.schedule, until=case.until, start=5, hide_properties=True,
     predict=Prediction(**rack_questions.ONE_RACK), title="Three replicas, two racks")
@@ -207,7 +207,7 @@ dslab.verify("ring-copies", holders, dslab.consistent_hashing.placement_steps.co
 # These five servers use your function. The client writes the key at position 80, and host a fails again. Press play.
 # Which server still has the key?
 
-# %% name="rack-own" tags=["play"]
+# %% name="rack-own" tags=["play"] fold=true
 lab = Lab(placement_steps.copying(holders, 5), until=600, title="Your ring")
 lab.request("#80=tea", to="n5", at=10)
 lab.crash("n1", at=100)
@@ -255,7 +255,7 @@ from dslab.protocols import consistent_hashing, hash_table
 # In our table, eight keys lie in four buckets, and the next key doubles the number of buckets. Press *Request*, and
 # send `a=1`. How many of the eight keys change their bucket?
 
-# %% name="placement-table" tags=["play"]
+# %% name="placement-table" tags=["play"] fold=true
 eight_keys = [{"at": 20 * i, "do": "request", "command": f"k{i}={i}"} for i in range(1, 9)]
 Lab(hash_table.cluster(), schedule=eight_keys, until=600, start=250, tab="Buckets", request="a=1", title="A hash table")
 
@@ -275,7 +275,7 @@ Lab(hash_table.cluster(), schedule=eight_keys, until=600, start=250, tab="Bucket
 # How uneven are the shares on a ring? Below, each of eight servers has one point. Clients write 120 keys, and each key
 # gets two replicas. Answer the question, and watch the ring fill.
 
-# %% name="placement-predict-one-point" tags=["predict"]
+# %% name="placement-predict-one-point" tags=["predict"] fold=true
 case = consistent_hashing.cases.CROWDED
 one_point = consistent_hashing.cases.stage(8, server=consistent_hashing.variants.OnePoint, clients=4)
 Lab(one_point, schedule=case.schedule, until=case.until, start=90,
@@ -311,7 +311,7 @@ Lab(consistent_hashing.cases.stage(8, each=points, clients=4), schedule=case.sch
 # 99th percentile). One in a hundred has fewer than the lower line. The markers show what the authors of the system
 # Chord measured in 2001.
 
-# %% name="placement-virtual" tags=["experiment"]
+# %% name="placement-virtual" tags=["experiment"] fold="Figure: Points and keys"
 figure_virtual_nodes()
 
 # %% [markdown] name="placement-experiment-task" tags=["experiment"]

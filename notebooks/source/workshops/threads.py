@@ -387,7 +387,7 @@ dslab.judge_threads("free-the-philosophers", dslab.shared_memory.steps.table_tri
 #
 # </details>
 
-# %% name="forks-own" tags=["predict"]
+# %% name="forks-own" tags=["predict"] fold=true
 Lab(shared_memory.table(philosopher, seats=4), title="Your philosophers")
 
 # %% [markdown] name="forks-next" tags=["reading"]

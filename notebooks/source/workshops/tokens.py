@@ -61,7 +61,7 @@ for check in (forgery.bank_a, forgery.bank_b, forgery.bank_c, forgery.bank_d):
 # After you have answered, the heading of the picture says what the bank did. The numbered checks show what a careful
 # bank would find. A check says "Missed" if the token fails it but was accepted anyway.
 
-# %% name="forge-predict" tags=["predict"]
+# %% name="forge-predict" tags=["predict"] fold="Chart: A token made by Eve"
 show_token(forgery.MADE_BY_EVE, BANKS["bank C"], predict=Prediction(**questions.PUBLIC_AS_SECRET))
 
 # %% [markdown] name="forge-break-task" tags=["play"]
@@ -70,7 +70,7 @@ show_token(forgery.MADE_BY_EVE, BANKS["bank C"], predict=Prediction(**questions.
 # This time, Eve has logged in under her own name and has a genuine token. Click `Eve` in the picture, and replace it
 # with `admin`. Then choose each bank in the menu *Send it to*.
 
-# %% name="forge-break" tags=["play"]
+# %% name="forge-break" tags=["play"] fold="Chart: Edit a token"
 show_token(forgery.EVES_TOKEN, BANKS)
 
 # %% [markdown] name="forge-break-answer" tags=["play"]
@@ -177,7 +177,7 @@ dslab_forgery.judge("forge-tokens", forge, users=["Mallory", "Trudy"])
 # The menu *Token* now holds your four tokens. Send each one to the bank that you made it for, and then to *a careful
 # bank*. Which check stops it there?
 
-# %% name="forge-own" tags=["play"]
+# %% name="forge-own" tags=["play"] fold="Chart: Your tokens"
 forgery.show_forged(forge)
 
 # %% [markdown] name="forge-own-answer" tags=["play"]
@@ -222,7 +222,7 @@ from dslab.lessons.tokens import rotation as dslab_rotation
 #
 # The picture shows Bob's token. After you have answered, choose Ann's in the menu *Token*, too.
 
-# %% name="rotate-predict" tags=["predict"]
+# %% name="rotate-predict" tags=["predict"] fold="Chart: A new key"
 show_token(rotation.TOKENS, rotation.THE_BANK, predict=Prediction(**questions.NEW_KEY))
 
 # %% [markdown] name="rotate-break-task" tags=["play"]
@@ -370,7 +370,7 @@ from dslab.lessons.tokens import logout as dslab_logout
 # A thief copies the token. Then Ann logs out at the login server, and her browser deletes her token. The thief sends
 # the copy straight away. The bank makes the same careful checks as in part 5.3.
 
-# %% name="logout-predict" tags=["predict"]
+# %% name="logout-predict" tags=["predict"] fold="Chart: After a logout"
 show_token(logout.ANNS_TOKEN, bank.BANK, predict=Prediction(**questions.AFTER_LOGOUT))
 
 # %% [markdown] name="logout-break-task" tags=["play"]
@@ -485,7 +485,7 @@ dslab.judge_calls("deny-tokens", deny_list, dslab_logout.random_cases(builtins.r
 #
 # Choose each of the three tokens in the menu *Token*. Then choose *Ann's lost phone* again, and turn off *Check jti*.
 
-# %% name="logout-own" tags=["play"]
+# %% name="logout-own" tags=["play"] fold="Chart: Your deny list"
 logout.show_list(deny_list)
 
 # %% [markdown] name="logout-own-answer" tags=["play"]

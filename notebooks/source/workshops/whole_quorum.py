@@ -312,7 +312,7 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # 2. Go back to the write of `k1=8`. Click a message of its second round, and choose *Drop*.
 # 3. Click a server, choose *Crash*, and restart it later. What does it still know?
 
-# %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"]
+# %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"] fold=true
 Lab(cluster(Store, nodes=3, clients=2), until=900, picture="Lanes", title="Your store", schedule=[
     at(100, "request", client="c1", to="n0", command="k1=7"),
     at(200, "request", client="c2", to="n1", command="k1"),

@@ -41,7 +41,7 @@ from dslab.protocols.kv_store import parse
 # This lab runs the course's store. Yours must give its clients the same guarantees. Answer the question, and then
 # watch the run.
 
-# %% name="build-predict" tags=["predict"]
+# %% name="build-predict" tags=["predict"] fold=true
 Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700,
     predict=Prediction(**kv_store.questions.POWER_CUT), title="A power cut")
 
@@ -456,7 +456,7 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 #
 # Note one run in which a check has caught you, with its schedule. You will need it for the written pages.
 
-# %% name="build-own" tags=["play"] done=["answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"]
+# %% name="build-own" tags=["play"] done=["answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"] fold=true
 Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 
 # %% [markdown] name="written-rules" tags=["explain"]

@@ -38,7 +38,7 @@ from dslab.protocols import local_reads
 # its link to n3 is slow. The store also offers *compare-and-set*, which replaces a value only if it is the expected
 # one. The client c3 uses compare-and-set to test whether 119 is still the newest value.
 
-# %% name="histories-predict-identity" tags=["predict"]
+# %% name="histories-predict-identity" tags=["predict"] fold=true
 case = local_reads.cases.IDENTITY
 Lab(local_reads.cluster(3, server=local_reads.variants.AnswersCasItself, clients=3), seed=case.seed,
     schedule=case.schedule, until=case.until, start=273,
@@ -62,7 +62,7 @@ Lab(local_reads.cluster(3, server=local_reads.variants.AnswersCasItself, clients
 #
 # Press play, and open the tab *Operations*. c2 reads at n2, at n3, and at n2 again. Which of the two rules is broken?
 
-# %% name="histories-predict-wanders" tags=["play"]
+# %% name="histories-predict-wanders" tags=["play"] fold=true
 case = local_reads.cases.WANDERS
 Lab(local_reads.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=230,
     properties=[linearizable()], title="A client changes replicas")
@@ -362,7 +362,7 @@ from dslab.protocols.quorum import abd, workshop_cases, workshop_questions
 # The simplest checker would sort the operations by the time of their requests, and try only that order. Test this idea
 # on the next run. Answer the question, and press play. The tab *Operations* shows the history.
 
-# %% name="next-predict" tags=["predict"]
+# %% name="next-predict" tags=["predict"] fold=true
 case = workshop_cases.OVERTAKEN_WRITE
 Lab(abd.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=100, properties=[linearizable()],
     predict=Prediction(**workshop_questions.OVERTAKEN_WRITE), title="Two writes that overlap")
@@ -548,7 +548,7 @@ print_search(history_from("c1 writes x=1 from 0 to 1\n" + crowd + "c1 reads x=2 
 # Writes without a reply make this worse, because they overlap with everything that comes later. Could the checker
 # simply leave them out? Answer the question, and press play. The tab *Operations* shows the history.
 
-# %% name="shortcut-predict" tags=["predict"]
+# %% name="shortcut-predict" tags=["predict"] fold=true
 case = workshop_cases.NO_REPLY
 Lab(abd.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=110, properties=[linearizable()],
     predict=Prediction(**workshop_questions.NO_REPLY), title="A write without a reply")

@@ -51,7 +51,7 @@ Raft = raft.steps.Restarted
 #
 # The lab runs a ready service. Answer its question, and then watch the run.
 
-# %% name="service-predict" tags=["predict"]
+# %% name="service-predict" tags=["predict"] fold=true
 Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700,
     predict=Prediction(**kv_store.questions.POWER_CUT), title="A power cut")
 
@@ -635,7 +635,7 @@ Raft = dslab.yours_or("Raft", raft.steps.Restarted)  # the one that you chose in
 #
 # The lab writes the shards under each server. Here, the parcel contains the shard's keys and values, and nothing else.
 
-# %% name="shards-predict" tags=["predict"]
+# %% name="shards-predict" tags=["predict"] fold=true
 Lab(two_groups(server=kv_store.variants.MovesOnlyKeys), schedule=kv_store.cases.LOST_REPLY.schedule, until=600,
     beside="serves", predict=Prediction(**kv_store.questions.LOST_REPLY), title="A retry after a move")
 

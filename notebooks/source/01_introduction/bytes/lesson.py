@@ -58,7 +58,7 @@ with listen(1234) as server_socket:  # CREATE ServerSocket at port 1234
 # The next server keeps a counter. A client sends it `add 100` and `add 250`, each with its own `sendall`. The server
 # is busy and calls `recv` a little later. Run the cell, and answer its question before you read on.
 
-# %% name="bytes-predict" tags=["predict"]
+# %% name="bytes-predict" tags=["predict"] fold="Chart: Two messages"
 show_reads([b"add 100", b"add 250"], predict=Prediction(**questions.TWO_SENDS))
 
 # %% [markdown] name="bytes-break-task" tags=["play"]
@@ -74,7 +74,7 @@ show_reads([b"add 100", b"add 250"], predict=Prediction(**questions.TWO_SENDS))
 #
 # </details>
 
-# %% name="bytes-break" tags=["play"]
+# %% name="bytes-break" tags=["play"] fold="Chart: Cut the bytes"
 show_reads([b"add 100", b"add 250"], cuts=[7])
 
 # %% [markdown] name="bytes-explain-framing" tags=["explain"]
@@ -165,7 +165,7 @@ dslab.judge_framing("cut-messages", cut_messages, seeds=builtins.range(4100, 430
 # Each message now ends with `\n`, and the row "Your server" uses your function. Drag the two cuts, and watch which
 # bytes your server keeps for the next read.
 
-# %% name="bytes-own" tags=["play"]
+# %% name="bytes-own" tags=["play"] fold="Chart: Your function in a server"
 show_reads([b"add 100\n", b"add 250\n"], cuts=[5, 11], framing=cut_messages)
 
 # %% [markdown] name="bytes-serve-task" tags=["play"]
@@ -287,7 +287,7 @@ talk_to(serve_counter, [b"add 1", b"00\nadd 250\n", b"add 7"])
 # %% [markdown] name="bytes-without-task" tags=["notes"]
 # Switch an assumption off, and watch the first false line turn red. Then switch it on, and see the same cut do no harm.
 
-# %% name="bytes-without" tags=["notes"]
+# %% name="bytes-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(theory.PROOF, "A5")
 
 # %% [markdown] name="bytes-notes-limits" tags=["notes"]

@@ -159,7 +159,7 @@ dslab.judge_calls("vector-clock", before, dslab.vector_clocks.steps.pairs(dslab.
 # This chat uses your two functions. Delay "Yes!" as before, or drop any message. If your functions passed the checks,
 # the comparison now stays right.
 
-# %% name="vector-own" tags=["play"]
+# %% name="vector-own" tags=["play"] fold=true
 Lab(vector_clocks.steps.own_chat(tick, before), title="Your own clocks")
 
 # %% [markdown] name="causal-explain" tags=["explain"]
@@ -183,7 +183,7 @@ Lab(vector_clocks.steps.own_chat(tick, before), title="Your own clocks")
 # Answer the question, and press play. In the chat windows, a message that is held back has a dashed border. Then go
 # back, and *Drop* a single message so that Cem never sees anything from Ada or Ben.
 
-# %% name="causal-stamp" tags=["predict"]
+# %% name="causal-stamp" tags=["predict"] fold=true
 Lab(causal_delivery.cluster(script=WHILE_HOLDING), schedule=SLOW_QUESTION,
     predict=Prediction(**STAMP_WHILE_HOLDING), title="Causal broadcast")
 
@@ -258,7 +258,7 @@ dslab.judge_calls("hold-back", may_show, dslab.causal_delivery.steps.arrivals(51
 # These peers use your function, and Cem writes earlier. Press play. At the end, do all three windows show the
 # messages in the same order?
 
-# %% name="causal-own" tags=["play"]
+# %% name="causal-own" tags=["play"] fold=true
 Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="Your own chat")
 
 # %% [markdown] name="causal-own-answer" tags=["reflect"]
@@ -493,7 +493,7 @@ Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="You
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on, and see
 # every line hold. With M3, the peers relay each message.
 
-# %% name="causal-without" tags=["notes"]
+# %% name="causal-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(causal_delivery.theory.PROOF, "R9")
 
 # %% [markdown] name="causal-notes-copies" tags=["notes"]

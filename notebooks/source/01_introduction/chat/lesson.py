@@ -29,7 +29,7 @@ from dslab.protocols import chat
 # 1. Ada's question "Lunch?" is on its way. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
 # 2. Watch the messages arrive, and compare the three windows.
 
-# %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"]
+# %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true
 Lab(chat.cluster(), start=118, title="In the order of arrival")
 
 # %% [markdown] name="chat-server-task" tags=["play"]
@@ -43,7 +43,7 @@ Lab(chat.cluster(), start=118, title="In the order of arrival")
 # 1. Delay any message that is on its way.
 # 2. Watch the run to its end, and compare the windows.
 
-# %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"]
+# %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"] fold=true
 Lab(chat.cluster(chat.ByServer), start=118, picture="Lanes", title="With a server")
 
 # %% [markdown] name="chat-predict-task" tags=["predict"]
@@ -55,7 +55,7 @@ Lab(chat.cluster(chat.ByServer), start=118, picture="Lanes", title="With a serve
 # Let's try again without a server. When a peer writes a message, it puts its computer's *wall-clock time* into the
 # message. The windows sort the messages by these times. Answer the question in the lab, and then press play.
 
-# %% name="chat-predict" tags=["predict"]
+# %% name="chat-predict" tags=["predict"] fold=true
 Lab(chat.cluster(chat.ByTime), schedule=chat.cases.SLOW_CLOCK, predict=Prediction(**chat.questions.SLOW_CLOCK),
     hide_properties=True, title="Ben's clock is behind")
 
@@ -201,7 +201,7 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # 2. Open the tab *Space-time*, which shows the timestamp of each event. If the *Menu* offers *Fill the window*,
 #    choose it for more room.
 
-# %% name="chat-own" tags=["play"] done=["end", ""]
+# %% name="chat-own" tags=["play"] done=["end", ""] fold=true
 Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,
     tabs=["Chat", "Space-time"], title="Your chat")
 
@@ -312,7 +312,7 @@ Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on, and see
 # every line hold. With M2, Ben only pauses.
 
-# %% name="chat-without" tags=["notes"]
+# %% name="chat-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(chat.theory.PROOF, "R3")
 
 # %% [markdown] name="chat-notes-limits" tags=["notes"]

@@ -27,7 +27,7 @@ from dslab.protocols.lost_requests import Reply
 #
 # Answer the question in the lab as if you were the client. Then press play to see what happened, before you read on.
 
-# %% name="lost-predict" tags=["predict"]
+# %% name="lost-predict" tags=["predict"] fold=true
 Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_requests.cases.NO_REPLY,
     predict=Prediction(**lost_requests.questions.NO_REPLY), title="No reply for a second")
 
@@ -46,7 +46,7 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # 3. Click the server and choose *Pause*. Wait for a few retries.
 # 4. Click the server again and choose *Resume*. What is the counter now?
 
-# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"]
+# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"] fold=true
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
@@ -65,7 +65,7 @@ Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="
 # It would help if the client knew when a retry is safe. The next cell compares three runs in which the client sends
 # its request only once.
 
-# %% name="lost-compare" tags=["explain"]
+# %% name="lost-compare" tags=["explain"] fold="Comparison: Three runs"
 print(lost_requests.cases.compare())
 
 # %% [markdown] name="lost-explain" tags=["explain"]
@@ -218,7 +218,7 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 #    the reply. Then click the server and choose *Crash*.
 # 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
 
-# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"]
+# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"] fold=true
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75,
     title="Your server")
 
@@ -364,7 +364,7 @@ Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.case
 # same faults do no harm. *Inspect* shows the server's `table`. An entry holds the client, the request's number and the
 # result.
 
-# %% name="lost-without" tags=["notes"]
+# %% name="lost-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(lost_requests.theory.PROOF, "R6")
 
 # %% [markdown] name="lost-notes-shrink" tags=["notes"]

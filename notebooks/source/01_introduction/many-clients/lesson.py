@@ -44,7 +44,7 @@ Lab(shared_memory.two_threads(add), seed=2, predict=Prediction(**shared_memory.q
 # 2. Choose *To start* in the *Menu*, and try other orders.
 # 3. Run the cell below the lab, which searches through the orders for you.
 
-# %% name="many-play" tags=["predict"]
+# %% name="many-play" tags=["predict"] fold=true
 Lab(shared_memory.two_threads(add), schedule=shared_memory.in_order("t1", "t1", "t1"), title="Your order")
 
 # %% name="many-search" tags=["predict"]
@@ -744,7 +744,7 @@ server.stop()
 # Switch an assumption off, press play, and watch the first false line turn red. Then switch it on, and see both threads
 # use the lock correctly.
 
-# %% name="many-without" tags=["notes"]
+# %% name="many-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(shared_memory.theory.PROOF, "A3")
 
 # %% [markdown] name="many-notes-models" tags=["notes"]

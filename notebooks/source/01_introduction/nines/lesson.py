@@ -66,7 +66,7 @@ Lab(chat.cluster(chat.ByServer), start=118, hide_properties=True, title="Three f
 # restart at random for ten years. They fail independently: the crash of one tells you nothing about the others. Run
 # the cell, and answer its question before you read on.
 
-# %% name="nines-predict" tags=["predict"]
+# %% name="nines-predict" tags=["predict"] fold="Chart: Ten servers in a chain"
 nines.show_long_chain(predict=Prediction(**nines.questions.TEN_SERVERS))
 
 # %% [markdown] name="nines-group-task" tags=["play"]
@@ -87,7 +87,7 @@ nines.show_long_chain(predict=Prediction(**nines.questions.TEN_SERVERS))
 # 2. Some services compare the answers of two replicas. Set *Needed* to 2, and see what that costs.
 # 3. Set *Needed* back to 1, and switch on *One power supply*. Can you reach 99.9% now?
 
-# %% name="nines-group" tags=["play"]
+# %% name="nines-group" tags=["play"] fold="Chart: A group of replicas"
 nines.show_group()
 
 # %% [markdown] name="nines-group-answer" tags=["explain"]
@@ -381,7 +381,7 @@ nines.show_design(shop, availability)
 # Switch an assumption off, and watch the first false line turn red. Then switch it on, and compare the measured
 # availabilities.
 
-# %% name="nines-without" tags=["notes"]
+# %% name="nines-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(nines.theory.PROOF, "A4")
 
 # %% [markdown] name="nines-notes-limits" tags=["notes"]

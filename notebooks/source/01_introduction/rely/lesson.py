@@ -20,7 +20,7 @@ from dslab.protocols.broadcast import News
 # %% name="rely-source" tags=["explain"]
 show_source(broadcast.Server.announce)
 
-# %% name="rely-predict" tags=["predict"]
+# %% name="rely-predict" tags=["predict"] fold=true
 Lab(broadcast.cluster(), schedule=broadcast.sender_faults(crash_after=4), until=40,
     predict=Prediction(**broadcast.questions.LATE_CRASH), title="The sender crashes")
 
@@ -313,7 +313,7 @@ show_finding(broadcast.search(Relay, "crash"))
 # Under *Inspect*, a server's `deliveries` counts how often it has delivered. `told` lists the servers that it sends to,
 # and `heard` lists those that it has a copy from.
 
-# %% name="rely-without" tags=["notes"]
+# %% name="rely-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(broadcast.theory.PROOF, "R2")
 
 # %% [markdown] name="rely-notes-generals" tags=["notes"]

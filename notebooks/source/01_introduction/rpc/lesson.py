@@ -80,7 +80,7 @@ run_grpc(INTERFACE, Shop, order_twice)
 # In the lab, the caller c1 and its stub are on one computer. The server n1 controls a printer, and deduplicates
 # requests with a table on its disk. Answer the question, and then press play.
 
-# %% name="rpc-predict" tags=["predict"]
+# %% name="rpc-predict" tags=["predict"] fold=true
 faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
 
 Lab(rpc.cluster(), schedule=faults, until=1_000, hide_properties=True,
@@ -454,7 +454,7 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # 2. Press *Start over*. Click n1, choose *Pause*, and wait until the call has ended.
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
-# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"]
+# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true
 Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, request="print B",
     title="Your stub")
 
@@ -555,7 +555,7 @@ Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, r
 # Switch an assumption off, press play, and watch the first false line turn red. Then switch it on, and see the same
 # faults do no harm.
 
-# %% name="rpc-without" tags=["notes"]
+# %% name="rpc-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(rpc.theory.PROOF, "A4")
 
 # %% [markdown] name="rpc-notes-impossible" tags=["notes"]

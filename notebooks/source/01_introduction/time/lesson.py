@@ -36,7 +36,7 @@ from dslab.protocols.ntp import Query
 #
 # ![](sample.svg)
 
-# %% name="time-predict" tags=["predict"]
+# %% name="time-predict" tags=["predict"] fold=true
 Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, until=2_400,
     predict=Prediction(**ntp.questions.SURE_LIMIT), title="Twelve samples")
 
@@ -54,7 +54,7 @@ Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, unti
 # 1. Click the reply, choose *Delay…*, enter 200, and press *Apply*. How far is the estimate from 300?
 # 2. Press *Start over*, and try other delays. How does the error change?
 
-# %% name="time-play" tags=["play"] done=["did('delay' where type == 'Reply' and by == 200) then end", ""]
+# %% name="time-play" tags=["play"] done=["did('delay' where type == 'Reply' and by == 200) then end", ""] fold=true
 Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="One sample")
 
 # %% [markdown] name="time-wall-task" tags=["play"]
@@ -76,7 +76,7 @@ Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="
 # 1. Click the client, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -2000, and press *Apply*.
 # 2. When the lab stops at one second, press play. How long does the client wait by its monotonic clock?
 
-# %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"]
+# %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"] fold=true
 Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500, verbs=["skew"],
     title="A timeout of one second")
 
@@ -379,7 +379,7 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 #    press *Apply*.
 # 3. Watch the band. Does your interval still contain the true time?
 
-# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"]
+# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"] fold=true
 Lab(ntp.bounding(BoundedClock), until=5_000, title="Your client",
     verbs=["crash", "restart", "skew", "drop", "delay", "duplicate"])
 
@@ -541,7 +541,7 @@ Lab(ntp.bounding(BoundedClock), until=5_000, title="Your client",
 # Switch an assumption or rule off, press play, and watch the first false line turn red. Then switch it on again to see
 # a similar run in which every line holds.
 
-# %% name="time-without" tags=["notes"]
+# %% name="time-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(ntp.theory.PROOF, "R4")
 
 # %% [markdown] name="time-notes-limits" tags=["notes"]

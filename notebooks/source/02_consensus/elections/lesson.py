@@ -44,7 +44,7 @@ for _ in range(3):
 # Below, n1 has the number 1, n2 has 2 and n3 has 3. When n1 starts an election, each server sends its number to the
 # other two. Then it waits 40 ms and chooses the highest number it knows. Press play.
 
-# %% name="election-play" tags=["play"]
+# %% name="election-play" tags=["play"] fold=true
 Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins")
 
 # %% [markdown] name="election-break-task" tags=["play"]
@@ -94,7 +94,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), schedule=[slow], title="One sl
 #
 # Below, n1 has the number 1, and so on. Answer the question, and then press play.
 
-# %% name="election-predict-ring" tags=["predict"]
+# %% name="election-predict-ring" tags=["predict"] fold=true
 Lab(ring.cluster(6, starters=("n2", "n4"), latency=10, clients=0), predict=Prediction(**ring.questions.TWO_STARTERS),
     title="A ring of six servers")
 
@@ -171,7 +171,7 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # 1. Press play, and see which server becomes the leader.
 # 2. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
-# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"]
+# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"] fold=true
 Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]
@@ -348,7 +348,7 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring"
 # to see how the ring survives the same faults. For M3 and M4, the crash then becomes a pause, and the loss a delay.
 # Unless M2 is off, n1 has the identifier 1, n2 has 2, and so on.
 
-# %% name="election-without" tags=["notes"]
+# %% name="election-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(ring.theory.PROOF, "M2")
 
 # %% [markdown] name="election-notes-limits" tags=["notes"]

@@ -37,7 +37,7 @@ def majority(n):
 # and each but the primary a `backup`. Press play. In Raft, the followers answer only the leader, but here every server
 # sends to every other.
 
-# %% name="liars-calm" tags=["play"]
+# %% name="liars-calm" tags=["play"] fold=true
 Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody lies")
 
 # %% [markdown] name="liars-predict-task" tags=["predict"]
@@ -46,7 +46,7 @@ Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody
 # Now there are five servers, and they use majorities as quorums, as Raft does. The lab marks the Byzantine server for
 # you, but the others can't see this mark. Answer the question, and then press play.
 
-# %% name="liars-predict-five" tags=["predict"]
+# %% name="liars-predict-five" tags=["predict"] fold=true
 case = pbft.cases.ONE_MORE_NODE
 Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=case.schedule, until=case.until, start=25,
     predict=Prediction(**pbft.questions.THREE_OF_FIVE), title="One Byzantine server among five")
@@ -167,7 +167,7 @@ dslab.verify("byzantine-quorum", quorum, dslab.pbft.steps.counting, like=dslab.p
 # The servers wait, give up on n1, and make n2 their primary. This is a *view change*, and each primary's turn is a
 # *view*. Press play, and see whether both clients get their replies.
 
-# %% name="liars-own" tags=["play"]
+# %% name="liars-own" tags=["play"] fold=true
 Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE.schedule, until=400,
     title="Your quorums")
 
@@ -185,7 +185,7 @@ Lab(pbft.steps.counting(quorum, 5, clients=2), schedule=pbft.cases.ONE_MORE_NODE
 # Below, n1 is Byzantine, and n3 is the only correct server that gets prepared for `x=1`. Then n2 becomes the primary
 # without hearing from n3. Run the cell, and compare what the correct servers run first.
 
-# %% name="liars-round" tags=["play"]
+# %% name="liars-round" tags=["play"] fold="Comparison: Two rounds and three"
 case = pbft.cases.HASTY
 for rounds, server in [("two", pbft.theory.TwoRounds), ("three", pbft.Replica)]:
     run = simulate(pbft.cluster(4, server=server, clients=2), seed=1, schedule=case.schedule, until=250)
@@ -200,7 +200,7 @@ for rounds, server in [("two", pbft.theory.TwoRounds), ("three", pbft.Replica)]:
 # Below, `f` is 1. A client writes `x=1`, so the true result is 1. But a false reply from n1 arrives first. Run the
 # cell. In the notes, you can play this run (row R2) and the one about the third round (row R10).
 
-# %% name="liars-client" tags=["play"]
+# %% name="liars-client" tags=["play"] fold="Comparison: One reply and two"
 case = pbft.cases.FALSE_ANSWER
 for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equal replies", pbft.Client)]:
     run = simulate(pbft.cluster(4, client=client), seed=1, schedule=case.schedule, until=200)
@@ -659,7 +659,7 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see how PBFT survives the same faults. With M1 on, only n1 lies. In the lab's table of phases, choose number 1.
 
-# %% name="liars-without" tags=["notes"]
+# %% name="liars-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(pbft.theory.PROOF, "R10")
 
 # %% [markdown] name="liars-notes-limits" tags=["notes"]

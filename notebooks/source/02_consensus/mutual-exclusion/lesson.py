@@ -33,7 +33,7 @@ from dslab.protocols import mutual_exclusion
 # All clocks start at 0. n2 asks for the lock 30 ms before n1 does, and n3 does not want it. Answer the question, and
 # then press play.
 
-# %% name="mutex-predict" tags=["predict"]
+# %% name="mutex-predict" tags=["predict"] fold=true
 slow = [at(1, "delay_next", source="n2", target="n1", latency=60)]
 Lab(mutual_exclusion.cluster(3, starts=(40, 10, None)), schedule=slow, start=35, until=200,
     predict=Prediction(**mutual_exclusion.questions.HEAD_START), title="n2 asks first")
@@ -46,7 +46,7 @@ Lab(mutual_exclusion.cluster(3, starts=(40, 10, None)), schedule=slow, start=35,
 # 1. Click n3 and choose *Crash*.
 # 2. Watch the run to its end. Two of three servers still run. Does either get the lock?
 
-# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "did('crash', 'n3') then end"]
+# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "did('crash', 'n3') then end"] fold=true
 Lab(mutual_exclusion.cluster(3, starts=(10, 10, None)), start=5, until=200, title="n3 wants no lock")
 
 # %% [markdown] name="defer-a-reply-statement" tags=["exercise"]
@@ -142,7 +142,7 @@ dslab.judge_calls("defer-a-reply", should_defer, [
 # Now three servers use your function, and each wants the lock twice. Press play, and watch the deferred replies pass
 # the lock on.
 
-# %% name="mutex-own" tags=["play"]
+# %% name="mutex-own" tags=["play"] fold=true
 Lab(mutual_exclusion.steps.deferring(should_defer), until=700, title="Your lock")
 
 # %% [markdown] name="mutex-two-locks-task" tags=["play"]
@@ -318,7 +318,7 @@ Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), unt
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see both servers get their turn.
 
-# %% name="mutex-without" tags=["notes"]
+# %% name="mutex-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(mutual_exclusion.theory.PROOF, "R2")
 
 # %% [markdown] name="mutex-notes-limits" tags=["notes"]

@@ -22,7 +22,7 @@ from dslab.protocols import paxos
 # Below, p1 wants the value v. A server that proposes a value is a *proposer*. The servers a1, a2 and a3 vote on
 # proposals, and are called *acceptors*. Press play, and watch p1 ask the acceptors twice.
 
-# %% name="paxos-play" tags=["play"] done=["any(chosen != none)"]
+# %% name="paxos-play" tags=["play"] done=["any(chosen != none)"] fold=true
 Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], until=100, title="p1 proposes v")
 
 # %% [markdown] name="paxos-explain-roles" tags=["explain"]
@@ -47,7 +47,7 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 # lab opens, p1 has already finished, but p2 does not know that. Each proposer has a colour. A promise that reports a
 # value has the colour of the proposer that this value came from. Answer the question, and then press play.
 
-# %% name="paxos-predict-own-mind" tags=["predict"]
+# %% name="paxos-predict-own-mind" tags=["predict"] fold=true
 case = paxos.cases.OWN_MIND
 Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
     predict=Prediction(**paxos.questions.OWN_MIND), title="p2 wants w")
@@ -58,7 +58,7 @@ Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
 # Answer the question above first. In the next lab, p2 ignores what the promises report. Step forward until a3 accepts
 # its proposal. Does any server know at that moment what is chosen?
 
-# %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"]
+# %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true
 case = paxos.cases.OWN_MIND
 Lab(paxos.cases.stage(proposer=paxos.variants.OwnValueProposer), schedule=case.schedule, until=case.until, start=118,
     title="p2 proposes its own value")
@@ -172,7 +172,7 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 # Now both proposers use your function. The client c1 asks p1 for v, and later c2 asks p2 for w. Press play,
 # and see whether both clients get the reply v.
 
-# %% name="paxos-own" tags=["play"]
+# %% name="paxos-own" tags=["play"] fold=true
 case = paxos.steps_cases.SECOND_ASKS
 Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, until=case.until,
     title="Your proposers")
@@ -437,7 +437,7 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see how Paxos survives the same faults.
 
-# %% name="paxos-without" tags=["notes"]
+# %% name="paxos-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(paxos.theory.PROOF, "R5")
 
 # %% [markdown] name="paxos-notes-limits" tags=["notes"]

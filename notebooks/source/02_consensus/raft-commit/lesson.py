@@ -45,7 +45,7 @@ def majority(n):
 # Remember the election restriction: a voter first compares the terms of the last entries. Answer the question, and then
 # press play.
 
-# %% name="raft-predict-commit" tags=["predict"]
+# %% name="raft-predict-commit" tags=["predict"] fold=true
 case = raft.cases.FIGURE_8
 Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=325,
     predict=Prediction(**raft.questions.OLD_ENTRY), title="Three copies of five")
@@ -65,7 +65,7 @@ Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=
 # First press play, and see that `x=1` survives. Then press *Start over*, click one server, and choose *Crash*. Try each
 # server. Does it matter which one crashes?
 
-# %% name="commit-break" tags=["play"] done=["time > 352 then wait 600 then not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"]
+# %% name="commit-break" tags=["play"] done=["time > 352 then wait 600 then not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true
 Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=own_raft.N5_RETURNS, start=352,
     title="A leader that only counts")
 
@@ -725,7 +725,7 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see how Raft survives the same faults.
 
-# %% name="commit-without" tags=["notes"]
+# %% name="commit-without" tags=["notes"] fold="Lab: Drop an assumption"
 dslab.show_without(raft.theory.PROOF, "R17")
 
 # %% [markdown] name="commit-notes-limits" tags=["notes"]

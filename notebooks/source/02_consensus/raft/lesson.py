@@ -37,7 +37,7 @@ from dslab.protocols import raft
 # 3. In the same way, send `x=2` from c2 to n1. Which of the two requests gets a reply?
 # 4. Press *Heal*, and watch the log of n1. A filled entry is committed.
 
-# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] then did('heal') then all(commit_index >= 2)"]
+# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] then did('heal') then all(commit_index >= 2)"] fold=true
 Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
 
 # %% [markdown] name="raft-play-answer" tags=["play"]
@@ -71,7 +71,7 @@ show_source(raft.Server.apply)
 #
 # ![](two-logs.svg)
 
-# %% name="raft-predict-log" tags=["predict"]
+# %% name="raft-predict-log" tags=["predict"] fold=true
 case = raft.cases.LONG_LOG
 Lab(raft.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=370,
     predict=Prediction(**raft.questions.TWO_LOGS), title="Two logs")
@@ -349,7 +349,7 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # 1. Play until a server leads. Press *Request* and then *Send*, and wait until all five logs show your entry.
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
-# %% name="raft-own" tags=["play"] done=["did('request') then count(len(log) > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"]
+# %% name="raft-own" tags=["play"] done=["did('request') then count(len(log) > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]
@@ -655,7 +655,7 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Yo
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see how Raft survives the same faults.
 
-# %% name="raft-without" tags=["notes"]
+# %% name="raft-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(raft.machine_theory.PROOF, "M5")
 
 # %% [markdown] name="raft-notes-limits" tags=["notes"]

@@ -36,7 +36,7 @@ from dslab.protocols import total_order
 # %% [markdown] name="total-play-task" tags=["play"]
 # Below, the link from n1 to n2 is slow. Press play, and watch how long n2 holds back its own update.
 
-# %% name="total-play" tags=["play"] done=["end"]
+# %% name="total-play" tags=["play"] done=["end"] fold=true
 Lab(total_order.cluster(), schedule=total_order.cases.SLOW.schedule, until=100, title="Two updates, one order")
 
 # %% [markdown] name="total-predict-task" tags=["predict"]
@@ -45,7 +45,7 @@ Lab(total_order.cluster(), schedule=total_order.cases.SLOW.schedule, until=100, 
 # In the next run, all clocks start at 0, and each server broadcasts one update. But n3 crashes before it has
 # received anything. Answer the question, and then press play.
 
-# %% name="total-predict-crash" tags=["predict"]
+# %% name="total-predict-crash" tags=["predict"] fold=true
 plan = (("n3", 10, "+50"), ("n1", 16, "×2"), ("n2", 50, "-30"))
 Lab(total_order.cluster(plan=plan), schedule=[at(14, "crash", node="n3")], until=100, start=17,
     predict=Prediction(**total_order.questions.AFTER_A_CRASH), title="n3 crashes")
@@ -58,7 +58,7 @@ Lab(total_order.cluster(plan=plan), schedule=[at(14, "crash", node="n3")], until
 # 1. Click the update from n1 to n2, and choose *Drop*.
 # 2. Watch n2. Why does it not wait for the lost update?
 
-# %% name="total-break" tags=["play"] done=["did('drop' where type == 'Update' and source == 'n1' and target == 'n2')", "did('drop' where type == 'Update' and source == 'n1' and target == 'n2') then violated()"]
+# %% name="total-break" tags=["play"] done=["did('drop' where type == 'Update' and source == 'n1' and target == 'n2')", "did('drop' where type == 'Update' and source == 'n1' and target == 'n2') then violated()"] fold=true
 Lab(total_order.cluster(), until=100, start=14, title="Lose one update")
 
 # %% [markdown] name="total-break-answer" tags=["play"]
@@ -163,7 +163,7 @@ dslab.judge_calls("stable-updates", deliverable, [
 # Now all three servers use your function, and the link from n1 to n2 is slow again. Press play, and see whether all
 # deliver +50 before ×2.
 
-# %% name="total-own" tags=["play"]
+# %% name="total-own" tags=["play"] fold=true
 Lab(total_order.steps.delivering(deliverable), schedule=total_order.cases.SLOW.schedule, until=100,
     title="Your servers")
 
@@ -305,7 +305,7 @@ Lab(total_order.steps.delivering(deliverable), schedule=total_order.cases.SLOW.s
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see all servers deliver in one order.
 
-# %% name="total-without" tags=["notes"]
+# %% name="total-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(total_order.theory.PROOF, "R6")
 
 # %% [markdown] name="total-notes-orders" tags=["notes"]

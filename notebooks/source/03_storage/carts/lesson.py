@@ -22,7 +22,7 @@ from dslab.protocols import dynamo, quorum
 # solution, a replica marks each write with its wall-clock time, and the write with the later time is kept. This rule is
 # known as *last writer wins*.
 
-# %% name="siblings-predict" tags=["predict"]
+# %% name="siblings-predict" tags=["predict"] fold=true
 case = quorum.cases.TWO_CARTS
 Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=case.seed, schedule=case.schedule,
     until=case.until, start=5, predict=Prediction(**quorum.questions.TWO_CARTS), title="The later one wins")
@@ -219,7 +219,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 # These replicas use your function, and n3 is cut off early. The counters in this lab skip some numbers, because a
 # client counts all its requests. Press play. The last reply to c3 should now contain both items.
 
-# %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"]
+# %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
     schedule=[*shopping, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
     until=900, hide_properties=True, picture="Cluster", title="Your store")
@@ -396,7 +396,7 @@ Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on again to see a similar run in which every line holds.
 
-# %% name="siblings-without" tags=["notes"]
+# %% name="siblings-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(dynamo.theory.PROOF, "M3")
 
 # %% [markdown] name="siblings-notes-limits" tags=["notes"]

@@ -44,7 +44,7 @@ Lab(local_reads.cluster(3, latency=10), schedule=[
 # Clients can't look inside the servers. They know only what they asked, when, and which replies they got. This record
 # is called a *history*. Answer the question, and press play. Open the tab *Operations* to see the history.
 
-# %% name="histories-predict-other-client" tags=["predict"]
+# %% name="histories-predict-other-client" tags=["predict"] fold=true
 case = local_reads.cases.OTHER_CLIENT
 slow_reply = at(150, "link", source="n1", target="c1", latency=90)
 Lab(local_reads.cluster(3), seed=case.seed, schedule=[*case.schedule, slow_reply], until=case.until, start=238,
@@ -88,16 +88,16 @@ Lab(local_reads.cluster(3), seed=case.seed, schedule=[*case.schedule, slow_reply
 #
 # If you have no proof, answer `True` (linearizable) or `False` for half of the points.
 
-# %% name="history-puzzles-a" tags=["play"]
+# %% name="history-puzzles-a" tags=["play"] fold=true
 HistoryChart(puzzle(3, 1).operations, initial="0", puzzle=True, title="Puzzle a")
 
-# %% name="history-puzzles-b" tags=["play"]
+# %% name="history-puzzles-b" tags=["play"] fold=true
 HistoryChart(puzzle(2, 2).operations, initial="0", puzzle=True, title="Puzzle b")
 
-# %% name="history-puzzles-c" tags=["play"]
+# %% name="history-puzzles-c" tags=["play"] fold=true
 HistoryChart(puzzle(4, 3).operations, initial="0", puzzle=True, title="Puzzle c")
 
-# %% name="history-puzzles-d" tags=["play"]
+# %% name="history-puzzles-d" tags=["play"] fold=true
 HistoryChart(puzzle(1, 4).operations, initial="0", puzzle=True, title="Puzzle d")
 
 # %% name="history-puzzles-exercise" tags=["exercise"] points=6 learned="You can tell whether one order explains all answers, and prove it."
@@ -314,7 +314,7 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on to see the same faults do no harm.
 
-# %% name="histories-without" tags=["notes"]
+# %% name="histories-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(theory.PROOF, "A4")
 
 # %% [markdown] name="histories-notes-limits" tags=["notes"]

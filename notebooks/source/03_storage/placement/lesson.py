@@ -17,7 +17,7 @@ from dslab.protocols.consistent_hashing import placement_steps
 # That rule places servers and keys on a ring. Below, seven servers share five keys in this way. Press play, and watch
 # how n2 finds the key `blues`. The rest of this part builds such a ring step by step.
 
-# %% name="placement-look" tags=["play"]
+# %% name="placement-look" tags=["play"] fold=true
 Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to="n2")], start=2_000, until=2_200,
     tab="Put and get", tabs=["Put and get", "Lookup"], title="Where is blues?")
 
@@ -57,7 +57,7 @@ print(dht.get("key1"))                           # PRINT dht.GET("key1")
 # The coming and going of servers is called *churn*. Answer the question and press play. The tab *Churn* counts how many
 # of the 120 replicas move.
 
-# %% name="placement-predict-modulo" tags=["predict"]
+# %% name="placement-predict-modulo" tags=["predict"] fold=true
 case = consistent_hashing.cases.ONE_MORE
 Lab(consistent_hashing.cases.stage(6, server=consistent_hashing.variants.Modulo, clients=4), seed=case.seed,
     schedule=case.schedule, until=case.until, start=2_990, predict=Prediction(**consistent_hashing.questions.ONE_MORE),
@@ -192,7 +192,7 @@ dslab.verify("ring-owner", owner, dslab.consistent_hashing.placement_steps.ownin
 # use your function to find the owner. This ring has different points, so the owner is now n1. Press play, and follow
 # both requests to n1.
 
-# %% name="placement-own" tags=["play"]
+# %% name="placement-own" tags=["play"] fold=true
 Lab(placement_steps.owning(owner, 3), schedule=[
     at(10, "request", command="key1=value1", to="n2"),
     at(100, "request", command="key1", to="n3"),
@@ -222,7 +222,7 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 #
 # n2 looks for the key 54. Press play, and follow the search in the tab *Lookup*.
 
-# %% name="chord-play-lookup" tags=["play"]
+# %% name="chord-play-lookup" tags=["play"] fold=true
 case = chord.steps.FAR
 Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, until=case.until, start=58,
     tab="Lookup", tabs=["Lookup", "Put and get"], title="Where is 54?")
@@ -254,7 +254,7 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 # 5. Press *Partition*, and draw a line through the ring. How many servers own `song`?
 # 6. Press *Heal*, and watch the two rings.
 
-# %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then wait 500 then len(side('n1')) < 10 then wait 3000", "did('partition') then did('heal') then wait 3000"]
+# %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then wait 500 then len(side('n1')) < 10 then wait 3000", "did('partition') then did('heal') then wait 3000"] fold=true
 Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=["Put and get", "Lookup"],
     title="A ring to play with")
 
@@ -541,7 +541,7 @@ Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on again to see a similar run in which every line holds.
 
-# %% name="placement-without" tags=["notes"]
+# %% name="placement-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(chord.theory.PROOF, "M3")
 
 # %% [markdown] name="placement-notes-limits" tags=["notes"]

@@ -22,7 +22,7 @@ Writing = quorum.steps.Written  # a replica that can already write
 #
 # Answer the question and press play. The tab *Operations* shows what c2 gets.
 
-# %% name="sessions-predict" tags=["predict"]
+# %% name="sessions-predict" tags=["predict"] fold=true
 case = quorum.cases.BOUNCING
 Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), seed=case.seed, schedule=case.schedule,
     until=case.until, start=225, properties=[linearizable(consistency="monotonic reads")],
@@ -38,7 +38,7 @@ Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), see
 # Now each request of c2 includes the newest version that c2 has seen. So n3 can tell that it is behind. Press play.
 # What happens to the second read?
 
-# %% name="sessions-play" tags=["play"] done=["end"]
+# %% name="sessions-play" tags=["play"] done=["end"] fold=true
 case = quorum.cases.BOUNCING
 Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
     properties=[linearizable(consistency="monotonic reads")], picture="Cluster",
@@ -242,7 +242,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # choose *Crash*. Does c2 still get 5? Then press *Start over*, and press *Step* (right of play) once, so that the lab
 # stays paused. Crash both n1 and n2, and press play.
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 500"]
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 500"] fold=true
 Lab(quorum.steps.reading(Reading, 3, clients=2),
     schedule=[*write, at(345, "request", client="c2", command="x", to="n3")], start=346, until=700, title="Your store")
 
@@ -265,7 +265,7 @@ Lab(quorum.steps.reading(Reading, 3, clients=2),
 #
 # Work out both results first. The next cell draws the history of this run.
 
-# %% name="quorum-running" tags=["explain"]
+# %% name="quorum-running" tags=["explain"] fold=true
 case = quorum.cases.HALF_WRITTEN
 run = simulate(quorum.steps.read(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until)
 HistoryChart(run, title="Two reads during one write")
@@ -686,7 +686,7 @@ HistoryChart(run, title="Two reads during one write")
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on to see the same faults do no harm.
 
-# %% name="quorum-without" tags=["notes"]
+# %% name="quorum-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(quorum.theory.PROOF, "M2")
 
 # %% [markdown] name="quorum-notes-limits" tags=["notes"]

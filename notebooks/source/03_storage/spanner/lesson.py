@@ -28,7 +28,7 @@ from dslab.protocols import spanner
 # 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash both eu1 and eu2,
 #    and press play. Can eu3 become the leader?
 
-# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"]
+# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true
 Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",
     title="Two Paxos groups")
 
@@ -53,7 +53,7 @@ Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEY
 # Ada (c1) makes her album private. When she has the reply, she replaces its photo with one from a party. Then her boss
 # (c2) reads both keys. The clock of eu1 is 80 ms ahead, and that of us1 is 80 ms behind.
 
-# %% name="spanner-predict" tags=["predict"]
+# %% name="spanner-predict" tags=["predict"] fold=true
 Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_PARTY, start=10, until=200,
     beside="has", predict=Prediction(**spanner.questions.BOSS), title="Ada's party")
 
@@ -73,7 +73,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 #    and press *Apply*.
 # 3. Repeat step 2 with 1000. When the lab stops at a broken property, press play. What does the boss see?
 
-# %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"]
+# %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",
     title="Commit wait")
 
@@ -427,7 +427,7 @@ Lab(spanner.database(Coordinator, epsilon=epsilon), schedule=spanner.questions.T
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on again to see a similar run in which every line holds.
 
-# %% name="spanner-without" tags=["notes"]
+# %% name="spanner-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(spanner.theory.PROOF, "R5")
 
 # %% [markdown] name="spanner-notes-limits" tags=["notes"]

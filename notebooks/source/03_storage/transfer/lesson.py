@@ -38,7 +38,7 @@ Lab(transfer.bank(amount=amount), until=200, title="A transfer")
 #
 # Answer the question and press play. Afterwards, click n1 and choose *Restart*.
 
-# %% name="transfer-predict" tags=["predict"]
+# %% name="transfer-predict" tags=["predict"] fold=true
 Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, until=600,
     predict=Prediction(**transfer.questions.MONEY), title="No decision arrives")
 
@@ -55,7 +55,7 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 # In the next lab, the accounts abort if no decision comes within 100 ms. The coordinator n1 has just decided to commit.
 # Click one of its two `Commit` messages, and choose *Drop*. How much money is there in the end?
 
-# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('drop' where type == 'Decision') then end"]
+# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('drop' where type == 'Decision') then end"] fold=true
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")
 
 # %% [markdown] name="transfer-break-answer" tags=["play"]
@@ -496,7 +496,7 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 # The next lab checks lines of the proof after every event. Switch an assumption or rule off, press play, and watch the
 # first false line turn red. Then switch it on again to see a similar run in which every line holds.
 
-# %% name="transfer-without" tags=["notes"]
+# %% name="transfer-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(transfer.theory.PROOF, "M3")
 
 # %% [markdown] name="transfer-notes-limits" tags=["notes"]

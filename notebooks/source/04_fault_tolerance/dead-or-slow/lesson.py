@@ -41,7 +41,7 @@ except Exception:                             #     CATCH Exception e
 #
 # Move *Timeout* to one second, and watch the row "n2 suspects". Then switch on *n1 only pauses*.
 
-# %% name="dead-predict" tags=["predict"]
+# %% name="dead-predict" tags=["predict"] fold="Chart: Heartbeats and a timeout"
 show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.questions.SHORTER))
 
 # %% [markdown] name="dead-play-task" tags=["play"]
@@ -58,7 +58,7 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # 2. Press *Start over*. Click n1 and choose *Pause*. When n2 has `d`, click n1 and choose *Resume*. Which server
 #    answers each client?
 
-# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
+# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"] fold=true
 Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has",
     title="A backup that decides alone")
 
@@ -150,7 +150,7 @@ import dslab
 
 dslab.judge_timeouts("notice-a-crash", choose_timeout, dslab.failover.steps, seeds=[4101, 4102])
 
-# %% name="dead-own-chart" tags=["play"]
+# %% name="dead-own-chart" tags=["play"] fold="Chart: Your timeouts"
 show_detector(failover.steps.primaries(), choose_timeout)
 
 # %% [markdown] name="dead-own-task" tags=["play"]
@@ -162,7 +162,7 @@ show_detector(failover.steps.primaries(), choose_timeout)
 # 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
 #    split brain?
 
-# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"]
+# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"] fold=true
 Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
     beside="has", title="Your backup")
 
@@ -316,7 +316,7 @@ Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, st
 # Beside n2, the next lab shows whom n2 suspects. Switch an assumption or rule off, play, and watch the first false line
 # turn red. Switch it on to see the same faults survived.
 
-# %% name="dead-without" tags=["notes"]
+# %% name="dead-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(failover.theory.PROOF, "R4")
 
 # %% [markdown] name="dead-notes-limits" tags=["notes"]

@@ -24,7 +24,7 @@ from dslab.protocols.mapreduce import Finished, Run
 # tells the other replicas to write it there. If one of them fails to do so, the client retries. Below, the servers
 # s1 to s3 keep one chunk, and s1 becomes the primary.
 
-# %% name="job-predict" tags=["predict"]
+# %% name="job-predict" tags=["predict"] fold=true
 Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gfs.SAME_POSITION),
     picture="Lanes", title="One chunk of GFS")
 
@@ -521,7 +521,7 @@ Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, beside="holds",
 # The next lab checks steps 1, 2 and 5 and the theorem after every event. Switch an assumption or rule off, play, and
 # watch the first false line turn red. Switch it on to see the same faults survived.
 
-# %% name="job-without" tags=["notes"]
+# %% name="job-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(mapreduce.theory.PROOF, "R2")
 
 # %% [markdown] name="job-notes-limits" tags=["notes"]

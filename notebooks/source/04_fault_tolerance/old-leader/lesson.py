@@ -27,7 +27,7 @@ from dslab.protocols import leases
 # Coloured bars are leases, and the striped bar is the pause. Arrows are messages, and each box shows a write with its
 # token. Answer the question. Then try shorter and longer pauses with the slider *Pause*.
 
-# %% name="lease-predict" tags=["predict"]
+# %% name="lease-predict" tags=["predict"] fold="Chart: A pause during a lease"
 show_leases(leases.cases.paused, predict=Prediction(**leases.questions.WAKES_UP))
 
 # %% [markdown] name="lease-play-task" tags=["play"]
@@ -44,7 +44,7 @@ show_leases(leases.cases.paused, predict=Prediction(**leases.questions.WAKES_UP)
 # 1. Click n3 and choose *Pause*.
 # 2. When the store shows `x=2`, click n3 and choose *Resume*. Which value remains?
 
-# %% name="lease-play" tags=["play"] done=["did('pause', 'n3') and store.value != 'x=2' then store.value == 'x=2' and n3.status == 'paused'", "did('pause', 'n3') and store.value != 'x=2' then did('resume', 'n3') and store.value == 'x=2' then end"]
+# %% name="lease-play" tags=["play"] done=["did('pause', 'n3') and store.value != 'x=2' then store.value == 'x=2' and n3.status == 'paused'", "did('pause', 'n3') and store.value != 'x=2' then did('resume', 'n3') and store.value == 'x=2' then end"] fold=true
 Lab(leases.elected.cluster(), schedule=leases.elected.WRITES, start=300, beside="value", title="Two leaders, one store")
 
 # %% [markdown] name="lease-play-answer" tags=["play"]
@@ -177,7 +177,7 @@ dslab.judge_runs("refuse-late-writes", FencedStorage, dslab.leases.steps, seeds=
 # This chart uses your storage, which should refuse "c". Move *Pause* so that c1 wakes up just before c2 writes. Can you
 # make the chart say "stored late"?
 
-# %% name="lease-own" tags=["play"]
+# %% name="lease-own" tags=["play"] fold="Chart: Your storage"
 show_leases(leases.cases.paused, FencedStorage)
 
 # %% [markdown] name="lease-search-task" tags=["explain"]
@@ -207,7 +207,7 @@ print(late_writes.every_order(FencedStorage))
 #
 # Watch "b" as you set *c1's clock* to 100% and back to 70%. Then switch on *Your storage*.
 
-# %% name="lease-drift" tags=["play"]
+# %% name="lease-drift" tags=["play"] fold="Chart: A slow clock"
 show_drift(leases.cases.drifting, FencedStorage)
 
 # %% [markdown] name="lease-drift-search-task" tags=["explain"]
@@ -375,7 +375,7 @@ print(late_writes.drifting_clocks(FencedStorage))
 # In the next lab, $h$ is the highest token in the storage's list `seen`. Switch an assumption or rule off, play, and
 # watch the first false line turn red. Switch it on to see the same faults survived.
 
-# %% name="lease-without" tags=["notes"]
+# %% name="lease-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(leases.theory.PROOF, "M3")
 
 # %% [markdown] name="lease-notes-limits" tags=["notes"]

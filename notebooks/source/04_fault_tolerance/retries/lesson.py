@@ -25,7 +25,7 @@ from dslab.protocols import retries
 # Their rate is the *goodput*. The bar below the lines marks a fault: a slow disk makes s1 ten times slower. Answer the
 # question in the chart.
 
-# %% name="storm-predict" tags=["predict"]
+# %% name="storm-predict" tags=["predict"] fold="Chart: A slow disk"
 show_storm(retries.cases.slow_disk, predict=Prediction(**retries.questions.SLOW_DISK))
 
 # %% [markdown] name="storm-play-task" tags=["play"]
@@ -42,7 +42,7 @@ show_storm(retries.cases.slow_disk, predict=Prediction(**retries.questions.SLOW_
 # 2. Set *Slow disk* to three seconds. How does the number of *Tries* change the result?
 # 3. Go back to three tries. What does each *Protection* change?
 
-# %% name="storm-play" tags=["play"]
+# %% name="storm-play" tags=["play"] fold="Chart: The fault and the clients"
 show_storm(retries.cases.slow_disk, fault=1000)
 
 # %% [markdown] name="storm-play-answer" tags=["play"]
@@ -67,7 +67,7 @@ show_storm(retries.cases.slow_disk, fault=1000)
 #
 # Press *Replay* to follow one user's click. Then switch on *Only the website retries*.
 
-# %% name="storm-layers" tags=["explain"]
+# %% name="storm-layers" tags=["explain"] fold="Chart: Retries of retries"
 show_layers(retries.layers.one_click)
 
 # %% [markdown] name="storm-explain" tags=["explain"]
@@ -176,7 +176,7 @@ dslab.judge_retries("retry-with-care", wait_before_retry, dslab.retries.steps, s
 # Now 60 users come each second again, and their clients use your function. Move *Slow disk* to make the fault longer.
 # Does the service always recover? Then try each *Protection*.
 
-# %% name="storm-own" tags=["play"]
+# %% name="storm-own" tags=["play"] fold="Chart: Your clients"
 show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=1500)
 
 # %% [markdown] name="storm-own-answer" tags=["play"]
@@ -309,7 +309,7 @@ show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=1500)
 # Switch an assumption off, watch the chart from 7 s on, and see which line turns red first. Switch it on to see every
 # line hold, and the service stay down.
 
-# %% name="storm-without" tags=["notes"]
+# %% name="storm-without" tags=["notes"] fold="Chart: Drop an assumption"
 show_without(theory.PROOF, "A4")
 
 # %% [markdown] name="storm-notes-limits" tags=["notes"]

@@ -36,7 +36,7 @@ print(TAKING_TURNS)
 #
 # Wait until the cell has finished, and then answer its question.
 
-# %% name="balance-predict" tags=["predict"]
+# %% name="balance-predict" tags=["predict"] fold="Chart: One slow server"
 try_out(TAKING_TURNS, slow="s3", predict=Prediction(**questions.SLOW_SERVER))
 
 # %% [markdown] name="balance-rules-task" tags=["experiment"]
@@ -568,7 +568,7 @@ try_out(configuration, pause="s2")
 # holds. Switch an assumption off, play, and watch the first false line turn red. Switch it on to see every line hold,
 # and the queue of s3 grow.
 
-# %% name="balance-without" tags=["notes"]
+# %% name="balance-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(balancing.theory.PROOF, "A1")
 
 # %% [markdown] name="balance-notes-limits" tags=["notes"]

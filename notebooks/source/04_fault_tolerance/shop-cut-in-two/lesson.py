@@ -30,7 +30,7 @@ from dslab.protocols.shop.comparison import two_shops, two_stores
 #
 # Each dot is a request. Answer the question in the chart.
 
-# %% name="shop-predict" tags=["predict"]
+# %% name="shop-predict" tags=["predict"] fold="Chart: Two stores"
 show_cut(two_stores(), predict=Prediction(**shop.questions.NO_CUT))
 
 # %% [markdown] name="shop-play-task" tags=["play"]
@@ -42,7 +42,7 @@ show_cut(two_stores(), predict=Prediction(**shop.questions.NO_CUT))
 # 1. In the grey area, n3 and c3 are cut off. What does c3 get from each store?
 # 2. Try the other servers in the menu *Cut off*. Can clients on the larger side also miss answers during the partition?
 
-# %% name="shop-play" tags=["play"] catalogue="T12"
+# %% name="shop-play" tags=["play"] catalogue="T12" fold="Chart: Two stores during a partition"
 show_cut(two_stores(), cut_off="n3")
 
 # %% [markdown] name="shop-play-answer" tags=["play"]
@@ -202,14 +202,14 @@ dslab.judge_decisions("sell-or-refuse", decide, dslab.shop.steps, seeds=builtins
 # The chart compares your shop with one that always needs a majority. That shop refuses four requests of c3, shown as
 # crosses. How many requests does your shop refuse?
 
-# %% name="shop-own" tags=["play"]
+# %% name="shop-own" tags=["play"] fold="Chart: Your shop during a partition"
 show_cut(two_shops(decide), cut_off="n3")
 
 # %% [markdown] name="shop-own-lab-task" tags=["play"]
 # In this lab, c3 is cut off. It tries to buy A1, asks for the list, and tries to buy A2. Press play. Why does only c3's
 # first request get its reply at once?
 
-# %% name="shop-own-lab" tags=["play"]
+# %% name="shop-own-lab" tags=["play"] fold=true
 Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, title="Your shop")
 
 # %% [markdown] name="shop-own-answer" tags=["play"]
@@ -332,7 +332,7 @@ Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, title="Your
 # The next lab checks lines of the proof in the run with the write. Switch an assumption off, play, and watch the first
 # false line turn red. Switch it on to see Raft during the partition: every line holds, and c3 gets no answer.
 
-# %% name="shop-without" tags=["notes"]
+# %% name="shop-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(shop.theory.PROOF, "A3")
 
 # %% [markdown] name="shop-notes-limits" tags=["notes"]

@@ -22,7 +22,7 @@ from dslab.protocols.chandy_lamport.variants import BalancesOnly
 # 1. Drag the handles on the banks' lines until the transfer of 20 is sent inside the cut, but received outside it.
 # 2. Drag them until the cut shows 310. Which money is counted twice?
 
-# %% name="money-cut" tags=["play"]
+# %% name="money-cut" tags=["play"] fold=true
 payments = ((50, "n1", "n2", 10), (200, "n2", "n3", 20), (250, "n3", "n1", 5))  # ms, payer, receiver, amount
 Lab(chandy_lamport.cases.paying(payments=payments), tab="Space-time", start=400, title="Where is the money?")
 
@@ -67,7 +67,7 @@ explore(chandy_lamport.cluster(), timeouts=3)
 # %% [markdown] name="money-predict-task" tags=["predict"]
 # No run with these two payments has a wrong total. Answer the question about one of them, and then press play.
 
-# %% name="money-predict" tags=["predict"]
+# %% name="money-predict" tags=["predict"] fold=true
 Lab(chandy_lamport.cluster(), predict=Prediction(**WHICH_BALANCES), tabs=["Snapshot", "Space-time"],
     title="A snapshot of three banks")
 
@@ -86,7 +86,7 @@ Lab(chandy_lamport.cluster(), predict=Prediction(**WHICH_BALANCES), tabs=["Snaps
 # 1. Delay one message so that the snapshot adds up to 280.
 # 2. Press *Start over*. Now delay one message so that the snapshot adds up to 310.
 
-# %% name="money-break" tags=["play"]
+# %% name="money-break" tags=["play"] fold=true
 Lab(chandy_lamport.cluster(), start=192, title="A message overtakes another")  # opens after both payments
 
 # %% [markdown] name="money-break-answer" tags=["play"]
@@ -417,7 +417,7 @@ Lab(chandy_lamport.cluster(server=MyBank, **day), title="Your own banks")
 # Switch an assumption or rule off, press play, and watch the first false line of the proof turn red. Switch it on again
 # to see the snapshot succeed.
 
-# %% name="money-without" tags=["notes"]
+# %% name="money-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(chandy_lamport.theory.PROOF, "M3")
 
 # %% [markdown] name="money-notes-limits" tags=["notes"]

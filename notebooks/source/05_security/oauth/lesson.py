@@ -40,7 +40,7 @@ from dslab.lessons import oauth
 # 1. Press play. Who can read Ann's password, and who can read her token?
 # 2. At the end, the shop tries to delete a photo. Switch off *Check the scope*, and watch again.
 
-# %% name="photos-flow" tags=["play"]
+# %% name="photos-flow" tags=["play"] fold="Chart: Access to Ann's photos"
 oauth.show_access()
 
 # %% [markdown] name="photos-flow-answer" tags=["play"]
@@ -62,7 +62,7 @@ oauth.show_access()
 # Ann has also allowed an online quiz to read her photos. The quiz belongs to Mallory, an attacker. In the chart, the
 # quiz is the column "Mallory". An eye marks a message that Mallory reads. Answer the question in the chart.
 
-# %% name="photos-predict" tags=["predict"]
+# %% name="photos-predict" tags=["predict"] fold="Chart: A login with an access token"
 oauth.show_proof(predict=Prediction(**oauth.questions.WHOSE_TOKEN))
 
 # %% [markdown] name="photos-id-task" tags=["explain"]
@@ -76,7 +76,7 @@ oauth.show_proof(predict=Prediction(**oauth.questions.WHOSE_TOKEN))
 # 1. Press *Replay*. What does the shop do, and why?
 # 2. Set *The shop wants an* to "access token", and compare the runs.
 
-# %% name="photos-id" tags=["explain"]
+# %% name="photos-id" tags=["explain"] fold="Chart: A login with an ID token"
 oauth.show_proof()
 
 # %% [markdown] name="photos-id-answer" tags=["explain"]
@@ -260,7 +260,7 @@ dslab.judge_photos("token-for-code", ask_for_access, fetch_photos, seed=5401)
 # 2. Change your answer so that it asks for both rights. Run it and this chart again, and watch the last steps.
 # 3. Change your answer back, and check it again.
 
-# %% name="photos-own" tags=["play"]
+# %% name="photos-own" tags=["play"] fold="Chart: Your shop"
 oauth.show_access(ask_for_access, fetch_photos)
 
 # %% [markdown] name="photos-library-task" tags=["explain"]

@@ -94,7 +94,7 @@ with TemporaryDirectory() as folder:           # the folder is deleted afterward
 # Read the chart from top to bottom. A padlock marks an encrypted message and names its key, such as k1. An eye marks a
 # message that the attacker can read. In the table, filled dots show who can read what. Answer the question.
 
-# %% name="tls-predict" tags=["predict"]
+# %% name="tls-predict" tags=["predict"] fold="Chart: An attacker on the Wi-Fi"
 show_unchecked(predict=Prediction(**tls.questions.ENCRYPTED))
 
 # %% [markdown] name="tls-explain" tags=["explain"]
@@ -122,7 +122,7 @@ show_unchecked(predict=Prediction(**tls.questions.ENCRYPTED))
 # 1. Try each entry of the menu *The attacker*. What stops each attack?
 # 2. Turn off *Check the name*. Which attack works now?
 
-# %% name="tls-break" tags=["play"]
+# %% name="tls-break" tags=["play"] fold="Chart: Attacks on a handshake"
 show_handshake()
 
 # %% [markdown] name="tls-break-answer" tags=["play"]
@@ -268,7 +268,7 @@ dslab.judge_client("check-the-server", send_order, seed=5183)
 # This chart runs your function, and draws its messages but not its checks. Choose each server in the menu *Other end*.
 # Which line of your code refuses the expired certificate?
 
-# %% name="tls-own" tags=["play"]
+# %% name="tls-own" tags=["play"] fold="Chart: Your client"
 show_client(send_order)
 
 # %% [markdown] name="tls-own-answer" tags=["play"]

@@ -32,7 +32,7 @@ from dslab.lessons import forward_secrecy as recordings
 # 1. Set *Replay* to "everything", which includes the handshake. How often does Ann pay?
 # 2. Turn on *Drop the reply*, and then also *Check orders*. What changes each time?
 
-# %% name="recording-predict" tags=["predict"]
+# %% name="recording-predict" tags=["predict"] fold="Chart: A copied payment"
 recordings.show_payment(drops=False, predict=Prediction(**recordings.questions.COPIED))
 
 # %% [markdown] name="recording-predict-answer" tags=["play"]
@@ -69,7 +69,7 @@ print(recording.open_with(key))
 #
 # Turn on *Steal the key*, and try each *Connection*. When does the secret cross the network?
 
-# %% name="recording-chart" tags=["play"]
+# %% name="recording-chart" tags=["play"] fold="Chart: Recorded connections"
 recordings.show_recording()
 
 # %% [markdown] name="recording-explain" tags=["explain"]

@@ -30,7 +30,7 @@ from dslab.lessons.oauth.attacks import forged_callback, stolen_code
 #
 # Now the attacker Mallory catches Ann's code. Answer the question.
 
-# %% name="code-predict" tags=["predict"]
+# %% name="code-predict" tags=["predict"] fold="Chart: A stolen code"
 oauth.show_stolen_code(predict=Prediction(**oauth.questions.STOLEN_CODE))
 
 # %% [markdown] name="code-play-task" tags=["play"]
@@ -80,7 +80,7 @@ oauth.show_stolen_code(predict=Prediction(**oauth.questions.STOLEN_CODE))
 # 2. Choose that defence under *Switch off*. Does the attack work now?
 # 3. Four attacks are still stopped. For these, choose a second defence in the last menu.
 
-# %% name="code-play" tags=["play"]
+# %% name="code-play" tags=["play"] fold="Chart: Attacks and defences"
 oauth.show_attacks()
 
 # %% [markdown] name="code-play-answer" tags=["play"]
@@ -450,7 +450,7 @@ dslab.judge_login("protect-the-code", login, callback, logout, "near misses",
 # Watch Ann log in and out at your shop, and try each attack. Then switch off *The server checks PKCE*. Which attack
 # works now?
 
-# %% name="code-own" tags=["play"]
+# %% name="code-own" tags=["play"] fold="Chart: Your shop under attack"
 oauth.show_own_shop(login, callback, logout)
 
 # %% [markdown] name="code-own-answer" tags=["play"]
@@ -657,7 +657,7 @@ print("Nobody attacks |", sites.ann.text)
 # In this chart, Mallory catches Ann's code, and the shop always sends a verifier. Ann's login has challenge 1, which
 # only verifier 1 fits. Turn off one switch at a time, and compare the numbers of the challenges and verifiers.
 
-# %% name="code-without" tags=["notes"]
+# %% name="code-without" tags=["notes"] fold="Chart: Challenges and verifiers"
 oauth.show_verifiers()
 
 # %% [markdown] name="code-notes-limits" tags=["notes"]

@@ -58,7 +58,7 @@ print(urlsafe_b64decode(claims + "==").decode())  # tokens leave out the = signs
 # 1. Change the switch below the checks. What does the bank do?
 # 2. Change it back. Edit the value that it checks. What happens?
 
-# %% name="token-predict" tags=["predict"]
+# %% name="token-predict" tags=["predict"] fold="Chart: Ann's token at the bank"
 servers = {"the bank": bank.BANK, "the photo service": bank.PHOTOS}
 show_token(token, servers, switch="aud", predict=Prediction(**questions.GENUINE_TOKEN))
 
@@ -85,7 +85,7 @@ show_source(bank.careless_check)
 # The headline says what the careless bank does. The numbered checks show what a careful bank would find. A check says
 # "Missed" if it fails and the token is still accepted.
 
-# %% name="token-forge" tags=["play"]
+# %% name="token-forge" tags=["play"] fold="Chart: Eve's token"
 show_token(bank.log_in("Eve", audience="bank"), bank.BANK.using(bank.careless_check))
 
 # %% [markdown] name="token-forge-answer" tags=["play"]
@@ -186,7 +186,7 @@ dslab.judge_calls("check-token", check_token, dslab.lessons.tokens.visits.random
 # Now the bank uses your function. Try each entry of the menu *Token*. The last visitor is a thief who has copied Ann's
 # token. Does your check stop the thief?
 
-# %% name="token-own" tags=["play"]
+# %% name="token-own" tags=["play"] fold="Chart: Five visitors"
 show_token(visits.VISITORS, bank.BANK.using(check_token))
 
 # %% [markdown] name="token-library-task" tags=["explain"]

@@ -55,7 +55,7 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # Run the cell and answer the question. Afterwards, the step buttons take you back through the run.
 
-# %% name="frees-predict" tags=["predict"]
+# %% name="frees-predict" tags=["predict"] fold="Chart: The lock's owner crashes"
 lessons.show_crashed_owner(predict=Prediction(**questions.CRASHED_OWNER))
 
 # %% [markdown] name="frees-predict-answer" tags=["predict"]

@@ -22,7 +22,7 @@ from dslab.lessons.zookeeper.recipes import wait_for_turn
 #
 # ![](ensemble.svg)
 
-# %% name="ensemble-predict" tags=["play"]
+# %% name="ensemble-predict" tags=["play"] fold="Chart: Clients at two servers"
 lessons.show_two_servers()
 
 # %% [markdown] name="ensemble-sync-task" tags=["explain"]

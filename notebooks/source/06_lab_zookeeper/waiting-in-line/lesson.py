@@ -55,7 +55,7 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # Run the cell and answer the question.
 
-# %% name="line-predict" tags=["predict"]
+# %% name="line-predict" tags=["predict"] fold="Chart: Five clients and one lock"
 lessons.show_five_clients(predict=Prediction(**questions.WAKE_UPS))
 
 # %% [markdown] name="line-count-task" tags=["experiment"]

@@ -75,7 +75,7 @@ with KafkaLab() as lab:
 #
 # Answer the question.
 
-# %% name="order-predict" tags=["predict"]
+# %% name="order-predict" tags=["predict"] fold="Chart: Six orders"
 lessons.show_six_orders(predict=Prediction(**questions.OVERTAKEN))
 
 # %% [markdown] name="order-predict-answer" tags=["predict"]
@@ -239,7 +239,7 @@ dslab.judge_key("choose-a-key", key_of, seed=7)
 # To keep a run of a `KafkaLab`, call `lab.save("run.json")` after its `with` block. To play it again, import `dslab`
 # and call `dslab.show_recording("run.json")`.
 
-# %% name="order-own" tags=["play"]
+# %% name="order-own" tags=["play"] fold="Chart: Your keys"
 lessons.show_keys(key_of)
 
 # %% [markdown] name="order-summary" tags=["reflect"]

@@ -26,7 +26,7 @@ from dslab.lessons.kafka.lessons import send
 #
 # In the chart, a filled dot means that a follower has a message. Run the cell and answer the question.
 
-# %% name="broker-predict" tags=["predict"]
+# %% name="broker-predict" tags=["predict"] fold="Chart: A leader and its followers"
 show_on_brokers(lessons.lonely_leader, predict=Prediction(**questions.LONELY_LEADER))
 
 # %% [markdown] name="broker-break-task" tags=["play"]

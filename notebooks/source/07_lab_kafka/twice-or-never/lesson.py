@@ -86,7 +86,7 @@ with KafkaLab() as lab:
 #
 # Below, c1 ships each order and then commits. It has done both for order 1. Run the cell and answer the question.
 
-# %% name="twice-predict" tags=["predict"]
+# %% name="twice-predict" tags=["predict"] fold="Chart: A consumer crashes"
 lessons.show_crashed_reader(predict=Prediction(**questions.CRASHED_READER))
 
 # %% [markdown] name="twice-break-task" tags=["play"]

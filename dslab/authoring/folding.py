@@ -1,0 +1,31 @@
+"""The key `fold`, which hides the code of a lab or chart behind a line that says what it is."""
+
+import re
+
+from dslab.authoring.cells import SourceCell
+
+_TITLED_CALL = re.compile(r"""(Lab|Chart)\(.*?\btitle=(["'])([^\\\n]+?)\2\s*[,)]""", re.DOTALL)
+_NEVER_FOLDED = {"exercise", "check", "hidden", "mutant"}
+
+
+def fold_label(cell: SourceCell) -> str:
+    """Return the words that stand for a cell's code, such as "Lab: Two sides", or "" if the cell is open."""
+    fold = cell.keys.get("fold", False)
+    if isinstance(fold, str):
+        return " ".join(fold.split())
+    if fold is True and (call := _TITLED_CALL.search(cell.text)):
+        return f"{call[1]}: {call[3]}"
+    return "Lab" if fold is True else ""
+
+
+def fold_mistake(cell: SourceCell) -> str | None:
+    """Say why a cell cannot be folded as its header asks."""
+    if cell.keys.get("fold", False) is False:
+        return None
+    if cell.kind != "code" or not cell.tags or _NEVER_FOLDED & set(cell.tags):
+        return f'the cell "{cell.name}" cannot be folded: `fold` is for code with a tag such as "play", so remove it'
+    if cell.text.lstrip().startswith("%%"):
+        return f'the cell "{cell.name}" cannot be folded, because its line with %% must come first: remove `fold`'
+    if not fold_label(cell):
+        return f'the cell "{cell.name}" has no words in `fold`: write fold=true, or fold="Chart: Two stores"'
+    return None
