@@ -80,7 +80,10 @@ window.lookAround = async ({ program, state, earlier, verdicts }) => {
     await press(node, "a server's menu");
     await press(root.querySelector(".ds-server-menu [data-verb=inspect]"), "a chosen server");
   }
-  for (const message of shown(".dslab-message").slice(0, 1)) await press(message, "a chosen message");
+  for (const message of shown(".dslab-message").slice(0, 1)) {
+    await press(message, "a message's menu");
+    await press(root.querySelector(".ds-server-menu [data-verb=inspect]"), "a chosen message");
+  }
   for (const event of earlier) {
     state.cursor = { branch: "A", event, stamp: state.cursor.stamp + 1000 };
     heard["change:cursor"]();

@@ -149,5 +149,6 @@ def test_the_stage_shows_no_names_of_the_code(page: Page):
     show(page, Lab(chat.cluster(), start=118))
     page.locator("[data-control=step]").press("m")
     page.keyboard.press("Enter")
+    page.get_by_role("menuitem", name="Inspect").click()
     expect(page.locator(".ds-pop-title:visible")).to_contain_text("“Lunch?”")
     assert not re.search(r"\b(Line|None)\b", page.locator(".dslab-lab").inner_text())

@@ -54,6 +54,7 @@ def test_clicks_and_keys_lead_through_the_run(page, write_notebook, run_notebook
     expect(lab.locator(".ds-dbg-title")).to_contain_text("n1 times out (tick)")
     page.keyboard.press("m")
     page.keyboard.press("Enter")
+    lab.get_by_role("menuitem", name="Inspect").click()
     lab.get_by_role("button", name="Show the line that sent it").click()
     expect(current).to_contain_text("self.send")
 

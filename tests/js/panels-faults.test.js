@@ -149,10 +149,8 @@ test("the inspector names message, fate, causes and effects", () => {
   assert.match(text, /Append entries n1 → n2, arrives in 7 ms/);
   assert.match(text, /c1 asks x=8 \(event 7\)/);
   assert.match(text, /n2’s log is rewritten to index 6 \(event 10\)/);
-  click(inspector.el, "[data-verb=drop]");
-  assert.deepEqual(ctx.calls.at(-1), ["drop", { message: 1 }]);
   inspector.update(frameAt(ctx, 20));
-  assert.match(inspector.el.textContent, /arrived at 1\.521 s.*not in flight/s);
+  assert.match(inspector.el.textContent, /arrived at 1\.521 s/);
 });
 
 test("events are told in words, filtered and written to a file", () => {

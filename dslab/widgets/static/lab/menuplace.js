@@ -1,4 +1,4 @@
-// Finds the place for the menu at a server.
+// Finds the place for the menu at a node or a message.
 
 const MENU_GAP_PX = 14; // from its server
 const MENU_EDGE_PX = 6; // from the edges of the lab
@@ -9,16 +9,58 @@ const OFF_PICTURE_COST = 0.25;
 /** @typedef {{left: number, right: number, top: number, bottom: number}} Edges */
 
 /**
- * Puts the menu beside its node and inside the lab, where it covers the least of the servers and of the words.
+ * @typedef {object} MenuSubject what a menu is about
+ * @property {"node" | "message"} kind
+ * @property {any} id
+ * @property {{x: number, y: number}} [point] where in the window it was clicked
+ * @property {boolean} [offStage] it was clicked in a view
+ */
+
+/**
+ * @param {HTMLElement} stageEl
+ * @param {string} kind
+ * @returns {SVGElement[]}
+ */
+function elementsOnShow(stageEl, kind) {
+  const all = /** @type {NodeListOf<SVGElement>} */ (stageEl.querySelectorAll(`.dslab-${kind}`));
+  return [...all].filter((el) => !el.closest("[hidden]"));
+}
+
+/**
+ * The element of a node or a message, if the stage shows it.
+ * @param {HTMLElement} stageEl
+ * @param {MenuSubject} subject
+ */
+export function subjectElement(stageEl, { kind, id }) {
+  return elementsOnShow(stageEl, kind).find((el) => el.getAttribute(`data-${kind}`) === String(id));
+}
+
+/**
+ * The box that the menu stands beside: a disc or a chip. Of a long arrow, it is the clicked point or the middle.
+ * @param {HTMLElement} stageEl
+ * @param {MenuSubject} subject
+ * @returns {Edges}
+ */
+function subjectEdges(stageEl, subject) {
+  const el = subject.offStage ? null : subjectElement(stageEl, subject);
+  const body = el?.querySelector(":scope:not(.is-folded) .ds-chip-shape, .ds-cargo") ?? el?.querySelector(".ds-hit");
+  if (body) return body.getBoundingClientRect();
+  const { left, top, width, height } = (el ?? stageEl).getBoundingClientRect();
+  const { x, y } = subject.point ?? { x: left + width / 2, y: top + height / 2 };
+  return { left: x - MENU_GAP_PX, right: x + MENU_GAP_PX, top: y - MENU_GAP_PX, bottom: y + MENU_GAP_PX };
+}
+
+/**
+ * Puts the menu beside its subject and inside the lab, where it covers the least of the servers and of the words.
  * @param {HTMLElement} menu a child of the lab
  * @param {HTMLElement} stageEl
- * @param {Element} node
- * @param {Element[]} nodes all that are on show
+ * @param {MenuSubject} subject
  */
-export function placeServerMenu(menu, stageEl, node, nodes) {
+export function placeServerMenu(menu, stageEl, subject) {
   Object.assign(menu.style, { left: "0", top: "0" });
   const [origin, lab, picture] = [menu, menu.parentElement, stageEl].map((el) => el.getBoundingClientRect());
-  const [own, ...all] = [node, ...nodes].map((el) => (el.querySelector(".ds-hit") ?? el).getBoundingClientRect());
+  const own = subjectEdges(stageEl, subject);
+  const all = elementsOnShow(stageEl, "node").map((el) => (el.querySelector(".ds-hit") ?? el).getBoundingClientRect());
   const withCaptions = all.map(({ left, right, top, bottom }) => ({
     left,
     right,
@@ -45,13 +87,13 @@ export function placeServerMenu(menu, stageEl, node, nodes) {
 
 /**
  * Where the menu's upper left corner could be, the best first: beside the node, then below and above it.
- * @param {DOMRect} node
+ * @param {Edges} node
  * @param {{width: number, height: number}} menu
  */
 function cornersAround(node, { width, height }) {
   const lefts = [node.right + MENU_GAP_PX, node.left - MENU_GAP_PX - width];
-  const tops = [0.5, 0.85, 0.15].map((part) => node.top + node.height / 2 - part * height);
-  const centred = node.left + (node.width - width) / 2;
+  const tops = [0.5, 0.85, 0.15].map((part) => (node.top + node.bottom) / 2 - part * height);
+  const centred = (node.left + node.right - width) / 2;
   return [
     ...tops.flatMap((y) => lefts.map((x) => ({ x, y }))),
     { x: centred, y: node.bottom + SERVER_CAPTION_PX },

@@ -1,4 +1,4 @@
-// What is selected, the menu at a node, and the panel of a selected node or message.
+// What is selected, and the menu and the panel of a selected node or message.
 
 import { createMessageInspector, createNodePopover } from "../panels/popover.js";
 import { createServerMenu, listenToRightClicks } from "./servermenu.js";
@@ -22,7 +22,7 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   let popover = null;            // the kind that is open
   let closing = false;
   const panelView = (view) => ({ ...view, update: (frame, why) => closing || view.update(frame, why) });
-  const menu = createServerMenu(ctx, { stage, pause, inspect: (id) => openPopover("node", id) });
+  const menu = createServerMenu(ctx, { stage, pause, inspect: openPopover });
   listenToRightClicks(ctx, stage);
 
   function select(selection) {
@@ -37,6 +37,12 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
     if (popover && store.selection?.kind !== popover) closePopover();
     if (popover) ctx.addPanel(popover, { title: popover === "node" ? selection.id : "Message", view: panelView(popovers[popover]), close: closePopover });
     refresh("selection");
+  }
+
+  function openMessage(id, click) {
+    if (stage.drafting()) return;
+    const offStage = Boolean(click) && !stage.el.contains(click.target);
+    menu.open({ kind: "message", id, offStage, point: click && clickedPoint(click) });
   }
 
   function openPopover(kind, id) {
@@ -71,10 +77,18 @@ export function createSelection(ctx, { stage, arrangement, refresh, share, pause
   }
 
   return {
-    closeAfter, select, apply: applySelection, openMenu: menu.open, openPopover, closePopover, popover: () => popover,
+    closeAfter, select, apply: applySelection, openMessage, closePopover, popover: () => popover,
+    openMenu: (id, rules) => menu.open({ kind: "node", id }, rules),
     destroy() {
       menu.close();
       for (const view of Object.values(popovers)) view.destroy?.();
     },
   };
+}
+
+/** A click that a key has made has no place, so it counts as one on the middle of its target. */
+function clickedPoint({ clientX, clientY, target }) {
+  if (clientX || clientY) return { x: clientX, y: clientY };
+  const { left, top, width, height } = target.getBoundingClientRect();
+  return { x: left + width / 2, y: top + height / 2 };
 }

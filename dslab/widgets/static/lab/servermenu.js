@@ -1,9 +1,14 @@
-// The small menu at a server or a client: its items, its keys, and where it stands.
+// The small menu at a server, a client or a message: its items, its keys, and when it closes.
 
+import { messageWords } from "../panels/events.js";
 import { intending, intentAround } from "../shared/foresight.js";
 import { h, setAttrs, setText } from "../shared/format.js";
-import { placeServerMenu } from "./menuplace.js";
-import { sendTogether, serverVerbs } from "./serververbs.js";
+import { messageAtTarget } from "../stage/svg.js";
+import { createMenuForm } from "./menuform.js";
+import { placeServerMenu, subjectElement } from "./menuplace.js";
+import { messageEntries } from "./messageverbs.js";
+import { nodeEntries } from "./serververbs.js";
+/** @import { MenuSubject } from "./menuplace.js" */
 /** @import { Context } from "../shared/context.js" */
 /** @import { MenuVerb } from "./serververbs.js" */
 /** @import { Cluster } from "./cluster.js" */
@@ -16,14 +21,20 @@ const MODIFIER_KEYS = new Set(["Shift", "Control", "Alt", "Meta"]);
  * @property {(run: () => any, id: string) => void} [choose] carries out an item by calling `run`
  * @property {boolean} [verbsOnly] there is no room for panels and forms
  */
-/** @typedef {Omit<MenuVerb, "intents"> & {intents?: MenuVerb["intents"], why: string | null, run: () => any}} MenuEntry */
+/**
+ * @typedef {object} MenuChoice
+ * @property {string | null} why why it is unavailable
+ * @property {(answer?: Record<string, number>) => any} run
+ * @property {{argument: string, label: string, value: number}} [asks] a number to ask for first
+ */
+/** @typedef {Omit<MenuVerb, "intents"> & {intents?: MenuVerb["intents"]} & MenuChoice} MenuEntry */
 
 /**
  * @param {Context} ctx
  * @param {object} needs
  * @param {Cluster["stage"]} needs.stage
  * @param {() => void} needs.pause
- * @param {(id: string) => void} needs.inspect
+ * @param {(kind: string, id: any) => void} needs.inspect
  */
 export function createServerMenu(ctx, { stage, pause, inspect }) {
   const { doc, store } = ctx;
@@ -32,29 +43,39 @@ export function createServerMenu(ctx, { stage, pause, inspect }) {
   /** @param {KeyboardEvent} event */
   const onkeydown = (event) => onServerMenuKey(event, { close, dismiss });
   const list = h(doc, "div", { role: "menu", "aria-describedby": note.id, onkeydown, onfocusin: previewCut });
-  const el = h(doc, "div", { class: "ds-server-menu", oncontextmenu: keepHostMenuShut }, list, note);
-  /** @type {{id: string, wasPlaying: number, stopWatching: () => void} | null} */
+  const title = h(doc, "b", { onmousedown: (event) => event.preventDefault() });
+  const el = h(doc, "div", { class: "ds-server-menu", oncontextmenu: keepHostMenuShut });
+  /** @type {{subject: MenuSubject, opener: any, wasPlaying: number, stopWatching: () => void} | null} */
   let shown = null;
 
-  /** @type {(id: string, rules?: MenuRules) => void} */
-  function open(id, rules = {}) {
+  /** @type {(subject: MenuSubject, rules?: MenuRules) => void} */
+  function open(subject, rules = {}) {
+    const { kind, id } = subject;
     const wasPlaying = store.playing || (shown?.wasPlaying ?? 0);
+    const name = menuName(store.trace, subject);
     let drawn = "";
     pause();
     ctx.close();
-    ctx.select({ kind: "node", id });
+    ctx.select({ kind, id });
+    setText(title, kind === "message" ? name : "");
     stage.el.closest(".dslab-lab").append(el);
-    setAttrs(list, { "aria-label": id });
-    setAttrs(nodeElement(stage.el, id), { "aria-expanded": "true" });
-    shown = { id, wasPlaying, stopWatching: watchAroundMenu(el, stage.el, { update, close, dismiss }) };
+    setAttrs(list, { "aria-label": name });
+    subjectElement(stage.el, subject)?.setAttribute("aria-expanded", "true");
+    const stopWatching = watchAroundMenu(el, stage.el, { update, close, dismiss });
+    shown = { subject, opener: doc.activeElement, wasPlaying, stopWatching };
     update();
 
     function update() {
-      const entries = menuEntries(ctx, id, rules, inspect);
+      // In another branch, the number may be that of another message.
+      if (menuName(store.trace, subject) !== name) return close();
+      const entries = menuEntries(ctx, subject, rules, { inspect, open });
       if (!entries.length) return close();
-      if (drawn !== JSON.stringify(entries)) drawMenuEntries(ctx, list, note, entries, (entry) => choose(entry, rules));
+      if (drawn !== JSON.stringify(entries)) {
+        el.replaceChildren(title, list, note);
+        drawMenuEntries(ctx, list, note, entries, (entry) => choose(entry, rules));
+      }
       drawn = JSON.stringify(entries);
-      placeServerMenu(el, stage.el, nodeElement(stage.el, id) ?? stage.el, nodesOnShow(stage.el));
+      placeServerMenu(el, stage.el, subject);
     }
   }
 
@@ -70,20 +91,34 @@ export function createServerMenu(ctx, { stage, pause, inspect }) {
    */
   function choose(entry, rules) {
     if (entry.why) return;
+    if (entry.asks) return askFirst(entry, rules);
     close();
     if (rules.choose) rules.choose(entry.run, entry.id);
     else entry.run();
   }
 
+  /** @type {(entry: MenuEntry, rules: MenuRules) => void} */
+  function askFirst(entry, rules) {
+    const form = createMenuForm(doc, entry, {
+      apply: (answer) => choose({ ...entry, asks: null, run: () => entry.run(answer) }, rules),
+      cancel: () => open(shown.subject, rules),
+    });
+    el.replaceChildren(title, form.el);
+    placeServerMenu(el, stage.el, shown.subject);
+    form.focus();
+  }
+
   function close() {
     if (!shown) return;
-    const { id, stopWatching } = shown;
+    const { subject, opener, stopWatching } = shown;
     shown = null;
     stopWatching();
     stage.preview?.(null);
-    const node = nodeElement(stage.el, id);
-    node?.removeAttribute("aria-expanded");
-    if (el.contains(doc.activeElement)) node?.focus({ preventScroll: true });
+    const own = subjectElement(stage.el, subject);
+    own?.removeAttribute("aria-expanded");
+    for (const heir of [subject.offStage ? null : own, opener, el.parentElement]) {
+      if (el.contains(doc.activeElement)) heir?.focus({ preventScroll: true });
+    }
     el.remove();
   }
 
@@ -98,16 +133,20 @@ export function createServerMenu(ctx, { stage, pause, inspect }) {
 }
 
 /**
- * Opens the menu of a node at a right click, a long press or the menu key.
+ * Opens the menu of a node or a message at a right click, a long press or the menu key.
  * @param {Context} ctx
  * @param {Cluster["stage"]} stage
  */
 export function listenToRightClicks(ctx, stage) {
   stage.el.addEventListener("contextmenu", (event) => {
-    const id = /** @type {Element} */ (event.target).closest(".dslab-node")?.getAttribute("data-node");
-    if (!id) return;
+    const target = /** @type {Element} */ (event.target);
+    const id = target.closest(".dslab-node")?.getAttribute("data-node");
+    const k = messageAtTarget(event);
+    if (!id && k === null) return;
     keepHostMenuShut(event);
-    if (!stage.drafting()) ctx.openNode(id);
+    if (stage.drafting()) return;
+    if (id) ctx.openNode(id);
+    else ctx.openMessage(k, event);
   });
 }
 
@@ -118,29 +157,30 @@ function keepHostMenuShut(event) {
 }
 
 /**
+ * @param {any} trace
+ * @param {MenuSubject} subject
+ */
+function menuName(trace, { kind, id }) {
+  if (kind === "node") return id;
+  const { messages } = trace;
+  return id < messages.count ? `${messageWords(trace, id)}, ${messages.from(id)} to ${messages.to(id)}` : "";
+}
+
+/**
  * @param {Context} ctx
- * @param {string} id
+ * @param {MenuSubject} subject
  * @param {MenuRules} rules
- * @param {(id: string) => void} inspect
+ * @param {{inspect: (kind: string, id: any) => void, open: (subject: MenuSubject) => void}} go
  * @returns {MenuEntry[]}
  */
-function menuEntries(ctx, id, rules, inspect) {
-  const { store, spec } = ctx;
-  const frame = store.trace.frameAt(store.cursor.event, store.cursor.time_us);
-  const isServer = spec.servers.includes(id);
-  /** @type {MenuEntry[]} */
-  const entries = (isServer ? serverVerbs(spec, frame, id) : []).map((verb) => ({
-    ...verb,
-    why: ctx.reason(verb.intents[0][0], id),
-    run: () => sendTogether(ctx, verb.intents),
-  }));
-  if (!rules.verbsOnly && !isServer && spec.verbs.includes("request")) {
-    const run = () => ctx.openRequest({ from: id });
-    entries.push({ id: "request", name: "Request…", icon: "request", why: ctx.reason("request"), run });
-  }
-  if (!rules.verbsOnly) {
-    entries.push({ id: "inspect", name: "Inspect", icon: "inspect", why: null, run: () => inspect(id) });
-  }
+function menuEntries(ctx, subject, rules, { inspect, open }) {
+  const { trace, cursor } = ctx.store;
+  const { kind, id } = subject;
+  const frame = trace.frameAt(cursor.event, cursor.time_us);
+  const reopen = () => open(subject.offStage ? subject : { kind, id });
+  const all = kind === "node" ? nodeEntries(ctx, frame, id) : messageEntries(ctx, frame, id, reopen);
+  all.push({ id: "inspect", name: "Inspect", icon: "inspect", why: null, run: () => inspect(kind, id) });
+  const entries = rules.verbsOnly ? all.filter(({ intents }) => intents) : all;
   return entries.map((entry) => ({ ...entry, why: entry.why ?? rules.reason?.(entry.id) ?? null }));
 }
 
@@ -162,7 +202,7 @@ function menuButton({ doc, store, spec, settings, icon }, entry, choose) {
     onpointermove: () => button.focus({ preventScroll: true }),
   };
   const button = h(doc, "button", attributes, icon(entry.icon), entry.name);
-  return intending(button, () => !entry.why && entry.intents?.[0]);
+  return intending(button, () => !entry.why && !entry.asks && entry.intents?.[0]);
 }
 
 /**
@@ -183,7 +223,7 @@ function drawMenuEntries(ctx, list, note, entries, choose) {
 }
 
 /**
- * The arrows move in the menu. Any key of the lab closes it, and then does what it does at the node.
+ * The arrows move in the menu. Any key of the lab closes it, and then does what it does at the node or message.
  * @param {KeyboardEvent} event
  * @param {{close: () => void, dismiss: () => void}} menu
  */
@@ -199,24 +239,6 @@ function onServerMenuKey(event, { close, dismiss }) {
   } else if (event.key !== "Enter" && event.key !== " " && !MODIFIER_KEYS.has(event.key)) {
     close();
   }
-}
-
-/**
- * @param {HTMLElement} stageEl
- * @param {string} id
- * @returns {SVGElement | undefined}
- */
-function nodeElement(stageEl, id) {
-  return nodesOnShow(stageEl).find((node) => node.getAttribute("data-node") === id);
-}
-
-/**
- * @param {HTMLElement} stageEl
- * @returns {SVGElement[]}
- */
-function nodesOnShow(stageEl) {
-  const nodes = /** @type {NodeListOf<SVGElement>} */ (stageEl.querySelectorAll(".dslab-node"));
-  return [...nodes].filter((node) => !node.closest("[hidden]"));
 }
 
 /**
@@ -236,8 +258,8 @@ function watchAroundMenu(menu, stageEl, { update, close, dismiss }) {
   function onPress(event) {
     const target = /** @type {Element} */ (event.target);
     const onStage = stageEl.contains(target);
-    if (menu.contains(target) || (onStage && target.closest(".dslab-node"))) return;
-    if (onStage && !target.closest(".dslab-message, button")) dismiss();
+    if (menu.contains(target) || (onStage && (target.closest(".dslab-node") || messageAtTarget(event) !== null))) return;
+    if (onStage && !target.closest("button")) dismiss();
     else close();
   }
 

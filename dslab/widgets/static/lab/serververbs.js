@@ -3,6 +3,7 @@
 import { addCut, isCutOff, reconnection } from "../shared/cuts.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Intent } from "../shared/cuts.js" */
+/** @import { MenuEntry } from "./servermenu.js" */
 
 /**
  * @typedef {object} MenuVerb
@@ -15,13 +16,33 @@ import { addCut, isCutOff, reconnection } from "../shared/cuts.js";
  */
 
 /**
+ * The items for a server or a client.
+ * @param {Context} ctx
+ * @param {any} frame
+ * @param {string} id
+ * @returns {MenuEntry[]}
+ */
+export function nodeEntries(ctx, frame, id) {
+  const { spec } = ctx;
+  const isServer = spec.servers.includes(id);
+  const entries = (isServer ? serverVerbs(spec, frame, id) : []).map((verb) => ({
+    ...verb,
+    why: ctx.reason(verb.intents[0][0], id),
+    run: () => sendTogether(ctx, verb.intents),
+  }));
+  if (isServer || !spec.verbs.includes("request")) return entries;
+  const run = () => ctx.openRequest({ from: id });
+  return [{ id: "request", name: "Request…", icon: "request", why: ctx.reason("request"), run }, ...entries];
+}
+
+/**
  * The verbs for a server that the lab allows and that fit its status.
  * @param {Context["spec"]} spec
  * @param {any} frame
  * @param {string} id
  * @returns {MenuVerb[]}
  */
-export function serverVerbs(spec, frame, id) {
+function serverVerbs(spec, frame, id) {
   const { status, fields } = frame.nodes.get(id);
   /** @type {(verb: string, name: string, icon: string, key: string) => MenuVerb} */
   const onServer = (verb, name, icon, key) => ({ id: verb, name, icon, key, intents: [[verb, { node: id }]] });
@@ -60,7 +81,7 @@ function networkVerb(spec, frame, id) {
  * @param {Context} ctx
  * @param {Intent[]} intents
  */
-export async function sendTogether(ctx, intents) {
+async function sendTogether(ctx, intents) {
   const atUs = ctx.store.cursor.time_us;
   for (const [verb, args] of intents.slice(0, -1)) {
     const reply = await ctx.send(verb, args, atUs);

@@ -1,6 +1,7 @@
 // The part of the lanes that scrolls: the past, the messages in flight, and the ways to choose a message.
 
 import { s } from "../shared/format.js";
+import { messageAtTarget } from "../stage/svg.js";
 import { LANE_LINE, laneMarkExtent } from "./fit.js";
 import { createLaneFlights, laneFlightsAt } from "./flying.js";
 import { createLaneGround } from "./ground.js";
@@ -29,18 +30,9 @@ function laneFloor({ layout }, event, flights) {
 }
 
 /**
- * The message to which the target of an event belongs, or null.
- * @param {Event} event
- */
-function laneMessageAt({ target }) {
-  const part = /** @type {Element} */ (target).closest("[data-message], [data-about]");
-  return part && Number(part.getAttribute("data-message") ?? part.getAttribute("data-about"));
-}
-
-/**
  * Highlights all parts of the message under the pointer, opens one at a click or Enter, and walks with ← and →.
  * @param {HTMLElement} el
- * @param {{open(k: number): void, walk(from: number | null, way: number): void}} go
+ * @param {{open(k: number, click?: MouseEvent): void, walk(from: number | null, way: number): void}} go
  */
 function listenToLaneMessages(el, { open, walk }) {
   /** @param {number | null} k */
@@ -50,11 +42,11 @@ function listenToLaneMessages(el, { open, walk }) {
       part.classList.add("is-pointed");
   }
 
-  el.addEventListener("pointerover", (event) => highlight(laneMessageAt(event)));
+  el.addEventListener("pointerover", (event) => highlight(messageAtTarget(event)));
   el.addEventListener("pointerleave", () => highlight(null));
-  el.addEventListener("click", (event) => laneMessageAt(event) !== null && open(laneMessageAt(event)));
+  el.addEventListener("click", (event) => messageAtTarget(event) !== null && open(messageAtTarget(event), event));
   el.addEventListener("keydown", (event) => {
-    const k = laneMessageAt(event);
+    const k = messageAtTarget(event);
     const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     if (event.altKey || event.metaKey || !(way || (event.key === "Enter" && k !== null))) return;
     event.preventDefault();

@@ -54,6 +54,7 @@ const EFFECTS = [
 /** What an event did to its node, in words; what happened, where it changed nothing. */
 export function effectWords(trace, i) {
   const node = trace.node(i);
+  if (trace.spec.clients?.includes(node)) return eventWords(trace, i);      // its fields are only bookkeeping
   const patch = trace.patch(i);
   const log = patch.find((change) => change[0] === "log" && change.length === 4);
   if (log) {
@@ -66,7 +67,7 @@ export function effectWords(trace, i) {
     const said = change && words(node, change[1]);
     if (said) return said;
   }
-  const [first] = trace.statePatch(i).filter((change) => change.length === 2 && change[0][0] !== "@");
+  const [first] = trace.statePatch(i).filter((change) => change.length === 2 && change[0][0] !== "@" && change[1] !== null);
   return first ? `${node}’s ${fieldName(first[0], trace.spec)} becomes ${fieldText(first[1])}` : eventWords(trace, i);
 }
 

@@ -1,6 +1,6 @@
 // The state in words.
-import { clockText, countText, h, lineName, listText, setText } from "../shared/format.js";
-import { nodeView } from "../stage/glyphs.js";
+import { clockText, countText, h, listText, setText } from "../shared/format.js";
+import { nodeView, ownMessageName } from "../stage/glyphs.js";
 import { valueSummary } from "../stage/values.js";
 import { typeWords } from "./events.js";
 /** @import { Context } from "../shared/context.js" */
@@ -22,7 +22,7 @@ export function describeFrame(frame, store) {
   if (frame.groups) said.push(`Partition: ${frame.groups.map((group, i) => `side ${i + 1} has ${listText(group)}`).join("; ")}.`);
   else if (frame.cut.size) said.push(`Cut: ${listText([...frame.cut].map((link) => link.replace(">", " to ")))}.`);
   const { messages } = trace;
-  const flying = frame.flying.slice(0, 5).map((k) => `${lineName(messages.payload(k)) ?? typeWords(messages.type(k)).toLowerCase()} from ${messages.from(k)} to ${messages.to(k)}`);
+  const flying = frame.flying.slice(0, 5).map((k) => `${ownMessageName(trace, k) ?? typeWords(messages.type(k)).toLowerCase()} from ${messages.from(k)} to ${messages.to(k)}`);
   const rest = frame.flying.length - flying.length;
   if (rest) flying.push(`${rest} more`);
   said.push(flying.length ? `In flight: ${listText(flying)}.` : "No message is in flight.");

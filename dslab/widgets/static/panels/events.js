@@ -1,8 +1,8 @@
 // Events in words, the full event log as a table, and the table that stands in for the cluster diagram.
 import { countUpTo } from "../shared/causality.js";
-import { clockText, countText, durationText, h, lineName, menuOf, plainText, setAttrs, valueText } from "../shared/format.js";
+import { clockText, countText, durationText, h, menuOf, plainText, setAttrs, valueText } from "../shared/format.js";
 import { downloadBlob } from "../shared/host.js";
-import { clusterName, nodeView } from "../stage/glyphs.js";
+import { clusterName, nodeView, ownMessageName } from "../stage/glyphs.js";
 /** @import { Context } from "../shared/context.js" */
 
 const ROW_EM = 2;
@@ -13,8 +13,8 @@ export function typeWords(type) {
   return words[0].toUpperCase() + words.slice(1);
 }
 
-/** What a message is called: by its class, or a line of a chat by its text. */
-export const messageWords = (messages, k) => lineName(messages.payload(k)) ?? typeWords(messages.type(k));
+/** What a message is called: as in the picture, or else by its class. */
+export const messageWords = (trace, k) => ownMessageName(trace, k) ?? typeWords(trace.messages.type(k));
 
 /** A field's name as words. In a run with leases, the field `ticket` holds the fencing token. */
 export const fieldName = (name, spec) => (name === "ticket" && spec?.words?.lease ? "token" : name.replace(/_/g, " "));
@@ -60,7 +60,7 @@ export function eventWords(trace, i) {
   const detail = trace.detail(i);
   if (MESSAGE_WORDS[kind] && k !== null) {
     const reason = kind === "drop" && typeof detail === "string" ? ` (${detail})` : "";
-    return `${messageWords(trace.messages, k)} from ${trace.messages.from(k)} to ${trace.messages.to(k)} ${MESSAGE_WORDS[kind]}${reason}`;
+    return `${messageWords(trace, k)} from ${trace.messages.from(k)} to ${trace.messages.to(k)} ${MESSAGE_WORDS[kind]}${reason}`;
   }
   return EVENT_WORDS[kind]?.(trace.node(i), detail) ?? [trace.node(i), kind].filter(Boolean).join(" ");
 }
@@ -292,7 +292,7 @@ export function createTableView(ctx) {
     const eras = new Set([...views.values()].filter((view) => view.term !== null).map((view) => view.era));
     const eraColumn = (text) => (spec.servers.every((id) => frame.nodes.get(id).plain) ? [] : [text]);
     const nodes = [...views].map(([node, view]) => cellRow(node.id, [view.line, ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]));
-    const flying = frame.flying.map((k) => cellRow(messageWords(messages, k), [messages.from(k), messages.to(k),
+    const flying = frame.flying.map((k) => cellRow(messageWords(store.trace, k), [messages.from(k), messages.to(k),
       messages.dueUs(k) === null ? "" : durationText(Math.max(0, messages.dueUs(k) - frame.time_us)), plainText(messages.gloss(k))]));
     el.replaceChildren(tableOf(clusterName(frame), ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))], nodes),
       flying.length ? tableOf("In flight", ["Message", "From", "To", "Arrives in", "Says"], flying) : h(doc, "p", { class: "ds-quiet" }, "No message is in flight."));

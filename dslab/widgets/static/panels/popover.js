@@ -1,8 +1,8 @@
-// What a node or a message is, why, and what can be done to it besides the verbs of a server's menu.
+// What a node or a message is and why, and what can be done to a node besides the verbs of its menu.
 import { intending } from "../shared/foresight.js";
-import { clockText, countText, durationText, h, markup, s } from "../shared/format.js";
+import { clockText, countText, durationText, h, lineName, markup, s } from "../shared/format.js";
 import { freeClient, fromClient, operationText, operationsAt } from "../shared/operations.js";
-import { nodeView } from "../stage/glyphs.js";
+import { nodeView, ownMessageName } from "../stage/glyphs.js";
 import { eventWords, fieldName, messageWords } from "./events.js";
 import { causeChain, effectChain, effectWords, fieldHistory, fieldText, isMap, itemText, messageDiff, sparkPath } from "./causes.js";
 /** @import { Context } from "../shared/context.js" */
@@ -311,7 +311,7 @@ export function createNodePopover(ctx) {
 
 /** @param {Context} ctx */
 export function createMessageInspector(ctx) {
-  const { doc, store, spec } = ctx;
+  const { doc, store } = ctx;
   const toCode = codeLink(ctx, "Show the line that sent it", () => ({ about: "sender", message: Number(store.selection.id) }));
   const shell = popoverShell(ctx, "message", toCode.el);
   const { el } = shell;
@@ -323,12 +323,11 @@ export function createMessageInspector(ctx) {
     el.hidden = !(k >= 0 && k < store.trace.messages.count);
     if (el.hidden) return;
     const { messages } = store.trace;
-    shell.title.textContent = messageWords(messages, k);
+    shell.title.textContent = messageWords(store.trace, k);
     shell.line.textContent = `${messages.from(k)} → ${messages.to(k)}, ${fateWords(frame, k)}`;
     if (k !== shown || store.trace !== shownTrace) shell.body.replaceChildren(...inspection(k));
     [shown, shownTrace] = [k, store.trace];
     toCode.update();
-    shell.drawVerbs(k, messageVerbs(frame, k));
   }
 
   function fateWords(frame, k) {
@@ -347,6 +346,7 @@ export function createMessageInspector(ctx) {
     const { messages } = trace;
     const end = messages.endEvent(k);
     const diff = messageDiff(trace, k);
+    if (ownMessageName(trace, k) && !lineName(messages.payload(k))) diff.push(["class", messages.type(k), undefined]);
     return [
       messages.gloss(k) && h(doc, "p", { class: "ds-gloss" }, markup(doc, messages.gloss(k))),
       diff.length > 0 && h(doc, "table", { class: "ds-state", "aria-label": "Fields" }, h(doc, "tbody", {}, diff.map(([name, value, old]) => rowOf(doc, fieldName(name, trace.spec), fieldNode(doc, value, old, old !== undefined))))),
@@ -362,22 +362,6 @@ export function createMessageInspector(ctx) {
       words(store.trace, i), h(doc, "span", { class: "ds-quiet" }, ` (event ${i + 1})`));
     return [link(chain[0]), chain.length > 1 && h(doc, "details", {}, h(doc, "summary", {}, `+${chain.length - 1}`, h(doc, "span", { class: "ds-vh" }, " more steps")),
       h(doc, "ol", { class: "ds-items" }, chain.slice(1).map((i) => h(doc, "li", {}, link(i)))))];
-  }
-
-  function messageVerbs(frame, k) {
-    const { held } = store.trace.motionAt(k, frame.event);
-    const act = (verb) => sending(ctx, () => [verb, { message: k }]);
-    const delay = () => shell.form("Delay", [["by", "By, ms", { type: "number", min: 1, value: 100, step: "any" }]],
-      sending(ctx, ({ by }) => ["delay", { message: k, by: Number(by) }]));
-    /** @type {[verb: string, name: string, key: string | null, run: () => void][]} */
-    const rows = [
-      ["deliver", "Deliver", null, act("deliver")], ["drop", "Drop", "D", act("drop")],
-      held ? ["release", "Release", "H", act("release")] : ["hold", "Hold", "H", act("hold")],
-      ["delay", "Delay…", null, delay], ["duplicate", "Twice", "U", act("duplicate")],
-    ];
-    return rows.filter(([verb]) => spec.verbs.includes(verb)).map(([verb, name, key, run]) => ({
-      id: verb, name, key, run, why: ctx.reason(verb, k) ?? (frame.flying.includes(k) ? null : "it is not in flight"),
-    }));
   }
 
   return { el, update, focus: shell.focus };

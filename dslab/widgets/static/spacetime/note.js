@@ -84,8 +84,8 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const { trace } = model;
     const { kind, id } = store.selection ?? {};
     if (kind === "message" && id < trace.messages.count) {
-      return [h(doc, "p", {}, h(doc, "b", {}, `${messageWords(trace.messages, id)}, ${trace.messages.from(id)} to ${trace.messages.to(id)}. `), plainText(trace.messages.gloss(id) ?? "")),
-        h(doc, "div", { class: "ds-gos" }, noteButton("Inspect", () => ctx.openMessage(id)))];
+      return [h(doc, "p", {}, h(doc, "b", {}, `${messageWords(trace, id)}, ${trace.messages.from(id)} to ${trace.messages.to(id)}. `), plainText(trace.messages.gloss(id) ?? "")),
+        h(doc, "div", { class: "ds-gos" }, noteButton("Actions…", (event) => ctx.openMessage(id, event)))];
     }
     const ids = camera.inView(model.main.layout.messages);
     const classes = model.overlay ? [] : [...new Set(ids.map((k) => trace.messages.klass(k)))].sort();
@@ -136,11 +136,11 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     if (store.asking) return [h(doc, "p", {}, "The cut is judged once the run has shown the answer.")];
     const { consistent, orphans, channels } = cut.judgement();
     const { messages } = model.trace;
-    const way = (k) => `${messageWords(messages, k)} ${messages.from(k)} → ${messages.to(k)}`;
+    const way = (k) => `${messageWords(model.trace, k)} ${messages.from(k)} → ${messages.to(k)}`;
     const worst = orphans[0];
     return [h(doc, "p", {}, h(doc, "b", { class: consistent ? null : "ds-danger-text" }, consistent ? "A consistent cut. " : "Not consistent. "),
       consistent ? "Every message that was received before the cut was also sent before it."
-        : `${messages.to(worst)} has received “${messageWords(messages, worst).replace(/^“|”$/g, "")}”, which ${messages.from(worst)} has not sent yet${orphans.length > 1 ? `; ${orphans.length - 1} more` : ""}.`),
+        : `${messages.to(worst)} has received “${messageWords(model.trace, worst).replace(/^“|”$/g, "")}”, which ${messages.from(worst)} has not sent yet${orphans.length > 1 ? `; ${orphans.length - 1} more` : ""}.`),
     h(doc, "p", { class: "ds-quiet" }, channels.length ? `In the channels: ${listText(channels.slice(0, 3).map(way))}${channels.length > 3 ? ` and ${channels.length - 3} more` : ""}.` : "The channels are empty.")];
   }
 

@@ -62,7 +62,7 @@ export function createEventPicker(ctx, model, camera, choice, scroller, view) {
       return;
     }
     const message = arrowNear(model, camera, u, v);
-    if (message !== null) ctx.select({ kind: "message", id: message });
+    if (message !== null) ctx.openMessage(message, event);
     else if (choice.second !== null || store.selection?.kind === "event") clearChoice();
   }
 

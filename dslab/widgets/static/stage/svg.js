@@ -13,3 +13,12 @@ export function pointerPlace(svg, { width, height }, event) {
   const box = svg.getBoundingClientRect();
   return { x: ((event.clientX - box.left) / box.width) * width, y: ((event.clientY - box.top) / box.height) * height };
 }
+
+/**
+ * The message to which the target of an event belongs, or null.
+ * @param {Event} event
+ */
+export function messageAtTarget({ target }) {
+  const part = /** @type {Element} */ (target).closest("[data-message], [data-about]");
+  return part && Number(part.getAttribute("data-message") ?? part.getAttribute("data-about"));
+}

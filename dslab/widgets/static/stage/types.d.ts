@@ -41,7 +41,7 @@ export interface Stage {
 /** How a stage tells its lab what the user did. */
 export interface StageHandlers {
   openNode(id: string): void;
-  openMessage(k: number): void;
+  openMessage(k: number, click?: MouseEvent): void;
   focused(id: string): void;
   partition(groups: string[][]): void;
   drafted(groups: string[][] | null): void;
