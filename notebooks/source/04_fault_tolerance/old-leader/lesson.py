@@ -45,7 +45,8 @@ show_leases(leases.cases.paused, predict=Prediction(**leases.questions.WAKES_UP)
 # 2. When the store shows `x=2`, click n3 and choose *Resume*. Which value remains?
 
 # %% name="lease-play" tags=["play"] done=["did('pause', 'n3') and store.value != 'x=2' then store.value == 'x=2' and n3.status == 'paused'", "did('pause', 'n3') and store.value != 'x=2' then did('resume', 'n3') and store.value == 'x=2' then end"] fold=true
-Lab(leases.elected.cluster(), schedule=leases.elected.WRITES, start=300, beside="value", title="Two leaders, one store")
+Lab(leases.elected.cluster(ask_store=False), schedule=leases.elected.WRITES, start=300, beside="value",
+    title="Two leaders, one store")
 
 # %% [markdown] name="lease-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
