@@ -6,8 +6,8 @@ An option is (id, text, feedback) and, where it is a misconception, its catalogu
 from __future__ import annotations
 
 OWN_MIND = {
-    "question": "a1 and a2 have accepted v under ballot 1.p1. Now p2 wants w, and gets promises for a higher "
-                "ballot from a2 and a3. It never hears from a1. What is chosen in the end?",
+    "question": "a1 and a2 have accepted v under 1.p1. p2 wants w, and only a2 and a3 promise its higher ballot. "
+                "What is chosen in the end?",
     "options": [
         ("w", "Only w, which replaces v.",
          "a1 and a2 are a majority, so v is chosen for good. a2 reports v, and p2 has to propose it.", "C24"),

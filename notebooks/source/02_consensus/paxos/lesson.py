@@ -55,8 +55,8 @@ Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
 # %% [markdown] name="paxos-break-first" tags=["play"]
 # ### Break it
 #
-# Answer the question above first. In the next lab, p2 ignores what the promises report. Step forward until a3 accepts
-# its proposal. Does any server know at that moment what is chosen?
+# Answer the question above first. In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts
+# its proposal. Does any server know at that moment that w is chosen?
 
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true
 case = paxos.cases.OWN_MIND
