@@ -59,8 +59,8 @@ def _hops(world: World) -> Iterator[tuple[Any, Any, Any, int]]:
 def finger_fits(world: World) -> Violation | None:
     """The longest finger that fits reaches as far as it should, and not beyond the key's predecessor."""
     for one, _, last, i in _hops(world):
-        finger = world.nodes[one.fingers[i][1]]
-        if not 2 ** i <= _distance(one, finger) <= _distance(one, last):
+        finger = world.nodes.get(one.fingers[i][1])     # a restart since the hop has emptied the table
+        if finger is not None and not 2 ** i <= _distance(one, finger) <= _distance(one, last):
             return violation(f"a finger of {one.id} should be {2 ** i} to {_distance(one, last)} positions ahead, "
                              f"but it is {finger.id}, {_distance(one, finger)} ahead", nodes=[one.id, finger.id])
     return None
@@ -70,8 +70,8 @@ def finger_fits(world: World) -> Violation | None:
 def hop_reaches_the_finger(world: World) -> Violation | None:
     """A hop goes at least as far as that finger, and not beyond the key's predecessor."""
     for one, other, last, i in _hops(world):
-        finger = world.nodes[one.fingers[i][1]]
-        if not _distance(one, finger) <= _distance(one, other) <= _distance(one, last):
+        finger = world.nodes.get(one.fingers[i][1])
+        if finger is not None and not _distance(one, finger) <= _distance(one, other) <= _distance(one, last):
             return violation(f"the hop from {one.id} goes to {other.id}, which is not between its finger {finger.id} "
                              f"and {last.id}", nodes=[one.id, other.id])
     return None
