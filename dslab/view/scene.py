@@ -275,9 +275,13 @@ class Scene:
         electorates = [now["voters"], now["outgoing"]] if now else [self.servers]
         return self.is_up(node) and all(2 * len(reached & {*voters}) > len(voters) for voters in electorates if voters)
 
-    def sides(self) -> list[list[str]]:
-        """The groups of servers that a partition makes, the unnamed ones as one more. Absent ones are in none."""
-        present = [n for n in self.servers if self.nodes[n].status != "absent"]
+    def sides(self, with_clients: bool = False) -> list[list[str]]:
+        """The groups of servers that a partition makes, the unnamed ones as one more. Absent ones are in none.
+
+        `with_clients` adds the clients that the partition names, which may be a group by themselves.
+        """
+        nodes = [*self.servers, *self.clients] if with_clients else self.servers
+        present = [n for n in nodes if self.nodes[n].status != "absent"]
         named = [[n for n in group if n in present] for group in self.groups]
         rest = [n for n in present if self._side(n) == -1]
         return [side for side in [*named, rest] if side]

@@ -141,7 +141,7 @@ class Faults:
             self._end(event, ("traitor", event.node))
         elif kind == "partition":
             self._end(event, ("partition",))
-            self._begin(event, ("partition",), " | ".join(" ".join(side) for side in scene.sides()))
+            self._begin(event, ("partition",), " | ".join(" ".join(side) for side in scene.sides(with_clients=True)))
         elif kind == "heal":
             for key in [k for k in self._open if k[0] in ("partition", "cut")]:
                 self._end(event, key)

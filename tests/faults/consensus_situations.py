@@ -156,7 +156,10 @@ CLAIMS = {
     r"Nobody leads\.": nobody_leads,
     r"(?!Nobody)(\w+) leads\.": lambda t, name: leads(t, name) and is_newest(t, name),
     r"(\w+) leads, and reaches all the others\.": lambda t, name: (
-        leads(t, name) and members(t, name) <= set(t.reach(name)) and loses_nothing(t, name)
+        leads(t, name)
+        and members(t, name) <= set(t.reach(name))
+        and loses_nothing(t, name)
+        and not any(t.cut(name, client) for client in t.trace.clients)
     ),
     r"(\w+) leads, and all running servers know it\.": lambda t, name: (
         leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name}

@@ -20,20 +20,6 @@ def so_many_have_stopped(truth, count, word):
     return statuses.count("crashed") + statuses.count("paused") <= count <= len(statuses) - statuses.count("up")
 
 
-def is_split(truth):
-    present = [name for name in truth.servers if truth.nodes[name].status != "absent"]
-    return any(truth.cut(present[0], name) and truth.cut(name, present[0]) for name in present)
-
-
-def are_broken(truth, titles):
-    verdicts = [truth.verdicts[title] for title in re.findall("“(.*?)”", titles)]
-    return all(verdict.status == "violated" and verdict.event <= truth.event.id for verdict in verdicts)
-
-
-def count_broken(truth):
-    return sum(are_broken(truth, f"“{title}”") for title in truth.verdicts)
-
-
 def link_does(truth, source, target, does):
     if does.endswith("cut"):
         return truth.cut(source, target)
@@ -92,12 +78,8 @@ CLAIMS = {
     r"(\w+) is (down|paused|absent)\.": lambda t, name, word: t.nodes[name].status == STATUS[word],
     rf"{NAMES} are (down|stopped)\.": have_stopped,
     r"(\w+) servers are (down|stopped)\.": so_many_have_stopped,
-    r"The network is split\.": is_split,
+    r"The network is split\.": lambda t: len(t.sides()) > 1,
     r"(\w+) still waits for its result\.": lambda t, client: client in t.waiting,
     rf"{NAMES} still wait for results\.": lambda t, names: set(re.split(", | and ", names)) <= t.waiting,
     r"Many clients still wait for results\.": lambda t: len(t.waiting) > 3,
-    r"Broken(?: property| properties)?: (“.*”)(?: of the proof)?\.": are_broken,
-    r"Broken: (“.*”)(?: of the proof)? and more\.": lambda t, title: are_broken(t, title) and count_broken(t) > 1,
-    r"Several properties are broken\.": lambda t: count_broken(t) > 1,
-    r"A property is broken\.": lambda t: count_broken(t) > 0,
 }

@@ -49,6 +49,9 @@ def _offers(lab: Lab, random: Random, time: int, status: dict[str, str], done: l
         size = random.randrange(1, len(servers))
         offers["partition"] = {"groups": [sorted(servers[:size]), sorted(servers[size:])]}
         offers["cut"] = {"source": servers[0], "target": random.choice(peers)}
+    if system.clients:
+        sides = offers["partition"]["groups"] if peers else [sorted(servers)]
+        offers["partition"] = {"groups": _with_clients(sides, system.clients, random)}
     if any(action["do"] in ("partition", "cut") and action["at"] <= time for action in [*lab.schedule(), *done]):
         offers["heal"] = {}
     if system.clients:
@@ -60,3 +63,22 @@ def _offers(lab: Lab, random: Random, time: int, status: dict[str, str], done: l
         message = {"message": random.choice(flying)}
         offers |= {"drop": message, "duplicate": message, "delay": message | {"by": 300}}
     return offers
+
+
+def _with_clients(sides: list[list[str]], clients: list[str], random: Random) -> list[list[str]]:
+    """Adds clients to the sides of the servers. A client that is on no side reaches everybody."""
+    some = sorted(random.sample(clients, random.randint(1, len(clients))))
+    servers = sorted(name for side in sides for name in side)
+    way = random.choice(["none", "with servers", "with servers", "one side", "third side", "alone", "cut off"])
+    if way == "cut off":
+        return [some[:1], servers + [name for name in clients if name != some[0]]]
+    if way == "alone" or len(sides) == 1:
+        return [some, servers]
+    if way == "third side":
+        return [*sides, some]
+    if way == "one side":
+        return [sides[0] + some]        # the other servers form the second
+    if way == "with servers":
+        places = {name: random.randrange(2) for name in clients}
+        return [side + [name for name in clients if places[name] == place] for place, side in enumerate(sides)]
+    return sides

@@ -71,6 +71,21 @@ def all_get_it(truth: Truth, names: list[str]) -> bool:
     return all(truth.delivers(truth.event.node, name) for name in names)
 
 
+def are_the_sides(truth: Truth, text: str) -> bool:
+    """Every side is listed. For lack of room, all clients may be left out."""
+    told = sorted(sorted(side.split()) for side in text.split(" | "))
+    without_clients = [side.intersection(truth.servers) for side in truth.sides()]
+    return told in (sorted(map(sorted, truth.sides())), sorted(map(sorted, without_clients)))
+
+
+def without_servers(truth: Truth) -> set[str]:
+    return {name for side in truth.sides() if side.isdisjoint(truth.servers) for name in side}
+
+
+def request_arrives(truth: Truth) -> bool:
+    return truth.event.kind != "invoke" or truth.delivers(truth.event.node, truth.event.detail["to"])
+
+
 # A pattern, and what must be true of its groups.
 CLAIMS = {
     r"(?<!whether )(?<!No )\b(\w+) is (down|paused|absent|running|alive)\b":
@@ -81,7 +96,7 @@ CLAIMS = {
     r"(\w+) still reaches (\w+)": Truth.delivers,
     r"^(\w+) reaches (\w+) again": Truth.delivers,
     r"(\w+)'s heartbeats cannot reach (\w+)": lambda t, a, b: t.cut(a, b) and leads(t, a),
-    r"Every server reaches every other": lambda t: all(t.nodes[n].status in ("up", "absent") for n in t.servers),
+    r"No link is cut any more\.": lambda t: all(t.nodes[n].status in ("up", "absent") for n in t.servers),
     r"No server is running": lambda t: not t.running(),
     r"No other server is running": lambda t: t.running() == [t.event.node],
     r"^(?!The)(\w+) servers start":
@@ -109,7 +124,15 @@ CLAIMS = {
         lambda t, names: not any(t.delivers(t.event.node, name) for name in named(t, names)),
     r"(\w+) is a candidate.* so the votes may be split":
         lambda t, rival: True in majority(t, rival) & majority(t, t.event.node),
-    r"The network splits: (.*) /": lambda t, sides: all(t.nodes[n].status != "absent" for n in named(t, sides)),
+    r"The network splits: (.*) /": are_the_sides,
+    r"The network splits into (\w+) parts": lambda t, count: NUMBERS.index(count) == len(t.sides()),
+    r"All that are present are in one group": lambda t: len(t.sides()) < 2,
+    r"The partition separates no servers": lambda t: sum(not side.isdisjoint(t.servers) for side in t.sides()) < 2,
+    rf"^{NAMES} (?:is|are) cut off from the servers": lambda t, names: set(named(t, names)) == without_servers(t),
+    r"^(\w+) clients are cut off": lambda t, count: int(count) == len(without_servers(t)),
+    r"Now c\d+ waits for the reply\.|so it passes the request on to": request_arrives,
+    r"sends (\w+) on to (\w+) / .*(?:is the leader|such requests)\.": Truth.delivers,
+    r"^\w+ and \w+ both [^/]*/ Its? ": lambda t: False,     # either could be meant
     r"Nobody sends heartbeats now|Nobody leads,": lambda t: not any(leads(t, name) for name in t.running()),
     r"(\w+) leads, so it": lambda t, name: leads(t, name) and is_newest(t, name) and t.delivers(t.event.node, name),
     r"gives up: (\w+) leads": leads,

@@ -94,6 +94,11 @@ class Truth:
         sides = {self._sides[name] for name in (source, target) if name in self._sides}
         return len(sides) == 2 or (source, target) in self._cuts
 
+    def sides(self) -> set[frozenset[str]]:
+        """The sides of the partition, with the clients that it names, and without absent servers."""
+        present = [name for name in self._sides if self.nodes[name].status != "absent"]
+        return {frozenset(other for other in present if self._sides[other] == self._sides[name]) for name in present}
+
     def delivers(self, source: str, target: str) -> bool:
         return self.up(source) and self.up(target) and not self.cut(source, target)
 

@@ -277,10 +277,10 @@ class Elections(Teller):
         if isinstance(heard := node.fields.get("heard"), dict):
             if silent := [name for name in self.nodes if name not in heard]:
                 return say((f"{me} leads without hearing {listed(silent)} in time", headline),
-                           "It compares only the numbers that came before its timeout.")
+                           f"{me} compares only the numbers that came before its timeout.")
             numbers = [number for number in heard.values() if isinstance(number, int)]
             is_highest = heard[me] == max(numbers, default=None)
-            return say(headline, "It has heard from all, and its own number is the highest.") if is_highest else None
+            return say(headline, f"{me} has heard from all, and its own number is the highest.") if is_highest else None
         if event.kind == "timer" and event.detail == "answer":
             return say(f"{me} leads: no higher server answers in time", "")
         number = self._ring_number(event)
@@ -288,8 +288,8 @@ class Elections(Teller):
             return None
         for name in self.nodes:
             if name != me and self.scene.nodes[name].state.get("number") == number:
-                return say(f"{me} leads, but {name} has the same number", f"It takes any {number} for its own.")
-        return say(headline, f"Its own number {number} has come all the way round the ring.")
+                return say(f"{me} leads, but {name} has the same number", f"{me} takes any {number} for its own.")
+        return say(headline, f"{me}'s own number {number} has come all the way round the ring.")
 
     def _ring_number(self, event: Event) -> int | None:
         got = None if event.message is None else self.reading.messages[event.message]

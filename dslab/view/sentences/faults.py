@@ -196,11 +196,16 @@ def _turn_loyal(event: Event, scene: Scene, reading: Reading) -> Said:
 
 
 def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
-    sides = scene.sides()
+    sides, parts = scene.sides(), scene.sides(with_clients=True)
+    alone = [client for part in parts if set(part) <= set(scene.clients) for client in part]
+    listings = [parts] if alone else [parts, sides]
     headline = (
-        f"The network splits: {' | '.join(' '.join(side) for side in sides)}",
-        f"The network splits into {number_word(len(sides))} parts",
+        *(f"The network splits: {' | '.join(map(' '.join, listing))}" for listing in listings),
+        f"The network splits into {number_word(len(parts))} parts",
     )
+    if len(sides) < 2 and alone:
+        cut_off = f"{listed(alone)} {'are' if alone[1:] else 'is'} cut off from the servers"
+        return say((cut_off, f"{len(alone)} clients are cut off"), "The partition separates no servers.")
     if len(sides) < 2:
         return say("The partition separates no servers for now", "All that are present are in one group.")
     if not uses_majorities(scene):
@@ -240,7 +245,7 @@ def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
         )
     if stopped := stopped_servers(scene):
         return say("The network heals", f"No link is cut any more, but {stopped}.")
-    return say("The network heals", "Every server reaches every other again.")
+    return say("The network heals", "No link is cut any more.")
 
 
 def _cut(event: Event, scene: Scene, reading: Reading) -> Said:

@@ -24,7 +24,7 @@ class Graphs(Teller):
             return say(f"{event.node} crashes", self._connection())
         if kind == "heal":
             return say("All cut links work again", self._connection())
-        if kind == "partition":
+        if kind == "partition" and len(scene.sides()) > 1:
             return say("The links across the partition are cut", self._connection())
         if kind in ("cut", "mend"):
             source, target = event.detail["source"], event.detail["target"]

@@ -68,7 +68,10 @@ class Leaders(Teller):
         self.working = leaders[0]
         if self.lossy:
             return f"{why}, and {leader} leads." if why else f"{leader} leads."
-        return f"{why}, but {leader} leads with a majority." if why else f"{leader} leads, and reaches all the others."
+        if why:
+            return f"{why}, but {leader} leads with a majority."
+        misses_client = any(scene.is_cut(leader, client) for client in scene.clients)
+        return f"{leader} leads." if misses_client else f"{leader} leads, and reaches all the others."
 
     def _leaderless(self) -> str:
         scene = self.scene

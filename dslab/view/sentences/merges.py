@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, fit, plain_value, say, shorten
+from ..words import Said, counted, fit, plain_value, say, shorten, with_pronoun
 from .replicas import ROOM, separation, table_in, values_at
 from .teller import SILENT, Facts, Teller, turning
 
@@ -40,9 +40,9 @@ class Merges(Teller):
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
-                others = f", although {why}." if why else ". The other replicas hear of the update later."
-                return say((f"{me} is updated: `{value}`", f"{me} is updated"),
-                           f"{sender} gets its reply at once{others}")
+                others = (f", although {with_pronoun(me, why)}." if why else
+                          ". The other replicas hear of the update later.")
+                return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It replies at once{others}")
             return None
         sent = self.reading.messages[event.message or 0].fields
         seen, had, theirs = (_counts(shown.get("seen")) for shown in (fields, old, sent))

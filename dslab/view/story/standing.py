@@ -36,7 +36,7 @@ class Faults:
         if stopped := stopped_servers(scene):
             starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
             sentences.append(f"{stopped if starts_with_name else stopped[0].upper() + stopped[1:]}.")
-        if scene.groups and len(scene.sides()) > 1:
+        if scene.groups and len(scene.sides(with_clients=True)) > 1:
             sentences.append("The network is split.")
         if traitors := [node.id for node in scene.nodes.values() if node.traitor]:
             sentences.append(f"{listed(traitors)} {'are' if traitors[1:] else 'is'} faulty.")
