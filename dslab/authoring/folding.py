@@ -29,3 +29,12 @@ def fold_mistake(cell: SourceCell) -> str | None:
     if not fold_label(cell):
         return f'the cell "{cell.name}" has no words in `fold`: write fold=true, or fold="Chart: Two stores"'
     return None
+
+
+def with_heading(label: str, code: str) -> str:
+    """Put a comment above the code. It is all that Jupyter shows of a folded cell without our extension.
+
+    `HEADING` in labextensions/dslab/originals.js knows its form.
+    """
+    stop = "" if label.endswith((".", "?", "!")) else "."
+    return f"# {label}{stop} Run this cell with Shift+Enter.\n{code}"

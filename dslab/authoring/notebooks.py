@@ -9,6 +9,7 @@ import nbformat
 from nbformat import NotebookNode
 
 from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.folding import fold_label, with_heading
 from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
 from dslab.grading.reading import regions, written_pages
@@ -151,7 +152,10 @@ def student_cells(source: Source) -> list[NotebookNode]:
         if cell.is_code("exercise"):
             text = regions.with_marker(cell.exercise, regions.stub_of(text))
             metadata["dslab"]["stub"] = regions.fingerprint(text)
-        if cell.is_code("check"):
+        if label := fold_label(cell):
+            text = with_heading(label, text)
+            metadata["dslab"]["fold"] = label
+        if label or cell.is_code("check"):
             metadata["jupyter"] = {"source_hidden": True}
         cells.append(_new_cell(cell, text, metadata))
         cells += [_page(cell)] if "written" in cell.tags else []

@@ -145,7 +145,8 @@ def _cells(source: Source, handout: NotebookNode) -> Iterator[NotebookNode]:
                 text = f"# Check: {cell.keys.get('title', cell.name)}\n{text}"
                 yield made("code", cell.name, text, jupyter={"source_hidden": True})
             elif (cell.name in in_a_task and not cell.skipped) or (cell.kind == "code" and not cell.tags):
-                yield made(cell.kind, cell.name, text)
+                folding = {"jupyter": {"source_hidden": True}} if cell.keys.get("fold") else {}
+                yield made(cell.kind, cell.name, text, **folding)
     if source.pages:
         yield made("markdown", "pages", "## Written pages\n\nThey are about your own code, so they have no model.")
 

@@ -14,6 +14,8 @@ _SUBJECTS = {"check": "This check", "setup": "Some code in this part"}
 
 def file_of(cell: str, code: str) -> str:
     """Where the site has the outputs of the cell with this id. A cell that a student has changed has none."""
+    if code.startswith("# "):  # the heading of a folded cell, which a student's older notebook lacks
+        code = code.partition("\n")[2]
     return f"recorded/{hashlib.sha256(f'{cell} {code.strip()}'.encode('utf-8', 'replace')).hexdigest()[:16]}.json"
 
 

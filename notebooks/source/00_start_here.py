@@ -4,8 +4,8 @@
 # %% [markdown] name="start-play-task" tags=["play"]
 # ## Your first lab
 #
-# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Select the cell below, and run it with
-# <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
+# Three [servers](#lab-server) have chosen a [leader](#lab-leader). Press *Run* below, or select the cell
+# and press <kbd>Shift</kbd>+<kbd>Enter</kbd>. Then do what the lab asks.
 
 # %% name="start-play" tags=["play"] fold="Lab: Your first lab"
 from dslab import Lab

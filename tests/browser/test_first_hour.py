@@ -53,7 +53,7 @@ def test_nbval_fails_the_exercise_until_it_is_answered_in_the_browser(student, p
         page.on("console", lambda message: print(message.text))  # pytest shows it after a failure
         page.goto(address.replace("/lab?", f"/lab/tree/{FIRST}?"))
         page.get_by_text("Python 3 (ipykernel) | Idle").wait_for()
-        page.locator(".jp-CodeCell .cm-content").first.click()
+        page.locator(".jp-CodeCell .dslab-line").first.click()
         page.keyboard.press("Control+Enter")
         crash_the_leader(page.locator(".jp-Cell .dslab-lab"))
         expect(answer(page, "return command").locator(".dc-tick")).to_be_visible()

@@ -84,7 +84,7 @@ def test_changed_and_deleted_cells_come_back_in_a_renamed_notebook_without_a_ker
     open_copy(page, "workshops/mine.ipynb", notebook)
     restores_an_answer(page, notebook)
 
-    page.locator(".jp-CodeCell .cm-content").first.click()
+    page.locator(".jp-CodeCell .dslab-line").first.click()
     command(page, "notebook:delete-cell")
     page.evaluate(CHANGE_AT_CLICK)
     page.get_by_role("button", name="Restore the cell that is missing here").click()

@@ -12,6 +12,7 @@ from dslab.grading.reading import regions
 Cell = dict[str, Any]  # its "source" is one string
 Notebook = dict[str, Any]
 
+COLAB_TITLE = "# @title "
 _RANDOM_ID = re.compile(r"[0-9a-f]{8}[0-9a-f-]*|")
 
 
@@ -44,8 +45,8 @@ def key(part: Cell | Notebook, name: str) -> str:
 
 
 def fingerprint(cell: Cell) -> str:
-    """A short hash of a cell's text."""
-    return regions.fingerprint(cell["source"])
+    """A short hash of a cell's text, which is the same in the copy for Colab."""
+    return regions.fingerprint(re.sub(f"^{COLAB_TITLE}", "# ", cell["source"]))
 
 
 def exercise_of(cell: Cell) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from dslab.sim.case import Case
 
 
@@ -55,3 +57,9 @@ WANDERS = Case(
 )
 
 CASES = OTHER_CLIENT, IDENTITY, WANDERS
+
+
+def slow_follower(delay: float) -> list[dict[str, Any]]:
+    """Return the schedule of `OTHER_CLIENT`, in which a message from n1 to n3 now takes `delay` ms."""
+    link, *requests = OTHER_CLIENT.schedule
+    return [{**link, "at": 0, "latency": delay}, *requests]

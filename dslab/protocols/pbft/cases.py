@@ -6,6 +6,7 @@ A lie quotes a request that its client really makes, because with signatures a p
 from __future__ import annotations
 
 from functools import partial
+from typing import Any
 
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
@@ -188,3 +189,9 @@ FALSE_ANSWER = _case(
     catalogue="C34",
     question="How many equal replies does it take until one of them is surely true?",
 )
+
+
+def lies_of(byzantine: list[str]) -> list[dict[str, Any]]:
+    """Return the schedule of `TWO_LIARS` with these servers as the Byzantine ones."""
+    lie, _, *requests = TWO_LIARS.schedule
+    return [*({**lie, "node": name} for name in byzantine), *requests]

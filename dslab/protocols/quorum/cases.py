@@ -7,7 +7,9 @@ client asks for at 195 ms reaches its coordinator at 205; by 229 that has heard 
 from __future__ import annotations
 
 from random import Random
+from typing import Any
 
+from dslab.sim import System, simulate
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
 
@@ -233,3 +235,26 @@ def _busy_cart(seed):
     return Case(f"busy-{seed}", "Four clients fill one cart. Messages come late, and twice.",
                 sorted(schedule, key=lambda act: act["at"]), 5_000, clients=4, seed=seed, catalogue="S9",
                 question="Of the writes that met at this replica, which had seen which?")
+
+
+SHOPPING = [
+    _at(100, "request", client="c1", command="cart+milk", to="n1"),
+    _at(300, "request", client="c2", command="cart+bread", to="n3"),
+    _at(500, "heal"),
+    _at(600, "request", client="c3", command="cart", to="n2"),
+    _at(700, "request", client="c3", command="cart", to="n3"),
+    _at(800, "request", client="c3", command="cart", to="n2"),
+]
+
+SLOW_WRITE = [
+    _at(5, "request", client="c1", command="x=3", to="n1"),
+    _at(150, "link", source="n1", target="n2", latency=50),
+    _at(150, "link", source="n1", target="n3", latency=120),
+    _at(200, "request", client="c1", command="x=5", to="n1"),
+]
+
+
+def write_then_read(store: System) -> list[dict[str, Any]]:
+    """Return `SLOW_WRITE` with a read at n3, which begins as soon as this store has finished the write."""
+    finished_ms = simulate(store, seed=1, schedule=SLOW_WRITE, until=700).history[-1]["completed_us"] // 1000
+    return [*SLOW_WRITE, _at(finished_ms + 2, "request", client="c2", command="x", to="n3")]

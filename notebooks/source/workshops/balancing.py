@@ -51,7 +51,7 @@ def at_random(loads, order):
 #
 # So `least_loaded` picks the server that reported the lowest load, and `at_random` picks a random server.
 #
-# `show_policies` runs two policies, A and B, on the same requests. In its chart, LB is a balancer, and each large dot
+# The next cell runs two policies, A and B, on the same requests. In its chart, LB is a balancer, and each large dot
 # is a waiting request. The bars at the bottom show how long the replies took. Half of them came within the time p50,
 # and 99% within p99. After the last request is sent, the headline gives the mean time of the whole run.
 

@@ -76,7 +76,7 @@ show_source(Truncating.append)
 #
 # </details>
 
-# %% name="raft-break-it-lab" tags=["play"] fold=true
+# %% name="raft-break-it-lab" tags=["play"]
 lab = Lab(raft.cluster(3, server=Truncating), seed=7, start=400, tabs=["Log", "Links"], title="Break it")
 lab
 

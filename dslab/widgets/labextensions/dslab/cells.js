@@ -27,3 +27,13 @@ export const textOf = (value) => [value ?? ""].flat().join("");
 /** Python that calls a function of the package with texts, and defines no name in the notebook. */
 export const python = (module, name, ...texts) =>
   `__import__("importlib").import_module("${module}").${name}(${texts.map((text) => JSON.stringify(text)).join(", ")})`;
+
+/** Selects a cell and starts it, as soon as the kernel is ready. */
+export async function selectAndRun(NotebookActions, { content, sessionContext }, cell) {
+  await sessionContext.ready; // while the kernel starts, JupyterLab would clear the output and run nothing
+  await sessionContext.session?.kernel?.info; // JupyterLite calls it ready before Python is
+  if (cell.isDisposed) return;
+  content.deselectAll();
+  content.activeCellIndex = content.widgets.indexOf(cell);
+  NotebookActions.run(content, sessionContext);
+}

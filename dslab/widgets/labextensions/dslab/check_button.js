@@ -1,6 +1,6 @@
-// One button checks an exercise. The code of checks, and cells that have only imports, are folded away behind a line.
+// One button checks an exercise. The code of checks, of imports and of labs with the key `fold` is folded away behind a line.
 // Folded notes are passed in one step.
-import { element } from "./cells.js";
+import { element, selectAndRun } from "./cells.js";
 import { about, checksOf, isCheck, onlyImports, sourceOf } from "./exercises.js";
 
 const STYLE = `
@@ -21,7 +21,12 @@ const STYLE = `
 .dslab-algorithm.dslab-algorithm > :last-child { margin-bottom: 0; }
 .dslab-line button[aria-expanded] { color: var(--jp-ui-font-color2); text-decoration: underline; text-underline-offset: 3px; }
 .dslab-line button:focus-visible { outline: 2px solid var(--jp-brand-color1); outline-offset: 2px; }
-.dslab-line button.dslab-check {
+.dslab-line button.dslab-run { color: var(--jp-ui-font-color2); text-decoration: underline; text-underline-offset: 3px; }
+.dslab-line button.dslab-run:disabled { opacity: .6; cursor: progress; }
+/* A lab has its own title, and a saved one its own button. */
+.dslab-folded:has(.dslab-lab, .dslab-saved > img) .dslab-run + span, .dslab-folded:has(.dslab-saved.is-playable) .dslab-run { display: none; }
+.dslab-line button.dslab-check, .jp-mod-noOutputs .dslab-line button.dslab-run {
+  text-decoration: none;
   min-height: 30px; padding: 0 14px; border-radius: 6px; font-weight: 600; background: var(--jp-ui-font-color0); color: var(--jp-layout-color0);
 }
 .dslab-line [role="status"] { font-weight: 600; }
@@ -52,6 +57,16 @@ async function fold(widget, text, ...first) {
   });
   const line = element("div", { className: "dslab-line" }, ...first, element("span", {}, text), toggle, status);
   widget.node.querySelector(".jp-Cell-header").replaceChildren(line);
+}
+
+/** The button that starts a folded lab. It takes no further clicks while the kernel starts, so that the cell runs once. */
+function runButton(run) {
+  const button = control("Run the cell", { className: "dslab-run" });
+  button.onclick = () => {
+    button.disabled = true;
+    run().finally(() => { button.disabled = false; });
+  };
+  return button;
 }
 
 /** @type {import("./cells.js").Feature} */
@@ -89,6 +104,8 @@ export function activate({ app, NotebookActions, onNotebook, addStyle }) {
       folded.add(widget);
       widget.toggleClass("dslab-notes", widget.model.type === "markdown" && /^(<a id=.*\n+)?### Notes: /.test(sourceOf(widget.model)));
       if (onlyImports(widget.model)) fold(widget, "These imports run when you run a cell below them.");
+      const label = about(widget.model).fold;
+      if (label) fold(widget, label, runButton(() => selectAndRun(NotebookActions, panel, widget)));
       if (!isCheck(widget.model)) continue;
       const checks = checksOf([...model.cells], about(widget.model).exercise), at = checks.indexOf(widget.model);
       const title = (checks.length > 1 ? `Check ${at + 1} of ${checks.length}: ` : "") + (about(widget.model).title ?? "");

@@ -5,7 +5,7 @@ import { sourceOf } from "./exercises.js";
 const FACTORY = "Jupytext Notebook";
 // By itself, jupytext saves only the keys that the file had: it would drop a first tag "solution".
 const KEYS =
-  "name,tags,points,property,catalogue,title,service,learned,number,program,done,needs,needs_any,code,moved_to";
+  "name,tags,points,property,catalogue,title,service,learned,number,program,done,needs,needs_any,code,moved_to,fold";
 const SECRET_TAGS = ["solution", "mutant", "hidden", "off"];
 const STYLE = `.jp-Cell[data-dslab-header] > .jp-Cell-header { display: none; }
 .jp-Notebook .jp-Cell[data-dslab-header]::before { content: attr(data-dslab-header); display: block; position: static;

@@ -7,6 +7,8 @@ import { about, answerOf, plain, sourceOf } from "./exercises.js";
 
 export const FILE = "data/cells.json";
 const KERNEL_MS = 5000;
+// The first line of a folded cell; see dslab/authoring/folding.py. Older notebooks lack it, and Colab's have another.
+const HEADING = /^# .* Run this cell with Shift\+Enter\.\n/;
 
 /** The name that the build gave a students' notebook; a renamed copy has it too. */
 export function nameOf({ model }) {
@@ -39,7 +41,8 @@ export async function askForOriginals({ sessionContext }) {
   }
 }
 
-export const isChanged = (cell, original) => cell.type !== "code" || plain(sourceOf(cell)) !== plain(original.source);
+const codeOf = (source) => plain(source).replace(HEADING, "");
+export const isChanged = (cell, original) => cell.type !== "code" || codeOf(sourceOf(cell)) !== codeOf(original.source);
 
 /** Finds the cell that came from an original. Splitting, pasting and some editors change ids, so it may be any of `unnamed`. */
 function cellFrom(original, byId, unnamed) {

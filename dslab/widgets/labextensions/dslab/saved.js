@@ -1,8 +1,8 @@
 // JupyterLab's side of a saved widget. Where no kernel has it any more, its output shows the picture that was saved with it
 // in place of an error, and a click on the picture or its button runs the cell. Before such a cell runs, the kernel gets
 // the names that it needs.
-import { element, outputsOf, python, textOf } from "./cells.js";
-import { isCheck } from "./exercises.js";
+import { element, outputsOf, python, selectAndRun, textOf } from "./cells.js";
+import { about, isCheck } from "./exercises.js";
 
 const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml";
 // While the kernel has not said whether it has a widget: when its picture appears, and when the button does.
@@ -151,12 +151,12 @@ function prepare(panel, runCell) {
   };
 }
 
-/** Gives the kernel the names that a check or a saved widget's cell needs; see `dslab/widgets/needed.py`. */
+/** Gives the kernel the names that a check, a folded cell or a saved widget's cell needs; see `dslab/widgets/needed.py`. */
 function supply(notebook, cell, kernel) {
   const shown = outputsOf(cell.model), cells = notebook.model.cells, code = [];
   const isPython = (notebook.model.defaultKernelLanguage || "python") === "python";
   const checks = isCheck(cell.model) && notebook.model.getMetadata("dslab"); // in early notebooks, a check has no imports
-  if (!kernel || !isPython || !(checks || shown.some((output) => plays(output.data, output.metadata)))) return;
+  if (!kernel || !isPython || !(checks || about(cell.model).fold || shown.some((output) => plays(output.data, output.metadata)))) return;
   for (const model of cells) {
     if (model.type === "code") code.push([model.sharedModel.getSource(), model.trusted || model === cell.model]);
     if (model === cell.model) break;
@@ -172,14 +172,7 @@ export function activate({ NotebookActions, panels, panelOf, onNotebook, addStyl
   const runCell = async (node) => {
     const panel = [...panels].find((one) => one.node.contains(node));
     if (!panel) return; // a copy of the output outside its notebook
-    const { content, sessionContext } = panel;
-    const cell = content.widgets.find((one) => one.node.contains(node));
-    await sessionContext.ready; // while the kernel starts, JupyterLab would clear the output and run nothing
-    await sessionContext.session?.kernel?.info; // JupyterLite calls it ready before Python is
-    if (cell.isDisposed) return;
-    content.deselectAll();
-    content.activeCellIndex = content.widgets.indexOf(cell);
-    NotebookActions.run(content, sessionContext);
+    await selectAndRun(NotebookActions, panel, panel.content.widgets.find((one) => one.node.contains(node)));
   };
   NotebookActions.executionScheduled.connect((_, { notebook, cell }) => {
     if (cell.model.type === "code") supply(notebook, cell, panelOf(notebook)?.sessionContext.session?.kernel);

@@ -40,16 +40,8 @@ Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=ca
 # %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", ""]
 cut_at = 400  # ms; the partition ends at 500
 
-shopping = [
-    at(100, "request", client="c1", command="cart+milk", to="n1"),
-    at(300, "request", client="c2", command="cart+bread", to="n3"),
-    at(500, "heal"),
-    at(600, "request", client="c3", command="cart", to="n2"),
-    at(700, "request", client="c3", command="cart", to="n3"),
-    at(800, "request", client="c3", command="cart", to="n2"),
-]
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
-    schedule=[*shopping, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
+    schedule=[*quorum.cases.SHOPPING, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
     until=900, hide_properties=True, picture="Cluster", title="Writes on both sides")
 
 # %% [markdown] name="siblings-explain" tags=["explain"]
@@ -221,7 +213,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 
 # %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
-    schedule=[*shopping, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
+    schedule=[*quorum.cases.SHOPPING, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
     until=900, hide_properties=True, picture="Cluster", title="Your store")
 
 # %% [markdown] name="siblings-causal" tags=["explain"]

@@ -28,12 +28,8 @@ from dslab.protocols import local_reads
 # %% name="histories-lag" tags=["play"] done=["answered('x' where client == 'c2')", ""]
 delay = 10  # ms that a message from n1 to n3 takes
 
-Lab(local_reads.cluster(3, latency=10), schedule=[
-    at(0, "link", source="n1", target="n3", latency=delay),
-    at(10, "request", client="c1", command="x=0", to="n1"),
-    at(200, "request", client="c1", command="x=1", to="n1"),
-    at(240, "request", client="c2", command="x", to="n3"),
-], start=195, until=500, title="A follower that is behind")
+Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower(delay),
+    start=195, until=500, title="A follower that is behind")
 
 # %% [markdown] name="histories-predict-task" tags=["predict"]
 # With a delay of more than 40 ms, the read reaches n3 before the new value does. The time by which a replica is behind

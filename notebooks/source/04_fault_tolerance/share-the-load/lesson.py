@@ -24,7 +24,7 @@ print(TAKING_TURNS)
 #
 # ### One server is slow
 #
-# `try_out` starts HAProxy and three servers on your computer. If HAProxy is not installed, a simpler balancer takes its
+# The cell starts HAProxy and three servers on your computer. If HAProxy is not installed, a simpler balancer takes its
 # place. For four seconds, 90 clients a second arrive, each with one request. A server works on one request at a time.
 # s1 and s2 need 10 ms for it, but s3 needs 50 ms.
 #

@@ -1,0 +1,59 @@
+"""A folded lab starts in a notebook that has no outputs, with our extension and without it."""
+
+from pathlib import Path
+
+import pytest
+
+from dslab.authoring.notebooks import student_notebook
+from dslab.authoring.source import parse_source
+from tests.thorough import only_thorough
+
+from .assertions import expect
+
+NOTEBOOK = "folded.ipynb"
+SOURCE = """# %% name="imports"
+from dslab import Lab, raft
+
+# %% name="lab" tags=["play"] fold=true
+Lab(raft.cluster(3), until=300, title="Three <b>servers</b>")
+"""
+
+
+@pytest.fixture
+def cell(page, lab_url):
+    """Write the notebook, and give the place of its lab. Its kernel ends with the test."""
+    notebook = {"type": "notebook", "content": student_notebook(parse_source(Path("11_folded.py"), SOURCE))}
+    page.request.get(f"{lab_url}/tree")
+    headers = {"X-XSRFToken": next(cookie["value"] for cookie in page.context.cookies() if cookie["name"] == "_xsrf")}
+    page.request.put(f"{lab_url}/api/contents/{NOTEBOOK}", headers=headers, data=notebook)
+    yield page.locator(".jp-CodeCell").nth(1)
+    for session in page.request.get(f"{lab_url}/api/sessions").json():
+        if session["path"] == NOTEBOOK:
+            page.request.delete(f"{lab_url}/api/sessions/{session['id']}", headers=headers)
+
+
+@pytest.mark.parametrize("host", ["notebooks", only_thorough("lab/workspaces/folded/tree")])
+def test_one_button_starts_the_lab_and_another_shows_its_code(page, lab_url, cell, host):
+    page.goto(f"{lab_url}/{host}/{NOTEBOOK}")
+    label = cell.get_by_text("Lab: Three <b>servers</b>", exact=True)
+    expect(label).to_be_visible()
+    expect(cell.locator(".jp-Cell-inputWrapper")).to_be_hidden()
+    cell.get_by_role("button", name="Run the cell").click()
+    expect(cell.locator(".dslab-node[data-node=n1]")).to_be_visible()
+    expect(label).to_be_hidden()
+    expect(cell.get_by_role("button", name="Run the cell")).to_be_enabled()
+    cell.get_by_role("button", name="Show the code").press("Enter")
+    expect(cell.locator(".cm-line", has_text="raft.cluster(3)")).to_be_visible()
+
+
+@pytest.mark.thorough
+def test_without_the_extension_its_first_line_says_how_to_start_it(page, lab_url, cell):
+    page.route("**/extensions/dslab/**", lambda route: route.fulfill(status=404))
+    page.goto(f"{lab_url}/lab/workspaces/folded-plain/tree/{NOTEBOOK}")
+    expect(cell.get_by_text("# Lab: Three <b>servers</b>. Run this cell with Shift+Enter.")).to_be_visible()
+    page.get_by_text("Python 3 (ipykernel) | Idle").wait_for()
+    page.locator(".cm-content").first.press("Shift+Enter")
+    expect(cell).to_be_focused()
+    page.keyboard.press("Shift+Enter")
+    expect(cell.locator(".dslab-node[data-node=n1]")).to_be_visible()
+    expect(cell.locator(".cm-content")).to_be_hidden()
