@@ -4,7 +4,7 @@ import re
 
 from dslab.authoring.cells import SourceCell
 
-_TITLED_CALL = re.compile(r"""(Lab|Chart)\(.*?\btitle=(["'])([^\\\n]+?)\2\s*[,)]""", re.DOTALL)
+_TITLED_CALL = re.compile(r"""(Lab|Chart)(?:\.recorded)?\(.*?\btitle=(["'])([^\\\n]+?)\2\s*[,)]""", re.DOTALL)
 _NEVER_FOLDED = {"exercise", "check", "hidden", "mutant"}
 
 

@@ -83,7 +83,7 @@ def test_no_lab_is_open_without_a_reason():
     unexplained = set()
     for source in shipped_sources():
         for index, cell in enumerate(source.cells):
-            is_plumbing = cell.kind == "code" and re.match(r"(case = .*\n+)?(Lab|show_without)\(", cell.text)
+            is_plumbing = cell.kind == "code" and re.match(r"(case = .*\n+)?(Lab|show_without)\b", cell.text)
             if is_plumbing and "fold" not in cell.keys and not references_to_code(source.cells, index):
                 unexplained.add(cell.name)
     assert not unexplained, "write fold=true in the cell's header, or fold=false if students should read it"

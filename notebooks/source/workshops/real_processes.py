@@ -111,7 +111,7 @@ figure_downtimes(times.times, "Raft's leader killed: five processes, and the sim
 #
 # Run the next cell to play the recorded run. Find a kill, and then the first request for a vote after it.
 
-# %% name="real-recorded" tags=["play", "skip-every-run-differs"]
+# %% name="real-recorded" tags=["play", "skip-every-run-differs"] fold=true
 Lab.recorded(trace, system=system, title="Real processes")
 
 # %% [markdown] name="choose-a-timeout-statement" tags=["exercise"]
@@ -288,7 +288,7 @@ print("c1 was told:", next(one["result"] for one in trace.history if one["comman
 # play the recorded run. Find the kill, and see which replicas had the value 2 at that moment. What did c3 read in your
 # run?
 
-# %% name="quorum-live-recorded" tags=["play", "skip-every-run-differs"]
+# %% name="quorum-live-recorded" tags=["play", "skip-every-run-differs"] fold=true
 Lab.recorded(trace, system=store, title="Killed in the middle of a write")
 
 # %% [markdown] name="killed-log-task" tags=["explain"]

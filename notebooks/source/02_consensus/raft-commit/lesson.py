@@ -277,7 +277,7 @@ show_note(run.note)
 #
 # The run was recorded. Press play, and find the election after the first kill.
 
-# %% name="commit-recorded" tags=["play", "skip-every-run-differs"]
+# %% name="commit-recorded" tags=["play", "skip-every-run-differs"] fold=true
 Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 
 # %% [markdown] name="commit-explain-order" tags=["explain"]
