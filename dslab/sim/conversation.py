@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import KW_ONLY, dataclass
+from dataclasses import KW_ONLY, dataclass, field
 
 from .errors import DslabError
 
@@ -68,6 +68,8 @@ class Field:
 class _Captioned:
     headline: str = ""
     reason: str = ""
+    # What was really sent or checked. Its keys and tokens are new in each run, so it does not tell two steps apart.
+    evidence: str = field(default="", compare=False, repr=False)
 
 
 @dataclass(frozen=True)

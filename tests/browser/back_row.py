@@ -31,7 +31,7 @@ MEASURE = """(needed) => {
   while (texts.nextNode()) {
     const node = texts.currentNode, el = node.parentElement, words = node.data.trim().slice(0, 40);
     if (!words || !shows(el)) continue;
-    const matrix = el.getScreenCTM?.();
+    const matrix = (el.closest("foreignObject") ?? el).getScreenCTM?.();
     const zoom = matrix ? Math.hypot(matrix.c, matrix.d) : el.currentCSSZoom ?? 1;
     const size = parseFloat(getComputedStyle(el).fontSize) * zoom;
     range.selectNodeContents(node);

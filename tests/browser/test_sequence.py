@@ -3,12 +3,13 @@
 from playwright.sync_api import expect
 
 from dslab import Prediction
+from dslab.sim.conversation import Conversation, Lane, Note, Send
 from dslab.view.charts.sequence import draw_sequence
 from dslab.widgets.charts.chart import Chart
 from tests.widgets.conversations import crowded
 
 from . import predictions
-from .charts import seek, settle, show
+from .charts import refresh, seek, settle, show
 from .tabs import choose_item
 
 
@@ -33,3 +34,17 @@ def test_the_clock_counts_steps_and_the_window_follows(page):
     expect(clock).to_contain_text("16 of 25")
     choose_item(page, "Table view")
     expect(page.locator(".ds-chart-table tbody tr")).to_have_count(25)
+
+
+def test_a_step_shows_its_own_evidence_as_text(page):
+    request = "GET /?state=<b>`x`</b>&amp;"
+    run = Conversation([Lane("a"), Lane("b")], [Send("a", "b", "asks", evidence=request), Note("b", "thinks")])
+    show(page, chart := Chart(lambda: run, draw_sequence))
+    listing = page.locator(".ds-chart-listing")
+    seek(page, 1)
+    expect(listing).to_have_text(request)
+    seek(page, 2)
+    expect(listing).to_be_hidden()
+    del chart.chart["listings"]  # as in a chart that an earlier edition saved
+    refresh(page, chart)
+    expect(listing).to_have_count(0)

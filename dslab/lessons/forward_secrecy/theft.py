@@ -11,6 +11,9 @@ from dslab.services.student.old_shop import Shop
 from dslab.services.tls import Identity
 from dslab.services.tls.decrypt import decrypt
 from dslab.services.tls.records import (
+    CLIENT_HELLO,
+    CLIENT_KEY_EXCHANGE,
+    DATA,
     KEY_SHARE,
     SERVER_HELLO,
     SERVER_KEY_EXCHANGE,
@@ -18,6 +21,7 @@ from dslab.services.tls.records import (
     open_handshake,
     server_hello,
 )
+from dslab.services.tls.text import certificate_text, handshake_text, record_text
 from dslab.sim import DslabError
 from dslab.sim.conversation import Conversation, Field, Key, Lane, Note, Send
 from dslab.view.charts.sequence import draw_sequence
@@ -87,11 +91,12 @@ def show_recording() -> Chart:
 def _conversation(connection: str, stolen: bool) -> Conversation:
     recording = record_payment(connection)
     opened = stolen and bool(recording.lines(steal_key()))
+    *_, payment, reply = (record_text(record.raw) for record in recording.records if record.kind == DATA)
     steps: list[Send | Note] = [
         *_handshake(recording),
-        Send(BROWSER, SHOP, "pay 10, card …", "k1", ("card number",)),
+        Send(BROWSER, SHOP, "pay 10, card …", "k1", ("card number",), evidence=payment),
         Send(SHOP, BROWSER, "paid", "k1", headline="The attacker has recorded every byte",
-             reason="Without a key, the attacker can't read the payment."),
+             reason="Without a key, the attacker can't read the payment.", evidence=reply),
     ]
     if stolen:
         steps.append(Note(
@@ -107,14 +112,19 @@ def _conversation(connection: str, stolen: bool) -> Conversation:
 def _handshake(recording: Recording) -> list[Send | Note]:
     """The key exchange that the recorded messages show. The closing messages, "finished", are left out."""
     messages = open_handshake(recording.records)
+    texts = {kind: handshake_text(message) for kind, message in messages.items()}
+    certificate = certificate_text(certificates()[1])
     computed = [Note(lane, "computes the secret", learns=("secret",),
                      reason="It uses the other side's share and its own private number.") for lane in _BOTH]
     if KEY_SHARE in server_hello(messages[SERVER_HELLO]).extensions:
-        return [Send(BROWSER, SHOP, "hello, share"), Send(SHOP, BROWSER, "hello, share"), *computed,
-                Send(SHOP, BROWSER, "certificate, signature", "k1", ("certificate",))]
-    hellos = [Send(BROWSER, SHOP, "hello"), Send(SHOP, BROWSER, "hello, certificate", fields=("certificate",))]
+        return [Send(BROWSER, SHOP, "hello, share", evidence=texts[CLIENT_HELLO]),
+                Send(SHOP, BROWSER, "hello, share", evidence=texts[SERVER_HELLO]), *computed,
+                Send(SHOP, BROWSER, "certificate, signature", "k1", ("certificate",), evidence=certificate)]
+    hellos = [Send(BROWSER, SHOP, "hello", evidence=texts[CLIENT_HELLO]),
+              Send(SHOP, BROWSER, "hello, certificate", fields=("certificate",), evidence=certificate)]
     if SERVER_KEY_EXCHANGE in messages:
-        return [*hellos, Send(SHOP, BROWSER, "share, signature"), Send(BROWSER, SHOP, "share"), *computed]
+        return [*hellos, Send(SHOP, BROWSER, "share, signature", evidence=texts[SERVER_KEY_EXCHANGE]),
+                Send(BROWSER, SHOP, "share", evidence=texts[CLIENT_KEY_EXCHANGE]), *computed]
     return [*hellos, Note(BROWSER, "chooses the secret", learns=("secret",)),
-            Send(BROWSER, SHOP, "secret", "shop key", ("secret",),
+            Send(BROWSER, SHOP, "secret", "shop key", ("secret",), evidence=texts[CLIENT_KEY_EXCHANGE],
                  reason="The secret is encrypted with the public key from the certificate.")]

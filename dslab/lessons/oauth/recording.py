@@ -15,6 +15,7 @@ from dslab.services.web import Exchange
 from dslab.sim.conversation import Check, Conversation, Field, Lane, Note, Send, Step
 
 from .findings import finding, issuing
+from .http_text import reply_text, request_text
 from .stage import LOGIN, MALLORYS, NEIGHBOUR, PHOTOS, QUIZ, SHOP, Outcome, Stage, query_of
 
 LANES = (Lane("Ann", "client"), Lane("Mallory", "attacker"), Lane(SHOP, short="Pr"), Lane(LOGIN, short="L"),
@@ -60,12 +61,13 @@ class _Recording:
             if at == one.replied:
                 if text := self._reply(one):
                     onward = one.location and f"{one.receiver} sends {source} to {urlsplit(one.location).hostname}"
-                    yield Send(target, source, text, fields=self._fields(f"{one.location} {one.text}"), headline=onward)
+                    yield Send(target, source, text, fields=self._fields(f"{one.location} {one.text}"), headline=onward,
+                               evidence=reply_text(one))
             elif text := self._request(one):
                 fields = self._fields(f"{one.url} {one.form} {one.headers.get('authorization')}")
-                yield Send(source, target, text, fields=fields)
+                yield Send(source, target, text, fields=fields, evidence=request_text(one))
                 if check := finding(one, self._all):
-                    yield check
+                    yield replace(check, evidence=request_text(one))
 
     def _request(self, one: Exchange) -> str:
         if one.path == "/authorize":

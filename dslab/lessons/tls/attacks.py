@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import ssl
+from dataclasses import replace
 
 from dslab.services.tls import Authority
 from dslab.services.tls.ends import End, shake_hands
+from dslab.services.tls.text import certificate_text, key_id, record_text
 from dslab.sim.conversation import Check, Conversation, Key, Send, Step
 
 from .steps import ATTACKER, CARD, CLIENT, FIELDS, KEY, LANES, NAME, ORDER, REPLY, SECRET, SHOP, handshake_steps
@@ -27,7 +29,11 @@ def pay(attacker: str, check_name: bool, check_authority: bool = True) -> Conver
     context.verify_mode = ssl.CERT_REQUIRED if check_authority else ssl.CERT_NONE
     client, server = End(context, SHOP), End(identity.server_context())
     shake_hands(client, server)
-    steps = handshake_steps(server, lane, identity, _checks(client, context, identity.names[0]))
+    checked = certificate_text(identity)
+    if check_authority:
+        checked += f"\n\nThe client trusts the issuer with the key id {key_id(authority.certificate)}"
+    checks = [replace(check, evidence=checked) for check in _checks(client, context, identity.names[0])]
+    steps = handshake_steps(server, lane, identity, checks)
     if client.established and lane == SHOP:
         steps += _order_from_shop(client, server, attacker)
     elif client.established:
@@ -61,44 +67,49 @@ def _order_from_shop(client: End, shop: End, attacker: str) -> list[Step]:
     """The attacker has only the encrypted bytes."""
     record = client.encrypt(ORDER)
     steps: list[Step] = [Send(CLIENT, ATTACKER if attacker == ALTERS else SHOP, ORDER.decode(), KEY, (CARD,),
-                              headline="The client sends its order", reason=f"The attacker does not have {KEY}.")]
+                              headline="The client sends its order", reason=f"The attacker does not have {KEY}.",
+                              evidence=record_text(record))]
     if attacker == ALTERS:
         record = record[:15] + bytes([record[15] ^ 1]) + record[16:]  # the first digit of the card number
-        steps.append(Send(ATTACKER, SHOP, "one bit changed", KEY, how="altered",
+        steps.append(Send(ATTACKER, SHOP, "one bit changed", KEY, how="altered", evidence=record_text(record),
                           headline="The attacker changes one bit", reason="It needs no key for that."))
     shop.take(record)
     if shop.error:
         return [*steps, Check(SHOP, "does not fit", "refused", headline="The shop refuses the altered order",
-                              reason=f"Each message has a checksum that can be computed only with {KEY}.")]
-    client.take(shop.encrypt(REPLY))
+                              reason=f"Each message has a checksum that can be computed only with {KEY}.",
+                              evidence=record_text(record))]
+    client.take(reply := shop.encrypt(REPLY))
     steps.append(Send(SHOP, CLIENT, client.received.decode(), KEY, headline="Only the shop has read the order",
-                      reason=f"The attacker saw every byte, but it can't compute {KEY} from them."))
+                      reason=f"The attacker saw every byte, but it can't compute {KEY} from them.",
+                      evidence=record_text(reply)))
     if attacker == REPEATS:
         shop.take(record)
-        steps.append(Send(ATTACKER, SHOP, "the same order", KEY, how="replayed",
+        steps.append(Send(ATTACKER, SHOP, "the same order", KEY, how="replayed", evidence=record_text(record),
                           headline="The attacker sends the same bytes again", reason="It needs no key for that."))
     if shop.error:
         steps.append(Check(SHOP, "does not fit", "refused", headline="The shop refuses the copy",
-                           reason="Both ends count the messages, so a copy has the wrong number."))
+                           reason="Both ends count the messages, so a copy has the wrong number.",
+                           evidence=record_text(record)))
     return steps
 
 
 def _order_from_attacker(client: End, attacker: End, onward: End, shop: End) -> list[Step]:
     """The attacker is the client's server and, as `onward`, the shop's client."""
-    attacker.take(client.encrypt(ORDER))
+    attacker.take(order := client.encrypt(ORDER))
     shake_hands(onward, shop)
-    shop.take(onward.encrypt(attacker.received))
-    onward.take(shop.encrypt(REPLY))
-    client.take(attacker.encrypt(onward.received))
+    shop.take(passed_order := onward.encrypt(attacker.received))
+    onward.take(reply := shop.encrypt(REPLY))
+    client.take(passed_reply := attacker.encrypt(onward.received))
     return [
         Send(CLIENT, ATTACKER, attacker.received.decode(), KEY, (CARD,), headline="The attacker decrypts the order",
-             reason=f"The client made {KEY} with the attacker."),
+             reason=f"The client made {KEY} with the attacker.", evidence=record_text(order)),
         Send(ATTACKER, SHOP, "a second handshake", count=len(shop.messages), fields=(NAME,),
              headline="The attacker connects to the shop", reason="To the shop, it looks like any other client."),
         Send(ATTACKER, SHOP, shop.received.decode(), _SECOND_KEY, (CARD,), headline="The attacker passes the order on",
-             reason="It could also have changed the order."),
+             reason="It could also have changed the order.", evidence=record_text(passed_order)),
         Send(SHOP, ATTACKER, onward.received.decode(), _SECOND_KEY, headline="The shop replies",
-             reason="It has received an ordinary order."),
+             reason="It has received an ordinary order.", evidence=record_text(reply)),
         Send(ATTACKER, CLIENT, client.received.decode(), KEY, headline="The attacker has read the card number",
-             reason="The order was encrypted, but the attacker was at the other end."),
+             reason="The order was encrypted, but the attacker was at the other end.",
+             evidence=record_text(passed_reply)),
     ]

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from dslab.services.tls import Identity
 from dslab.services.tls.ends import End
+from dslab.services.tls.text import certificate_text, handshake_text
 from dslab.sim.conversation import Field, Lane, Send, Step
 
 CLIENT, ATTACKER, SHOP = "client", "attacker", "shop.test"
@@ -26,10 +28,13 @@ def handshake_steps(server: End, lane: str, identity: Identity, checks: Sequence
                                reason="Each combines the other's number with a secret that it never sends.")],
         ("certificate", True): [Send(lane, CLIENT, f"certificate: {identity.names[0]}", KEY,
                                      headline="The client gets a certificate",
-                                     reason=f"It says that a public key belongs to {identity.names[0]}.")],
+                                     reason=f"It says that a public key belongs to {identity.names[0]}.",
+                                     evidence=certificate_text(identity))],
         ("signature", True): [Send(lane, CLIENT, "signature, finished", KEY, headline="The server signs the handshake",
                                    reason="This shows that it has the private key for its certificate."), *checks],
         ("finished", False): [Send(CLIENT, lane, "finished", KEY, headline="The handshake is complete",
                                    reason="Both ends have confirmed that they saw the same messages.")],
     }
-    return [step for message in server.messages for step in shown.get(message, ())]
+    return [replace(step, evidence=step.evidence or handshake_text(data))
+            for message, data in zip(server.messages, server.transcript, strict=True)
+            for step in shown.get(message, ())]

@@ -22,6 +22,7 @@ class End:
 
     Attributes:
         messages: the handshake so far, without extensions and tickets.
+        transcript: the bytes of each of these messages, without encryption.
         established: whether the handshake was completed.
         received: the data that it has decrypted.
         error: why it has given up.
@@ -29,6 +30,7 @@ class End:
 
     def __init__(self, context: ssl.SSLContext, name: str | None = None) -> None:
         self.messages: list[Message] = []
+        self.transcript: list[bytes] = []
         self.established, self.received = False, b""
         self.error: ssl.SSLError | None = None
         context._msg_callback = self._note  # type: ignore[attr-defined]  # `ssl` has no public way to these messages
@@ -62,9 +64,10 @@ class End:
             self._tls.unwrap()
         return self._leaving.read()
 
-    def _note(self, _tls: object, direction: str, _version: int, record: int, kind: int, _data: bytes) -> None:
+    def _note(self, _tls: object, direction: str, _version: int, record: int, kind: int, data: bytes) -> None:
         if record == _HANDSHAKE and kind in _NAMES:
             self.messages.append(Message(_NAMES[kind], direction == "write"))
+            self.transcript.append(data)
 
 
 def shake_hands(client: End, server: End) -> None:

@@ -77,6 +77,16 @@ class TextBox(NamedTuple):
     height: float = 24
 
 
+class Listing(NamedTuple):
+    """A box that shows one of its `texts` at each step from 0. Saved pictures omit it, so it may differ in each run."""
+
+    texts: Sequence[str]
+    x: float
+    y: float
+    width: float
+    height: float
+
+
 @dataclass(frozen=True)
 class Drawing:
     """A chart at one width.
@@ -89,7 +99,8 @@ class Drawing:
         until: the end of the run; 0 if the chart has no time.
         at: where the clock stands at first; by default at the end, or at 0 while a prediction is open.
         stops: where the step buttons stop; by default at each caption and at even steps.
-        seconds: how long it takes to play.
+        seconds: how long it takes at an even pace. Play lingers at captions, and hurries if the figure has neither
+            a playhead nor a moving mark.
         counts_steps: its times are not ms but the numbers of steps, and the clock reads "6 of 8".
     """
 
@@ -106,6 +117,7 @@ class Drawing:
     seconds: float = 8
     counts_steps: bool = False
     boxes: Sequence[TextBox] = ()
+    listings: Sequence[Listing] = ()
 
     @property
     def opens_at(self) -> float:

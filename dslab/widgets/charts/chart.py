@@ -30,7 +30,8 @@ from dslab.widgets.saved import Bundle, saved
 from .controls import ChartError, Control
 
 MODULES, ENTRY = with_imports(["chartwidget"]), "render: renderChart"
-STYLE = css(("lab", "panels", "predict", "scrubber", "chart", "chartpresenter")) + css_for_pictures(".ds-chart-marks")
+SHEETS = ("lab", "panels", "predict", "scrubber", "story", "chart", "chartpresenter")
+STYLE = css(SHEETS) + css_for_pictures(".ds-chart-marks")
 NARROWEST, WIDEST = 280, 1400
 EXPORTED_WIDTHS = (320, 440, 560, 660, BACK_ROW, USUAL)  # a page without Python takes the one that fits best
 EVEN_STEPS = 20
@@ -141,7 +142,7 @@ class Chart(OnPage):
             return drawing
         at = drawing.at or 0
         return replace(drawing, marks=[still(drawing, at)], captions=[drawing.caption(at)._replace(chips=())],
-                       table=(), until=0, at=at, stops=(), grips=(), boxes=())
+                       table=(), until=0, at=at, stops=(), grips=(), boxes=(), listings=())
 
     def _for_page(self) -> dict[str, Any]:
         self.drawing = self._drawn(self.data, self._width)
@@ -187,6 +188,7 @@ def _plain(drawing: Drawing) -> dict[str, Any]:
         "playheads": [{**one._asdict(), "scale": one.scale._asdict()} for one in drawing.playheads],
         "grips": [{**one._asdict(), "scale": one.scale._asdict()} for one in drawing.grips],
         "boxes": [one._asdict() for one in drawing.boxes],
+        "listings": [listing._asdict() for listing in drawing.listings],
     }
 
 

@@ -10,7 +10,7 @@ from dslab.view.svg import DANGER, INK2, LINE
 
 from .signs import ability, cut, head
 
-PAD, TOP, ROW = 14, 62, 25
+PAD, TOP, ROW = 14, 58, 20
 NARROWEST_COLUMN, WIDEST_COLUMN, NARROWEST_HALF, WIDEST_NAME = 21, 44, 84, 130
 
 
@@ -28,13 +28,13 @@ def draw_abilities(conversation: Conversation, states: list[Knowledge], width: f
     """The table at every step with the conversation's note under it, and their height."""
     drawn, y = "", 24
     if conversation.fields:
-        drawn, y = _table(conversation, states, width), TOP + ROW * len(conversation.fields) + 22
+        drawn, y = _table(conversation, states, width), TOP + ROW * len(conversation.fields) + 18
     rings = [number for number, state in enumerate(states)
              if state.exposed or (state.forgeable and _halves(conversation, width) == 2)]
     if rings:
         drawn += during(rings[0], None, ability(PAD + 9, y - 4, True, True),
                         note(PAD + 24, y, "can, but should not", DANGER))
-        y += 26
+        y += 20
     drawn += during(len(conversation.steps), None, paragraph(PAD, y, conversation.note, width - 2 * PAD))
     return drawn, y + LINE_HEIGHT * len(wrapped(conversation.note, width - 2 * PAD)) - 6
 

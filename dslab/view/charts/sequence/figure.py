@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import NamedTuple
 
 from dslab.sim.conversation import Check, Conversation, Note, Send, Step
 from dslab.sim.knowledge import Knowledge, knowledge
-from dslab.view.charts.drawing import BACK_ROW, BACK_ROW_HEIGHT, Drawing, during, frames, seeking
+from dslab.view.charts.drawing import BACK_ROW, BACK_ROW_HEIGHT, Drawing, Listing, during, frames, seeking, valid_xml
 from dslab.view.charts.marks import line, note, text_width
 from dslab.view.svg import INK2, LINE, PAPER, WASH2, n, rect
 
@@ -19,6 +20,16 @@ LOW_HEIGHT, LOW_ROW = 340, 25
 SIDE_BY_SIDE = 760
 LOWEST_ROW, HIGHEST_ROW, HINT = 30, 44, 18
 SECONDS_A_STEP, LONGEST_PLAY = 1.2, 20
+LISTING_WIDTH, LISTING_HEIGHT = 262, 160
+
+
+class _Panel(NamedTuple):
+    """The table and the steps' evidence, with the sizes that result."""
+
+    lanes_width: float
+    figure_height: float
+    marks: list[str]
+    listing: Listing | None = None
 
 
 def draw_sequence(conversation: Conversation, width: float, asking: bool, low: bool = False) -> Drawing:
@@ -33,22 +44,41 @@ def draw_sequence(conversation: Conversation, width: float, asking: bool, low: b
     bottom, lowest = (HEIGHT_ASKING, LOWEST_ROW) if asking else (LOW_HEIGHT, LOW_ROW) if low else (HEIGHT, LOWEST_ROW)
     if width == BACK_ROW:
         bottom, lowest = min(bottom, BACK_ROW_HEIGHT), LOW_ROW
-    left, height, marks = width, float(bottom), []
-    if conversation.fields or conversation.note:
-        if width >= SIDE_BY_SIDE:
-            right = max(least_width(conversation), width * 0.28)
-            drawn, high = draw_abilities(conversation, states, right)
-            left, height = width - right, max(bottom, high)
-            marks = [line(left, 0, left, height, LINE), _placed(left, 0, drawn)]
-        else:
-            drawn, high = draw_abilities(conversation, states, width)
-            height += high
-            marks = [line(0, bottom, width, bottom, LINE), _placed(0, bottom, drawn)]
+    texts = ["", *(valid_xml(step.evidence) for step in conversation.steps)]
+    if asking or not any(texts):
+        texts = []
+    panel = _Panel(width, bottom, [])
+    if conversation.fields or conversation.note or texts:
+        place = _panel_beside if width >= SIDE_BY_SIDE else _panel_below
+        panel = place(conversation, states, texts, width, bottom)
+    left, height, marks, listing = panel
     marks += _window(Lanes(conversation, left), states, bottom - 2, lowest, asking)
     at = last if conversation.opens_at is None else min(last, conversation.opens_at)
     return Drawing(height, marks, captions(conversation, states, asking), summary(conversation, states[at], asking),
                    table(conversation, states[-1]), until=last, at=at, stops=range(last),
-                   seconds=min(LONGEST_PLAY, SECONDS_A_STEP * last), counts_steps=True)
+                   seconds=min(LONGEST_PLAY, SECONDS_A_STEP * last), counts_steps=True,
+                   listings=[listing] if listing and texts else [])
+
+
+def _panel_beside(conversation: Conversation, states: list[Knowledge], texts: list[str], width: float,
+                  bottom: float) -> _Panel:
+    right = max(least_width(conversation), width * 0.28, LISTING_WIDTH if texts else 0)
+    drawn, high = draw_abilities(conversation, states, right)
+    left, height, top = width - right, max(bottom, high), high - 6
+    return _Panel(left, height, [line(left, 0, left, height, LINE), _placed(left, 0, drawn)],
+                  Listing(texts, left, top, right, height - top))
+
+
+def _panel_below(conversation: Conversation, states: list[Knowledge], texts: list[str], width: float,
+                 bottom: float) -> _Panel:
+    if texts and conversation.fields and width >= least_width(conversation) + LISTING_WIDTH:
+        drawn, high = draw_abilities(conversation, states, width - LISTING_WIDTH)
+        listing = Listing(texts, width - LISTING_WIDTH, bottom + 6, LISTING_WIDTH, high)
+    else:
+        drawn, high = draw_abilities(conversation, states, width)
+        listing = Listing(texts, 0, bottom + high, width, LISTING_HEIGHT if texts else 0)
+    marks = [line(0, bottom, width, bottom, LINE), _placed(0, bottom, drawn)]
+    return _Panel(width, listing.y + listing.height, marks, listing)
 
 
 def _unjudged(step: Step) -> Step:

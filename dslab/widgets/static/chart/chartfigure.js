@@ -109,6 +109,26 @@ function chartTextBox(doc, wishes) {
   };
 }
 
+/** The present step's text, such as a request. Each line is an element, so that a long one wraps with an indent. */
+function chartListing(doc) {
+  const lines = h(doc, "div", { class: "ds-chart-listing", role: "group", "aria-label": "Recorded at this step" });
+  const el = s(doc, "foreignObject", {}, lines);
+  const breakable = (line) => line.split(/(?<==)/).flatMap((piece) => [h(doc, "wbr", {}), piece]).slice(1);
+  let shown = "";
+  return {
+    el,
+    update({ texts, ...place }, now) {
+      const text = texts[now] ?? "";
+      setAttrs(el, place);
+      if (text === shown) return;
+      shown = text;
+      lines.replaceChildren(...(text ? text.split("\n") : []).map((line) => h(doc, "div", {}, breakable(line))));
+      lines.scrollTop = 0;
+      setAttrs(lines, { tabindex: lines.scrollHeight > lines.clientHeight ? 0 : null });
+    },
+  };
+}
+
 /** Keeps one part in `el` for each item of a list; those that stay keep the focus and the pointer. */
 function chartLayer(doc, make) {
   const el = s(doc, "g", {});
@@ -132,7 +152,8 @@ export function createChartFigure(doc, wishes, seek) {
   const playheads = chartLayer(doc, () => chartPlayhead(doc, seek));
   const grips = chartLayer(doc, () => chartGrip(doc, wishes));
   const boxes = chartLayer(doc, () => chartTextBox(doc, wishes));
-  const el = s(doc, "svg", { role: "group" }, marks, playheads.el, grips.el, boxes.el);
+  const listings = chartLayer(doc, () => chartListing(doc));
+  const el = s(doc, "svg", { role: "group" }, marks, playheads.el, grips.el, boxes.el, listings.el);
   let chart = null;
   let timed = [];
 
@@ -166,6 +187,7 @@ export function createChartFigure(doc, wishes, seek) {
       if (shown && move) mark.setAttribute("transform", `translate(${move.map((whole) => (whole * (now - from)) / (until - from))})`);
     }
     playheads.update(chart.playheads, now);
+    listings.update(chart.listings ?? [], now);
     return fresh;
   }
 
