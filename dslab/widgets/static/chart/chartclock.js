@@ -4,6 +4,7 @@ import { onePlays, watchVisible } from "../shared/host.js";
 import { showPlaying } from "../time/playbuttons.js";
 import { createScrubber, scrubberButtons, scrubberItems } from "../time/scrubber.js";
 import { chartMarks, chartMoments } from "./chartmoments.js";
+import { chartLegs, evenSpeed, timeAfterFrame } from "./chartpace.js";
 import { clamped } from "./chartscale.js";
 
 const LONGEST_FRAME_MS = 250;      // a page that was held up goes on where it was
@@ -19,6 +20,7 @@ export function createChartClock(root, first, moved) {
   let now = chart.live && !chart.asking ? chart.until : chart.at;
   let marks = [];
   let frame = 0;
+  let legs = [];
   let goal = null;      // where the remote has sent it
   const actions = {
     play: () => (frame ? seek(now) : play()),
@@ -58,17 +60,24 @@ export function createChartClock(root, first, moved) {
     show();
   }
 
+  function latestStop(time) {
+    return Math.max(chart.stops.findLast((each) => each <= time), legs.findLast(({ to }) => to <= time)?.to ?? 0);
+  }
+
   function play() {
     if (!chart.until || frame) return;
-    if (now >= chart.until) now = 0;
+    const replays = now >= chart.until;
+    if (replays) now = 0;
+    legs = chartLegs(chart, replays ? -1 : now);      // what was in sight before play counts as read
     let [exact, last] = [now, win.performance.now()];
-    const least = goal === null ? 0 : (goal - now) / LONGEST_LEG_MS;
+    const remoteSpeed = Math.max(evenSpeed(chart), (goal - now) / LONGEST_LEG_MS);      // a lecturer sets the pace
     function tick(time) {
-      exact += clamped(time - last, 0, LONGEST_FRAME_MS) * Math.max(least, chart.until / (chart.seconds * 1000));
+      const frameMs = clamped(time - last, 0, LONGEST_FRAME_MS);
+      exact = goal === null ? timeAfterFrame(legs, exact, frameMs) : exact + frameMs * remoteSpeed;
       last = time;
       if (goal !== null && exact >= goal) return seek(goal);
       if (exact >= chart.until || !sight.seen()) return seek(exact);
-      now = reduced() || chart.counts_steps ? Math.max(now, chart.stops.findLast((each) => each <= exact)) : exact;
+      now = reduced() || chart.counts_steps ? Math.max(now, latestStop(exact)) : exact;
       frame = win.requestAnimationFrame(tick);
       return show();
     }
@@ -100,13 +109,14 @@ export function createChartClock(root, first, moved) {
     else if (now > given.until || now >= chart.until) now = given.until;
     chart = given;
     marks = chartMarks(chart);
+    if (frame) legs = chartLegs(chart);
     if (answered && now < chart.until && !reduced()) play();
     show();
   }
 
   return {
     bar, timeline: scrubber.el, track: scrubber.slider, items: () => (chart.until ? scrubberItems(actions) : []),
-    actions, seek, turn, draw, now: () => now, playButton: buttons.play,
+    actions, seek, turn, draw, now: () => now, isPlaying: () => Boolean(frame), playButton: buttons.play,
     destroy() {
       stop();
       alone.destroy();

@@ -14,6 +14,7 @@ import { createChartFigure } from "./chartfigure.js";
 import { createChartPanels, followMarks, leafThrough } from "./chartpanels.js";
 import { createChartRow } from "./chartrow.js";
 import { clamped } from "./chartscale.js";
+import { createChartTurns } from "./chartturns.js";
 import { createChartWishes } from "./chartwishes.js";
 import { chartTable, createChartBusy, createChartHead } from "./chartwords.js";
 
@@ -28,15 +29,27 @@ function chartKeyRows(chart, presenting) {
     ...(presenting ? [["1, 2, 3", "table, settings, question"]] : [])];
 }
 
+function chartMenuItems(doc, chart, { asTable, toggleTable, panels, help }) {
+  const usable = chart.height > 0 && !chart.asking;
+  if (!usable && !canFillWindow(doc)) return [{ name: "table", label: "Table view", icon: "table", disabled: "the chart is not shown yet", run: toggleTable }];
+  return [
+    usable && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
+    ...panels.items(),
+    usable && { name: "help", label: "Help", key: "?", run: help.actions.help },
+  ];
+}
+
 /** Makes room for the figure in `body`, and returns by how much it is to be enlarged. */
-function chartZoom(root, body, chart, room, fill) {
+function chartZoom(root, body, turns, chart, room, fill) {
   const wanted = () => (room.height - (root.scrollHeight + 2 * root.clientTop - body.clientHeight) / designPixel(root) - 1) / (chart.height || 1);
   const zooms = !fill.isPresenting() && (room.width >= ZOOMS_FROM_PX || root.matches(".dslab-proof:not(.is-stacked) *")), asked = root.querySelector(".ds-reply") && root.querySelector(".ds-question");
   root.classList.remove("is-cramped");
-  if (asked) {      // where the least zoom is not enough, the question gives way to its replies
-    asked.hidden = false;
-    asked.hidden = zooms && wanted() < LEAST_ZOOM;
-  }
+  if (asked) asked.hidden = false;
+  turns.fit((rows) => {
+    if (!root.matches(".has-column")) return !zooms || wanted() >= (rows > 1 ? 1 : LEAST_ZOOM);
+    return root.scrollHeight / designPixel(root) <= room.height + 1 || body.clientHeight <= body.firstChild.clientHeight + 1;
+  });
+  if (asked) asked.hidden = zooms && wanted() < LEAST_ZOOM;      // the question gives way to its replies
   root.classList.toggle("is-cramped", zooms && wanted() < LEAST_ZOOM);
   return zooms ? clamped(wanted(), LEAST_ZOOM, fill.isOn() ? Infinity : 1) : 1;
 }
@@ -69,6 +82,7 @@ export function renderChart({ model, el, presenting = false }) {
   const head = createChartHead(root, speaker.say);
   const clock = createChartClock(root, presenting ? { ...chart, at: 0 } : chart, showTime);
   const figure = createChartFigure(doc, wishes, clock.seek);
+  const turns = createChartTurns(doc, clock.seek);
   const controls = drawings ? chartSettings(doc, chart) : createChartControls(doc, chart.controls, wishes);
   const buttons = createChartButtons(doc, wishes);
   const question = questionInTrait(doc, model, speaker.say, () => early);
@@ -76,8 +90,9 @@ export function renderChart({ model, el, presenting = false }) {
   const busy = createChartBusy(doc, speaker.say);
   const table = h(doc, "div", {});
   const body = h(doc, "div", { class: "ds-chart-figure", role: "group", "aria-label": "Figure", tabindex: 0 }, figure.el, table, busy.el, help.el);
+  const menuItems = () => chartMenuItems(doc, chart, { asTable, toggleTable, panels, help });
   const row = createChartRow(root, { clock, fill, items: menuItems, buttons: controls.buttons });
-  root.append(over, body, head.el, head.chips, buttons.el, controls.el, row, question.el, live);
+  root.append(over, body, turns.el, head.el, head.chips, buttons.el, controls.el, row, question.el, live);
   el.append(root);
   if (drawings) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
 
@@ -100,16 +115,6 @@ export function renderChart({ model, el, presenting = false }) {
     action();
   }
 
-  function menuItems() {
-    const usable = chart.height > 0 && !chart.asking;
-    if (!usable && !canFillWindow(doc)) return [{ name: "table", label: "Table view", icon: "table", disabled: "the chart is not shown yet", run: toggleTable }];
-    return [
-      usable && { name: "table", label: "Table view", icon: "table", key: "T", checked: asTable, run: toggleTable },
-      ...panels.items(),
-      usable && { name: "help", label: "Help", key: "?", run: help.actions.help },
-    ];
-  }
-
   function toggleTable() {
     asTable = !asTable;
     if (body.contains(doc.activeElement)) body.focus({ preventScroll: true });
@@ -125,7 +130,9 @@ export function renderChart({ model, el, presenting = false }) {
     // What shows only at the very end sums up the run, and a live run has not ended.
     const now = chart.live && chart.until ? Math.min(clock.now(), chart.until - 0.001) : clock.now();
     const fresh = figure.showAt(now);
-    const news = head.update(chart.captions.findLast(({ at }) => at <= now) ?? chart.captions[0]);
+    const heading = Math.max(0, chart.captions.findLastIndex(({ at }) => at <= now));
+    const news = head.update(chart.captions[heading]);
+    turns.update(chart, heading, clock.isPlaying());
     if (news && fill.isPresenting() && !asTable) followMarks(body, fresh);
     if (chart.feedback) {
       early &&= controlsUntouched(chart.controls, chart.values);
@@ -142,7 +149,7 @@ export function renderChart({ model, el, presenting = false }) {
   }
 
   function fit() {
-    figure.el.style.maxWidth = `${(chart.width * chartZoom(root, body, chart, room, fill)) / 13}em`;
+    figure.el.style.maxWidth = `${(chart.width * chartZoom(root, body, turns, chart, room, fill)) / 13}em`;
   }
 
   function draw() {
