@@ -60,8 +60,12 @@ CASES: dict[str, list[Step | None]] = {
     ],
     "lost-play": [
         Step("start drop n1 c1", misses=["25 drop c1 n1"]),
-        Step("0 pause n1", "30 pause n1", misses=["0 pause c1", "start pause n1"]),
-        Step("0 pause n1", "0 pause n1, 650 resume n1", misses=["0 pause c1", "0 pause n1, 100 resume n1"]),
+        Step(
+            "0 pause n1",
+            "30 pause n1",
+            "0 pause n1, 650 resume n1",
+            misses=["0 pause c1", "start pause n1", "0 pause n1, 100 resume n1"],
+        ),
         Step(
             "0 pause n1, stop resume n1",
             "1 pause n1, 800 resume n1",

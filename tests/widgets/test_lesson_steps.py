@@ -12,6 +12,7 @@ import pytest
 
 from dslab import Lab, raft
 from tests.browser.course_labs import course_labs, edited_lab
+from tests.browser.step_gestures import GESTURES, require_gestures
 from tests.sections import shipped_sources
 from tests.widgets.step_cases import CASES, LEAVES_EARLY, PLAY
 
@@ -96,6 +97,12 @@ def test_every_step_has_a_case(conditions: dict[str, list[str]]) -> None:
     """A new condition needs its attempts in step_cases.py."""
     tested = {name: list(map(bool, steps)) for name, steps in CASES.items()}
     assert tested == {name: list(map(bool, steps)) for name, steps in conditions.items()}
+
+
+def test_every_step_has_gestures(conditions: dict[str, list[str]]) -> None:
+    for name, steps in conditions.items():
+        require_gestures(name, steps)
+    assert set(GESTURES) == set(conditions)
 
 
 @pytest.mark.slow

@@ -243,7 +243,7 @@ Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, 
 # This time n3 is cut off when tea is deleted.
 #
 # 1. Press play. When the network heals, n3's tea meets the tombstone. Which one wins?
-# 2. Then press *Request*, and send `tea=3`. Can a deleted key be used again?
+# 2. Then press *Request*, and *Send* `tea=3`. Can a deleted key be used again?
 
 # %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"] fold=true
 Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", request="tea=3",

@@ -451,8 +451,8 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 # This lab runs your class with the properties of the checks. Use it from your first election on. Click an entry of a
 # log to see `next_index` and `match_index`, if you keep them as dicts and name them in `shows`.
 #
-# 1. Press play until a server leads. Then send `x=1` with *Request*, and watch the tab *Log*.
-# 2. Click the leader and crash it. Check that the next leader still has your write.
+# 1. Press play until a server leads. Then press *Request*, *Send* `x=1`, and watch the tab *Log*.
+# 2. Click the leader and choose *Crash*. Check that the next leader still has your write.
 #
 # Note one run in which a check has caught you, with its schedule. You will need it for the written pages.
 

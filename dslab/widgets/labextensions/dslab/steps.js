@@ -13,7 +13,7 @@ const STYLE = `
 .is-asking > .ds-task { display: none; }
 /* All steps lie on each other, so that the row keeps its height and the picture its place. */
 .ds-task-words { display: grid; flex: 999 1 23em; min-width: 0; margin-right: .4em; padding-block: .35em .15em; line-height: 1.3; }
-.ds-task-words > * { grid-area: 1 / 1; }
+.ds-task-words > * { grid-area: 1 / 1; min-width: 0; overflow-wrap: anywhere; }
 .ds-task-words > :not(:last-child) { visibility: hidden; }
 .ds-task code { font-family: var(--jp-code-font-family, monospace); font-size: .93em; line-height: 1; }
 .ds-task em > button { padding: 0; border: 0; background: none; cursor: pointer; text-decoration: underline; text-underline-offset: .2em; }
@@ -109,12 +109,14 @@ export function createRow(root, steps, place, conditions = []) {
     if (!place.done.has(step) && place.at < step && step <= openFrom(place.at) + 1) show(step);
   }
 
+  const isShown = () => row.isConnected && !row.hidden;
+
   function awaited() {
     const step = openFrom(place.at);
-    return row.isConnected && !row.hidden && step < steps.length - 1 ? step : null;
+    return isShown() && step < steps.length - 1 ? step : null;
   }
 
-  const follow = () => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { conditions: conditions.slice(0, steps.length), begun, done, awaited } }));
+  const follow = () => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { conditions: conditions.slice(0, steps.length), begun, done, awaited, isShown } }));
 
   // The task goes back to the latest step that begins with a fresh run, or else to the first.
   root.addEventListener("dslab-started-over", () => {

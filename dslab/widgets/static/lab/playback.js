@@ -11,6 +11,7 @@ import { createConsequence } from "./consequence.js";
 /** @import { Refresh, Settings } from "../shared/context.js" */
 /** @import { Session } from "../shared/session.js" */
 /** @import { Narration } from "./narration.js" */
+/** @import { Progress } from "./progress.js" */
 
 const LONGEST_WAY_MS = 5000;     // from one main moment to the next
 const GUIDED_HASTE = 0.5;        // a beginner also has a sentence to read
@@ -30,9 +31,9 @@ export const lockReason = (store) => (store.locked ? "answer first" : store.aski
  * @param {() => void} needs.drawInstant draws only what moves between two events
  * @param {() => void} needs.closePopover
  * @param {(ms: number) => void} needs.paced hears how long each animation frame took
- * @param {() => {us: number} | null} [needs.stepDone] where the step of the task is done, if the cursor has come that far
+ * @param {Progress} [needs.progress] knows where the steps of the task are done
  */
-export function createPlayback(root, { session, narration, settings, refresh, drawInstant, closePopover, paced, stepDone }) {
+export function createPlayback(root, { session, narration, settings, refresh, drawInstant, closePopover, paced, progress }) {
   const { store, spec } = session;
   const { say, notice, narrate } = narration;
   const win = root.ownerDocument.defaultView;
@@ -112,7 +113,8 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const from = store.cursor;
     if (!hasArrived) {
       session.placeCursor({ us: Math.min(from.time_us + us, goal?.us ?? Infinity) });
-      hasArrived = stopOnTheWay(from) || runsOut(session, from, us);
+      const isHeld = waitsForStory() && holdBefore(session, storyPace.earlyEvent(), from);
+      hasArrived = stopOnTheWay(from) || (!isHeld && runsOut(session, from, us));
     }
     const hasTold = waitsForStory() && storyPace.tell(ms);
     if (hasArrived && !(waitsForStory() && storyPace.isBehind())) return end();
@@ -144,7 +146,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   }
 
   function stopOnTheWay(from) {
-    const stop = goal ? store.cursor.time_us >= goal.us && goal.place : store.playing > 0 && (stopSince(from, store, spec) || stepDone?.());
+    const stop = goal ? store.cursor.time_us >= goal.us && goal.place : store.playing > 0 && stopSince(from, store, spec, progress);
     if (!stop) return false;
     session.forgetMove();      // what lies beyond the stop was never drawn, so an action here must not fork
     session.placeCursor(stop);
@@ -190,6 +192,14 @@ function hasteUntil(store, us) {
   return usualMs / Math.min(LONGEST_WAY_MS, Math.max(usualMs, readMs));
 }
 
+/** Takes a frame's move back to just before an event, if it has passed that. Returns whether it has. */
+function holdBefore({ store: { trace }, forgetMove, placeCursor }, event, from) {
+  if (event === undefined || event <= from.event) return false;
+  forgetMove();
+  placeCursor(trace.time(event - 1) < trace.time(event) ? { us: Math.max(from.time_us, trace.time(event) - 1) } : { event: event - 1 });
+  return true;
+}
+
 /** Asks for more of the run if it is time to. Returns whether a move by `us` has met an end that stays. */
 function runsOut({ store, lookAhead, extending }, from, us) {
   lookAhead();
@@ -228,17 +238,28 @@ function createJumps({ store, spec }, { seek, play, say, stepped }) {
   return { toEnd, step, interesting, replay };
 }
 
-/** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, or all has come to rest. */
-function stopSince(from, store, spec) {
-  const { cursor, branch, trace, feedback, autoSpeed: auto } = store;
+/** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, a step is done, or all has come to rest. */
+function stopSince(from, store, spec, progress) {
+  const { cursor, trace, feedback, autoSpeed: auto } = store;
   const reveal = spec.predict && decisiveUs(spec, feedback);
   if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
-  const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && from.event < event && event <= cursor.event);
-  if (broken.length) return { event: Math.min(...broken.map(({ event }) => event)) };
+  const stops = [...failureStops(from, store, progress), progress?.stop()].filter(Boolean);
+  if (stops.length) return stops.sort((a, b) => a.us - b.us)[0];
   if (!auto || cursor.event < trace.n - 1) return null;
   const { flying, nodes } = trace.frameAt(cursor.event);
   const due = flying.some((k) => trace.messages.dueUs(k) > cursor.time_us) || [...nodes.values()].some(({ timers }) => Object.keys(timers).length);
   return !due && { us: Math.max(from.time_us, trace.endUs) };
+}
+
+/** The stops for broken properties between `from` and the cursor. Each waits for a step that needs only more time. */
+function failureStops(from, { branch, cursor, trace }, progress) {
+  const broken = (branch.verdicts ?? []).filter(({ status, event }) => status === "violated" && event <= cursor.event);
+  return broken.sort((a, b) => a.event - b.event).flatMap(({ event }) => {
+    const failure = { event, us: trace.time(event) };
+    const done = progress?.doneAfter(failure);
+    if (done) return done.event <= cursor.event && done.us <= cursor.time_us ? [{ us: done.us }] : [];
+    return from.event < event ? [failure] : [];
+  });
 }
 
 /** @param {Session} session */

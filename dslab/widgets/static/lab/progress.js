@@ -5,6 +5,7 @@ import { readCondition } from "../shared/conditions.js";
 import { isAtRest } from "../time/pace.js";
 
 /** @typedef {{event: number, us: number}} Moment */
+/** @typedef {Readonly<ReturnType<typeof createProgress>>} Progress */
 
 /** Reads one stage of a condition. The result looks for its moment from `from` on, up to the cursor. */
 function readStage(text, spec) {
@@ -45,6 +46,12 @@ export function followStep(condition, spec) {
   };
 }
 
+/** Follows where a step will be done if the run on show only plays on. */
+function foreseeStep(condition, spec) {
+  const follow = followStep(condition, spec);
+  return ({ trace, branch }) => follow({ trace, branch, cursor: { event: trace.n - 1, time_us: Number.MAX_SAFE_INTEGER } });
+}
+
 /** Follows whether the reader has turned to a step: its own gesture is made, and the step before needs at most more time. */
 function followBeginning(conditions, step, spec) {
   const isOwn = (stage) => stage.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(stage));
@@ -66,7 +73,7 @@ export function createProgress(root, { store, spec }) {
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
-        open.set(step, followStep(condition, spec));
+        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec) });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
       } catch {
         // The cell was edited, and a node of the condition is gone. The reader turns this step by hand.
@@ -77,12 +84,24 @@ export function createProgress(root, { store, spec }) {
   return {
     /** Where play should stop, because the step on show is done there and the next one begins. */
     stop() {
-      const found = !store.asking && open.get(task?.awaited())?.(store);
+      const found = !store.asking && open.get(task?.awaited())?.follow(store);
       return found && { us: found.us };
+    },
+    /**
+     * Where the next step will be done without a further gesture, if that is later than `moment`.
+     * @param {Moment} moment
+     * @returns {Moment | null}
+     */
+    doneAfter(moment) {
+      if (store.asking || !task?.isShown?.()) return null;
+      const order = (a, b) => a.us - b.us || a.event - b.event;
+      const ends = [...open.values()].map(({ foresee }) => foresee(store));
+      const [next] = ends.filter((end) => end && order(end, moment) >= 0).sort(order);
+      return next && order(next, moment) > 0 ? next : null;
     },
     /** Reports the steps that are begun or done at the cursor. */
     update() {
-      for (const [step, follow] of open) {
+      for (const [step, { follow }] of open) {
         if (!store.asking && beginnings.get(step)?.(store)) {
           beginnings.delete(step);
           task.begun?.(step);

@@ -42,11 +42,11 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # reply is on the way.
 #
 # 1. Click the reply and choose *Drop*. What is the counter at the end?
-# 2. Now make the counter wrong without losing a message. Press *Start over*, and then choose *To start* in the *Menu*.
-# 3. Click the server and choose *Pause*. Wait for a few retries.
-# 4. Click the server again and choose *Resume*. What is the counter now?
+# 2. Press *Start over*, and choose *To start* in the *Menu*. Click the server, choose *Pause*, and wait for a few
+#    retries.
+# 3. Click the server again and choose *Resume*. No message was lost, but what is the counter now?
 
-# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"] fold=true
+# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"] fold=true
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
@@ -54,8 +54,8 @@ Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="
 #
 # After step 1, the counter is 20, because the server added 5 again when the retry arrived.
 #
-# In step 3, the request and its retries waited until you resumed the server. Then the server ran them all. After three
-# retries, the counter is 30.
+# In step 2, the request and its retries waited until you resumed the server. Then the server ran them all. After two
+# retries, the counter is 25.
 #
 # </details>
 
@@ -213,9 +213,9 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 #
 # Run the next cell when your answer is right.
 #
-# 1. Drop replies and pause the server, as in the last lab. The counter now stops at 15.
-# 2. Press *Start over*. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused. Drop
-#    the reply. Then click the server and choose *Crash*.
+# 1. Click the reply and choose *Drop*, as in the last lab. The counter now stops at 15.
+# 2. Press *Start over*. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused.
+#    *Drop* the reply. Then click the server and choose *Crash*.
 # 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
 
 # %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"] fold=true

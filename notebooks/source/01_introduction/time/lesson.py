@@ -74,7 +74,7 @@ Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="
 # The graph in the lab shows how many ms each clock has counted since the query left.
 #
 # 1. Click the client, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -2000, and press *Apply*.
-# 2. When the lab stops at one second, press play. How long does the client wait by its monotonic clock?
+# 2. Watch the graph. How long does the client wait by its monotonic clock?
 
 # %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"] fold=true
 Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500, verbs=["skew"],

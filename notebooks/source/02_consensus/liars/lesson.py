@@ -71,17 +71,14 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # tell the other servers that it is `x=1`.
 #
 # 1. Play the run with one Byzantine server.
-# 2. Add `"n2"` to `byzantine`, and run the cell. The lab stops at each broken property, so press play until *One
-#    request per number* is broken.
+# 2. Add `"n2"` to `byzantine`, and run the cell. Press play until *One request per number* is broken.
 # 3. The lab now shows what n3 and n4 have received about number 1. Which two quorums have decided, and which servers
 #    do they share?
 
 # %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""]
 byzantine = ["n1"]
 
-case = pbft.cases.TWO_LIARS
-lie, _, *requests = case.schedule
-Lab(pbft.cluster(4, clients=2), schedule=[lie | {"node": name} for name in byzantine] + requests, until=case.until,
+Lab(pbft.cluster(4, clients=2), schedule=pbft.cases.lies_of(byzantine), until=400,
     start=25, title="How many may lie?")
 
 # %% [markdown] name="liars-play-answer" tags=["play"]

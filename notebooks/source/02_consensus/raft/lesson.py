@@ -33,7 +33,7 @@ from dslab.protocols import raft
 # so each side gets its own.
 #
 # 1. Press *Partition*, click n1 and n2, and press *Cut 6 links*. Wait until the other side has a leader, too.
-# 2. Press *Request*, and send `x=1` from c1 to the new leader.
+# 2. Press *Request*, and *Send* `x=1` from c1 to the new leader.
 # 3. In the same way, send `x=2` from c2 to n1. Which of the two requests gets a reply?
 # 4. Press *Heal*, and watch the log of n1. A filled entry is committed.
 

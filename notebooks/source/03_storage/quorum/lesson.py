@@ -70,14 +70,7 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 R, W = 2, 2
 
 store = quorum.cluster(3, clients=2, R=R, W=W, always=())
-write = [
-    at(5, "request", client="c1", command="x=3", to="n1"),
-    at(150, "link", source="n1", target="n2", latency=50),
-    at(150, "link", source="n1", target="n3", latency=120),
-    at(200, "request", client="c1", command="x=5", to="n1"),
-]
-finished = simulate(store, seed=1, schedule=write, until=700).history[-1]["completed_us"] // 1000  # ms
-Lab(store, schedule=[*write, at(finished + 2, "request", client="c2", command="x", to="n3")], start=195, until=700,
+Lab(store, schedule=quorum.cases.write_then_read(store), start=195, until=700,
     properties=[linearizable()], title=f"R = {R} and W = {W}")
 
 # %% [markdown] name="quorum-sizes-answer" tags=["explain"]
@@ -240,11 +233,12 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 #
 # These replicas use your method, with R = W = 2. The write is finished, and n3 does not have it yet. Click n1 and
 # choose *Crash*. Does c2 still get 5? Then press *Start over*, and press *Step* (right of play) once, so that the lab
-# stays paused. Crash both n1 and n2, and press play.
+# stays paused. *Crash* both n1 and n2, and press play.
 
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 500"] fold=true
 Lab(quorum.steps.reading(Reading, 3, clients=2),
-    schedule=[*write, at(345, "request", client="c2", command="x", to="n3")], start=346, until=700, title="Your store")
+    schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
+    start=346, until=700, title="Your store")
 
 # %% [markdown] name="quorum-running-task" tags=["explain"]
 # <details><summary>Answer</summary>

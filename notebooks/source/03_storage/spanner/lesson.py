@@ -25,7 +25,7 @@ from dslab.protocols import spanner
 #
 # 1. Group us has voted yes, and the coordinator eu has not decided. Click its leader eu1 and choose *Crash*. Does the
 #    transaction end?
-# 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash both eu1 and eu2,
+# 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. *Crash* both eu1 and eu2,
 #    and press play. Can eu3 become the leader?
 
 # %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true
@@ -71,7 +71,8 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 # 1. Press play. How long does Ada wait for each reply, and what does her boss see?
 # 2. Press *Start over*. Click eu1 and choose *Inspect*. Press *More*, and then *Skew clock…*. Set *Ahead by, ms* to 90,
 #    and press *Apply*.
-# 3. Repeat step 2 with 1000. When the lab stops at a broken property, press play. What does the boss see?
+# 3. Press *Start over*, and *Inspect* eu1 again. Press *Skew clock…*, enter 1000, and press *Apply*.
+#    What does the boss see?
 
 # %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",

@@ -81,9 +81,9 @@ Lab(chandy_lamport.cluster(), predict=Prediction(**WHICH_BALANCES), tabs=["Snaps
 #
 # ### Break it
 #
-# Click a message, choose *Delay…* and then *Apply*. A later message on the same channel can now arrive first.
+# If a message is delayed, a later message on the same channel can arrive first.
 #
-# 1. Delay one message so that the snapshot adds up to 280.
+# 1. Delay one message so that the snapshot adds up to 280: click it, choose *Delay…*, and press *Apply*.
 # 2. Press *Start over*. Now delay one message so that the snapshot adds up to 310.
 
 # %% name="money-break" tags=["play"] fold=true

@@ -1,0 +1,275 @@
+"""Performs the steps that labs judge, in Chromium, by pressing only the controls that their texts name.
+
+    python -m tests.browser.perform_steps [CELL ...]
+
+A step must be open before its gestures, and ticked by the time that play stops. The gestures are in step_gestures.py.
+"""
+
+from __future__ import annotations
+
+import argparse
+import math
+import re
+from functools import cache
+from pathlib import Path
+from typing import NamedTuple
+
+from markdown_it import MarkdownIt
+from playwright.sync_api import Error, Page, sync_playwright
+
+from dslab import Lab
+from dslab.joiner import join
+from dslab.widgets.bundle import STATIC
+from tests.sections import shipped_sources
+
+from .beside_python import answer, show
+from .conftest import CHROMIUM, FLAGS
+from .course_labs import course_labs, edited_lab
+from .step_gestures import require_gestures
+
+LAB_ON_A_LAPTOP = {"width": 935, "height": 535}
+FRAMES_PER_SECOND = 10  # of fast_clock.js
+PATIENCE_SECONDS = 180  # on that clock
+
+# Does what addSteps does in a notebook, and returns the words of each step.
+ADD_ROW = """
+  const root = document.querySelector(".dslab-lab");
+  const steps = stepsOf(element("div", { innerHTML: html }), false);
+  const place = before ? placeAfterRun({ at: before.shown, done: new Set(before.ticked) }, steps, true)
+    : { at: 0, done: new Set() };
+  const words = (node) => node.textContent.replace(/\\s+/g, " ");
+  document.head.append(element("style", {}, STYLE));
+  for (const step of steps) linkTabs(root, step);
+  root.prepend(createRow(root, steps, place, conditions));
+  openTab(root, steps[place.at]);
+  return steps.map((step) => [words(step), [...step.querySelectorAll("em")].map(words), asksForRun(step)]);
+"""
+READ_STATE = """() => {
+  const { playing, timeUs } = document.querySelector(".dslab-lab").dataset;
+  const marks = [...document.querySelectorAll(".ds-task-marks i")];
+  const marked = (name) => [...marks.keys()].filter((step) => marks[step].classList.contains(name));
+  return [playing === "true", timeUs / 1000, marked("is-on")[0], marked("is-done")];
+}"""
+
+
+class Task(NamedTuple):
+    markdown: str
+    conditions: list[str]
+
+
+class StepText(NamedTuple):
+    words: str
+    italics: list[str]
+    asks_for_run: bool
+
+    def require(self, words: str) -> None:
+        found = re.search(rf"(?<![\w-]){re.escape(words)}(?!\w)", self.words, re.IGNORECASE)
+        assert found, f"the text does not say {words!r}"
+
+
+class State(NamedTuple):
+    playing: bool
+    ms: float
+    shown: int
+    ticked: list[int]
+
+
+@cache
+def judged_tasks() -> dict[str, Task]:
+    """Returns the task of each cell that has the key `done`."""
+    tasks = {}
+    for source in shipped_sources():
+        markdown = ""
+        for cell in source.cells:
+            if cell.kind == "markdown":
+                markdown = cell.text
+            elif "done" in cell.keys:
+                tasks[cell.name] = Task(markdown, cell.keys["done"])
+    return tasks
+
+
+class Student:
+    """Opens the lab of a cell with its steps, and uses it with the mouse."""
+
+    def __init__(self, page: Page, name: str) -> None:
+        self.page, self.name, self.task = page, name, judged_tasks()[name]
+        page.set_viewport_size(LAB_ON_A_LAPTOP)
+        self._open(dict(course_labs(name))[name])
+
+    def state(self) -> State:
+        return State(*self.page.evaluate(READ_STATE))
+
+    def perform(self, step: int, gestures: str) -> None:
+        """Turns to a step, which counts from 0, makes its gestures, and watches until it is ticked."""
+        for _ in range(step - self.state().shown):
+            self._press("Next instruction")
+        for gesture in filter(None, gestures.split("; ")):
+            assert step not in self.state().ticked, f"it is ticked before {gesture!r}"
+            self._make(gesture, self._text_of(step))
+            answer(self.page, self.lab)
+            if not self.state().playing:
+                self._pass_second()
+        state = self.watch(step=step)
+        unticked = [k + 1 for k in range(step + 1) if self.task.conditions[k] and k not in state.ticked]
+        assert not unticked, f"at {state.ms:g} ms, play is over, but there is no tick for {unticked}"
+
+    def watch(self, step: int | None = None, until_ms: float = math.inf) -> State:
+        """Waits until play stops, or reaches a time, or goes on although the step is ticked."""
+        state = self.state()
+        for _ in range(PATIENCE_SECONDS):
+            if not state.playing or state.ms >= until_ms:
+                return state
+            self._pass_second(until_ms)
+            before, state = state, self.state()
+            if step in before.ticked and state.ms > before.ms:
+                return state
+        raise AssertionError(f"the lab still plays after {PATIENCE_SECONDS} seconds, at {state.ms:g} ms")
+
+    def _open(self, lab: Lab, before: State | None = None) -> None:
+        self.lab = lab
+        show(self.page, lab)
+        code = join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + ADD_ROW
+        given = [
+            MarkdownIt().enable("table").render(self.task.markdown),
+            self.task.conditions,
+            before and before._asdict(),
+        ]
+        self.texts = [
+            StepText(*text) for text in self.page.evaluate(f"([html, conditions, before]) => {{{code}}}", given)
+        ]
+        assert len(self.texts) >= len(self.task.conditions), f"the text has too few steps: {self.texts}"
+        is_clipped = self.page.locator(".ds-task-words").evaluate("words => words.scrollWidth > words.clientWidth")
+        assert not is_clipped, "the steps are wider than their card"
+        self.page.evaluate(
+            "() => new Promise((laidOut) => requestAnimationFrame(() => requestAnimationFrame(laidOut)))"
+        )
+        self.page.add_script_tag(path=Path(__file__).with_name("fast_clock.js"))
+
+    def _pass_second(self, until_ms: float = math.inf) -> None:
+        self.page.evaluate("given => playFrames(given)", [FRAMES_PER_SECOND, 1000 * until_ms])
+        if self.page.evaluate("outbox.length"):
+            answer(self.page, self.lab)
+
+    def _text_of(self, step: int) -> StepText:
+        """Returns a step's text, together with that of a step which it tells the reader to repeat."""
+        text = self.texts[step]
+        repeats = re.search(r"repeat step (\d)|in the same way", text.words, re.IGNORECASE)
+        if not repeats:
+            return text
+        earlier = self.texts[int(repeats[1] or step) - 1]
+        return text._replace(words=f"{text.words} {earlier.words}", italics=text.italics + earlier.italics)
+
+    def _make(self, gesture: str, text: StepText) -> None:
+        action, _, called = gesture.partition(" as ")
+        match action.split():
+            case ["play"]:
+                text.require("play")
+                self._press("Play")
+            case ["click", target]:
+                text.require(called or target)
+                self._click(target)
+            case ["set", *label, "to", value]:
+                text.require(called or value)
+                self._fill(" ".join(label), value)
+            case ["edit", *_]:
+                assert text.asks_for_run, "the text does not say to change the cell"
+                self._open(edited_lab(self.name, *gesture.removeprefix("edit ").split(" => ")), self.state())
+            case ["watch", "until", ms]:
+                state = self.watch(until_ms=int(ms))
+                assert state.ms >= int(ms), f"play stops at {state.ms:g} ms, while the reader still waits"
+            case ["go", "back", "to", ms]:
+                text.require("go back")
+                self._drag_time_back(int(ms))
+            case ["draw", "a", "line"]:
+                text.require(action)
+                self._draw_through_ring()
+            case _:
+                assert gesture in text.italics, f"the text does not name *{gesture}*"
+                self._press(gesture)
+
+    def _press(self, name: str) -> None:
+        """Presses an item of the open menu, where a verb may be followed by its node, or else a button."""
+        menu = self.page.get_by_role("menu")
+        if menu.count():
+            node = re.escape(menu.get_attribute("aria-label"))
+            menu.get_by_text(re.compile(f"^{re.escape(name)}( {node})?$")).click()
+        else:
+            self.page.get_by_role("button", name=name, exact=True).click()
+
+    def _click(self, target: str) -> None:
+        if ">" not in target:
+            self.page.locator(f".dslab-node[data-node='{target}']:visible").click()
+            return
+        way = target.replace(">", " to ")
+        message = self.page.locator(f".dslab-message:not(.is-past)[aria-label*=', {way},']:visible").first
+        box = message.locator(".ds-hit").bounding_box()  # without its tail
+        self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+
+    def _fill(self, label: str, value: str) -> None:
+        field = self.page.get_by_label(label, exact=True).filter(visible=True)
+        if field.evaluate("field => field.matches('select')"):
+            field.select_option(value)
+        else:
+            field.fill(value)
+
+    def _drag_time_back(self, ms: int) -> None:
+        """Finds a time on the time line by bisection, so that its scale does not matter."""
+        box = self.page.get_by_role("slider", name="Time", exact=True).bounding_box()
+        left, right, y = box["x"], box["x"] + box["width"], box["y"] + box["height"] / 2
+        self.page.mouse.move((left + right) / 2, y)
+        self.page.mouse.down()
+        while right - left > 1:
+            middle = (left + right) / 2
+            self.page.mouse.move(middle, y)
+            self._pass_second()
+            left, right = (middle, right) if self.state().ms < ms else (left, middle)
+        self.page.mouse.up()
+        assert abs(self.state().ms - ms) < 10, f"the time line leads to {self.state().ms:g} ms, and not to {ms}"
+
+    def _draw_through_ring(self) -> None:
+        box = self.page.locator(".ds-ring-line").first.bounding_box()
+        y = box["y"] + 0.55 * box["height"]
+        self.page.mouse.move(box["x"] + 1.05 * box["width"], y)
+        self.page.mouse.down()
+        self.page.mouse.move(box["x"] - 0.05 * box["width"], y, steps=2)
+        self.page.mouse.up()
+
+
+def perform_steps(page: Page, name: str) -> None:
+    """Performs the steps of a lab in their order, and fails at the first that goes wrong."""
+    steps = require_gestures(name, judged_tasks()[name].conditions)
+    student = Student(page, name)
+    for step, gestures in enumerate(steps):
+        if gestures is None:
+            continue
+        try:
+            student.perform(step, gestures)
+        except (AssertionError, Error) as error:
+            raise AssertionError(f'step {step + 1}, "{student.texts[step].words}": {error}') from error
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("cells", nargs="*", help="names of cells with the key `done`; all of them by default")
+    names = parser.parse_args().cells or list(judged_tasks())
+    if unknown := set(names) - set(judged_tasks()):
+        parser.error(f"{min(unknown)} has no judged steps; choose from {', '.join(judged_tasks())}")
+    passed = []
+    with sync_playwright() as playwright:
+        page = playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS).new_page()
+        page.set_default_timeout(10_000)
+        for name in names:
+            try:
+                perform_steps(page, name)
+            except (AssertionError, Error) as error:
+                print(f"FAILED {name}: {error}", flush=True)
+            else:
+                print(f"ticked {name}", flush=True)
+                passed.append(name)
+    steps = sum(bool(condition) for name in passed for condition in judged_tasks()[name].conditions)
+    print(f"{len(passed)} of {len(names)} labs passed, with {steps} judged steps.")
+    return int(passed != names)
+
+
+if __name__ == "__main__":
+    raise SystemExit(main())

@@ -1,0 +1,103 @@
+"""What a reader presses for each step that a lab judges. perform_steps.py does it in a browser.
+
+A lab has one entry for each condition in its key `done`. Semicolons separate the gestures of a step:
+
+    gesture                     what it does                                  the step's text must have
+    Start over                  presses this button or item of a menu         *Start over*, in italics
+    play                        presses play                                  "play"
+    click n1                    clicks a node                                 "n1"
+    click n1 as the server      the same                                      "the server"
+    click n1>c1 as the reply    clicks a message in flight from n1 to c1      "the reply"
+    set By, ms to 200           fills in a field; it also takes `as`          "200"
+    edit OLD => NEW             changes the cell, and runs it                 an order to do so
+    watch until 1500            lets the lab play on until this time in ms
+    go back to 200              drags the time line to this time              "go back"
+    draw a line                 draws through the middle of the ring          "draw a line"
+
+A step that says "repeat step 2" or "in the same way" may also use what that earlier step names.
+"""
+
+from __future__ import annotations
+
+WATCH = ""  # the lab still plays after the step before
+BY_HAND = None  # the step has no condition, and later steps do not need it
+
+DROP_REPLY = "click n1>c1 as the reply; Drop"
+SPLIT_BRAIN = "Start over; click n1; Pause; watch until 2700; click n1; Resume"
+
+GESTURES: dict[str, list[str | None]] = {
+    "nines-chat": ["play", "Start over; click Server; Crash", "edit chat.ByServer => chat.Peer", "click Cem; Crash"],
+    "lost-play": [
+        DROP_REPLY,
+        "Start over; Menu; To start; click n1 as the server; Pause",
+        "click n1 as the server; Resume",
+    ],
+    "lost-own": [
+        DROP_REPLY,
+        f"Start over; Step back; Step; {DROP_REPLY}; click n1 as the server; Crash",
+        "click n1 as the server; Restart; play",
+    ],
+    "chat-play": ["click Ada>Cem as from Ada to Cem; Delay…; Apply", WATCH],
+    "chat-server": ["click Ada>Server as any message; Delay…; Apply", WATCH],
+    "chat-own": ["play", BY_HAND],
+    "rpc-break": ["Step back; Step; click n1; Crash; click n1; Restart; play", BY_HAND, BY_HAND],
+    "rpc-own": ["click stub>n1 as the request; Drop", "Start over; click n1; Pause", "click n1; Resume"],
+    "time-play": ["click server>client as the reply; Delay…; set By, ms to 200; Apply", BY_HAND],
+    "time-wall": ["click client; Inspect; Skew clock…; set Ahead by, ms to -2000; Apply", WATCH],
+    "time-own": [
+        "play; watch until 1500; click server; Crash",
+        "Start over; click server; Inspect; Skew clock…; set Ahead by, ms to -1000; Apply",
+        WATCH,
+    ],
+    "vector-break": ["play", "go back to 200; click Ben>Cem as on its way to Cem; Delay…; Apply"],
+    "election-break": ["edit delay = 20 => delay = 200; play"],
+    "election-own-ring": ["play", "Start over; click n2 as any server; Crash"],
+    "paxos-play": ["play"],
+    "paxos-own-mind-broken": ["Step; Step; Step; Step; Step"],
+    "raft-play": [
+        "Partition; click n1; click n2; Cut 6 links",
+        "Request; Send",
+        "Request; set Command to x=2; set From to c2; set To to n1; Send",
+        "Heal",
+    ],
+    "raft-own": ["play; watch until 400; Request; Send", "click n1 as the leader; Crash"],
+    "commit-break": ["play", "Start over; click n1 as one server; Crash"],
+    "liars-play": ["play", 'edit ["n1"] => ["n1", "n2"]; play', BY_HAND],
+    "total-play": ["play"],
+    "total-break": ["click n1>n2 as from n1 to n2; Drop", WATCH],
+    "mutex-break": ["click n3; Crash", WATCH],
+    "mutex-two-locks": ["play"],
+    "histories-lag": ["play", BY_HAND],
+    "sessions-play": ["play"],
+    "quorum-own": ["click n1; Crash", "Start over; Step; click n1; Crash; click n2; Crash; play"],
+    "siblings-cut": ["play", BY_HAND],
+    "siblings-own": ["play"],
+    "chord-dht": ["Put", "click n5 as the owner; Crash", "Get", "Add a server", "Partition; draw a line", "Heal"],
+    "transfer-break": ["click n1>n2 as Commit messages; Drop"],
+    "spanner-play": ["click eu1; Crash", "Start over; Step; click eu1; Crash; click eu2; Crash; play"],
+    "spanner-break": [
+        "play",
+        "Start over; click eu1; Inspect; More; Skew clock…; set Ahead by, ms to 90; Apply",
+        "Start over; click eu1; Inspect; Skew clock…; set Ahead by, ms to 1000; Apply",
+    ],
+    "dead-play": ["click n1; Crash", SPLIT_BRAIN],
+    "dead-own": ["click n1; Crash", SPLIT_BRAIN],
+    "lease-play": ["click n3; Pause", "click n3; Resume"],
+    "job-play": ["click w3; Pause", "click w3; Resume", BY_HAND],
+    "job-own": ["play; watch until 1400; click w1 as that worker; Crash", WATCH],
+    "elect-own": ["play", "click n1 as click it; Crash"],
+    "chain-play": ["play", "play"],
+    "merging-rights-play": ["play", "go back to 75; click n1>n2 as the message; Drop"],
+    "tree-own": ["play", "go back to 3; click n0>n1 as a message; Drop"],
+    "repair-play": ["play", "Request; Send"],
+    "build-own": ["play; watch until 400; Request; Send", "click n3 as the leader; Crash"],
+}
+
+
+def require_gestures(name: str, conditions: list[str]) -> list[str | None]:
+    """Returns the gestures of a lab, and fails unless each judged step has some."""
+    gestures = GESTURES.get(name, [])
+    assert len(gestures) == len(conditions), f"give {name} {len(conditions)} steps in tests/browser/step_gestures.py"
+    for step, condition in enumerate(conditions):
+        assert not condition or gestures[step] is not None, f"step {step + 1} of {name} is judged, so it needs gestures"
+    return gestures

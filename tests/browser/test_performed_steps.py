@@ -1,0 +1,36 @@
+"""A student who does what a step says finds it ticked when play stops, and nobody else does."""
+
+from __future__ import annotations
+
+import pytest
+
+from .perform_steps import Student, perform_steps
+from .step_gestures import DROP_REPLY, GESTURES
+from .tabs import choose_item
+
+SAMPLE = ("lost-play", "chat-play", "time-wall")
+
+
+@pytest.mark.parametrize(
+    "name", [name if name in SAMPLE else pytest.param(name, marks=pytest.mark.thorough) for name in GESTURES]
+)
+def test_each_step_is_ticked_when_play_stops(page, name):
+    perform_steps(page, name)
+
+
+def test_a_student_who_does_something_else_fails(page):
+    student = Student(page, "lost-play")
+    for gesture in ("Start over", "play", "click n1", "click n1>c1 as the request", "edit 75 => 80"):
+        with pytest.raises(AssertionError, match="the text does not"):
+            student.perform(0, gesture)
+    page.get_by_role("button", name="Play", exact=True).click()
+    with pytest.raises(AssertionError, match=r"no tick for \[1\]"):
+        student.perform(0, "")
+
+
+def test_without_instructions_play_stops_where_the_property_breaks(page):
+    """The counter becomes wrong at 350 ms, and the reply for which step 1 waits arrives at 400 ms."""
+    student = Student(page, "lost-play")
+    choose_item(page, "Hide the instructions")
+    with pytest.raises(AssertionError, match="at 350 ms, play is over"):
+        student.perform(0, DROP_REPLY)
