@@ -155,8 +155,10 @@ class Stock(Poll):
 
     def untrue(self, one: Operation, history: Sequence[Operation]) -> str:
         if one["command"] == READ:
-            wrong = super().untrue(one, history)
-            return wrong or f"counts more than {IN_STOCK} pieces" * any(n > IN_STOCK for n in one["result"].values())
+            if wrong := super().untrue(one, history):
+                return wrong
+            oversold = [product for product, sold in one["result"].items() if sold > IN_STOCK]
+            return f"counts more than {IN_STOCK} pieces of {oversold[0]}" if oversold else ""
         if type(one["result"]) is not bool:
             return "is neither True nor False"
         takes = _begun(history, one, one["command"])

@@ -1,8 +1,10 @@
-"""Finds the answers that a wrong answer conflicts with, and their servers. It reads only the trace of the run."""
+"""Finds the answers that a wrong answer conflicts with, and the requests for its key. It reads only the trace."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from functools import partial
 
 from dslab.project.briefs import Brief, Operation, told
@@ -11,8 +13,10 @@ from dslab.project.keyed import Keyed
 from dslab.project.runs import Run
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
+from dslab.sim.wording import listed
 
 MOST_ANSWERS, LONGEST_ANSWER = 4, 200  # that are shown; characters
+MOST_REQUESTS, MOST_TRIES = 8, 6  # that are shown for one key; for one request
 
 
 def conflicting_answers(run: Run, brief: Brief, guarantee: str, broken: Broken) -> list[Operation]:
@@ -62,10 +66,54 @@ def reply_to(operation: Operation, trace: Trace) -> MessageRecord:
     return reply
 
 
+def _words(why: str) -> list[str]:
+    return [word.strip('",.') for word in why.split()]
+
+
+def offending_key(trace: Trace, broken: Broken) -> tuple[str, list[Operation]]:
+    """Returns the key that a wrong answer is about and the requests for it until then, or "" and none.
+
+    A key is the second word of a command, as "s1" in "buy s1".
+    """
+    requests: dict[str, list[Operation]] = {}
+    for operation in trace.history:
+        words = str(operation["command"]).split()
+        if len(words) > 1 and operation["invoked"] < (broken.event or 0):
+            requests.setdefault(words[1], []).append(operation)
+    # A lecturer's key may look like a time or a count, so first try the places where verdicts name theirs.
+    named = re.findall(r'(?:"\S+|\b(?:for|of|gives|lacks)) (\S+)', broken.why)
+    key = next((word for word in _words(" ".join([*named, broken.why])) if word in requests), "")
+    return key, requests.get(key, [])
+
+
+def _describe_requests(trace: Trace, broken: Broken) -> Iterator[str]:
+    """Yields a heading, and each request for the offending key with its retries."""
+    key, requests = offending_key(trace, broken)
+    if not requests:
+        return
+    end = broken.event or 0
+    tries = defaultdict(list)
+    for sent in trace.messages:
+        if sent.source in trace.clients and sent.copy_of is None and (sent.sent_event or 0) < end:
+            fate = " (lost)" if sent.fate == "dropped" else ""
+            tries[sent.source, sent.fields.get("number")].append(f"{sent.target} at {sent.sent_us // 1000} ms{fate}")
+    part = f"last {MOST_REQUESTS} of {len(requests)} " if len(requests) > MOST_REQUESTS else ""
+    yield f"The {part}requests for {key} until then:"
+    for request in requests[-MOST_REQUESTS:]:
+        outcome = "had no answer yet"
+        if request["completed"] is not None and request["completed"] <= end:
+            outcome = f"got {_abbreviate(request['result'], broken.why)} at {request['completed_us'] // 1000} ms"
+        targets = tries[request["client"], request["number"]]
+        if len(targets) > MOST_TRIES:
+            targets[1 : 2 - MOST_TRIES] = [f"... ({len(targets)} tries in all)"]
+        route = f" It was sent to {listed(targets)}." if targets else ""
+        yield f"  {told(request)} {outcome}.{route}"
+
+
 def _abbreviate(result: object, why: str) -> str:
     """Of a long answer, keeps the keys or items that the verdict names, or else both ends."""
-    text, words = repr(result), [word.strip('",.') for word in why.split()]
-    if len(text) > LONGEST_ANSWER and isinstance(result, dict | list):
+    text, words = repr(result), _words(why)
+    if len(text) > LONGEST_ANSWER // 4 and isinstance(result, dict | list):
         named = [key for key in result if key in words]
         part = {key: result[key] for key in named} if isinstance(result, dict) else named
         text = f"{part} and more" if 0 < len(named) < len(result) else text
@@ -74,10 +122,10 @@ def _abbreviate(result: object, why: str) -> str:
 
 
 def describe_conflict(run: Run, brief: Brief, guarantee: str, broken: Broken) -> str:
-    """Returns a heading and a line for each conflicting answer, or "" if no answer is wrong."""
+    """Returns the conflicting answers and the requests for their key, or "" if no answer is wrong."""
     if not (answers := conflicting_answers(run, brief, guarantee, broken)):
         return ""
-    lines = ["These answers can't all be right:" if len(answers) > 1 else "This answer is wrong by itself:"]
+    lines = ["These answers can't all be right:" if len(answers) > 1 else "This answer is wrong:"]
     if len(answers) > MOST_ANSWERS:
         lines = [f"{len(answers)} answers can't all be right. These are the last {MOST_ANSWERS}:"]
     for answer in answers[-MOST_ANSWERS:]:
@@ -86,4 +134,4 @@ def describe_conflict(run: Run, brief: Brief, guarantee: str, broken: Broken) ->
             f"  {told(answer)} got {result} from {reply.source} (sent at {reply.sent_us // 1000} ms, "
             f"received at {answer['completed_us'] // 1000} ms)."
         )
-    return "\n".join(lines)
+    return "\n".join([*lines, *_describe_requests(run.trace, broken)])

@@ -10,13 +10,13 @@ from typing import Any, NamedTuple
 from dslab.check.exercises.printed import captured
 from dslab.debug import Recording, record, replay
 from dslab.debug.recording import Step
-from dslab.debug.suspects import Hint, Suspect, hint_in
+from dslab.debug.suspects import Hint, hint_in
 from dslab.debug.symptoms import deliveries, stall_symptoms, steps_in
-from dslab.places import PACKAGE
 from dslab.project.briefs import BRIEFS, Brief, Operation, told
-from dslab.project.conflicts import conflicting_answers, reply_to
-from dslab.project.faults import VIEWERS, Fault, Scenario
+from dslab.project.conflicts import conflicting_answers, offending_key, reply_to
+from dslab.project.faults import SERVERS, VIEWERS, Fault, Scenario
 from dslab.project.guarantees import AVAILABLE, Broken, broken_in, served
+from dslab.project.key_history import change_behind, changes_of, describe_changes, own_calls
 from dslab.project.modules import load
 from dslab.project.runs import Run, simulated
 from dslab.project.service_file import FromFile
@@ -54,9 +54,25 @@ def diagnose(run: Run, broken: Mapping[str, Broken], brief: Brief | None = None)
             else:  # only the service knows which other answers conflict with the wrong one
                 facts = _senders(recording, [op for op in run.trace.history if op["completed"] == first.event])
             said, hint = _locate(list(facts), first.ms)
-            lines += said
+            changes, cause = _trace_key(recording, run, guarantee, first)
+            lines += [*changes, *said]
+            hint = cause or hint
         lines += _last_printed(recording)
     return Diagnosis(lines, hint)
+
+
+def _trace_key(recording: Recording, run: Run, guarantee: str, broken: Broken) -> Diagnosis:
+    """Lists the changes of the offending key. The hint is the one that led to the wrong answer, if there is one."""
+    key, _ = offending_key(run.trace, broken)
+    if not key:
+        return Diagnosis([], None)
+    changes = list(changes_of(key, recording, run.system.classes[SERVERS[0]].durable))
+    wrong = next(answer for answer in run.trace.history if answer["completed"] == broken.event)
+    hint = None
+    if cause := change_behind(reply_to(wrong, run.trace), changes, is_stale=guarantee != "true answers"):
+        step = cause.write.step
+        hint = _locate([(f"{step.node} changes {cause}.", step)], broken.ms).hint
+    return Diagnosis(describe_changes(key, changes, recording.trace), hint)
 
 
 def _senders(recording: Recording, answers: Sequence[Operation]) -> Iterator[tuple[str, Step]]:
@@ -87,8 +103,7 @@ def _locate(facts: Sequence[tuple[str, Step]], ms: float) -> Diagnosis:
     """Lists the team's part of each statement's call stack. The lab opens at the first that has one."""
     lines, hint = [], None
     for sentence, step in facts:
-        places = tuple(Suspect(call.function, call.file, (call.line,), call.event, call.line)
-                       for call in reversed(step.stack()) if not Path(call.file).is_relative_to(PACKAGE))
+        places = own_calls(step)
         lines += [sentence, *(f"    {place}" for place in places or ["one of the course's functions"])]
         if places and not hint:
             hint = Hint(step.event, ms, (sentence, CAVEAT), places)

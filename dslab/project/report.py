@@ -14,7 +14,7 @@ from dslab.marks.results import DESIGN, Check, Entry, Result, flag, result_for
 from dslab.places import PACKAGE
 from dslab.project import inheritance, judge
 from dslab.project.bugs import FAMILIES
-from dslab.project.conflicts import describe_conflict
+from dslab.project.conflicts import describe_conflict, offending_key
 from dslab.project.guarantees import AVAILABLE, Broken
 from dslab.project.judge import Trial
 from dslab.project.judged import Judged as Judged
@@ -190,7 +190,9 @@ def urgent(entry: Entry) -> list[str]:
 
 
 def _page(run: Run, broken: Broken) -> str:
-    return Lab.recorded(run.trace, system=run.system, start=max(0, broken.ms - 300)).export_html()
+    _, requests = offending_key(run.trace, broken)
+    start = requests[-1]["invoked_us"] / 1000 if requests else max(0, broken.ms - 300)
+    return Lab.recorded(run.trace, system=run.system, start=start).export_html()
 
 
 def _pages(judged: Judged, cells: Cells) -> Iterator[tuple[str, str]]:

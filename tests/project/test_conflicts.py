@@ -75,7 +75,7 @@ def test_each_line_names_the_server_that_gave_the_answer(service):
     wrong = {name: broken for name, broken in broken_in(run, brief).items() if broken.event}
     assert wrong, run.error
     for name, broken in wrong.items():
-        lines = describe_conflict(run, brief, name, broken).splitlines()[1:]
+        lines = describe_conflict(run, brief, name, broken).partition("\nThe ")[0].splitlines()[1:]
         assert len(lines) > 1
         for line, answer in zip(lines[::-1], conflicting_answers(run, brief, name, broken)[::-1]):
             state = next(world for world in run.trace.states() if world.event == answer["completed"])
