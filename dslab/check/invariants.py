@@ -153,6 +153,40 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
     return Verdict(*words, VIOLATED, event, time_us, why._replace(text=text))
 
 
+def stalled_since_us(trace: Trace, goal: Callable[..., Any]) -> int:
+    """Returns when progress ended, in a run that violates this goal of `after_faults`.
+
+    That is the last event if nothing more can happen. Otherwise it is the first of these that exists and lies well
+    before the end: the last change in what the goal returns, the moment when it last became false, the last change
+    of a node's state, and the last action.
+    """
+    calm = Calm(trace)
+    if calm.final:
+        return int(trace.events[-1].time_us)
+    complaint: str | None = None        # None while the goal holds
+    complaint_us = false_us = state_us = 0
+    for world in _readable(trace):
+        if world.changed is None:
+            continue
+        previous, complaint = complaint, _complaint(goal, world)
+        if complaint != previous:
+            complaint_us = world.time_us
+        if previous is None:
+            false_us = world.time_us
+        if any(not change[0].startswith("@") for change in trace._patches.get(world.event, ())):    # "@" is a timer
+            state_us = world.time_us
+    late_us = max(calm.from_us, false_us, trace.until_us - calm.patience_us // 2)
+    return next((us for us in (complaint_us, false_us, state_us) if 0 < us <= late_us), calm.from_us)
+
+
+def _complaint(goal: Callable[..., Any], world: World) -> str | None:
+    try:
+        found = goal(world)
+        return None if has_recovered(found) else _as_violation(found, "").text
+    except (Exception, SystemExit) as error:
+        return str(error)
+
+
 def _verdicts(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
               decided: dict[int, tuple[str, int, Violation | None]]) -> list[Verdict]:
     verdicts = []
