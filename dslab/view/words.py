@@ -96,6 +96,8 @@ def plain_value(value: Any, truth: tuple[str, str] = ("no", "yes")) -> str:
     if isinstance(value, dict):
         inner = ", ".join(f"{key}={plain_value(item, truth)}" for key, item in value.items() if key != "@")
         return f"{value['@']}({inner})" if "@" in value else "{" + inner + "}"
+    if isinstance(value, float):  # without the noise of binary fractions, as `valueText` in format.js
+        value = float(f"{value:.{12 if abs(value) < 1e6 else 15}g}")
     return str(value)
 
 

@@ -73,7 +73,7 @@ def _suits_lanes(spec: dict[str, Any], system: System, run: Run, is_counterexamp
     if messages > SHORT_RUN:
         return is_counterexample and is_broken and messages - _count_routine(system, run, last) <= SHORT_COUNTEREXAMPLE
     has_own_code = any(is_own(cls.__module__) or "program" in cls.shown_as for cls in classes)
-    return is_counterexample or (is_broken and has_own_code) or all(map(_is_undeclared, classes))
+    return is_counterexample or (is_broken and has_own_code) or all(map(is_undeclared, classes))
 
 
 def _find_climax(spec: dict[str, Any], run: Run) -> tuple[int, bool]:
@@ -94,7 +94,7 @@ def _count_routine(system: System, run: Run, last: int) -> int:
     return lay_out(run.reading, wording(run.trace, system), last).steps[-1].omitted
 
 
-def _is_undeclared(cls: Any) -> bool:
+def is_undeclared(cls: Any) -> bool:
     """Whether the cluster would draw this class as a plain disc, since it builds on no protocol of the course."""
     is_ours = any(base.__module__.startswith("dslab.protocols.") for base in cls.__mro__)
     return not is_ours and not drawing_words(cls.shown_as)

@@ -9,7 +9,7 @@ from typing import Any
 from dslab.sim import Event
 from dslab.sim.wording import listed
 
-from ..gloss import gloss
+from ..gloss import gloss, message_name
 from ..scene import NodeScene, changed_state
 from ..words import Said, as_written, in_words, say, shorten, timer_names
 from .teller import Facts
@@ -31,8 +31,8 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
     else:
         record = facts.reading.messages[event.message or 0]
         headline = (
-            f"{node.id} receives `{record.type}` from {record.source}",
-            f"{node.id} receives `{record.type}`",
+            f"{node.id} receives `{message_name(record)}` from {record.source}",
+            f"{node.id} receives `{message_name(record)}`",
             f"{node.id} hears from {record.source}",
         )
     if changed:
@@ -59,6 +59,9 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
     if was and isinstance(was, dict) and isinstance(now, dict):
         come = {key: item for key, item in now.items() if key not in was or was[key] != item}
         gone = [key for key in was if key not in now]
+        tables = [key for key, item in come.items() if isinstance(item, dict)]
+        if "@" in now and tables:  # the whole table would be cut before its new item
+            return _became(f"{name}.{tables[0]}", was.get(tables[0]), now[tables[0]], most, write)
     elif was and isinstance(was, list) and isinstance(now, list):
         places = [place for place, (old, new) in enumerate(zip(was, now)) if old != new]
         if len(was) == len(now) and len(places) == 1 and isinstance(now[places[0]], list):

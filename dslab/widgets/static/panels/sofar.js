@@ -1,13 +1,22 @@
 // The view of a protocol that has none of its own: what each server holds, and the latest sentences.
 
-import { clockText, h, listText, markup, setText, valueText } from "../shared/format.js";
+import {
+  MOST_COMPARED,
+  attributeHoldings,
+  attributeRank,
+  attributeValue,
+  differingItems,
+  withRecordFields,
+} from "../shared/differences.js";
+import { clockText, h, listText, markup, setAttrs, setText, valueText } from "../shared/format.js";
 import { shownName } from "../stage/labelboxes.js";
+import { cutToLetters } from "../stage/values.js";
 import { newsEvents } from "../time/pace.js";
 import { fieldText, isMap } from "./causes.js";
 import { fieldName } from "./events.js";
 /** @import { Context, View } from "../shared/context.js" */
 
-const SO_FAR = { servers: 7, fields: 3, sentences: 12 };
+const SO_FAR = { fields: 3, letters: 48, sentences: 12 };
 
 /**
  * @param {Context} ctx
@@ -48,12 +57,13 @@ export function createSoFarView(ctx) {
 }
 
 /**
- * The servers in groups that fill the same few columns. Single values come before lists and maps, which seldom fit.
+ * The servers in groups that fill the same few columns. Of the course's protocols, single values come first.
+ * Of any other, the columns are those in which the servers differ, durable ones first.
  * @param {Record<string, any>} spec
  * @param {(id: string) => Record<string, any>} stateOf
  * @returns {{ids: string[], fields: string[]}[]}
  */
-export function holdingGroups({ servers, shows, beside }, stateOf) {
+export function holdingGroups({ servers, shows, beside, undeclared }, stateOf) {
   /** @param {string} name */
   const isLong = (name) => servers.some((id) => stateOf(id)[name] instanceof Object);
   const holders = servers.filter((id) => beside in stateOf(id));
@@ -64,7 +74,16 @@ export function holdingGroups({ servers, shows, beside }, stateOf) {
     const ids = servers.filter((id) => kindOf(id) === kind);
     const hasBeside = !holders.length || ids.some((id) => holders.includes(id));
     const names = [...new Set([hasBeside && beside, ...(shows?.[ids[0]] ?? [])])].filter(Boolean);
-    const fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)].slice(0, SO_FAR.fields);
+    let fields = [...names.filter((name) => !isLong(name)), ...names.filter(isLong)];
+    if (undeclared?.[ids[0]]) {
+      /** @param {string} name */
+      const rank = (name) =>
+        name === beside ? -1 : attributeRank(name, attributeHoldings(ids, stateOf, name), undeclared[ids[0]].durable);
+      fields = withRecordFields(names, stateOf(ids[0]));
+      const best = fields.toSorted((a, b) => rank(a) - rank(b)).slice(0, SO_FAR.fields);
+      fields = fields.filter((name) => best.includes(name));
+    }
+    fields = fields.slice(0, SO_FAR.fields);
     /** @param {{fields: string[]}} group */
     const joined = (group) => [...new Set([...group.fields, ...fields])];
     const alike = groups.find((group) => joined(group).length === Math.max(group.fields.length, fields.length));
@@ -85,6 +104,20 @@ function holdingText(value) {
 }
 
 /**
+ * Writes a value into its cell. Of a long one, it writes what differs, and the whole is the cell's tooltip.
+ * @param {HTMLElement} cell
+ * @param {any} value
+ * @param {[string, any][]} holdings
+ * @param {number} letters
+ */
+function fillHoldingCell(cell, value, holdings, letters) {
+  const whole = value === undefined ? "" : holdingText(value);
+  const isLong = whole.length > letters;
+  setText(cell, isLong ? cutToLetters(differingItems(value, holdings, letters) ?? whole, 2 * letters) : whole);
+  setAttrs(cell, { title: isLong && whole });
+}
+
+/**
  * Whether lanes tell this field of a server: its caption names it, or it has no caption and the value is a single one.
  * @param {Record<string, any>} spec
  * @param {string} id
@@ -92,19 +125,20 @@ function holdingText(value) {
  * @param {Record<string, any>} state
  */
 function lanesSay({ captions }, id, name, state) {
-  if (state[name] instanceof Object) return false;
+  if (state[name.split(".")[0]] instanceof Object) return false;
   return !(name in state) || (captions?.[id]?.some((caption) => caption.includes(`{${name}`)) ?? true);
 }
 
 /**
- * The first fields that the servers show. It waits for the outcome of a question, which may ask for one of them.
+ * A few fields that the servers show. It waits for the outcome of a question, which may ask for one of them.
  * @param {Context} ctx
  */
 function createHoldingsTables({ doc, store, spec }) {
   const letters = Math.max(...spec.servers.map((id) => shownName(id).length));
   const el = h(doc, "div", { class: "ds-holdings", style: `--ds-name-letters: ${letters}` });
-  /** @type {{id: string, fields: string[], row: HTMLTableRowElement}[] | null} */
-  let lines = null;
+  /** @type {{id: string, fields: string[], row: HTMLTableRowElement}[]} */
+  let lines = [];
+  let columns = "";
 
   /** @param {{ids: string[], fields: string[]}} group */
   function addTable({ ids, fields }) {
@@ -117,19 +151,36 @@ function createHoldingsTables({ doc, store, spec }) {
     return ids.map((id, at) => ({ id, fields, row: rows[at] }));
   }
 
+  /** @param {{ids: string[], fields: string[]}[]} groups */
+  function showColumns(groups) {
+    if (columns === JSON.stringify(groups)) return;
+    columns = JSON.stringify(groups);
+    el.replaceChildren();
+    lines = groups.flatMap(addTable);
+  }
+
   /** @param {any} frame */
   function update(frame) {
     /** @param {string} id */
     const stateOf = (id) => frame.nodes.get(id)?.state ?? {};
-    lines ??= spec.servers.length <= SO_FAR.servers ? holdingGroups(spec, stateOf).flatMap(addTable) : [];
+    // Columns that changed during play could not be read.
+    const mayChange = !store.playing && spec.undeclared;
+    if (spec.servers.length <= MOST_COMPARED && (!columns || mayChange)) showColumns(holdingGroups(spec, stateOf));
     el.hidden = !lines.length || store.asking;
     if (el.hidden) return;
     const isOnLanes = lines.every(({ id, fields }) => fields.every((name) => lanesSay(spec, id, name, stateOf(id))));
     el.classList.toggle("is-on-lanes", isOnLanes);
     for (const { id, fields, row } of lines) {
-      const state = stateOf(id);
       row.classList.toggle("is-down", frame.nodes.get(id)?.status === "crashed");
-      fields.forEach((name, column) => setText(row.cells[column + 1], name in state ? holdingText(state[name]) : ""));
+      fields.forEach((name, column) => {
+        const holdings = attributeHoldings(spec.servers, stateOf, name);
+        fillHoldingCell(
+          row.cells[column + 1],
+          attributeValue(stateOf(id), name),
+          holdings,
+          spec.undeclared?.[id] ? SO_FAR.letters / fields.length : Infinity,
+        );
+      });
     }
   }
 

@@ -213,6 +213,8 @@ export function lineName(value) {
 export function valueText(value) {
   if (value === null || value === undefined) return "None";
   if (typeof value === "string") return value;
+  // Binary fractions leave noise in the last digits, as in 667.9390000000001.
+  if (typeof value === "number" && !Number.isInteger(value)) return String(Number(value.toPrecision(Math.abs(value) < 1e6 ? 12 : 15)));
   if (Array.isArray(value)) return `[${value.map(valueText).join(", ")}]`;
   if (typeof value === "object") {
     if (lineName(value)) return `${value.author}: ${lineName(value)}${value.stamp == null ? "" : ` (stamp ${valueText(value.stamp)})`}`;

@@ -7,7 +7,7 @@ import { fix } from "./geometry.js";
 import { nodeMarks } from "./glyphs.js";
 import { standsInGroups } from "./groups.js";
 import { LABEL_ROW, boldWidth, cutToWidth, labelWidth } from "./labelboxes.js";
-import { VALUE_CHAR, besideValue, valueLine, wholeValueLines } from "./values.js";
+import { VALUE_CHAR, besideValue, contrastedValues, valueLine, wholeValueLines } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Operation } from "../shared/operations.js" */
 /** @import { Box, CaptionRow, Layout, NodeView, Place, Room, Scene } from "./types.js" */
@@ -41,10 +41,11 @@ export function createLabelLayer({ doc, store, spec }) {
       const isClient = view.kind === "client";
       const chosen = isClient || !beside ? null : besideValue(frame.nodes.get(id), beside);
       const own = isClient ? operations.filter(({ client }) => client === id).slice(-8) : [];
-      const look = JSON.stringify([view.captions, view.status, view.emblem, view.ring, view.listed, chosen, own, place.room, place.scale]);
+      const listed = isClient ? [] : contrastedValues(view, frame, spec, place.room.rows, Math.floor(place.room.w / VALUE_CHAR));
+      const look = JSON.stringify([view.captions, view.status, view.emblem, view.ring, listed, chosen, own, place.room, place.scale]);
       if (look === label.look) continue;
       const isCrowd = !layout.footprint.rows && !place.room.side;
-      const rows = isClient ? clientRows(view, own, place.room) : serverRows(view, chosen, place.room, isCrowd);
+      const rows = isClient ? clientRows(view, own, place.room) : serverRows({ ...view, listed }, chosen, place.room, isCrowd);
       label.look = look;
       label.boxes = rowBoxes(rows, place);
       setAttrs(label.g, { "data-mark": nodeMarks(view) });

@@ -1,5 +1,6 @@
 // The values of servers whose class declares nothing, and the chosen field: the lines under each server.
 
+import { MOST_COMPARED, attributeHoldings, attributeRank, attributeValue, differingItems, withRecordFields } from "../shared/differences.js";
 import { valueText } from "../shared/format.js";
 import { valueNames } from "../shared/trace.js";
 /** @import { FrameNode } from "./types.js" */
@@ -20,6 +21,31 @@ export function plainValues(node) {
   /** @type {[string, string][]} */
   const computed = node.timers.display ? [["as of", `${Math.round(node.timers.display.set / 1000)} ms`], interval] : [];
   return [...computed, ...values.filter((value) => value !== interval)];
+}
+
+/**
+ * The listed values of a server, for a room of so many rows and letters. What does not fit gives way to what differs
+ * from the other servers.
+ * @param {{id: string, listed: [string, string][]}} view
+ * @returns {[string, string][]}
+ */
+export function contrastedValues({ id, listed }, frame, spec, rows, letters) {
+  if (!listed.length || spec.servers.length > MOST_COMPARED || !spec.undeclared?.[id]) return listed;
+  const stateOf = (server) => frame.nodes.get(server)?.state ?? {};
+  const texts = new Map(listed);
+  const names = withRecordFields([...texts.keys()], stateOf(id));
+  let spare = rows - names.length;
+  const values = names.map((name) => {
+    const [value, holdings] = [attributeValue(stateOf(id), name), attributeHoldings(spec.servers, stateOf, name)];
+    const whole = texts.get(name) ?? writtenValue(value);
+    const lines = wholeValueLines([name, whole], letters, Math.max(0, spare) + 1);
+    spare -= lines ? lines.length - 1 : 0;
+    const fits = lines && (lines.length > 1 || !valueLine([name, whole], letters).endsWith("…"));
+    const text = fits ? whole : differingItems(value, holdings, Math.min(letters, VALUE_LETTERS) - name.length - 2) ?? whole;
+    return { name, text, rank: attributeRank(name, holdings, spec.undeclared[id].durable) };
+  });
+  if (names.length > rows) values.sort((a, b) => a.rank - b.rank);
+  return values.map(({ name, text }) => [name, text]);
 }
 
 /**

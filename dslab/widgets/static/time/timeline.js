@@ -3,10 +3,10 @@
 import { h, s, setAttrs, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
 import { createFaultBars } from "./faultbars.js";
-import { mainEvents } from "./moments.js";
+import { mainEvents, violationsOf } from "./moments.js";
 import { clusterThumbnail } from "./thumbnail.js";
 import { timelinePicture } from "./timepicture.js";
-import { followWindow, growingWindow, timelineScale } from "./timescale.js";
+import { SHORTEST_WINDOW_US, failureWindow, fittedWindow, followWindow, growingWindow, timelineScale } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { TimelineScale } from "./timescale.js" */
 
@@ -78,6 +78,7 @@ export function createTimeline(ctx, handlers) {
   const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
   let size = { width: 768, lanes: 3, mode: "wide", span: null, presenting: false };       // with a span, it shows just the first so many µs
   let view = null;
+  let fitted = null;      // the view, for as long as it follows the length of the run
   let growing = false;
   /** @type {TimelineScale} */
   let scale = null;
@@ -95,7 +96,15 @@ export function createTimeline(ctx, handlers) {
       return { from: 0, to: Math.min(end, (story < store.cursor.time_us ? 2 * store.cursor.time_us : story) || end) };
     }
     if (spec.guide) return { from: 0, to: size.span ? end : Math.min(end, Math.max(DEFAULT_WINDOW_US, 1.25 * store.cursor.time_us)) };
+    const now = store.cursor.time_us;
+    fitted = fittedWindow(store.trace.endUs, now, end, DEFAULT_WINDOW_US);
+    if (fitted) return fitted;
     if (end <= DEFAULT_WINDOW_US * 1.5) return { from: 0, to: end };
+    const [violation] = violationsOf(store.branch);
+    if (now && (violation || spec.hint || spec.failure || spec.recorded)) {
+      const { to } = failureWindow(store.branch.faults ?? [], now, violation?.time_us ?? now, end);
+      return { from: 0, to: Math.max(to, DEFAULT_WINDOW_US) };
+    }
     const start = Math.max(0, Math.min(Math.floor((spec.start_us ?? 0) / 100_000) * 100_000, end - DEFAULT_WINDOW_US));
     return { from: start, to: start + DEFAULT_WINDOW_US };
   }
@@ -106,7 +115,8 @@ export function createTimeline(ctx, handlers) {
     size = { ...size, ...next };
     if (!store.trace) return;
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
-    if (!view || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
+    const isOutgrown = view && view === fitted && Math.max(store.trace.endUs, store.cursor.time_us) > view.to;
+    if (!view || isOutgrown || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
     growing = store.asking;
     view = growing ? growingWindow(spec.start_us, store.knownUs) : followWindow(view, store.cursor.time_us, endUs());
     scale = timelineScale(store, size, view, endUs());
@@ -125,7 +135,6 @@ export function createTimeline(ctx, handlers) {
     if (!view) return;
     const next = followWindow(view, us, endUs());
     if (next !== view || (growing && scale.x(endUs()) - scale.x(scale.endUs) > (store.playing ? 1 : 0))) {
-      view = next;
       rebuild();
       return;
     }
@@ -187,7 +196,7 @@ export function createTimeline(ctx, handlers) {
   });
 
   function zoomBy(factor) {
-    const length = Math.min(endUs(), Math.max(20_000, (view.to - view.from) * factor));
+    const length = Math.min(endUs(), Math.max(SHORTEST_WINDOW_US, (view.to - view.from) * factor));
     const us = store.cursor.time_us;
     const from = Math.max(0, Math.min(us - ((us - view.from) / (view.to - view.from)) * length, endUs() - length));
     view = { from, to: from + length };
