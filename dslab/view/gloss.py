@@ -176,9 +176,16 @@ def _new_word(name: str, value: Any) -> str:
 _known_word = lru_cache(1024, typed=True)(_new_word)
 
 
+def message_name(record: MessageRecord) -> str:
+    """Returns a message's class. A decision is called by its outcome, as in the picture."""
+    if record.type == "Decision" and isinstance(record.fields.get("commit"), bool):
+        return "Commit" if record.fields["commit"] else "Abort"
+    return record.type
+
+
 def short_name(record: MessageRecord) -> str:
     """ "n2's vote", "n1's `RequestVote`": a message in a few words."""
-    return f"{record.source}'s {_noun(record.type)}"
+    return f"{record.source}'s {_noun(message_name(record))}"
 
 
 @lru_cache(256)

@@ -32,6 +32,7 @@ def test_all_verbs_stand_at_the_message_and_delay_asks_there(page, picture):
     chip.click(button="right", force=True)
     menu = page.get_by_role("menu", name="Commit, n1 to n3")
     expect(menu.get_by_role("menuitem")).to_have_text(["Deliver", "Drop", "Hold", "Delay…", "Twice", "Inspect"])
+    expect(page.locator(".dslab-lab")).not_to_contain_text("Decision", use_inner_text=True)
     box, own = menu.bounding_box(), chip.bounding_box()
     assert box["x"] - 90 < own["x"] < box["x"] + box["width"] + 90
     assert box["y"] - 90 < own["y"] < box["y"] + box["height"] + 90

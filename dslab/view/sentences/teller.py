@@ -9,7 +9,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..gloss import glossary, plain_senders
+from ..gloss import glossary, message_name, plain_senders
 from ..scene import NodeScene, Reading, Scene, changed_state, first_scene
 from ..words import Said, counted, say, with_pronoun
 
@@ -129,9 +129,10 @@ class Facts:
         sent = self.sent_in.get(event.id)
         if not sent:
             return ()
-        targets = list(dict.fromkeys(record.target for record in sent if record.type == sent[0].type))
+        name = message_name(sent[0])
+        targets = list(dict.fromkeys(record.target for record in sent if message_name(record) == name))
         why = self.unreached(me, targets)
-        sends, end = f"It sends `{sent[0].type}`", f", but {with_pronoun(me, why)}." if why else "."
+        sends, end = f"It sends `{name}`", f", but {with_pronoun(me, why)}." if why else "."
         return f"{sends} to {listed(targets)}{end}", f"{sends} to {counted(len(targets), 'node')}{end}", sends + end
 
     def really(self, watcher: str, suspect: Any) -> str:
