@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from dslab import Lab, System
@@ -10,6 +11,7 @@ from dslab.sim.case import at
 
 from .acts import act, open_menu
 from .beside_python import answer, show
+from .course_labs import course_labs
 
 
 def opened(page: Page, python: Lab) -> Locator:
@@ -63,3 +65,33 @@ def test_acts_of_a_reader_who_is_stepping_stay_paused_and_make_one_branch(page: 
     assert [branch["label"] for branch in python.branches] == ["main", "crash n2, crash n3"]
     assert [action["do"] for action in python.schedule()] == ["crash", "crash", "request"]
     expect(lab).to_have_attribute("data-playing", "false")
+
+
+@pytest.mark.parametrize("picture", ["Cluster", "Lanes", "Ring"])
+def test_a_client_takes_either_side_is_cut_off_and_reconnects(page: Page, picture: str) -> None:
+    page.emulate_media(reduced_motion="reduce")
+    if picture == "Ring":
+        python = dict(course_labs("placement-own"))["placement-own"]
+    else:
+        python = Lab(System(echo.Server, nodes=3, clients=2), until=500, start=100, picture=picture)
+    lab = opened(page, python)
+
+    def side_of_c1() -> set[str]:
+        answer(page, python)
+        *_, last = (action for action in python.schedule() if action["do"] == "partition")
+        return {node for group in last["groups"] if "c1" in group for node in group}
+
+    def cut(*clicked: str) -> None:
+        lab.get_by_role("button", name="Partition", exact=True).click()
+        for node in clicked:
+            lab.locator(f".dslab-node[data-node={node}]:visible").click()
+        lab.locator(".ds-act-bar:visible .ds-solid").click()
+
+    cut("n1", "c1")
+    assert side_of_c1() == {"n1", "c1"}
+    cut("n1", "c1", "c1")
+    assert side_of_c1() & {"n1", "n2"} == {"n2"}
+    act(lab, "c1", "partition")
+    assert side_of_c1() == {"c1"}
+    act(lab, "c1", "reconnect")
+    assert side_of_c1() == set()

@@ -35,3 +35,17 @@ test("reconnecting a server heals only if nothing else is cut", () => {
     ["mend", { source: "n1", target: "n4" }],
   ]);
 });
+
+test("a chosen client joins the servers of its side, wherever it was", () => {
+  const cut = (before, sides) => addCut(wiring(before), groupsOf(sides), ["c1"]);
+  assert.deepEqual(cut("n1 | n2 n3 n4", "n1 n2 n3 | n4 c1"), groupsOf("n1 | n2 n3 | n4 c1"));
+  assert.deepEqual(cut("n1 c1 | n2 n3 n4", "n2 n3 n4 c1 | n1"), groupsOf("n1 | n2 n3 n4 c1"));
+  assert.deepEqual(cut("n1 | n2 n3 n4 | c1", "n2 n3 n4 | n1 c1"), groupsOf("n1 c1 | n2 n3 n4"));
+});
+
+test("a reconnected client reaches every side", () => {
+  assert.deepEqual(reconnection(wiring("n1 n2 n3 n4 | c1"), spec, "c1"), [["heal", {}]]);
+  assert.deepEqual(reconnection(wiring("n1 c1 | n2 n3 n4"), spec, "c1"), [
+    ["partition", { groups: groupsOf("n1 | n2 n3 n4") }],
+  ]);
+});

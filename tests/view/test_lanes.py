@@ -310,6 +310,11 @@ def test_a_held_message_names_its_target():
     assert (flight["text"], flight["changes"][0]["text"], flight["end"]) == ("hi", "held: hi → n1", None)
 
 
+def test_only_a_client_that_reaches_every_side_has_no_ground():
+    spans = packed(asked(at(1, "partition", groups=[["n1"]])))["spans"]
+    assert {span["node"]: span["side"] for span in spans if span["kind"] == "apart"} == {"n1": 1, "n2": 0, "n3": 0}
+
+
 def test_each_smaller_side_of_a_partition_has_its_own_ground():
     spans = packed(asked(at(1, "partition", groups=[["n1"], ["n2", "c1"]]), at(5, "heal")))["spans"]
     assert [(span["node"], span["side"]) for span in spans if span["kind"] == "apart" and span["end"]] == [

@@ -149,8 +149,10 @@ class StepReader:
             return
         step.fault = step.reminder = one_line(network_fault(event, self._scene))
         if event.kind in ("partition", "heal"):
-            _, *smaller = sorted(partition_sides(self._scene), key=len, reverse=True)
+            largest, *smaller = sorted(partition_sides(self._scene), key=len, reverse=True)
             sides = {node: number % (len(ISLANDS) - 1) + 1 for number, side in enumerate(smaller) for node in side}
+            if smaller and any(node not in sides and node not in largest for node in self._lanes):
+                sides |= dict.fromkeys(largest, 0)  # or a lane that reaches every side would seem to be on this one
             step.spans = [SpanChange(node, "apart", node in sides, sides.get(node, 0)) for node in self._lanes]
         elif event.detail["source"] in self._lanes and event.detail["target"] in self._lanes:
             step.link = event.detail["source"], event.detail["target"]

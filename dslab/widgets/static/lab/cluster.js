@@ -1,6 +1,6 @@
 // The stage with its tools, and the partition that is drafted on it with the mouse or the keyboard.
 
-import { newlyCutPairs } from "../shared/cuts.js";
+import { changesNetwork } from "../shared/cuts.js";
 import { createFrameGuard } from "../stage/guard.js";
 import { createTools } from "../stage/tools.js";
 import { createPictures } from "./pictures.js";
@@ -34,7 +34,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
     stage.startDraft();
     stage.focusNode();
     tools.update(shownFrame());
-    ctx.say("Choose the servers of one side, then cut the links.");
+    ctx.say("Choose the servers and clients of one side, then cut the links.");
   }
 
   function stopDraft() {
@@ -47,7 +47,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
 
   function cutGroups(groups) {
     if (!groups) return;
-    if (!newlyCutPairs(shownFrame(), groups).length) return notice("These servers are cut off already.");
+    if (!changesNetwork(shownFrame(), groups)) return notice("These are cut off already.");
     stopDraft();
     send("partition", { groups });
   }

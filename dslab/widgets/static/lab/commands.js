@@ -68,7 +68,8 @@ export function createCommands({ session, narration, refresh, shownFrame, playba
     const groupsBefore = String(shownFrame().groups?.join("|"));
     await earlier;
     const isStale = verb === "partition" && String(shownFrame().groups?.join("|")) !== groupsBefore;
-    return sendNow(verb, isStale ? { ...args, groups: addCut(shownFrame(), args.groups) } : args, atUs);
+    const freeClients = spec.clients?.filter((id) => !shownFrame().groups?.flat().includes(id));
+    return sendNow(verb, isStale ? { ...args, groups: addCut(shownFrame(), args.groups, freeClients) } : args, atUs);
   }
 
   async function sendNow(verb, args, atUs) {

@@ -10,7 +10,14 @@ import { h } from "../shared/format.js";
  * @param {{apply: (answer: Record<string, number>) => void, cancel: () => void}} on
  */
 export function createMenuForm(doc, { name, asks, intents: [[verb, args]] }, { apply, cancel }) {
-  const input = h(doc, "input", { class: "ds-input", type: "number", required: true, min: 1, step: "any", value: asks.value });
+  const input = h(doc, "input", {
+    class: "ds-input",
+    type: "number",
+    required: true,
+    min: 1,
+    step: "any",
+    value: asks.value,
+  });
   const answer = () => ({ [asks.argument]: Number(input.value) });
   const el = h(doc, "form", { "aria-label": name }, [
     h(doc, "label", {}, asks.label, input),

@@ -19,7 +19,10 @@ export function messageEntries(ctx, frame, k, reopen) {
 
   /** @type {(verb: string, name: string, icon: string, key?: string) => MenuEntry} */
   const entry = (verb, name, icon, key) => ({
-    id: verb, name, icon, key,
+    id: verb,
+    name,
+    icon,
+    key,
     why: ctx.reason(verb),
     intents: [[verb, { message: k }]],
     run: (answer) => ctx.send(verb, { message: k, ...answer }),

@@ -104,7 +104,6 @@ export function createServerMenu(ctx, { stage, pause, inspect }) {
       cancel: () => open(shown.subject, rules),
     });
     el.replaceChildren(title, form.el);
-    placeServerMenu(el, stage.el, shown.subject);
     form.focus();
   }
 
@@ -178,10 +177,10 @@ function menuEntries(ctx, subject, rules, { inspect, open }) {
   const { kind, id } = subject;
   const frame = trace.frameAt(cursor.event, cursor.time_us);
   const reopen = () => open(subject.offStage ? subject : { kind, id });
-  const all = kind === "node" ? nodeEntries(ctx, frame, id) : messageEntries(ctx, frame, id, reopen);
-  all.push({ id: "inspect", name: "Inspect", icon: "inspect", why: null, run: () => inspect(kind, id) });
-  const entries = rules.verbsOnly ? all.filter(({ intents }) => intents) : all;
-  return entries.map((entry) => ({ ...entry, why: entry.why ?? rules.reason?.(entry.id) ?? null }));
+  const entries = kind === "node" ? nodeEntries(ctx, frame, id) : messageEntries(ctx, frame, id, reopen);
+  entries.push({ id: "inspect", name: "Inspect", icon: "inspect", why: null, run: () => inspect(kind, id) });
+  const offered = rules.verbsOnly ? entries.filter(({ intents }) => intents) : entries;
+  return offered.map((entry) => ({ ...entry, why: entry.why ?? rules.reason?.(entry.id) ?? null }));
 }
 
 /**
@@ -258,7 +257,8 @@ function watchAroundMenu(menu, stageEl, { update, close, dismiss }) {
   function onPress(event) {
     const target = /** @type {Element} */ (event.target);
     const onStage = stageEl.contains(target);
-    if (menu.contains(target) || (onStage && (target.closest(".dslab-node") || messageAtTarget(event) !== null))) return;
+    if (menu.contains(target) || (onStage && (target.closest(".dslab-node") || messageAtTarget(event) !== null)))
+      return;
     if (onStage && !target.closest("button")) dismiss();
     else close();
   }

@@ -25,7 +25,7 @@ import { addCut, isCutOff, reconnection } from "../shared/cuts.js";
 export function nodeEntries(ctx, frame, id) {
   const { spec } = ctx;
   const isServer = spec.servers.includes(id);
-  const entries = (isServer ? serverVerbs(spec, frame, id) : []).map((verb) => ({
+  const entries = (isServer ? serverVerbs : clientVerbs)(spec, frame, id).map((verb) => ({
     ...verb,
     why: ctx.reason(verb.intents[0][0], id),
     run: () => sendTogether(ctx, verb.intents),
@@ -42,7 +42,7 @@ export function nodeEntries(ctx, frame, id) {
  * @param {string} id
  * @returns {MenuVerb[]}
  */
-function serverVerbs(spec, frame, id) {
+export function serverVerbs(spec, frame, id) {
   const { status, fields } = frame.nodes.get(id);
   /** @type {(verb: string, name: string, icon: string, key: string) => MenuVerb} */
   const onServer = (verb, name, icon, key) => ({ id: verb, name, icon, key, intents: [[verb, { node: id }]] });
@@ -77,11 +77,33 @@ function networkVerb(spec, frame, id) {
 }
 
 /**
+ * A client on one side of a partition can be both cut off from that side and reconnected to the others.
+ * @param {Context["spec"]} spec
+ * @param {any} frame
+ * @param {string} id
+ * @returns {MenuVerb[]}
+ */
+function clientVerbs(spec, frame, id) {
+  /** @type {MenuVerb[]} */
+  const verbs = [];
+  if (!isCutOff(frame, spec, id)) {
+    const groups = addCut(frame, [spec.servers, [id]], [id]);
+    const does = `Cuts the links between ${id} and the servers. Other cuts stay.`;
+    verbs.push({ id: "partition", name: "Cut off", icon: "partition", does, intents: [["partition", { groups }]] });
+  }
+  if (spec.servers.some((server) => frame.cut.has(`${id}>${server}`) || frame.cut.has(`${server}>${id}`))) {
+    const does = `Lets ${id} reach every server again. Other cuts stay.`;
+    verbs.push({ id: "reconnect", name: "Reconnect", icon: "heal", does, intents: reconnection(frame, spec, id) });
+  }
+  return verbs.filter(({ intents }) => intents.every(([verb]) => spec.verbs.includes(verb)));
+}
+
+/**
  * Sends actions of one moment one after the other, and plays on after the last. Resolves with the last reply.
  * @param {Context} ctx
  * @param {Intent[]} intents
  */
-async function sendTogether(ctx, intents) {
+export async function sendTogether(ctx, intents) {
   const atUs = ctx.store.cursor.time_us;
   for (const [verb, args] of intents.slice(0, -1)) {
     const reply = await ctx.send(verb, args, atUs);

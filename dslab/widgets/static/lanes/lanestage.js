@@ -161,7 +161,7 @@ function laneHeadView({ store, spec }, frame, { node, role }) {
 }
 
 /**
- * The servers left and right of a line that is drawn down between two lanes, at any height; otherwise null.
+ * The nodes left and right of a line that is drawn down between two lanes, at any height; otherwise null.
  * @param {{x1: number, y1: number, x2: number, y2: number}} line
  * @param {import("./heads.js").HeadRow} row
  */

@@ -11,18 +11,35 @@ import { cutBetween } from "./trace.js";
  * Nodes that no side names, such as clients, stay with the first part of their group.
  * @param {Wiring} frame
  * @param {string[][]} sides the first holds the servers that were not chosen
+ * @param {string[]} [clients] those that a side names leave their groups, and join its servers
  * @returns {string[][]}
  */
-export function addCut({ groups }, sides) {
+export function addCut({ groups }, sides, clients = []) {
   if (!groups) return sides;
-  const split = groups.flatMap((group) => {
+  const moved = sides.flat().filter((id) => clients.includes(id));
+  const staying = groups.map((group) => group.filter((id) => !moved.includes(id))).filter((group) => group.length);
+  const split = staying.flatMap((group) => {
     const parts = sides.map((side) => group.filter((id) => side.includes(id))).filter((part) => part.length);
     const unnamed = group.filter((id) => !sides.flat().includes(id));
     return [[...(parts[0] ?? []), ...unnamed], ...parts.slice(1)];
   });
-  // A service that is in no group reaches everybody, until it is chosen.
-  const services = sides.slice(1).map((side) => side.filter((id) => !groups.flat().includes(id)));
-  return [...split, ...services.filter((side) => side.length)];
+  for (const [i, side] of sides.entries()) {
+    // A service that is in no group reaches everybody, until it is chosen.
+    const newcomers = side.filter((id) => moved.includes(id) || (i > 0 && !groups.flat().includes(id)));
+    const [largest] = split.filter((part) => side.includes(part[0])).sort((a, b) => b.length - a.length);
+    if (largest) largest.push(...newcomers);
+    else if (newcomers.length) split.push(newcomers);
+  }
+  return split;
+}
+
+/**
+ * Whether a partition into `groups` would cut a link, or bring a client back to a side.
+ * @param {Wiring} frame
+ * @param {string[][]} groups
+ */
+export function changesNetwork(frame, groups) {
+  return newlyCutPairs(frame, groups).length > 0 || cutBetween(groups).size < cutBetween(frame.groups ?? []).size;
 }
 
 /**
@@ -40,7 +57,7 @@ export function newlyCutPairs({ cut }, groups) {
 }
 
 /**
- * Whether nothing passes between a server and the others. A service that every side reaches does not count.
+ * Whether nothing passes between a node and the other servers. A service that every side reaches does not count.
  * @param {Wiring} frame
  * @param {Record<string, any>} spec
  * @param {string} id
@@ -53,19 +70,28 @@ export function isCutOff({ cut, groups }, { servers, services = [] }, id) {
 }
 
 /**
- * The actions that bring a server back to the largest side, and leave all other cuts as they are.
+ * The actions that bring a server back to the largest side, or a client to all sides. Other cuts stay.
  * @param {Wiring} frame
  * @param {Record<string, any>} spec
  * @param {string} id
  * @returns {Intent[]}
  */
 export function reconnection({ groups, singleCuts }, { servers }, id) {
-  const merged = groups && withLargestSide(groups, servers, id);
+  const merged = groups && (servers.includes(id) ? withLargestSide(groups, servers, id) : withoutClient(groups, id));
   const ownCuts = [...singleCuts].map((link) => link.split(">")).filter((ends) => ends.includes(id));
   if (ownCuts.length === singleCuts.size && cutBetween(merged ?? []).size === 0) return [["heal", {}]];
   /** @type {Intent[]} */
   const mends = ownCuts.map(([source, target]) => ["mend", { source, target }]);
   return merged === groups ? mends : [["partition", { groups: merged }], ...mends];
+}
+
+/**
+ * @param {string[][]} groups
+ * @param {string} id
+ */
+function withoutClient(groups, id) {
+  if (!groups.flat().includes(id)) return groups;
+  return groups.map((group) => group.filter((member) => member !== id)).filter((group) => group.length);
 }
 
 /**

@@ -1,4 +1,4 @@
-// The partition tool: press and drag a line, or give servers to groups one by one. What is cut already stays cut.
+// The partition tool: press and drag a line, or give nodes to groups one by one. What is cut already stays cut.
 
 import { addCut } from "../shared/cuts.js";
 import { s } from "../shared/format.js";
@@ -14,9 +14,11 @@ import { pointerPlace } from "./svg.js";
  */
 export function createPartitionTool(ctx, handlers, changed) {
   const { doc, store, spec } = ctx;
+  const clients = spec.clients ?? [];
   const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" });
-  const withPresentCuts = (sides) => addCut(store.trace.frameAt(store.cursor.event), sides);
-  /** @type {Map<string, number> | null} each server's group; 1 where it has none */
+  const withPresentCuts = (sides) => addCut(store.trace.frameAt(store.cursor.event), sides, clients);
+  const members = () => [...spec.servers, ...clients.filter((id) => draft.has(id))];
+  /** @type {Map<string, number> | null} each node's group; without one, a server is in 1, and a client stays as it is */
   let draft = null;
   let named = false;             // its groups are named by key: Enter then cuts, it does not choose
 
@@ -25,9 +27,10 @@ export function createPartitionTool(ctx, handlers, changed) {
     changed();
   }
 
+  /** Clicks take a node to the chosen side, and then to the other. A third click takes a client off both. */
   function assign(id, digit = draft.get(id) === 2 ? 1 : 2, byKey = false) {
-    if (!spec.servers.includes(id)) return;
-    draft.set(id, digit);
+    if (!byKey && clients.includes(id) && draft.get(id) === 1) draft.delete(id);
+    else draft.set(id, digit);
     named = byKey;
     changed();
     handlers.drafted(draftGroups());
@@ -40,8 +43,8 @@ export function createPartitionTool(ctx, handlers, changed) {
   }
 
   function draftGroups() {
-    const digits = [...new Set(spec.servers.map((id) => draft.get(id) ?? 1))].sort();
-    return digits.length < 2 ? null : withPresentCuts(digits.map((digit) => spec.servers.filter((id) => (draft.get(id) ?? 1) === digit)));
+    const digits = [...new Set(members().map((id) => draft.get(id) ?? 1))].sort();
+    return digits.length < 2 ? null : withPresentCuts(digits.map((digit) => members().filter((id) => (draft.get(id) ?? 1) === digit)));
   }
 
   function stop() {
@@ -53,18 +56,25 @@ export function createPartitionTool(ctx, handlers, changed) {
 
   /** A node's view in the draft: with a tick if it is chosen, or with the die of the digit that was typed. */
   function withDraft(view) {
-    if (!draft || view.kind !== "server") return view;
+    if (!draft || (view.kind !== "server" && !draft.has(view.id))) return view;
     const digit = draft.get(view.id) ?? 1;
     const dice = named || Math.max(...draft.values()) > 2;
     const picked = !dice && digit === 2;
     return { ...view, picked, group: dice ? digit : null, name: view.name + (dice ? `, chosen for side ${digit}` : picked ? ", chosen" : "") };
   }
 
+  /** A line divides the servers and the clicked clients. One that leaves those together may still cut clients off. */
+  function sidesOfLine(line, layout, divide) {
+    const nodes = new Map([...layout.places, ...layout.nodes]);
+    const among = (ids) => divide(line, { ...layout, nodes, order: ids.filter((id) => nodes.has(id)) });
+    return among(members()) ?? among([...spec.servers, ...clients]);
+  }
+
   /**
    * Follow the pointer from this press on, and cut along its line when it is let go.
    * @param {PointerEvent} event
    * @param {SVGElement} svg
-   * @param {() => Pick<Layout, "width" | "height" | "order"> & {nodes: Map<string, Point>}} layout it may change during the drag
+   * @param {() => Pick<Layout, "width" | "height" | "order"> & Record<"nodes" | "places", Map<string, Point>>} layout it may change during the drag
    * @param {typeof groupsByLine} divide finds the sides of the line
    */
   function dragLine(event, svg, layout, divide = groupsByLine) {
@@ -81,8 +91,8 @@ export function createPartitionTool(ctx, handlers, changed) {
       view.removeEventListener("pointermove", onMove);
       const to = pointerPlace(svg, layout(), next);
       el.replaceChildren();
-      if (Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
-      const groups = divide({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout());
+      if (!draft || Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
+      const groups = sidesOfLine({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout(), divide);
       if (groups) handlers.partition(withPresentCuts(groups));
       else ctx.say("That line crosses no link.");
     };

@@ -1,7 +1,7 @@
 // The pills on the stage: a client request, a partition drawn or chosen, and Heal while anything is cut.
 // The first two ask in the place of the pills, where they cover no server.
 
-import { newlyCutPairs } from "../shared/cuts.js";
+import { changesNetwork, newlyCutPairs } from "../shared/cuts.js";
 import { intending } from "../shared/foresight.js";
 import { countText, h, icon, setAttrs, setText, valueText } from "../shared/format.js";
 import { awaitedOperation, freeClient, fromClient } from "../shared/operations.js";
@@ -108,17 +108,26 @@ function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
 function createDraftBar({ doc, spec }, go) {
   const sides = h(doc, "span", {});
   const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.cutDraft() }, "Cut");
-  const words = h(doc, "div", { class: "ds-act-words" }, h(doc, "b", {}, "Click one side’s servers"), sides);
+  const words = h(doc, "div", { class: "ds-act-words" }, h(doc, "b", {}, `Click one side’s servers${spec.clients?.length ? " and clients" : ""}`), sides);
   const el = h(doc, "div", { class: "ds-act-bar", hidden: true, role: "group", "aria-label": "Partition tool" }, words, barButtons(doc, () => go.stopDraft(), cut));
+
+  // A client has a link to every server, and none to another client.
+  function isLink(a, b) {
+    const servers = [a, b].filter((id) => spec.servers.includes(id)).length;
+    return servers === 2 ? hasLink(spec, a, b) || hasLink(spec, b, a) : servers === 1;
+  }
 
   function update(frame) {
     const groups = go.draftGroups();
     const pairs = groups ? newlyCutPairs(frame, groups) : [];
-    const links = pairs.filter(([a, b]) => spec.servers.includes(a) && spec.servers.includes(b) && (hasLink(spec, a, b) || hasLink(spec, b, a)));
+    const links = pairs.filter(([a, b]) => isLink(a, b));
+    const changes = Boolean(groups) && changesNetwork(frame, groups);
+    const free = groups ? (spec.clients ?? []).filter((id) => !groups.flat().includes(id)) : [];
+    const reach = free.length ? ` · ${free.join(" ")} ${free.length > 1 ? "reach" : "reaches"} all` : "";
     const preview = groups?.map((group) => group.join(" ")).reverse().join(" | ") ?? "or draw a line between them";
-    setText(sides, groups && !pairs.length ? "These are cut off already." : preview);
+    setText(sides, groups && !changes ? "These are cut off already." : preview + reach);
     setText(cut, pairs.length ? `Cut ${countText(links.length, "link")}` : "Cut");
-    setAttrs(cut, { "aria-disabled": String(!pairs.length) });
+    setAttrs(cut, { "aria-disabled": String(!changes) });
   }
 
   return { el, update };

@@ -1,7 +1,6 @@
 // Messages on their way across the key ring: buttons while they are few, one path of dots when they are many.
 
 import { s, setAttrs } from "../../shared/format.js";
-import { operationsAt } from "../../shared/operations.js";
 import { messageLabel } from "../../stage/captions.js";
 import { fix } from "../../stage/geometry.js";
 import { messageName } from "../../stage/glyphs.js";
@@ -9,7 +8,6 @@ import { knotFraction } from "../../shared/trace.js";
 import { shortKeyName } from "./bands.js";
 import { ringHistory } from "./data.js";
 import { between, curvePath, pointOn, serverPlace, strokeOf, trimmed, wayOf } from "./layout.js";
-import { takesLookups } from "./requests.js";
 import { crossAt, ringText } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { StageHandlers } from "../../stage/types.js" */
@@ -17,20 +15,19 @@ import { crossAt, ringText } from "./shapes.js";
 
 const MARKED_MESSAGES = 40;
 const MOST_DOTS = 1500;
-const MOST_RING_CLIENTS = 4;
 const AT_THE_SHORE = 0.7;      // of its flight, a message to another side is on its way; then it is a cross
 
 /**
  * @param {Context} ctx
  * @param {Pick<StageHandlers, "openMessage">} handlers
  * @param {() => void} focusNode takes the keyboard from a message that has arrived
+ * @param {() => Map<string, {x: number, y: number}>} clientPlaces
  */
-export function createRingMessages(ctx, handlers, focusNode) {
+export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
   const { doc, store } = ctx;
   const dots = s(doc, "path", { class: "ds-ring-dots" });
-  const clientMarks = s(doc, "g", { "aria-hidden": "true" });
-  const el = s(doc, "g", { class: "ds-ring-messages" }, dots, clientMarks);
-  let [clients, clientsOf] = [new Map(), null];
+  const el = s(doc, "g", { class: "ds-ring-messages" }, dots);
+  let parcelsOf = null;
   const marks = new Map();
   let placed = new Map();          // node -> part of the ring
   let placedFrom = null;
@@ -43,10 +40,8 @@ export function createRingMessages(ctx, handlers, focusNode) {
    */
   function draw(scene, us) {
     const { frame, model } = scene;
-    if (scene !== clientsOf) {
-      parcels.clear();
-      drawClients(scene);
-    }
+    if (scene !== parcelsOf) parcels.clear();
+    parcelsOf = scene;
     if (model.marks !== placedFrom) placed = new Map(model.marks.map(({ id, position }) => [id, position / model.size]));
     placedFrom = model.marks;
     const flights = [];
@@ -63,21 +58,6 @@ export function createRingMessages(ctx, handlers, focusNode) {
   }
 
   /**
-   * Where no lookups cross the ring, the clients that wait stand in its middle, or above the islands.
-   * @param {RingScene} scene
-   */
-  function drawClients(scene) {
-    const { frame, room, many } = scene;
-    const ids = room.shape === "ring" && !many && !takesLookups(ctx.spec) ? (ctx.spec.clients ?? []).slice(0, MOST_RING_CLIENTS) : [];
-    const waits = (id) => operationsAt(store.trace, frame.event).some(({ client, status }) => client === id && status === "waiting");
-    const middle = room.rings ? { x: Math.max(room.cx, 0.62 * room.width), y: 24 } : { x: room.cx, y: room.cy };
-    clientsOf = scene;
-    clients = new Map(ids.flatMap((id, i) => (waits(id) ? [[id, { x: middle.x + 32 * (i - (ids.length - 1) / 2), y: middle.y }]] : [])));
-    clientMarks.replaceChildren(...[...clients].map(([id, { x, y }]) => s(doc, "g", { class: "ds-ring-client" },
-      s(doc, "rect", { x: fix(x - 13), y: fix(y - 12), width: 26, height: 24, rx: 4 }), ringText(doc, { x, y: y + 4 }, id, "ds-b"))));
-  }
-
-  /**
    * A message's `way`, on which it is in sight from the moment it is sent, and whether it `dies` at its end.
    * @param {RingScene} scene
    */
@@ -86,8 +66,11 @@ export function createRingMessages(ctx, handlers, focusNode) {
     const { messages } = store.trace;
     const [from, to] = [messages.from(k), messages.to(k)];
     if (!placed.has(from) || !placed.has(to)) {
-      const [a, b] = [from, to].map((id) => (placed.has(id) ? serverPlace(room, placed.get(id)) : clients.get(id)));
-      return a && b && { way: trimmed({ a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } }, 20, 20), dies: false };
+      const [a, b] = [from, to].map((id) => (placed.has(id) ? serverPlace(room, placed.get(id)) : clientPlaces().get(id)));
+      if (!a || !b) return null;
+      const straight = trimmed({ a, b, c: { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 } }, 20, 20);
+      const isCut = scene.frame.cut.has(`${from}>${to}`) && (scene.asking || messages.fate(k) === "dropped");
+      return { way: isCut ? between(straight, 0, 0.5) : straight, dies: isCut };
     }
     if (placed.get(from) === placed.get(to)) return null;
     const dies = (scene.asking || messages.fate(k) === "dropped") && !sides.some(({ ids }) => ids.includes(from) && ids.includes(to));
@@ -146,7 +129,7 @@ export function createRingMessages(ctx, handlers, focusNode) {
 
   function makeMark(k, { words, upkeep }) {
     const { messages } = store.trace;
-    const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": messages.type(k), onclick: () => handlers.openMessage(k),
+    const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", tabindex: "-1", "data-message": k, "aria-label": words || messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
     s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),
       s(doc, "g", { class: "ds-ring-glyph" }, words ? cargoShapes(doc, words) : s(doc, "circle", { r: 5.5 })), crossAt(doc, { x: 0, y: 0 }, 5)));
