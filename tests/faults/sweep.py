@@ -98,7 +98,8 @@ def _judge_end(truth: Truth, system: System, description: dict[str, Any]) -> Ite
             return len(longer.trace()) > len(trace)
 
     waits = any(map(truth.up, truth.waiting))
-    undone = waits or any(verdict["status"] == "not yet" for verdict in description["verdicts"])
+    due = [verdict for verdict in description["verdicts"] if "the faults have not ended" not in str(verdict["text"])]
+    undone = waits or any(verdict["status"] == "not yet" for verdict in due)
     quiet = trace.until_us - truth.event.time_us > 500_000
     if ending:
         yield from _judge_sentence(truth, ending)
@@ -121,8 +122,7 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
     situations, situation = dict(description["story"]["situations"]), ""
     turns = {turn["event"]: (turn["headline"], turn["reason"]) for turn in description["story"]["turns"]}
     for number, (headline, reason) in turns.items():     # the rest is in a property's own words
-        turns[number] = headline, re.split("Broken: |Goal reached: ", reason)[0].strip()
-    truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
+        turns[number] = headline, reason.split("Goal reached: ")[0].strip()
     for event in truth.follow():
         situation = situations.get(event.id, situation)
         for why in false_situations(truth, without_markup([situation])):
