@@ -11,7 +11,7 @@ from copy import copy
 from functools import cached_property
 from typing import Any
 
-from dslab.check.assumptions import broken_assumption, unforeseen_fault
+from dslab.check.assumptions import HOLDS_WITHOUT, broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
 from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, check_trace
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation, simulate
@@ -563,5 +563,5 @@ def _verdict(verdict: Verdict, assumption: str | None = None) -> dict[str, Any]:
         "index": found.index if found else None,
         "expected": found.expected if found else None,
         "found": found.found if found else None,
-        **({"assumption": assumption} if assumption else {}),
+        **({"assumption": assumption, "excused": assumption.endswith(HOLDS_WITHOUT)} if assumption else {}),
     }

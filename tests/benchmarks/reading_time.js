@@ -69,6 +69,7 @@ function measure({ name, state }) {
   const anywhere = longestStays(frames, ({ heading, list }) => [heading, ...list]);
   const situationOf = ({ situation, event }) => situation && situations.findLast(([from]) => from <= event);
   const asSituation = longestStays(frames, (frame) => [situationOf(frame)]);
+  const timeOf = (turn) => (turn ? player.store.trace.time(turn.event) : -1);
   const explained = turns.filter(({ reason }) => reason);
   return {
     name,
@@ -83,6 +84,8 @@ function measure({ name, state }) {
     blank: situations.map((situation) => !asSituation.has(situation)),
     headings: turns.map((turn) => asHeading.get(turn)).filter(Number.isFinite),
     slow: frames.slice(1).map(({ us }, i) => us - frames[i].us < (FRAME_S * 1e6) / 2000),
+    disordered: frames.some(({ heading, list }) => list.some(({ event }) => event > heading?.event)),
+    late: frames.map(({ heading, event }) => timeOf(turns.findLast((turn) => turn.event <= event)) > timeOf(heading)),
     effects: secondsToEffects(player),
   };
 }
@@ -100,6 +103,8 @@ function figures(labs) {
     },
     situations_left_blank: tally(all("blank")),
     median_heading_seconds: quantile(all("headings"), 0.5),
+    labs_with_a_heading_older_than_the_list: tally(all("disordered")),
+    frames_with_a_heading_older_than_the_picture: tally(all("late")),
     run_seconds: spread(all("seconds")),
     frames_slower_than_a_2000th: tally(all("slow")),
     first_effect_seconds: { ...spread(all("effects")), within_one: tally(all("effects").map((s) => s <= 1)) },

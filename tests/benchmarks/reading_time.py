@@ -15,6 +15,7 @@ computed. Where a violation stops it, play is pressed again at once. Labs with n
   reason only as the heading. `whole_headings` is stricter: it asks for the time of both together, as the heading.
 - A situation counts if it is shown, even if only at a violation's stop. Those left blank are counted beside them.
 - The median heading leaves out the first and the last of each run, which stay as long as the reader likes.
+- A heading is older than the picture if a turn of a later instant has happened, and still waits to be told.
 - "Two sides" has the gestures of its steps as a schedule.
 - Each lab's first crash, cut and request are also played as if the reader had just made them. The first effect is the
   first event of a later instant that has a caption or a turn, or loses a message. Python's time is not included.

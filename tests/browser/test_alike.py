@@ -70,7 +70,7 @@ def test_a_lab_says_broken_at_every_width(page: Page, count: int):
         page.set_viewport_size({"width": width, "height": 650})
         page.evaluate(charts.PAINTED)
         banner = page.locator(".ds-chips .is-violated").evaluate(READ)
-        assert re.fullmatch(r"Broken property at [\d.]+ s: “Nobody writes, rule 0”", banner), width
+        assert re.fullmatch(r"(Broken: )?At [\d.]+ s: Somebody has written\.", banner), width
         assert [more.evaluate(READ) for more in page.locator(".ds-chip-broken").all()] == ["2 more"][:count - 1]
     open_tab(page, "properties")
     expect(page.locator(".ds-chip-list .ds-chip", has_text=re.compile("Broken.*Nobody"))).to_have_count(count)

@@ -44,7 +44,7 @@ def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_u
     output.locator(".ds-dbg-text", has_text="if self.holder").click()
     expect(output.locator(".ds-dbg-line[aria-current]")).to_contain_text("if self.holder")
     expect(output.locator(".ds-dbg-list")).to_be_hidden()
-    expect(output.locator(".ds-bar-violation")).to_contain_text("Later, at 2.020 s")
+    expect(output.locator(".ds-failure")).to_contain_text("Later, at 2.020 s")
     output.locator(".ds-dbg-read", has_text="holder['A'] is None").click()
     expect(output.locator(".ds-dbg-line[aria-current]")).to_contain_text("'c2' → None")
     expect(output.locator(".ds-dbg-state")).to_contain_text("Declined(client='c1'")

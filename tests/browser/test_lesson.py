@@ -308,7 +308,8 @@ def test_minimise_and_watch_in_the_notebook(lesson: Page):
     page = lesson
     python(page, BROKEN)
     second = page.locator(".dslab-lab").nth(1)
-    second.get_by_role("button", name="Minimise").click()
+    second.get_by_role("button", name="Menu").click()
+    second.get_by_role("menuitem", name="Minimise").click()
     expect(second).to_have_attribute("data-branch", "B")
     expect(second.locator(".ds-bar-violation")).to_contain_text(re.compile(r"\d of \d actions suffice"))
     left = len(json.loads(python(page, "import json; print(json.dumps(broken.schedule()))")))

@@ -53,7 +53,7 @@ def test_a_lab_without_a_view_says_what_has_happened_and_nothing_moves_for_an_in
     on_a_laptop(page, dict(course_labs("election-play"))["election-play"])
     expect(page.get_by_role("table", name="What the servers hold").get_by_role("row")).to_have_count(4)
     choose_item(page, "To end")
-    expect(page.locator(".ds-story li").first).to_contain_text("n3 becomes leader")
+    expect(page.locator(".ds-column")).to_contain_text("n3 becomes leader", use_inner_text=True)
     before = page.evaluate(PLACES)
     inspect(page, "n2")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []

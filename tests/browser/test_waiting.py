@@ -136,7 +136,7 @@ def test_a_recording_opens_with_the_verdict_and_a_prediction_hides_it(page: Page
     Lab(system, start=80, until=100).export_html(tmp_path / "lab.html")
     page.goto((tmp_path / "lab.html").as_uri())
     view = page.locator(".ds-side > .ds-waits")
-    expect(view.locator(".ds-inset-note .ds-wrong")).to_be_visible()
+    expect(page.locator(".ds-failure:visible, .ds-inset-note .ds-wrong:visible")).to_have_count(1)
     question = Prediction("Is all well?", [("yes", "Yes", "No."), ("no", "No", "Right.")], right="no", reveal=100)
     show(page, Lab(system, start=80, until=100, predict=question))
     open_tab(page, tab)

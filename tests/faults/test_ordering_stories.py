@@ -199,7 +199,6 @@ def told(system, schedule, until):
 def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until, lesson, lie):
     run, situations = told(system, schedule, until)
     truth, line = Truth(run.trace), ""
-    truth.verdicts = {verdict.title: verdict for verdict in run.verdicts}
     for event in truth.follow():
         line = without_markup([situations.get(event.id, line)])
         assert not list(false_situations(truth, line))

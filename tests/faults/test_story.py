@@ -209,12 +209,12 @@ def test_a_situation_that_keeps_changing_is_left_empty():
     assert outcome(lab) == ""
 
 
-def test_verdicts_are_told_and_no_fault_squeezes_a_broken_property_out():
+def test_verdicts_are_told_without_the_words_of_the_red_sentence():
     faults = [at(300, "skew", node=f"n{k}", offset=k) for k in range(1, 5)] + [at(300, "crash", node="n4")]
     lab = Lab(ring(always=[few_visits], eventually=[many_visits]), schedule=faults, until=900)
-    assert "n2 receives Token from n1 / Now visits is 3. Broken: n2 has had the token three times." in told(lab)
+    assert "n2 receives Token from n1 / Now visits is 3." in told(lab)
     assert "n3 receives Token from n2 / Goal reached: “Many visits”." in told(lab)
-    assert outcome(lab).endswith("Broken property: “Few visits”.")
+    assert "Few visits" not in outcome(lab)
 
 
 def test_hidden_properties_change_nothing_that_is_sent():
@@ -264,10 +264,10 @@ def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future
     whole, _ = lab._runs.describe(branch, {})
     turns, situations, events = whole["story"]["turns"], whole["story"]["situations"], lab._runs.of(branch).trace.events
     broken = {verdict["event"] for verdict in whole["verdicts"] if verdict["status"] == "violated"}
-    assert broken == {turn["event"] for turn in turns if "Broken: " in turn["reason"]}
+    assert broken <= {turn["event"] for turn in turns if turn["major"]}
     for turn in turns:
         assert 0 < len(without_markup([turn["headline"]])) <= 45
-        assert len(without_markup([turn["reason"]])) <= (200 if turn["event"] in broken else 75)
+        assert len(without_markup([turn["reason"]])) <= 75
         beside = [text for event, text in situations if event <= turn["event"]][-1:]
         assert len(without_markup([turn["reason"]]) + without_markup(beside)) <= 220
     assert all(len(without_markup([text])) <= 110 for _, text in situations)
@@ -316,8 +316,6 @@ def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(mo
         "n1 is faulty.",
         "n1's clock is wrong.",
         "c1 still waits for its result.",
-        "A property is broken.",
-        "Several properties are broken.",
         "Nothing has been sent yet.",
         "Nothing more is being sent.",
         "Nothing has been sent since n2's token to n3 was lost.",

@@ -43,7 +43,6 @@ class Truth:
     def __init__(self, trace: Trace) -> None:
         self.trace, self.servers = ListedTrace(trace), trace.servers
         self.memory: dict[str, Any] = {}
-        self.verdicts: dict[str, Any] = {}
         self.waiting: set[str | None] = set()
         self.traitors: set[str | None] = set()
         self.clocks: dict[str | None, tuple[float, float]] = {}

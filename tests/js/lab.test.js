@@ -464,7 +464,7 @@ test("the Menu is walked by arrows, does what its item says, and gives the focus
 test("each control that Python lets a lesson bring forward stands in the row", () => {
   const source = readFileSync(new URL("../../dslab/widgets/spec.py", import.meta.url), "utf8");
   const controls = JSON.parse(`[${/^CONTROLS = \(([^)]*)\)/m.exec(source)[1]}]`);
-  const it = lab({ spec: { controls } });
+  const it = lab({ spec: { controls }, branch: { verdicts: broken } });
   publishChild(it, { stamp: 1 });
   assert.deepEqual([...it.root.querySelectorAll(".ds-bar-end > [data-forward]:not([hidden])")].map((button) => button.textContent), controls);
   it.find("[data-forward=start]").click();
@@ -610,6 +610,20 @@ test("without a kernel an open prediction cannot be answered, and says so", () =
 
 const broken = [{ name: "election_safety", status: "violated", event: 3, time_us: 0, text: "n1 and n2 lead", nodes: ["n1", "n2"], index: null, expected: null, found: null }];
 const brokenLab = (send) => lab({ branch: { verdicts: broken } }, electionRun(), send);
+
+test("a failure is one sentence, and only a failed check shows its tools and its excuse", () => {
+  const verdicts = [{ ...broken[0], nodes: [], assumption: "It assumes luck.", excused: true }];
+  const it = lab({ branch: { verdicts } });
+  it.control("violation").click();
+  assert.equal(it.find(".ds-remarks").textContent, "Broken: n1 and n2 lead.");
+  assert.equal(it.root.querySelectorAll(".dslab-node .ds-blame").length, 1);
+  it.find(".ds-banner").click();
+  assert.match(it.find(".ds-bar-violation").textContent, /^This breaks “.*It assumes luck\.$/);
+  it.control("end").click();
+  assert.equal(it.find(".ds-failure").textContent, "At 0.000 s: n1 and n2 lead.");
+  const checked = lab({ spec: { failure: { actions: [] } }, branch: { verdicts } });
+  assert.match(checked.find(".ds-bar-violation").textContent, /^It assumes luck. So the code need not be wrong.*Minimise$/);
+});
 
 test("minimise: one command, its progress in words, the branch and the sizes at the end", async () => {
   const it = brokenLab();

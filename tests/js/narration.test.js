@@ -66,13 +66,7 @@ test("the list stands still under the pointer and the focus, and goes back to a 
   list.focus();
   it.key(list, "ArrowUp");
   it.key(list, "Enter");
-  assert.deepEqual(
-    [it.words(), it.listed()],
-    [
-      ["Turn 0", "Reason 0.", ""],
-      ["Turn 0", "Turn 2"],
-    ],
-  );
+  assert.deepEqual([it.words(), it.listed()], [["Turn 0", "Reason 0.", ""], []]);
   assert.equal(it.heard(), "Turn 0. Reason 0.");
   it.playUntil(80_000);
   assert.deepEqual(it.listed(), ["Turn 2", "Turn 4", "Turn 6"]);
@@ -88,12 +82,18 @@ test("a screen reader hears each turning point and a lasting situation once, and
   it.stop();
 });
 
-test("a screen reader hears the reason of a turning point that is listed before it is the heading", () => {
+test("a screen reader hears the turning points of one instant one after the other", () => {
   const it = storyLab({ spec: { speed: "auto" }, timeOf: (i) => 10_000 * (i === 7 || i === 8 ? 6 : i) });
   it.playUntil(60_000);
-  assert.match(it.heard(), /Turn 6\. Reason 6; Turn 8\.(?! Reason)/);
+  assert.match(it.heard(), /Turn 6\. Reason 6\.(?!.*Turn 8)/);
   it.playUntil(90_000);
   assert.equal(it.heard(), "Turn 8. Reason 8.");
+  it.stop();
+});
+
+test("a lab that opens at a failure lists what led there", () => {
+  const it = storyLab({ spec: { start_us: 70_000 }, branch: { verdicts: [{ status: "violated", event: 6 }] } });
+  assert.deepEqual([...it.listed(), it.words()[0]], ["Turn 2", "Turn 4", "Turn 6", "Event 7"]);
   it.stop();
 });
 

@@ -59,6 +59,7 @@ test("in random stories, each sentence can be read, no turn comes early, and no 
     }
     for (const { heading, list, situation, event } of frames) {
       assert.ok(list.length <= 3 && [heading, ...list].every((each) => !each || each.event <= event));
+      assert.ok(list.every((each) => each.event < heading.event));
       if (situation) assert.equal(situation, situations.findLast(([from]) => from <= event)[1]);
     }
   }
@@ -117,12 +118,12 @@ test("a lab that opens later does not wait for earlier turns", () => {
   assert.ok(FRAME_MS * playing(stateOf(THREE_TURNS, { start_us: 40_000 })).watch().length < 1000);
 });
 
-test("an act shows its first effect within a second, and its own sentence stays", () => {
+test("an act shows its first effect within a second, and its own sentence stays above it", () => {
   for (const ms of [11, 200, 5000]) {
     const player = openPlayer(stateOf([{ ms: 10, turn: turn("act") }, { ms, turn: turn("effect") }, { ms: 6000 }]));
     player.act(1);
-    assert.match(player.watch(1000).at(-1).list[0].headline, /effect/);
-    assert.match(player.watch(3000).at(-1).heading.headline, /act/);
+    assert.match(player.watch(1000).at(-1).heading.headline, /effect/);
+    assert.match(player.watch(3000).at(-1).list[0].headline, /act/);
   }
 });
 

@@ -74,8 +74,8 @@ def never_below_zero(world):
     replica = world.changed
     if getattr(replica, "crdt", None) != "bounded-counter" or replica.value >= 0:
         return None
-    return violation(f"{replica.id} shows {replica.value}", nodes=[replica.id], expected="0 or more",
-                     found=f"{replica.value}")
+    return violation(f"{replica.id} shows {replica.value}, which is below zero", nodes=[replica.id],
+                     expected="0 or more", found=f"{replica.value}")
 
 
 @title("All have heard all")

@@ -130,7 +130,8 @@ def reads_are_fresh(world):
         client, number, index = served
         asked = world.memory.get((client, number), 0)
         if index < asked:
-            return violation(f"{node.id} answers {client}'s read from what it had applied, up to index {index}",
+            return violation(f"{node.id} answers {client}'s read at index {index}, but index {asked} was committed "
+                             f"before {client} asked",
                              nodes=[node.id, client], index=asked,
                              expected=f"all up to index {asked}, committed before {client} asked",
                              found=f"nothing behind index {index}")

@@ -11,11 +11,11 @@ from dslab.sim import Event
 
 from ..scene import ignored
 from ..sentences.teller import TurningPoint, turning
-from ..words import SITUATION, Said, fit, plain_text
+from ..words import SITUATION, Said, plain_text
 from .chapters import IN_SIGHT, Chapters
 from .draft import Draft
 from .general import FAULTS, GENERAL, bare_headline, is_intervention, together
-from .verdicts import Decided, broken_endings, tell_goal, tell_violation
+from .verdicts import Decided, tell_goal, tell_violation
 
 MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
 MOST_THINNED = 6  # turns just before a lab opens
@@ -61,21 +61,21 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
             return turn.told
         return turn or says.get(number) or (bare_headline(draft.facts, events[number]), "")
 
-    broken: dict[int, list[str]] = {}
-    for verdict in reader.verdicts:
-        if verdict.is_broken:
-            if verdict.event not in broken:
-                event, said = events[verdict.event], cause(verdict.event)
-                if event.kind == "timer" and said == (bare_headline(draft.facts, event), ""):
-                    said = "The run breaks a property", ""  # a routine timer need not be the cause
-                turns[verdict.event] = tell_violation(verdict, said)
-            broken.setdefault(verdict.event, []).append(verdict.title)
+    broken = {verdict.event: verdict for verdict in reversed(reader.verdicts) if verdict.is_broken}
+    for number, verdict in broken.items():
+        said, bare = cause(number), bare_headline(draft.facts, events[number])
+        if events[number].kind == "timer" and said == (bare, ""):
+            said = "The run breaks a property", ""  # a routine timer need not be the cause
+        elif events[number].kind == "complete":  # the red sentence says what is wrong with it
+            bare = f"{events[number].node} gets its reply"
+            said = bare, said[1]
+        turns[number] = tell_violation(verdict, said, bare)
     for verdict in reader.verdicts:
         if verdict.is_broken:
             continue
         if all(events[number].time_us != events[verdict.event].time_us for number in turns):
             turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
-    situations = _situations(draft, broken, chapters.beginnings, _unseen_faults(draft, opening), turns)
+    situations = _situations(draft, chapters.beginnings, _unseen_faults(draft, opening))
     return {"turns": _for_the_browser(turns), "situations": list(situations)}
 
 
@@ -158,47 +158,31 @@ def _unseen_faults(draft: Draft, opening: int) -> dict[int, list[str]]:
     return unseen
 
 
-def _situations(
-    draft: Draft,
-    broken: Mapping[int, list[str]],
-    beginnings: Collection[int],
-    unseen: Mapping[int, list[str]],
-    turns: Mapping[int, TurningPoint],
-) -> Iterator[list[Any]]:
-    """Yields each change of the line. For the one event of a violation, it leaves room for a long reason."""
+def _situations(draft: Draft, beginnings: Collection[int], unseen: Mapping[int, list[str]]) -> Iterator[list[Any]]:
+    """Yields each change of the line."""
     sentences: tuple[str, ...] = ()
-    titles: list[str] = []
     links: list[str] = []
     shown, changes = "", 0
-    after_broken = [event + 1 for event in broken if event + 1 < len(draft.facts.reading.events)]
-    for event in sorted({*draft.situations, *broken, *after_broken, *beginnings, *unseen}):
+    for event in sorted({*draft.situations, *beginnings, *unseen}):
         sentences, links = draft.situations.get(event, sentences), unseen.get(event, links)
-        titles += broken.get(event, [])
         if event in beginnings:
             changes = 0
         told = list(filter(None, dict.fromkeys([*sentences, *links]))) if changes < MOST_SITUATIONS else []
-        line = _line(told, titles)
-        if event in broken:
-            room = 2 * SITUATION - len(plain_text(turns[event][1]))
-            line = fit(room, line, *told[:1], _line([], titles), "")
+        line = _line(told)
         if line != shown:
             shown, changes = line, changes + 1
             yield [event, line]
 
 
-def _line(sentences: list[str], titles: list[str]) -> str:
-    """Joins the sentences that fit. Broken properties take fewer words, or none, if the first sentence needs that."""
-    if not titles and _fits(sentences):
+def _line(sentences: list[str]) -> str:
+    """Joins the sentences that fit."""
+    if _fits(sentences):
         return " ".join(sentences)
-    ending = ""
-    if titles:
-        endings = (*broken_endings(titles), "")  # the banner names them too
-        ending = next((words for words in endings if _fits([*sentences[:1], words])), fit(SITUATION, *endings))
     kept: list[str] = []
     for sentence in sentences:
-        if _fits([*kept, sentence, ending]):
+        if _fits([*kept, sentence]):
             kept.append(sentence)
-    return " ".join([*kept, ending]).strip()
+    return " ".join(kept)
 
 
 def _fits(sentences: list[str]) -> bool:

@@ -5,14 +5,12 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from dslab.sim.wording import listed
-
 from ..sentences.teller import TurningPoint, turning
-from ..words import Said, broken_words, fit, say
+from ..words import Said, plain_text, say
 from .general import GENERAL
 
-LONGEST_VIOLATION = 200  # characters; the situation makes room for it
-LONGEST_WITH_PROOF = 150  # which leaves room for a topic's situation
+FILLERS = re.compile(r"\b(a|an|and|as|at|both|but|from|had|has|is|it|its|now|of|the|to|was)\b")
+PARTICULARS = re.compile(r"“[^”]*”|\w+ \d+\b")  # such as “Hello” or epoch 2
 OF_A_PROOF = re.compile(r"(Step|Lemma) [\d.]+")  # the titles that the course gives to the lines of its proofs
 
 
@@ -26,33 +24,37 @@ class Decided(NamedTuple):
     found: str
 
 
-def tell_violation(verdict: Decided, said: Said) -> TurningPoint:
-    """Tells what happened, why, and what that breaks."""
-    found = " ".join(verdict.found.split()).removesuffix(".")
-    choices = [f"{said[1]} Broken: {found}.".lstrip(), f"Broken: {found}."]
-    if OF_A_PROOF.fullmatch(verdict.title) and verdict.sentence:
-        explained = f"{choices[0]} The proof needs: “{verdict.sentence}”"
-        if len(explained) <= LONGEST_WITH_PROOF:
-            choices.insert(0, explained)
-    return turning((said[0], fit(LONGEST_VIOLATION, *choices)), GENERAL, major=True, why=True)
+def tell_violation(verdict: Decided, said: Said, bare: str) -> TurningPoint:
+    """Tells what happened and why, without what the lab's red sentence says. `bare` only names the event."""
+    headline = bare if _repeats(said[0], verdict.found) else said[0]
+    why, *results = re.split(r"(?<=\.) ", said[1])
+    results = [result for result in results if not _has_only_values_of(result, verdict.found)]
+    reason = " ".join(sentence for sentence in [why, *results] if not _repeats(sentence, verdict.found))
+    return turning((headline, reason), GENERAL, major=True, why=True)
 
 
 def tell_goal(verdict: Decided, headline: str) -> TurningPoint:
     """A numbered title says nothing, so the goal's sentence takes its place."""
-    choices = [f"Goal reached: {_named([verdict.title])}."]
+    source = " of the proof" if OF_A_PROOF.fullmatch(verdict.title) else ""
+    choices = [f"Goal reached: “{verdict.title}”{source}."]
     if verdict.title[-1:].isdigit() and verdict.sentence:
         choices.insert(0, f"Goal reached: “{verdict.sentence}”")
     return turning(say(headline, tuple(choices)), GENERAL, why=True)
 
 
-def broken_endings(titles: list[str]) -> tuple[str, ...]:
-    """The ways in which a situation can name the broken properties, the longest first."""
-    count = "Several properties are broken." if titles[1:] else "A property is broken."
-    shorter = f"Broken: {_named(titles)}.", f"Broken: {_named(titles[-1:])} and more." if titles[1:] else count, count
-    return shorter if any(map(OF_A_PROOF.fullmatch, titles)) else (broken_words(titles), *shorter)
+def _repeats(sentence: str, other: str) -> bool:
+    """Whether the other sentence has all its words, or all of its several particulars."""
+    particulars = set(PARTICULARS.findall(plain_text(sentence)))
+    if len(particulars) > 1 and particulars <= set(PARTICULARS.findall(plain_text(other))):
+        return True
+    return _stems(sentence) <= _stems(other)
 
 
-def _named(titles: list[str]) -> str:
-    steps = [f"“{title}”" for title in titles if OF_A_PROOF.fullmatch(title)]
-    others = [f"“{title}”" for title in titles if not OF_A_PROOF.fullmatch(title)]
-    return listed([f"{listed(steps)} of the proof", *others] if steps else others)
+def _has_only_values_of(sentence: str, other: str) -> bool:
+    values = _stems(" ".join(re.findall("`(.*?)`", sentence)))
+    return bool(values) and values <= _stems(other)
+
+
+def _stems(sentence: str) -> set[str]:
+    words = re.findall(r"-?\w+", FILLERS.sub("", plain_text(sentence).lower()))
+    return {re.sub(r"\B(e?s|ed|er|e|ing)$", "", word) for word in words}

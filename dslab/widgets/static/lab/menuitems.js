@@ -152,6 +152,7 @@ function labItems(root, { arrangement, panels, fill, save }) {
       { name: "describe", label: "Describe", icon: "words", run: () => panels.open("description") },
       { name: "script", label: "Script", icon: "code", run: () => panels.open("script") },
       save && { name: "save", label: "Save as a page", icon: "download", run: save },
+      ...panels.chips.tools(),
       ...windowItems(fill),
       instructionsItem(root),
     ],

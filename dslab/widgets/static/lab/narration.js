@@ -2,6 +2,7 @@
 
 import { clockText, h, markup, plainText, setAttrs } from "../shared/format.js";
 import { runButton } from "../shared/kernel.js";
+import { violationsOf } from "../time/moments.js";
 import { createSpeaker } from "./shortcuts.js";
 import { wordsAt } from "./telling.js";
 /** @import { Context } from "../shared/context.js" */
@@ -72,16 +73,14 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     if (!store.guided) lastingTimer = win.setTimeout(() => speaker.say(situation.el.textContent), LASTING_MS);
   }
 
-  /**
-   * A turn that was listed before it became the heading is said again, if it has a reason.
-   * @param {Words} before
-   */
+  /** @param {Words} before */
   function sayNewTurns(before) {
     const heard = new Set([before.turn, ...(before.listed ?? [])].map((turn) => turn?.event));
-    if (shown.turn?.reason && shown.turn.event !== before.turn?.event) heard.delete(shown.turn.event);
-    const fresh = [shown.turn, ...(shown.listed ?? [])].filter((turn) => turn && !heard.has(turn.event));
-    for (const turn of fresh.sort((a, b) => a.event - b.event)) {
+    const fresh = [...(shown.listed ?? []), shown.turn].filter((turn) => turn && !heard.has(turn.event));
+    for (const turn of fresh) {
       speaker.tell(turn === shown.turn ? plainSentence() : plainText(turn.headline));
+      const failure = !store.asking && violationsOf(store.branch).find(({ event }) => event === turn.event);
+      if (failure) speaker.tell(`Broken: ${plainText(failure.text)}`);
     }
   }
 

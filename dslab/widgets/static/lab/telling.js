@@ -1,9 +1,7 @@
 // Chooses the words of a lab at the cursor: its story after play, and single events after a step or a seek.
 
-import { asSentence } from "../panels/chips.js";
 import { clockText, countText } from "../shared/format.js";
-import { violationsOf } from "../time/moments.js";
-import { LISTED, storyAt } from "../time/story.js";
+import { LISTED, isFailure, storyAt } from "../time/story.js";
 /** @import { Store, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
@@ -42,17 +40,19 @@ export function wordsAt(store, spec) {
 
   const passed = story.heading ? [...story.list, story.heading] : story.list;
   const turns = store.asking ? bareTurns(store, passed) : passed;
-  const tellsStory = store.telling && !standsAtMainMoment(store, story.heading);
+  const newest = turns.at(-1)?.event;
+  const outranksCaption = newest > saidAt || (newest === saidAt && isFailure(store.branch, newest));
+  const tellsStory = outranksCaption || (store.telling && !standsAtMainMoment(store, story.heading));
   const turn = store.telling?.turn ?? (tellsStory ? turns.at(-1) : null);
   const event = turn?.event ?? (tellsStory ? -1 : saidAt);
   const [headline, reason] = turn ? [turn.headline, reasonOfTurn(store, turn)] : eventSentence(store, spec, event);
-  const others = turns.filter((other) => limit || other.event !== event);
+  const others = turns.filter((other) => limit || other.event < event);
   const situation = deadEnd ? deadEnd.join(". ") : story.situation;
   return {
-    sentence: limit ?? [headline, presentedViolation(store, spec, event) ?? (reason === situation ? "" : reason)],
+    sentence: limit ?? [headline, reason === situation ? "" : reason],
     situation: store.asking ? "" : situation,
     turn,
-    listed: others.sort((a, b) => a.event - b.event).slice(-LISTED),
+    listed: others.slice(-LISTED),
   };
 }
 
@@ -63,7 +63,7 @@ export function wordsAt(store, spec) {
  */
 function reasonOfTurn({ trace, branch, telling }, { event, reason }) {
   const opensBranch = branch.parent && event >= branch.fork_event && trace.saidAt(event - 1) < branch.fork_event;
-  if (reason || !(telling.turn || opensBranch)) return reason;
+  if (reason || isFailure(branch, event) || !(telling?.turn || opensBranch)) return reason;
   return trace.says(event)?.[1] ?? "";
 }
 
@@ -74,8 +74,7 @@ function reasonOfTurn({ trace, branch, telling }, { event, reason }) {
  */
 function bareTurns({ trace, branch, locked }, turns) {
   if (locked) return [];
-  const broken = new Set(violationsOf(branch).map(({ event }) => event));
-  const facts = turns.filter(({ event }) => trace.says(event) && !broken.has(event));
+  const facts = turns.filter(({ event }) => trace.says(event) && !isFailure(branch, event));
   return facts.map((turn) => ({ ...turn, headline: trace.says(turn.event)[0], reason: "" }));
 }
 
@@ -115,18 +114,6 @@ function eventSentence(store, spec, event) {
 }
 
 /**
- * Explains a property that broke since this event, because presenter mode hides the bar that does.
- * @param {Store} store
- * @param {Record<string, any>} spec
- * @param {number} since
- */
-function presentedViolation({ presenting, asking, branch, cursor }, spec, since) {
-  if (!presenting || asking || spec.hide_properties || since < 0) return null;
-  const broken = violationsOf(branch).find(({ event }) => since <= event && event <= cursor.event);
-  return broken ? asSentence(broken.text) : null;
-}
-
-/**
  * Without a line for the situation, a dead end shares the head with the last event, at which play stops.
  * @param {Store} store
  * @param {Record<string, any>} spec
@@ -135,8 +122,7 @@ function presentedViolation({ presenting, asking, branch, cursor }, spec, since)
  */
 function sentenceWithoutStory(store, spec, event, deadEnd) {
   const [headline, reason] = eventSentence(store, spec, event);
-  const violation = presentedViolation(store, spec, event);
-  if (violation || !deadEnd) return [headline, violation ?? reason];
+  if (!deadEnd) return [headline, reason];
   const isFresh = event === store.cursor.event && store.cursor.time_us <= store.trace.endUs;
   return isFresh ? [headline, deadEnd.join(". ")] : deadEnd;
 }

@@ -1,16 +1,27 @@
 // The last turning points, which lead up to the heading. A click, or the arrow keys and Enter, go back to one.
 
 import { clockText, h, markup, plainText, setAttrs } from "../shared/format.js";
+import { violationsOf } from "../time/moments.js";
 /** @import { Context, Refresh, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
 /**
- * The list stands still while the reader aims at it, with the pointer or with keys.
+ * Whether a lab is where its cell opens it, before any failure. After a reload it may be anywhere.
+ * @param {Context["store"]} store
+ * @param {Context["spec"]} spec
+ */
+function standsAtOpening({ branch, cursor, asking }, spec) {
+  const hasFailed = !asking && violationsOf(branch).some(({ event }) => event <= cursor.event);
+  return cursor.time_us === (spec.start_us ?? 0) && !branch.parent && !spec.failure && !hasFailed;
+}
+
+/**
+ * The list stands still while the reader aims at it, with the pointer or with keys, as long as its rows are past.
  * @param {Context} ctx
  * @param {import("./narration.js").Narration} narration
  * @param {Refresh} refresh
  */
-export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
+export function createTurnList({ doc, store, spec, uid, seek }, narration, refresh) {
   const id = uid("turn");
   const list = h(doc, "div", {
     onkeydown: onKey,
@@ -26,9 +37,8 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   let latest = shown;
   let drawn = "";
   let active = 0;
-  let goingBack = false;
   let wasPlaying = false;
-  let hasMoved = false; // a lab opens with few words and controls, so the list waits for the first move
+  let hasBegun = false; // a lab opens with few words and controls, so the list waits until there is news
 
   /** @param {"pointer" | "keys"} aim */
   function release(aim) {
@@ -46,10 +56,7 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   /** @param {number} place */
   function choose(place) {
     const turn = shown[place];
-    activate(place);
-    goingBack = true;
     seek({ event: turn.event });
-    goingBack = false;
     store.telling = { cursor: store.cursor, turn };
     refresh("selection");
     narration.saySentence();
@@ -73,14 +80,15 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
    */
   function turnRow({ event, headline }, place) {
     const title = `Go back to: ${plainText(headline)}`;
-    const attrs = { role: "option", id: `${id}-${event}`, title, onclick: () => choose(place) };
+    // The second half of a double click would meet another row.
+    const attrs = { role: "option", id: `${id}-${event}`, title, onclick: ({ detail }) => detail > 1 || choose(place) };
     const time = h(doc, "time", {}, clockText(store.trace.time(event)));
     return h(doc, "div", attrs, time, " ", markup(doc, headline));
   }
 
   function draw() {
     const wanted = JSON.stringify(latest.map((turn) => [turn, store.trace.time(turn.event)]));
-    if ((aims.size && shown.length) || wanted === drawn) return;
+    if ((aims.size && shown.at(-1)?.event < store.cursor.event) || wanted === drawn) return;
     drawn = wanted;
     shown = latest;
     list.replaceChildren(...shown.map(turnRow));
@@ -99,11 +107,12 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
    */
   function update(turns, why) {
     const startsPlaying = store.playing && !wasPlaying;
-    const movedElsewhere = !goingBack && !store.telling && (why === "seek" || why === "branch");
+    const movedElsewhere = !store.telling && (why === "seek" || why === "branch");
     if (startsPlaying || movedElsewhere) aims.clear();
     wasPlaying = Boolean(store.playing);
-    hasMoved ||= why === "play" || why === "seek";
-    latest = hasMoved && turns ? turns : [];
+    hasBegun ||= why === "play" || why === "seek" || !standsAtOpening(store, spec);
+    el.classList.toggle("has-begun", hasBegun);
+    latest = hasBegun && turns ? turns : [];
     // A run that grows long is without its story for a moment, and keeps the room for it.
     if (!store.branch.pending) el.toggleAttribute("hidden", !turns || store.locked);
     draw();

@@ -1,11 +1,11 @@
-// Properties: a red banner for the first that is broken, a view that lists the others, and the bar that explains one.
+// Properties: a red sentence on what went wrong, a view that lists them all, and the bar that explains a chosen one.
 import { clockText, h, icon, markup, plainText } from "../shared/format.js";
 import { chipFace, chipIcon } from "./chipface.js";
 import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** A violation's text is written to follow a colon. Its first word may be a name, such as n1, which keeps its case. */
-export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
+export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both|page|delivery) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
 
 const CHIP_SENTENCES = {
   held: "This holds so far", unknown: "This cannot be judged", waiting: "This has not happened yet",
@@ -54,7 +54,6 @@ export function createChips(ctx) {
   const bar = h(doc, "div", { class: "ds-bar-violation", role: "group", "aria-label": "About this property", hidden: true });
   const seen = new Map();        // for each branch, the furthest time and event
   const minimiser = createMinimiser(ctx, bar, draw);
-  let explained = "";            // the violation whose explanation has been closed
   let shown = "";
   let openingActions = null;
   const listed = () => (spec.hide_properties || store.asking ? [] : spec.properties ?? []);
@@ -72,12 +71,13 @@ export function createChips(ctx) {
     });
   }
 
-  function chip({ property, verdict, status }, looks = "") {
+  function chip({ property, verdict, status }, isBanner = false) {
+    const when = status === "violated" || status === "reached" ? ` at ${clockText(verdict.time_us)} s` : "";
     return h(doc, "button", {
-      class: `dslab-chip ds-chip is-${status} ${looks}`, type: "button", "data-property": property.name, "data-status": STATUS_NAMES[status],
+      class: `dslab-chip ds-chip is-${status} ${isBanner ? "ds-banner" : ""}`, type: "button", "data-property": property.name, "data-status": STATUS_NAMES[status],
       title: `The property “${property.title}”`,
       "data-mark": markOfStatus(status), "aria-pressed": String(chosen() === property.name), onclick: () => activate(property.name),
-    }, chipFace(doc, status === "reached" ? "past" : status, property.title, status === "violated" || status === "reached" ? ` at ${clockText(verdict.time_us)} s` : ""));
+    }, isBanner ? failureFace(doc, verdict, failureTime(verdict, store.cursor)) : chipFace(doc, status === "reached" ? "past" : status, property.title, when));
   }
 
   function banner(first, items) {
@@ -86,7 +86,7 @@ export function createChips(ctx) {
     return [
       failsOnlyCheck(ctx, items) && failureChip(doc, spec.failure),
       breaksUs !== null && h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, `Breaks at ${clockText(breaksUs)} s.`), " Press play.")),
-      first && chip(first, "ds-banner"),
+      first && chip(first, true),
       others > 0 && h(doc, "button", {
         class: "ds-chip ds-banner ds-chip-broken", type: "button", "data-control": "broken", "aria-label": `${others} more broken: show all properties`, onclick: () => ctx.showTab("properties"),
       }, `${others} more`),
@@ -108,7 +108,6 @@ export function createChips(ctx) {
     return times.length ? Math.min(...times) : null;
   }
 
-  const isAhead = (verdict) => verdict?.time_us > store.cursor.time_us;
   const chosen = () => (store.selection?.kind === "property" ? store.selection.id : null);
 
   function activate(name) {
@@ -122,13 +121,11 @@ export function createChips(ctx) {
     } else ctx.say(`${property.sentence} ${statusSentence(property, status, verdict)}.`);
   }
 
-  const violationKey = (item) => item && `${store.round} ${store.branch.id} ${item.property.name} ${item.verdict.event}`;
-
   function draw() {
     const items = statuses();
-    const [first] = items.filter((item) => item.status === "violated").sort((a, b) => a.verdict.event - b.verdict.event);
-    const subject = items.find((item) => item.property.name === chosen()) ?? (violationKey(first) === explained ? undefined : first);
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), isAhead(subject?.verdict), items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const first = toldFailure(items, store.cursor, chosen());
+    const subject = items.find((item) => item.property.name === chosen());
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);
@@ -136,32 +133,45 @@ export function createChips(ctx) {
     const { property, control } = places.some((place) => place.contains(focused)) ? focused.dataset : /** @type {DOMStringMap} */ ({});
     el.replaceChildren(...banner(first, items));
     list.replaceChildren(...listing(first, items));
-    drawBar(subject, subject === first);
+    drawBar(subject, first);
     const buttons = places.flatMap((place) => [...place.querySelectorAll("button")]);
     if (property || control) buttons.find(({ dataset }) => dataset.property === property && dataset.control === control)?.focus();
   }
 
-  function drawBar(item, hasBanner) {
-    bar.hidden = !item;
-    bar.classList.toggle("is-chosen", Boolean(chosen()));
-    if (!item) return;
-    const closer = h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: () => putAway(item) }, icon(doc, "cross"));
-    const { property, verdict, status } = item;
-    if (status !== "violated") {
-      bar.replaceChildren(h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(property, status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`), closer);
-      return;
-    }
-    bar.replaceChildren(
-      h(doc, "p", {}, !hasBanner && `Broken property: “${property.title}”. `, isAhead(verdict) && `Later, at ${clockText(verdict.time_us)} s: `,
-        h(doc, "b", {}, markup(doc, asSentence(verdict.text))), " ", expectedWords(doc, verdict)),
-      verdict.assumption ? h(doc, "p", { class: "ds-assumption" }, markup(doc, verdict.assumption)) : "",
-      h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-control": "violation", onclick: () => activate(property.name) }, `Go to ${clockText(verdict.time_us)} s`),
-      h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-control": "causal", "aria-pressed": String(Boolean(store.causalOnly)), onclick: toggleCausal }, "Causal past only"),
-      ...minimiser.controls(property.name), closer);
+  /** Only a failed check opens the bar by itself, for its tools. */
+  function drawBar(subject, failure) {
+    const report = failure ? minimiser.report() : [];
+    const isDebugged = spec.failure && failure && (!subject || subject === failure);
+    const asked = subject ?? (report.length ? failure : null);
+    const { assumption, excused } = (isDebugged ? failure : subject)?.verdict ?? {};
+    bar.replaceChildren(...[
+      subject && aboutProperty(doc, subject),
+      assumption && (isDebugged || subject === failure) && h(doc, "p", { class: "ds-assumption" }, markup(doc, assumption), isDebugged && excused && " So the code need not be wrong."),
+      ...(isDebugged && !minimiser.job()?.running ? tools().map((tool) => toolButton(ctx, tool)) : []),
+      ...report,
+      asked && h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: () => putAway(asked) }, icon(doc, "cross")),
+    ].filter(Boolean));
+    bar.hidden = !bar.firstChild;
+    bar.classList.toggle("is-chosen", Boolean(asked));
+  }
+
+  /**
+   * The tools for debugging the failure of the banner; none without one.
+   * @returns {import("../lab/menu.js").MenuItem[]}
+   */
+  function tools() {
+    const failure = toldFailure(statuses(), store.cursor, chosen());
+    if (!failure) return [];
+    const { property: { name }, verdict: { event } } = failure;
+    return [
+      { name: "violation", label: "Go to the failure", run: () => ctx.seek({ event }) },
+      { name: "causal", label: "Causal past only", checked: Boolean(store.causalOnly), run: () => toggleCausal(name) },
+      minimiser.item(name),
+    ];
   }
 
   function putAway(item) {
-    if (item.status === "violated") explained = violationKey(item);
+    minimiser.forget();
     ctx.select(null);
     [...el.children, ...list.children].find((each) => each.getAttribute("data-property") === item.property.name)?.focus();
   }
@@ -173,19 +183,54 @@ export function createChips(ctx) {
     return Boolean(button);
   }
 
-  function toggleCausal() {
+  function toggleCausal(name) {
     store.causalOnly = !store.causalOnly;
-    const name = chosen() ?? statuses().find((item) => item.status === "violated").property.name;
     ctx.select({ kind: "property", id: name });
-    draw();
-    bar.querySelector("[aria-pressed]").focus();
+    if (store.causalOnly) ctx.showTab("spacetime");
   }
 
   const view = { el: list, update() {}, idle: () => !listed().length, focus: () => list.querySelector("button")?.focus() };
-  return { el, bar, view, update: draw, focusBanner };
+  return { el, bar, view, update: draw, focusBanner, tools };
 }
 
 const STATUS_NAMES = { held: "held", reached: "reached", violated: "violated", unknown: "not evaluable", waiting: "not yet", pending: "not judged yet" };
+
+/** A failure's sentence is in the present tense, so it bears its time unless the picture shows that event. */
+function failureTime({ event, time_us }, cursor) {
+  if (event === cursor.event) return "";
+  if (event < cursor.event && time_us === cursor.time_us) return "Just before: ";
+  return `${event > cursor.event ? "Later, at" : "At"} ${clockText(time_us)} s: `;
+}
+
+/** The failure that the banner tells: the chosen one, the latest up to the cursor, or the next that the reader has seen. */
+function toldFailure(items, cursor, chosenName) {
+  const broken = items.filter(({ status }) => status === "violated").sort((a, b) => a.verdict.event - b.verdict.event);
+  const latest = broken.findLast(({ verdict }) => verdict.event <= cursor.event) ?? broken[0];
+  return broken.find(({ property }) => property.name === chosenName) ?? broken.find(({ verdict }) => verdict.event === latest.verdict.event);
+}
+
+function failureFace(doc, { text }, when) {
+  return [h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), h(doc, "span", { class: "ds-vh" }, "Broken: "),
+    h(doc, "span", { class: "ds-failure" }, when && h(doc, "time", {}, when), markup(doc, asSentence(text)))];
+}
+
+/** What a property asks for. What broke it is in the banner. */
+function aboutProperty(doc, { property, verdict, status }) {
+  if (status === "violated") return h(doc, "p", {}, h(doc, "b", {}, `This breaks “${property.title}”. `), property.sentence && `It says: “${property.sentence}” `, expectedWords(doc, verdict));
+  return h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(property, status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`);
+}
+
+/**
+ * @param {Context} ctx
+ * @param {import("../lab/menu.js").MenuItem} tool
+ */
+function toolButton({ doc, notice }, { name, label, run, checked, disabled }) {
+  const refusal = disabled && `${label} unavailable: ${disabled}`;
+  return h(doc, "button", {
+    class: "ds-btn ds-lab ds-out", type: "button", "data-control": name, "aria-pressed": checked?.toString(),
+    "aria-disabled": refusal && "true", "aria-label": refusal, title: disabled, onclick: () => (refusal ? notice(`${refusal}.`) : run()),
+  }, label);
+}
 
 function expectedWords(doc, { expected, found }) {
   if (!expected && !found) return [];

@@ -1,4 +1,4 @@
-// Making a failing run smaller, from the bar of a violated property.
+// Making a failing run smaller.
 import { countText, h } from "../shared/format.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -13,19 +13,21 @@ export function createMinimiser(ctx, bar, draw) {
 
   function focusButton() {
     /** @type {HTMLElement} */
-    const button = bar.querySelector("[data-control=minimise]");
+    const button = bar.querySelector("[data-control=minimise]") ?? bar.parentElement.querySelector("button");
     button?.focus();
   }
 
-  // The button, or how far it is and a way to stop it, or what came of it.
-  function minimising(name) {
-    const button = (text, onclick, why) => h(doc, "button", {
-      class: "ds-btn ds-lab ds-out", type: "button", "data-control": "minimise", "aria-disabled": why ? "true" : null, "aria-label": why ? `${text} unavailable: ${why}` : null, title: why, onclick,
-    }, text);
-    if (job?.running) return [h(doc, "span", { class: "ds-quiet", "data-progress": job.left ?? "" }, jobWords()), button("Stop", stopJob)];
-    const why = ctx.noKernel ?? (store.asking ? "the prediction comes first" : null);
-    return [button("Minimise", () => (why ? ctx.notice(`Minimise unavailable: ${why}.`) : minimise(name)), why),
-      ...(job?.text && job.branch === store.branch.id ? outcome(job) : [])];
+  /** @returns {import("../lab/menu.js").MenuItem} */
+  function item(name) {
+    const disabled = ctx.noKernel ?? (job?.running ? "it is running" : null);
+    return { name: "minimise", label: "Minimise", disabled, run: () => minimise(name) };
+  }
+
+  // How far it is and a way to stop it, or what came of it.
+  function report() {
+    if (!job?.running) return job?.text && job.branch === store.branch.id ? outcome(job) : [];
+    return [h(doc, "span", { class: "ds-quiet", "data-progress": job.left ?? "" }, jobWords()),
+      h(doc, "button", { class: "ds-btn ds-lab ds-out", type: "button", "data-control": "minimise", onclick: stopJob }, "Stop")];
   }
 
   // The sizes; and a smaller system as a cell of its own, because a branch cannot have other nodes.
@@ -71,5 +73,5 @@ export function createMinimiser(ctx, bar, draw) {
     focusButton();
   }
 
-  return { controls: minimising, job: () => job };
+  return { item, report, job: () => job, forget: () => { if (!job?.running) job = null; } };
 }

@@ -1,13 +1,12 @@
 // Follows a reader through a story while it plays: what is in sight, and how long play must wait until it is read.
 //
-// A turn enters the list when it happens, unless that would push out an unread one. The heading goes through the turns
-// that need it, in order. So turns of one instant are listed at once, and then explained one after the other.
+// Turns are told in order, and the newest is the heading. Play slows down so that a turn happens only when there is room
+// for it. Turns that are too close for that are told one after the other.
 
-import { plainMsAt } from "./pace.js";
 import {
   LISTED,
-  SHORTEST_READING_MS,
   headingMs,
+  isFailure,
   isLastingSituation,
   needsHeading,
   readingMs,
@@ -17,6 +16,7 @@ import {
   turnsUntil,
 } from "./story.js";
 /** @import { Store } from "../shared/context.js" */
+/** @import { Turn } from "./story.js" */
 
 /** @typedef {{us: number, ms: number}} Wait play should take at least `ms` to reach the simulated time `us` */
 
@@ -26,6 +26,18 @@ const LATEST_HEADING_US = 10_000; // how far the picture may run ahead of a turn
 const LONGEST_BACKLOG = 8; // of more turns than this, the oldest are left unread
 const SPARE_MS = 50; // a sentence appears and goes only with a frame
 const LASTING_SHARE = 0.4; // play waits for a situation that lasts this share of its reading time anyway
+
+/**
+ * Whether an event changes an attribute that an earlier event has changed.
+ * @param {Store["trace"]} trace
+ * @param {number} event
+ * @param {number} earlier
+ */
+function overwrites(trace, event, earlier) {
+  if (trace.node(event) !== trace.node(earlier)) return false;
+  const names = trace.statePatch(earlier).map(([name]) => name);
+  return trace.statePatch(event).some(([name]) => name[0] !== "@" && names.includes(name));
+}
 
 /**
  * Begins with what is in sight at the cursor, which counts as read. It keeps `store.sight` up to date.
@@ -39,65 +51,55 @@ export function createReading(store, readEvent = store.cursor.event) {
   const happened = () => turnsUntil(story(), store.cursor.event);
   const headlinesReadAt = new Map();
   const situationsRead = new Set();
-  let { told, heading, showsSituation } = sightAt(store);
+  let { told, showsSituation } = sightAt(store);
   let situation = situationIndex(story(), store.cursor.event);
   let [now, headingReadAt, situationReadAt] = [0, 0, 0];
+  let actTold = null; // an act's first effect comes at once, so its heading does not hold up the next
   if (turnsUntil(story(), readEvent) < told) {
-    told = turnsUntil(story(), readEvent);
-    showHeading(told);
+    actTold = told;
+    show(told - 1);
   }
   if (story().situations[situation]?.[0] > readEvent) situation = -1;
 
-  /** The next few turns after the heading that need it, as indices below `end`. */
-  function comingHeadings(end = story().turns.length) {
-    const turns = story().turns.slice(heading + 1, Math.min(end, told + LONGEST_BACKLOG));
-    return turns.flatMap((turn, i) => (needsHeading(turn) ? [heading + 1 + i] : []));
+  /** @param {Turn} turn */
+  function stayMs(turn) {
+    return needsHeading(turn) ? SPARE_MS + headingMs(store, turn) : 0;
   }
 
   /**
-   * How long it takes until the heading is free for a turn.
+   * How long it takes until the headings before a turn are read, and the line that it pushes out of the list.
    * @param {number} index
    */
-  function headingWaitMs(index) {
-    const before = comingHeadings(index).map((i) => headingMs(store, story().turns[i]));
-    return before.reduce((sum, ms) => sum + ms, Math.max(0, headingReadAt - now));
-  }
-
-  /**
-   * How long it takes until the headline that a turn pushes out of the list is read.
-   * @param {number} index
-   */
-  function listWaitMs(index) {
-    const pushedOut = index - LISTED - (heading >= index - LISTED ? 1 : 0);
-    return (headlinesReadAt.get(pushedOut) ?? 0) - now;
+  function waitMs(index) {
+    const before = story().turns.slice(told, Math.min(index, told + LONGEST_BACKLOG));
+    const headingsMs = before.reduce((sum, turn) => sum + stayMs(turn), Math.max(0, headingReadAt - now));
+    return Math.max(headingsMs, (headlinesReadAt.get(index - LISTED - 1) ?? 0) - now);
   }
 
   /** @param {number} index */
-  function showHeading(index) {
+  function show(index) {
     const turn = story().turns[index];
-    heading = index;
-    headingReadAt = now + SPARE_MS + (needsHeading(turn) ? headingMs(store, turn) : SHORTEST_READING_MS);
+    headlinesReadAt.set(index, now + SPARE_MS + readingMs(turn.headline));
+    headingReadAt = now + stayMs(turn);
+    told = index + 1;
   }
 
-  function moveList() {
+  function moveTurns() {
     const count = happened();
-    for (told = Math.max(told, count - LONGEST_BACKLOG); told < count && listWaitMs(told) <= 0; told++) {
-      headlinesReadAt.set(told, now + SPARE_MS + readingMs(story().turns[told].headline));
+    told = Math.max(told, count - LONGEST_BACKLOG);
+    while (told < count && (told === actTold || waitMs(told) <= 0)) show(told);
+  }
+
+  /** The first turn's event that must wait, since it is a failure or overwrites what an unread sentence tells. */
+  function earlyEvent() {
+    for (let index = told, count = happened(); index < count; index++) {
+      if (index === actTold || waitMs(index) <= 0) continue;
+      const { event } = story().turns[index];
+      const unread = story().turns.slice(Math.max(0, told - 1, index - LONGEST_BACKLOG), index);
+      const outdates = unread.some((turn) => needsHeading(turn) && overwrites(store.trace, event, turn.event));
+      if (outdates || isFailure(store.branch, event)) return event;
     }
-  }
-
-  /** Whether a minor turn can be the heading for a while, without holding up one that needs it. */
-  function hasRoomForMinor() {
-    const [next] = comingHeadings();
-    if (store.asking || next === undefined || heading < 0) return true;
-    return plainMsAt(store.trace, turnUs(next)) - plainMsAt(store.trace, store.cursor.time_us) >= SHORTEST_READING_MS;
-  }
-
-  function moveHeading() {
-    if (now < headingReadAt || heading === told - 1) return;
-    const waiting = comingHeadings(told).slice(-LONGEST_BACKLOG);
-    if (waiting.length) showHeading(waiting.find((index) => story().turns[index].reason) ?? waiting.at(-1));
-    else if (hasRoomForMinor()) showHeading(told - 1);
+    return undefined;
   }
 
   /**
@@ -109,8 +111,8 @@ export function createReading(store, readEvent = store.cursor.event) {
     const end = story().situations[situation + 1]?.[0];
     if (end === undefined) return true;
     if (store.trace.time(end) - store.cursor.time_us < 2 * CRAWL_SPEED * ms * 1000) return false;
-    const last = comingHeadings(turnsUntil(story(), end)).at(-1);
-    const lingersMs = last === undefined ? 0 : headingWaitMs(last);
+    const last = turnsUntil(story(), end) - 1;
+    const lingersMs = last < told ? 0 : waitMs(last);
     if (situationsRead.has(text)) return lingersMs >= ms || isLastingSituation(store, situation);
     return Math.max(situationLastsMs(store, situation), lingersMs) >= LASTING_SHARE * ms;
   }
@@ -120,23 +122,22 @@ export function createReading(store, readEvent = store.cursor.event) {
     if (index === situation) return;
     situation = index;
     const text = story().situations[index]?.[1];
-    showsSituation = Boolean(text) && situationLasts(text);
+    showsSituation = Boolean(text) && !isFailure(store.branch, story().situations[index][0]) && situationLasts(text);
     if (showsSituation) situationsRead.add(text);
     situationReadAt = showsSituation ? now + SPARE_MS + readingMs(text) : 0;
   }
 
   /**
-   * Lets real time pass, and catches up with the cursor. Returns whether the heading or the list has changed.
+   * Lets real time pass, and catches up with the cursor. Returns whether another turn is the heading.
    * @param {number} ms
    */
   function pass(ms) {
     const before = store.sight;
     now += ms;
-    moveList();
-    moveHeading();
+    moveTurns();
     moveSituation();
-    store.sight = { cursor: store.cursor, told, heading, showsSituation };
-    return told !== before?.told || heading !== before.heading;
+    store.sight = { cursor: store.cursor, told, showsSituation };
+    return told !== before?.told;
   }
 
   /**
@@ -148,11 +149,9 @@ export function createReading(store, readEvent = store.cursor.event) {
     const known = store.asking ? count : story().turns.length;
     /** @param {number} index */
     const dueUs = (index) => turnUs(index) + (index < count ? LATEST_HEADING_US : 0);
-    const headings = comingHeadings(known);
-    const next = [headings[0], headings.find((index) => index >= count)].filter((index) => index !== undefined);
-    const found = next.map((index) => ({ us: dueUs(index), ms: headingWaitMs(index) }));
-    for (let index = told; index < Math.min(known, told + LISTED); index++) {
-      found.push({ us: dueUs(index), ms: listWaitMs(index) });
+    const found = [];
+    for (let index = told; index < Math.min(known, count + 1); index++) {
+      found.push({ us: dueUs(index), ms: waitMs(index) });
     }
     const end = story().situations[situation + 1];
     if (end) found.push({ us: store.trace.time(end[0]), ms: situationReadAt - now });
@@ -160,5 +159,5 @@ export function createReading(store, readEvent = store.cursor.event) {
   }
 
   pass(0);
-  return { pass, waits, isBehind: () => told < happened() || comingHeadings(told).length > 0 };
+  return { pass, waits, earlyEvent, isBehind: () => told < happened() };
 }

@@ -1,6 +1,7 @@
 // Which sentences of a run's story are in sight at the cursor, and how long they take to read.
 
 import { plainText } from "../shared/format.js";
+import { violationsOf } from "./moments.js";
 import { leadingCount, plainMsAt } from "./pace.js";
 /** @import { Store } from "../shared/context.js" */
 
@@ -9,8 +10,7 @@ import { leadingCount, plainMsAt } from "./pace.js";
 /**
  * @typedef {object} Sight how far the story has been told at a cursor
  * @property {Store["cursor"]} cursor
- * @property {number} told how many turns have been shown
- * @property {number} heading the index of a turn, or -1
+ * @property {number} told how many turns have been shown; the last of them is the heading
  * @property {boolean} showsSituation whether the situation lasts long enough to be shown during play
  */
 
@@ -42,6 +42,13 @@ export function headingMs({ asking, trace }, { event, headline, reason }) {
  * @param {Turn} turn
  */
 export const needsHeading = ({ major, reason }) => major || reason !== "";
+
+/**
+ * Whether an event breaks a property.
+ * @param {Store["branch"]} branch
+ * @param {number} [event]
+ */
+export const isFailure = (branch, event) => violationsOf(branch).some((verdict) => verdict.event === event);
 
 /**
  * How many turns have happened up to an event, and with it.
@@ -79,29 +86,6 @@ export function isLastingSituation(store, index) {
 }
 
 /**
- * The latest turn, unless it is minor and comes just after one that needs the heading.
- * @param {Store} store
- * @param {number} told
- */
-function headingIndex(store, told) {
-  const {
-    branch: {
-      story: { turns },
-    },
-    trace,
-    cursor,
-  } = store;
-  /** @param {Turn} turn */
-  const ageMs = (turn) => (cursor.time_us - trace.time(turn.event)) / store.speed / 1000;
-  const latest = told - 1;
-  if (latest < 0 || (turns[latest].event === cursor.event && ageMs(turns[latest]) === 0)) return latest;
-  for (let i = latest; i >= Math.max(0, latest - LISTED); i--) {
-    if (needsHeading(turns[i])) return ageMs(turns[i]) < headingMs(store, turns[i]) ? i : latest;
-  }
-  return latest;
-}
-
-/**
  * What play has left in sight, if it has brought the cursor here (see reading.js). Otherwise the cursor alone decides.
  * @param {Store} store
  * @returns {Sight}
@@ -116,11 +100,11 @@ export function sightAt(store) {
   const isHere = sight && ["branch", "event", "time_us"].every((name) => sight.cursor[name] === cursor[name]);
   if (isHere && sight.told <= told) return sight;
   const showsSituation = !store.playing || isLastingSituation(store, situationIndex(story, cursor.event));
-  return { cursor, told, heading: headingIndex(store, told), showsSituation };
+  return { cursor, told, showsSituation };
 }
 
 /**
- * The story at the cursor, or null if the run has none. The list is oldest first, and without the heading.
+ * The story at the cursor, or null if the run has none. The list is oldest first, and the heading follows it.
  * @param {Store} store
  * @returns {{heading: Turn | null, list: Turn[], situation: string} | null}
  */
@@ -128,12 +112,15 @@ export function storyAt(store) {
   const { story } = store.branch;
   if (!story) return null;
   const sight = sightAt(store);
-  const heading = story.turns[sight.heading] ?? null;
   const recent = story.turns.slice(Math.max(0, sight.told - LISTED - 1), sight.told);
-  const situation = story.situations[situationIndex(story, store.cursor.event)]?.[1] ?? "";
+  const [since, situation = ""] = story.situations[situationIndex(story, store.cursor.event)] ?? [];
+  const heading = recent.at(-1) ?? null;
+  // The red sentence says how things stand at a failure.
+  const isToldInRed = violationsOf(store.branch).some(({ event }) => since <= event && event <= store.cursor.event);
+  const showsSituation = !isToldInRed && (!store.playing || sight.showsSituation);
   return {
     heading,
-    list: recent.filter((turn) => turn !== heading).slice(-LISTED),
-    situation: store.asking || (store.playing && !sight.showsSituation) ? "" : situation,
+    list: recent.slice(0, -1),
+    situation: showsSituation && !store.asking ? situation : "",
   };
 }

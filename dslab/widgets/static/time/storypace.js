@@ -152,6 +152,8 @@ export function createStoryPace(store) {
     speedFor,
     /** Tells the story up to the cursor after a frame. Returns whether other turns are in sight now. */
     tell: (frameMs) => reading.pass(frameMs),
+    /** The first event up to the cursor that has to wait for the reader, or undefined. */
+    earlyEvent: () => reading.earlyEvent(),
     /** Whether a turn that has happened still waits to be shown. */
     isBehind: () => reading.isBehind(),
   };

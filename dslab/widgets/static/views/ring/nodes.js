@@ -2,6 +2,7 @@
 
 import { listText, s, setAttrs } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
+import { blamedNodes } from "../../stage/nodes.js";
 import { tintOfNode } from "../../stage/sides.js";
 import { keyText, ownerIndex } from "./data.js";
 import { placeOf, ringAt, serverPlace, trayPlace } from "./layout.js";
@@ -35,7 +36,8 @@ export function createRingNodes(ctx, handlers, redraw) {
     const { room, many } = scene;
     ({ model, tray } = scene);
     if (!many && model.rest.includes(roving) && !tray.includes(roving)) roving = ringOrder()[0] ?? roving;
-    const wanted = wantedRingMarks(scene, roving);
+    const blamed = blamedNodes(store, scene.frame.event);
+    const wanted = wantedRingMarks(scene, roving, blamed);
     const path = new Set(scene.path);
     const several = severalTokens(model);
     for (const [key, item] of drawnNodes) {
@@ -53,12 +55,13 @@ export function createRingNodes(ctx, handlers, redraw) {
       const tint = state === "gone" ? 0 : tintOfNode(scene.planned ?? (many ? scene.sides : []), id);
       const paused = first && scene.frame.nodes.get(id).status === "paused";
       const drawn = drawnNodes.get(key) ?? makeNode(key, id, first);
-      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${tint} ${paused} ${pendingId === id}`;
+      const text = `${look} ${state} ${chosen} ${point.x} ${point.y} ${r} ${tint} ${paused} ${pendingId === id} ${blamed.includes(id)}`;
       if (drawn.look !== text) {
         drawn.look = text;
         drawn.g.setAttribute("transform", `translate(${fix(point.x)} ${fix(point.y)})`);
         drawn.g.replaceChildren(...[
           tint > 0 && s(doc, "circle", { r: fix(disc ? r + 6 : 2 * r + 1), class: `ds-ring-patch ds-tint-${tint}` }),
+          blamed.includes(id) && s(doc, "circle", { r: fix(r + 5), class: "ds-blame", "data-mark": "blamed" }),
           s(doc, "circle", { r: fix(Math.max(9, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
           ...(disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), paused && pausedBadge(doc, r),
         ].filter(Boolean));
@@ -124,10 +127,10 @@ export function createRingNodes(ctx, handlers, redraw) {
 }
 
 /**
- * Each mark is an element; where they are many, only those of the path and the one that has the keyboard.
+ * Each mark is an element; where they are many, only those of the path, the blamed and the one that has the keyboard.
  * @param {RingScene} scene
  */
-function wantedRingMarks(scene, roving) {
+function wantedRingMarks(scene, roving, blamed) {
   const { model, room, many } = scene;
   const wanted = new Map();
   const add = (id, i, part, state, where) => wanted.set(`${id} ${i}`, { id, part, state, where });
@@ -135,7 +138,7 @@ function wantedRingMarks(scene, roving) {
   const focus = scene.focus ?? roving;
   const seen = new Map();
   for (const { id, position, state } of model.marks) {
-    if (many && !path.has(id) && id !== focus && id !== roving) continue;
+    if (many && !path.has(id) && !blamed.includes(id) && id !== focus && id !== roving) continue;
     const i = seen.get(id) ?? 0;
     seen.set(id, i + 1);
     add(id, i, position / model.size, state, null);
