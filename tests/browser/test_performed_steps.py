@@ -34,3 +34,15 @@ def test_without_instructions_play_stops_where_the_property_breaks(page):
     choose_item(page, "Hide the instructions")
     with pytest.raises(AssertionError, match="at 350 ms, play is over"):
         student.perform(0, DROP_REPLY)
+
+
+def test_the_time_line_keeps_its_length_while_it_is_dragged_back_from_the_end(page):
+    Student(page, "vector-break").perform(0, "play")
+    track, replay = page.get_by_role("slider", name="Time", exact=True), page.get_by_role("button", name="Replay")
+    assert replay.is_visible()
+    before = track.bounding_box()
+    track.hover()
+    page.mouse.down()
+    assert track.bounding_box() == before
+    page.mouse.up()
+    assert replay.is_hidden()

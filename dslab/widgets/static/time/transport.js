@@ -8,6 +8,7 @@ export const SPEEDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 
 const LONGEST_FRAME_MS = 100;
 const REDUCED_STEP_MS = 1000;
 const ROW_MOVES = ["stepback", "play", "step", "next"];
+const DRAG_ENDS = ["pointerup", "pointercancel"];
 const CLIENT_KINDS = new Set(["invoke", "complete"]);
 
 /** Position of a speed on the log scale: the nearest stop. */
@@ -121,7 +122,22 @@ export function createTransport(ctx, { go, reason, timeline, atEnd }) {
   const bar = h(doc, "div", { class: "ds-bar", role: "toolbar", "aria-label": "Time controls" }, moves);
   const end = h(doc, "div", { class: "ds-bar ds-bar-end" }, extra, speed.el, changes);
   const el = h(doc, "div", { class: "ds-transport" }, bar, timeline, replay, end);
+  let isDragging = false;
   rovingToolbar(bar);
+  timeline.addEventListener("pointerdown", startDrag, { capture: true });
+
+  /** Replay takes its room from the timeline. If it came or went during a drag, time would jump under the pointer. */
+  function startDrag(event) {
+    if (event.button !== 0) return;
+    isDragging = true;
+    for (const type of DRAG_ENDS) doc.defaultView.addEventListener(type, endDrag, { capture: true });
+  }
+
+  function endDrag() {
+    isDragging = false;
+    for (const type of DRAG_ENDS) doc.defaultView.removeEventListener(type, endDrag, { capture: true });
+    update();
+  }
 
   function press(name) {
     const why = reason(name);
@@ -146,7 +162,7 @@ export function createTransport(ctx, { go, reason, timeline, atEnd }) {
       });
     }
     if (extra) extra.hidden = Boolean(ctx.noKernel);
-    replay.hidden = Boolean(store.guided) || !atEnd();
+    if (!isDragging) replay.hidden = Boolean(store.guided) || !atEnd();
     speed.update();
   }
 
