@@ -34,7 +34,7 @@ def announce(
     number = cause.get("message")
     known = isinstance(number, int) and 0 <= number < len(reading.messages)
     words["message"] = short_name(reading.messages[number]) if known else "a message"  # type: ignore[index]
-    did = f"You {VERB_TABLE[cause['do']].did.format(**words)} at {cause['at'] / 1000:.3f} s."
+    did = f"You {VERB_TABLE[cause['do']].did.format(**words)}."
     reason = fit(
         REASON,
         f"{did} Branch {parent} keeps the other future.",

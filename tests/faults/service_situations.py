@@ -101,8 +101,8 @@ CLAIMS = {
         serves(t, a) and t.delivers(a, b) and t.get(b, "role") == "backup"
     ),
     rf"(\w+) is the primary while {FAULT}(?:, but lacks (\w+)'s order (.*))?\.": serves_alone,
-    r"(\w+) and (\w+) both act as the primary(, with different orders)?: a split brain\.": lambda t, a, b, differ: (
-        serves(t, a) and serves(t, b) and bool(differ) == (t.get(a, "orders") != t.get(b, "orders"))
+    r"This is a split brain(: n1 and n2 have different orders)?\.": lambda t, differ: (
+        serves(t, "n1") and serves(t, "n2") and bool(differ) == (t.get("n1", "orders") != t.get("n2", "orders"))
     ),
     r"The storage (accepted|refused) (\w+)'s token (\d+) after "
     r"(?:it had got token (\d+)|the lease, before any higher token)\.": late_write,

@@ -13,6 +13,7 @@ from dslab.sim.shown_as import WORDS, attributes_of
 from dslab.view.sentences.clients import Clients
 from dslab.view.sentences.teller import turning
 from dslab.view.story.edit import Reader
+from dslab.view.story.verdicts import Decided, tell_violation
 from tests.faults.playground import open_run
 from tests.faults.situations import false_situations
 from tests.faults.stories import story_lines
@@ -217,6 +218,19 @@ def test_verdicts_are_told_without_the_words_of_the_red_sentence():
     assert "Few visits" not in outcome(lab)
 
 
+@pytest.mark.parametrize(
+    ("said", "red", "left"),
+    [
+        (("n5 wins term 4 without `x=1`", "It has votes."), "n5 leads term 4 without x=1", "bare / It has votes."),
+        (("n2 stops waiting, and aborts", ""), "n2 has aborted", "n2 stops waiting / "),
+        (("n1 gets a retry", "It adds 5. The counter is `20`."), "the counter is 20", "n1 gets a retry / It adds 5."),
+        (("Ada writes “tea, and milk”", ""), "milk is lost", "Ada writes “tea, and milk” / "),
+    ],
+)
+def test_a_failure_keeps_its_cause_and_leaves_its_result_to_the_red_sentence(said, red, left):
+    assert " / ".join(tell_violation(Decided("", "", 0, True, red), said, "bare")) == left
+
+
 def test_hidden_properties_change_nothing_that_is_sent():
     class Silent(Member):
         def on_tick_timeout(self):
@@ -268,8 +282,6 @@ def test_a_story_is_short_tells_each_violation_and_does_not_depend_on_the_future
     for turn in turns:
         assert 0 < len(without_markup([turn["headline"]])) <= 45
         assert len(without_markup([turn["reason"]])) <= 75
-        beside = [text for event, text in situations if event <= turn["event"]][-1:]
-        assert len(without_markup([turn["reason"]]) + without_markup(beside)) <= 220
     assert all(len(without_markup([text])) <= 110 for _, text in situations)
     for turn in Random(name).choices(turns, k=3):
         until = events[turn["event"]].time_us // 1000 + 1

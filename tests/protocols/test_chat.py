@@ -64,7 +64,7 @@ def test_events_are_found_by_their_text():
 
 @pytest.mark.parametrize(("peer", "headline", "reason"), [
     (chat.Peer, "Ada, Ben and Cem open the chat", "Nobody has written anything yet."),
-    (chat.Peer, "Cem has the answer, but not the question", "Cem's window shows “Yes!” without “Lunch?”."),
+    (chat.Peer, "Cem receives “Yes!” from Ben", "Cem's window shows “Yes!” without “Lunch?”."),
     (chat.Peer, "Cem receives “Lunch?” from Ada", "Cem's window shows “Yes!” above its question “Lunch?”."),
     (chat.ByTime, "Ben answers “Yes!”", "The message goes to Ada and Cem with the wall-clock time 12:00:00.190."),
     (chat.ByNumber, "Cem receives “Lunch?” from Ada", "The window puts it above “Hello”. Cem's clock is now 6."),

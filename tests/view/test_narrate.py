@@ -184,7 +184,7 @@ def test_a_branch_says_what_made_it() -> None:
     told = announce(says, reading, "B", "A", crash, schedule[0], [won])
     assert told[crash] == (
         "In branch B, n1 crashes while it leads term {term:1}",
-        "You crashed n1 at 1.200 s. Branch A keeps the other future.",
+        "You crashed n1. Branch A keeps the other future.",
     )
     assert told[won][0].startswith("In branch B, ") and told[won][1] == told[crash][1]
     assert {event: pair for event, pair in told.items() if event not in (crash, won)} == {

@@ -86,7 +86,7 @@ def tells_everybody(world: World) -> Violation | None:
     """A correct server that delivers the message sends it to every other server."""
     return _first([server for server in working(world)
                    if server.deliveries and len(server.told) < len(world.servers) - 1],
-                  "delivers the message, but does not send it to all others")
+                  "does not send the message to all others")
 
 
 @title("Step 4")

@@ -63,9 +63,8 @@ def follows_the_updates(world):
     wanted = None if updates is None else expected(replica.crdt, updates)
     if wanted is None or wanted.value == replica.value:
         return None
-    return violation(f"{replica.id} shows {replica.value} instead of {wanted.value}. It has heard of "
-                     f"{_told(updates)}",
-                     nodes=[replica.id], expected=f"{wanted.value}", found=f"{replica.value}")
+    return violation(f"{replica.id} shows {replica.value} instead of {wanted.value}", nodes=[replica.id],
+                     expected=f"{wanted.value} (it has heard of {_told(updates)})", found=f"{replica.value}")
 
 
 @title("Never below zero")

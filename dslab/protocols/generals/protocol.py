@@ -137,7 +137,7 @@ def interactive_consistency_2(world):
     wrong = [g for g in _decided(world) if g.decision != commander.order]
     if commander.traitor or not wrong:
         return None
-    return violation(f"the correct commander says {commander.order}, and {wrong[0].id} decides to {wrong[0].decision}",
+    return violation(f"{wrong[0].id} disobeys the correct commander, who says {commander.order}",
                      nodes=[commander.id, wrong[0].id], expected=commander.order, found=wrong[0].decision)
 
 

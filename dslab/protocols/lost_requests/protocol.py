@@ -103,7 +103,7 @@ def not_too_high(world: World) -> Violation | None:
     most = START + sum(amount(request["command"]) or 0 for request in world.history)
     for server in world.servers:
         if getattr(server, "counter", START) > most:
-            return violation(f"the counter is {server.counter}, but it should be at most {most}", nodes=[server.id])
+            return violation(f"the counter reached {server.counter}, but should be at most {most}", nodes=[server.id])
     return None
 
 

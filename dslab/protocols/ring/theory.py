@@ -52,7 +52,7 @@ def went_round(world: World) -> Violation | None:
     if leader := _leader(world):
         for server in world.servers:
             if leader.number not in server.sent:
-                return violation(f"{leader.id} leads, but {server.id} has not passed on the identifier {leader.number}",
+                return violation(f"{server.id} has not passed on the winning identifier {leader.number}",
                                  nodes=[leader.id, server.id])
     return None
 

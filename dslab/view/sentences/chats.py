@@ -58,7 +58,7 @@ class Chats(Teller):
         if text not in texts:
             return None
         if line.get("answers") not in (None, *texts):
-            return turning(say(f"{node.id} has the answer, but not the question",
+            return turning(say(headline,
                                f"{node.id}'s window shows {quoted(text)} without {quoted(line['answers'])}."),
                            "early answer", node.id, major=True)
         place = _upside_down(node.id, text, window) or _place(text, texts)
@@ -95,9 +95,9 @@ class Chats(Teller):
         if any(other.get("answers") == line["text"] for other in had + held):
             return turning(said, "late question", major=True, why=True)
         if isinstance(clock, int) and isinstance(stamp, int):
-            past = "past" if clock > stamp else "not past"
-            reason = f"{me}'s clock goes from {old.get('clock')} to {clock}, {past} the message's stamp {stamp}."
-            return turning(say(said[0], reason), "moves clock", past, why=True)
+            past = f", past the message's stamp {stamp}" if clock > stamp else ""
+            reason = f"{me}'s clock goes from {old.get('clock')} to {clock}{past}."
+            return turning(say(said[0], reason), "moves clock", clock > stamp, why=True)
         if stamp is None and line.get("answers"):
             return turning(said, "answer arrives", me)
         if stamp is None and had and had[-1].get("author") == me:

@@ -102,8 +102,8 @@ class LocalReads(SoleTeller):
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:
         command = payload(got.fields)
         if _request(got) in self.ordered:
-            does = "also runs" if is_applied else "ignores"
-            said = say(f"{me} {does} {got.source}'s late copy of `{command}`", "It has run this request before.")
+            does, reason = ("runs", "") if is_applied else ("ignores", "It has run this request before.")
+            said = say(f"{me} {does} {got.source}'s late copy of `{command}`", reason)
             return turning(said, "late copy", command, major=True, why=True)
         self.ordered.add(_request(got))
         self.places[_request(got)] = self._applied(me)

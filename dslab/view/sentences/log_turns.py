@@ -93,12 +93,12 @@ class LogTurns(Teller):
         me, index = node.id, len(self.committed)
         if index > node.base and index in self.committed and node.entry_at(index) != self.committed[index]:
             what = _command(self.committed[index])
-            reason = f"It lacks {what}, the committed entry {index}."
+            reason = f"It lacks the committed entry {index}."
             if "configuration" in node.fields:
                 voters = " ".join(self.scene.voters_of(me))
-                reason = f"It lacks committed entry {index}, and counts votes among `{voters}`."
+                reason = f"It counts votes among `{voters}`."
             elif recency(node)[0] > term_of(self.committed[index]):
-                reason = f"Its last entry has a newer term than {what}, which was committed."
+                reason = f"Its last entry has a newer term than {what}."
             headline = f"{me} wins term {{term:{node.term}}} without {what}"
             return _major((headline, said[0]), reason, "wins", me, node.era)
         for voter in self.scene.nodes.values():
@@ -134,7 +134,7 @@ class LogTurns(Teller):
         if 0 < term_of(entries[-1]) < node.term:
             return _major(
                 (f"{headline[0]} of an older term", *headline),
-                f"{copies}, and it counts copies of any term.",
+                f"{copies.removesuffix(' it')} the entry, and it counts copies of any term.",
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:
@@ -150,7 +150,8 @@ class LogTurns(Teller):
         first, expected = self.stores.setdefault(index, (node.id, store))
         if store == expected or first == node.id:
             return None
-        return _major(f"{node.id}'s store differs from {first}'s at entry {index}", replica_holds(store), "differs")
+        reason = f"{replica_holds(store).removesuffix('.')}, unlike {first}'s.", f"Its store differs from {first}'s."
+        return _major(f"{node.id} applies entry {index}", reason, "differs")
 
     def _loses(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before = old["log"] if isinstance(old.get("log"), list) else []
@@ -214,11 +215,10 @@ class LogTurns(Teller):
         headline: tuple[str, ...] = (f"{me} answers {client} {how}",)
         reason = "It does not wait for a majority to confirm that it leads."
         if newer := [leader.id for leader in self.scene.leaders() if leader.term > node.term]:
-            headline = (f"{me} is replaced but answers {how}", *headline)
             reason = f"It asks nobody, so it does not notice that {newer[0]} leads a newer term."
         elif node.committed < len(self.committed) and (missed := self.committed.get(len(self.committed))):
             headline = (f"{me} answers before it has applied {_command(missed)}", *headline)
-            reason = "It does not know yet that this is committed, and reads its own store."
+            reason = "It takes the value from its own store at once."
         if self.has_leases:
             reason = "By its own clock the lease still holds, so it asks nobody."
         return _major(headline, reason, "answers alone", headline)

@@ -18,8 +18,8 @@ class Pings(Teller):
         me, waited, servers = node.id, old.get("waits_for"), self.scene.servers
         if event.message is None:
             if event.detail == "period" and "suspects" in changed and waited in servers:
-                said = say(f"{me} suspects {waited}",
-                           f"The period has ended without an ack. {self.facts.really(me, waited)}")
+                stopped = "" if self.scene.is_up(waited) else f" {self.facts.really(me, waited)}"
+                said = say(f"{me} suspects {waited}", f"No ack has come in time.{stopped}")
                 return turning(said, "suspects", waited, major=True, why=True, times=2)
             if event.detail == "period" and (target := str(node.fields.get("waits_for"))) in servers:
                 return turning(say(f"{me} pings {target}", "A new period begins."), "pings", self.scene.is_up(target))

@@ -79,7 +79,7 @@ class Snapshots(Teller):
         if self._saved_in and isinstance(waiting, list):
             headline += f" {'before' if m.source in waiting else 'after'} {m.source}'s marker"
         if sent_outside and (received_inside or is_recorded):
-            reason = f"{m.source} recorded before it paid, so this money counts twice."
+            reason = f"{m.source} recorded before it paid. This money counts twice."
         elif is_recorded and not received_inside:
             reason = f"Neither recorded balance has this money, so {m.target} records it as on its way."
         elif not sent_outside and not received_inside:

@@ -55,8 +55,8 @@ class Takeovers(SoleTeller):
         if why := self.scene.condition(other.id):
             lacks = next((f", but lacks {other.id}'s {_named(order)}" for order in others if order not in own), "")
             return f"{primary.id} is the primary while {why}{lacks}."
-        differ = ", with different orders" if own != others else ""
-        return f"{primary.id} and {other.id} both act as the primary{differ}: a split brain."
+        differ = f": {primary.id} and {other.id} have different orders" if own != others else ""
+        return f"This is a split brain{differ}."
 
     def _order(self, node: NodeScene, client: str, order: Any) -> Said:
         if not node.leads:

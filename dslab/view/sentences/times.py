@@ -46,7 +46,7 @@ class Times(Teller):
             silence = self._why_no_reply(sent[-1])
             return say("The client asks for the time", f"The query carries t1 = {_ms(fields['t1'])}{silence}.")
         if {"waiting", "wall", "monotonic"} <= set(state):
-            return say("The client still waits" if state["waiting"] else "The client gives up",
+            return say("The client looks at its clocks" if state["waiting"] else "The client gives up",
                        f"Its wall clock has counted {state['wall']} ms, and its monotonic clock "
                        f"{state['monotonic']} ms.")
         return None
@@ -141,7 +141,7 @@ def _interval(display: Any, time: float) -> Said:
     if not _is_interval(display):
         return say("The client has no interval", f"It tried to compute one at the true time {time:.0f}.")
     earliest, latest = display
-    width = f"It is {latest - earliest} ms wide" if earliest <= latest else "It is empty"
+    width = f"The width is {latest - earliest} ms" if earliest <= latest else "The interval is empty"
     return say((f"The interval at {time:.0f} is [{earliest}, {latest}]", "The client computes its interval"),
                f"{width}. The true time of that moment is {'inside' if earliest <= time <= latest else 'outside'}.")
 

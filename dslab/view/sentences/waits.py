@@ -69,7 +69,7 @@ class TotalOrders(Teller):
         if unheard(fields, stamp):
             reason = f"It does not wait for a timestamp of at least {stamp} from {few(unheard(fields, stamp))}."
         elif skipped:
-            reason = f"{m.source}'s {m.type.lower()} ends the wait, but its {quoted(skipped[0][2])} has not arrived."
+            reason = f"The wait ends, but {m.source}'s {quoted(skipped[0][2])} has not arrived."
         elif not is_first and done[1:] and done[-2][0] == stamp:
             rule = "by" if str(sender) > str(done[-2][1]) else "against"
             tie = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} the order of names."

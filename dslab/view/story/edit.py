@@ -65,10 +65,12 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
     for number, verdict in broken.items():
         said, bare = cause(number), bare_headline(draft.facts, events[number])
         if events[number].kind == "timer" and said == (bare, ""):
-            said = "The run breaks a property", ""  # a routine timer need not be the cause
+            said = "Time passes", ""  # a routine timer need not be the cause
         elif events[number].kind == "complete":  # the red sentence says what is wrong with it
             bare = f"{events[number].node} gets its reply"
-            said = bare, said[1]
+            said = bare, ""
+        elif events[number].kind not in ("timer", "deliver"):  # a fault or a request has no plainer name
+            bare = said[0]
         turns[number] = tell_violation(verdict, said, bare)
     for verdict in reader.verdicts:
         if verdict.is_broken:

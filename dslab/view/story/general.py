@@ -93,7 +93,10 @@ def bare_headline(facts: Facts, event: Event) -> str:
     if event.kind == "drop":
         return lost_message(facts, event, major=False)[0]
     if event.kind == "deliver":
-        return fit(HEADLINE, f"{event.node} hears from {facts.sender(event)}")
+        record = facts.reading.messages[event.message or 0]
+        noun = {"ClientRequest": "request", "ClientReply": "reply"}.get(record.type)
+        message = f"{record.source}'s {noun}" if noun else short_name(record)
+        return fit(HEADLINE, f"{event.node} receives {message}", f"{event.node} hears from {facts.sender(event)}")
     return fit(HEADLINE, f"{event.node} takes a step") if event.node else "Time passes"
 
 

@@ -9,8 +9,8 @@ from ..sentences.teller import TurningPoint, turning
 from ..words import Said, plain_text, say
 from .general import GENERAL
 
-FILLERS = re.compile(r"\b(a|an|and|as|at|both|but|from|had|has|is|it|its|now|of|the|to|was)\b")
-PARTICULARS = re.compile(r"“[^”]*”|\w+ \d+\b")  # such as “Hello” or epoch 2
+FILLERS = re.compile(r"\b(a|an|and|as|at|both|but|from|goes|had|has|into|is|it|its|now|of|s|that|the|to|was)\b")
+SECOND_CLAUSE = re.compile(r"(, and | into )[^,]*?(?=\.?$)")
 OF_A_PROOF = re.compile(r"(Step|Lemma) [\d.]+")  # the titles that the course gives to the lines of its proofs
 
 
@@ -26,10 +26,11 @@ class Decided(NamedTuple):
 
 def tell_violation(verdict: Decided, said: Said, bare: str) -> TurningPoint:
     """Tells what happened and why, without what the lab's red sentence says. `bare` only names the event."""
-    headline = bare if _repeats(said[0], verdict.found) else said[0]
-    why, *results = re.split(r"(?<=\.) ", said[1])
-    results = [result for result in results if not _has_only_values_of(result, verdict.found)]
-    reason = " ".join(sentence for sentence in [why, *results] if not _repeats(sentence, verdict.found))
+    headline = _without_repeated_clause(said[0], verdict.found)
+    if _overlap(headline, verdict.found) > 0.5:
+        headline = bare
+    sentences = [_without_repeated_clause(sentence, verdict.found) for sentence in re.split(r"(?<=\.) ", said[1])]
+    reason = " ".join(sentence for sentence in sentences if _overlap(sentence, verdict.found) < 0.5)
     return turning((headline, reason), GENERAL, major=True, why=True)
 
 
@@ -42,17 +43,19 @@ def tell_goal(verdict: Decided, headline: str) -> TurningPoint:
     return turning(say(headline, tuple(choices)), GENERAL, why=True)
 
 
-def _repeats(sentence: str, other: str) -> bool:
-    """Whether the other sentence has all its words, or all of its several particulars."""
-    particulars = set(PARTICULARS.findall(plain_text(sentence)))
-    if len(particulars) > 1 and particulars <= set(PARTICULARS.findall(plain_text(other))):
-        return True
-    return _stems(sentence) <= _stems(other)
+def _without_repeated_clause(sentence: str, other: str) -> str:
+    clause = SECOND_CLAUSE.search(sentence)
+    if not clause or _overlap(clause[0], other) < 0.5:
+        return sentence
+    before = sentence[: clause.start()]
+    is_quoted = before.count("`") % 2 or before.count("“") > before.count("”")
+    return sentence if is_quoted else before + sentence[clause.end() :]
 
 
-def _has_only_values_of(sentence: str, other: str) -> bool:
-    values = _stems(" ".join(re.findall("`(.*?)`", sentence)))
-    return bool(values) and values <= _stems(other)
+def _overlap(words: str, other: str) -> float:
+    """Returns the share of these words that the other sentence has too."""
+    stems = _stems(words)
+    return len(stems & _stems(other)) / len(stems) if stems else 1
 
 
 def _stems(sentence: str) -> set[str]:

@@ -46,6 +46,14 @@ function failureChip(doc, { title }) {
     h(doc, "span", { class: "ds-chip-words" }, h(doc, "b", {}, "Fails the check"), title && h(doc, "span", { class: "ds-long" }, ` “${title}”`)));
 }
 
+/** The lab of a stall opens where progress ended, long before the verdict. */
+function comingFailureChip(doc, breaksUs, stalledUs) {
+  const [news, more] = stalledUs < breaksUs
+    ? [`Stalls at ${clockText(stalledUs)} s.`, ` The goal is still unmet at ${clockText(breaksUs)} s.`]
+    : [`Breaks at ${clockText(breaksUs)} s.`, " Press play."];
+  return h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, news), more));
+}
+
 /** @param {Context} ctx */
 export function createChips(ctx) {
   const { doc, store, spec } = ctx;
@@ -85,7 +93,7 @@ export function createChips(ctx) {
     const others = items.filter(({ status }) => status === "violated").length - 1;
     return [
       failsOnlyCheck(ctx, items) && failureChip(doc, spec.failure),
-      breaksUs !== null && h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, `Breaks at ${clockText(breaksUs)} s.`), " Press play.")),
+      breaksUs !== null && comingFailureChip(doc, breaksUs, spec.stalled_us),
       first && chip(first, true),
       others > 0 && h(doc, "button", {
         class: "ds-chip ds-banner ds-chip-broken", type: "button", "data-control": "broken", "aria-label": `${others} more broken: show all properties`, onclick: () => ctx.showTab("properties"),
@@ -209,7 +217,7 @@ function toldFailure(items, cursor, chosenName) {
   return broken.find(({ property }) => property.name === chosenName) ?? broken.find(({ verdict }) => verdict.event === latest.verdict.event);
 }
 
-function failureFace(doc, { text }, when) {
+export function failureFace(doc, { text }, when) {
   return [h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), h(doc, "span", { class: "ds-vh" }, "Broken: "),
     h(doc, "span", { class: "ds-failure" }, when && h(doc, "time", {}, when), markup(doc, asSentence(text)))];
 }

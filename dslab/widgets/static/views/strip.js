@@ -115,6 +115,7 @@ function createThreadLab(model, root, uid, presenting) {
     setAttrs(root, { "data-step": now.step, "data-event": store.cursor.event, "data-branch": store.branch.id, "data-playing": String(store.playing !== 0) });
     narration.update();
     const verdicts = threadVerdicts(doc, session, now);
+    narration.el.classList.toggle("is-failure", verdicts.isInHeading);
     chips.replaceChildren(...verdicts.chips);
     violations.replaceChildren(...verdicts.sentences);
     predict.update();

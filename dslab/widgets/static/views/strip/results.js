@@ -1,11 +1,13 @@
 // What came of it: the orders that were tried, by their result, and the properties in the order on show.
 
 import { chipFace } from "../../panels/chipface.js";
-import { chipStatus } from "../../panels/chips.js";
+import { chipStatus, failureFace } from "../../panels/chips.js";
 import { countText, h, markup, plainText } from "../../shared/format.js";
 /** @import { Session } from "../../shared/session.js" */
 /** @import { Shown } from "./types.js" */
 
+/** The heading of a step that breaks one of these says so itself; see view/sentences/threads.py. */
+const TOLD_BY_HEADING = ["no_thread_fails", "no_deadlock", "one_at_a_time", "right_result"];
 const OVERLAP_MEANS = {
   update: "Where two bars overlap, one thread writes without having seen the other's write.",
   inside: "Where two bars overlap, both threads are inside at once.",
@@ -50,7 +52,7 @@ export function createOrderResults(doc, { store }, open) {
 }
 
 /**
- * A chip and a sentence for the first and the latest property that is violated by now, since more leave the threads no room.
+ * The red sentence of the latest property that is violated by now, unless the heading is that sentence.
  * If none is, a chip for the last one, which is the most specific.
  * @param {Document} doc
  * @param {Session} session
@@ -61,16 +63,20 @@ export function threadVerdicts(doc, { store, spec }, { strip, step, secret }) {
     const verdict = store.branch.verdicts.find(({ name }) => name === property.name);
     return { property, verdict, status: chipStatus(property, verdict, strip.moments[step].us) };
   });
-  const broken = judged.filter(({ status }) => status === "violated" || status === "unknown")
-    .sort((a, b) => (a.verdict?.event ?? 0) - (b.verdict?.event ?? 0)).filter((_, i, all) => !i || i === all.length - 1);
+  const broken = judged.filter(({ status }) => status === "violated").sort((a, b) => a.verdict.event - b.verdict.event).at(-1);
+  if (broken) {
+    const at = strip.moments.findLastIndex(({ event }) => event <= broken.verdict.event);
+    if (at === step && TOLD_BY_HEADING.includes(broken.property.name)) return { chips: [], sentences: [], isInHeading: true };
+    const when = at > 0 ? `After step ${at}: ` : "At the start: ";
+    const face = failureFace(doc, broken.verdict, at === step ? "" : when);
+    return { chips: [h(doc, "span", { class: "ds-chip is-violated ds-banner" }, face)], sentences: [], isInHeading: false };
+  }
+  const unjudged = judged.filter(({ status }) => status === "unknown").slice(-1);
   const ended = strip.over && step === strip.moments.length - 1;
-  const chips = (broken.length ? broken : judged.slice(-1)).map(({ property, status }) => {
+  const chips = (unjudged.length ? unjudged : judged.slice(-1)).map(({ property, status }) => {
     const state = status === "held" ? (ended ? "kept" : "undecided") : status;
-    return h(doc, "span", { class: `ds-chip is-${state} ${state === "violated" ? "ds-banner" : ""}` }, chipFace(doc, state, property.title, state === "kept" ? " in this order" : ""));
+    return h(doc, "span", { class: `ds-chip is-${state}` }, chipFace(doc, state, property.title, state === "kept" ? " in this order" : ""));
   });
-  const when = (verdict) => {
-    const at = strip.moments.findLastIndex(({ event }) => event <= verdict?.event);
-    return at > 0 ? `After step ${at}: ` : "At the start: ";
-  };
-  return { chips, sentences: broken.map(({ verdict }) => h(doc, "p", {}, when(verdict), markup(doc, verdict?.text.replace(/[.!?]?$/, ".")))) };
+  const sentences = unjudged.map(({ verdict }) => h(doc, "p", {}, markup(doc, verdict?.text.replace(/[.!?]?$/, "."))));
+  return { chips, sentences, isInHeading: false };
 }
