@@ -292,7 +292,7 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # never repeated a lost message.
 #
 # If the answer is about one seat, product or item, you also get the requests for it, with their retries. Below them
-# stand the lines of your code that changed it.
+# are the lines of your code that changed it.
 #
 # If an answer is missing, you learn how far the request got. You also get the last lines that your code printed, and
 # after an exception, your calls with their values.

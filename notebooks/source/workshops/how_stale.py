@@ -174,8 +174,8 @@ dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_
 # %% [markdown] name="stand-in-own-task" tags=["play"]
 # ### Your attack
 #
-# Run this cell after each change to your list, and press play. When your attack works, the lab reports that the
-# property "Reads are fresh" is broken.
+# Run this cell after each change to your list, and press play. When your attack works, a red banner reports the stale
+# read.
 #
 # Then replace `Sloppy` with `Handing`, which does not count hints among the W replicas. What does your attack do to
 # that store?

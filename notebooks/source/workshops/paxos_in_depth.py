@@ -45,7 +45,7 @@ Lab(paxos.cases.stage(5), seed=case.seed, schedule=case.schedule, until=case.unt
 # ### Break it
 #
 # Here is the same run with proposers that take the value that is reported most often. Press play, and find the moment
-# when the property *One value chosen* is broken. Which acceptor has accepted both values?
+# when a second value is chosen. Which acceptor has accepted both values?
 
 # %% name="paxos-commonest-broken" tags=["play"] fold=true
 case = paxos.cases.COMMONEST

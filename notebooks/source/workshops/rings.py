@@ -288,7 +288,7 @@ Lab(one_point, schedule=case.schedule, until=case.until, start=90,
 #
 # The next lab opens after the same 120 keys have been written. Its property "Loads are even" breaks if a server has
 # more than 1.7 times the average. With 16 points for each server, the fullest one has 42 replicas, and the property
-# holds. Run the cell with half as many `points` each time, until "Loads are even" breaks.
+# holds. Run the cell with half as many `points` each time, until a red banner appears.
 
 # %% name="shares-break" tags=["play"] catalogue="S12"
 points = 16  # for each server

@@ -71,7 +71,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # tell the other servers that it is `x=1`.
 #
 # 1. Play the run with one Byzantine server.
-# 2. Add `"n2"` to `byzantine`, and run the cell. Press play until *One request per number* is broken.
+# 2. Add `"n2"` to `byzantine`, and run the cell. Press play, and watch until n3 and n4 execute different requests.
 # 3. The lab now shows what n3 and n4 have received about number 1. Which two quorums have decided, and which servers
 #    do they share?
 
