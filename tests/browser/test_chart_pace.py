@@ -30,11 +30,11 @@ REPLAY = """(frameMs) => {
 }"""
 
 
-def replay(page, chart, frame_ms=FRAME_MS):
+def replay(page, chart):
     """Returns each heading but the last, which stays, with the time for which it was shown."""
     show(page, chart)
     seek(page, chart.drawing.until)
-    return page.evaluate(REPLAY, frame_ms)[: len(chart.drawing.captions) - 1]
+    return page.evaluate(REPLAY, FRAME_MS)[: len(chart.drawing.captions) - 1]
 
 
 def reading_ms(text):
@@ -72,3 +72,10 @@ def test_play_hurries_through_a_wait_unless_the_figure_moves(page, marks, ms):
     drawing = Drawing(99, marks, [Caption("It waits"), Caption("It ends", at=20_000)], "", until=20_000, seconds=20)
     (wait,) = replay(page, Chart(lambda: None, lambda *_: drawing))
     assert wait["ms"] == pytest.approx(ms, abs=FRAME_MS)
+
+
+def test_a_headline_that_stays_is_told_once(page):
+    captions = [Caption(headline, at=at) for at, headline in enumerate(["Whole", "Whole", "Cut", "Cut"])]
+    show(page, Chart(lambda: None, lambda *_: Drawing(99, [], captions, "", until=3)))
+    seek(page, 3)
+    expect(page.get_by_role("option")).to_have_text(["0.000 Whole"])

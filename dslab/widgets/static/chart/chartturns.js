@@ -35,8 +35,11 @@ export function createChartTurns(doc, seek) {
     captions = chart.captions;
     store.playing = playing;
     store.cursor.event = heading;
-    const first = Math.max(0, heading - LISTED);
-    const turns = captions.slice(first, heading).map((caption, i) => ({ ...caption, event: first + i, major: true }));
+    const news = captions
+      .slice(0, heading + 1)
+      .map((caption, event) => ({ ...caption, event, major: true }))
+      .filter(({ headline, event }) => headline !== captions[event - 1]?.headline);
+    const turns = news.slice(-LISTED - 1, -1);
     const hasList = captions.length > 2 && !chart.counts_steps;
     list.update(hasList ? turns : undefined, playing ? "play" : "seek");
   }
