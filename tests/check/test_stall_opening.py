@@ -38,4 +38,5 @@ def names_the_time(world):
 )
 def test_a_stall_opens_where_progress_ended(goal, ms):
     found = find_failure(System(Climber, 1, after_faults=[goal], patience=2000), runs=1, progress=False)
-    assert found.lab().cursor["time_us"] == 1000 * ms < found.verdict.time_us
+    lab = found.lab()
+    assert lab.cursor["time_us"] == lab.spec["stalled_us"] == 1000 * ms < found.verdict.time_us

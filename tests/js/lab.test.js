@@ -611,6 +611,12 @@ test("without a kernel an open prediction cannot be answered, and says so", () =
 const broken = [{ name: "election_safety", status: "violated", event: 3, time_us: 0, text: "n1 and n2 lead", nodes: ["n1", "n2"], index: null, expected: null, found: null }];
 const brokenLab = (send) => lab({ branch: { verdicts: broken } }, electionRun(), send);
 
+test("the lab of a stall says where progress ended", () => {
+  const verdicts = [{ ...broken[0], time_us: 21_650_000 }];
+  const it = lab({ spec: { stalled_us: 1_800_000 }, branch: { verdicts } });
+  assert.equal(it.find(".ds-chip-ahead").textContent, "Stalls at 1.800 s. The goal is still unmet at 21.650 s.");
+});
+
 test("a failure is one sentence, and only a failed check shows its tools and its excuse", () => {
   const verdicts = [{ ...broken[0], nodes: [], assumption: "It assumes luck.", excused: true }];
   const it = lab({ branch: { verdicts } });
