@@ -14,24 +14,13 @@ from .labs import cells, open_labs
 from .sweep import with_gestures, without_markup
 
 IN_SIGHT = 4  # the heading and the list; see storyAt in static/time/story.js
-MESSAGE_SPEED = 0.02  # as in static/time/pace.js
 
 
-def heading_at(turns, events, start_us):
-    """The latest turn, unless one that needs the heading is still being read; see headingIndex in story.js."""
-    weighty = next((turn for turn in reversed(turns) if turn["major"] or turn["reason"]), None)
-    if weighty is None or (turns[-1]["event"], start_us) == (events[-1].id, events[-1].time_us):
-        return turns[-1]
-    reading_ms = max(1500, len(f"{weighty['headline']} {weighty['reason']}".split()) * 1000 / 3)
-    age_ms = (start_us - events[weighty["event"]].time_us) / MESSAGE_SPEED / 1000
-    return weighty if age_ms < reading_ms else turns[-1]
-
-
-def earlier_lines(turns, events, start_us):
+def earlier_lines(turns, events):
     """Yields the turns that are in sight after these events. Only the heading has its reason."""
     in_sight = [turn for turn in turns if turn["event"] < len(events)][-IN_SIGHT:]
     for turn in in_sight:
-        reason = turn["reason"] if turn is heading_at(in_sight, events, start_us) else ""
+        reason = turn["reason"] if turn is in_sight[-1] else ""
         text = without_markup(filter(None, (turn["headline"], reason)))
         time = f"{events[turn['event']].time_us / 1000:7.0f}"
         yield f"{time} {'!' if turn['major'] else '-'} (before the opening) {text}"
@@ -47,7 +36,7 @@ def story_lines(lab, branch, captions=False):
     situation = shown = ""
     events, start_us = run.reading.events, lab.spec["start_us"]
     first = sum(event.time_us <= start_us for event in events) if start_us else 0
-    yield from earlier_lines(turns.values(), events[:first], start_us)
+    yield from earlier_lines(turns.values(), events[:first])
     for event in events:
         time = f"{max(event.time_us, start_us) / 1000:7.0f}"
         if event.id >= first and (turn := turns.get(event.id)):

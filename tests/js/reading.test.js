@@ -90,6 +90,29 @@ test("a situation that lasts gets its time, and a brief one shows only in a paus
   assert.ok(shownMs(player.watch(), ({ situation }) => situation === lasting) >= 3000);
 });
 
+test("a minor turn just before a heading goes straight into the list, and one long before it is the heading", () => {
+  const headings = (ms) => {
+    const frames = playing(
+      stateOf([
+        { ms, turn: turn("minor", 0, false) },
+        { ms: 500, turn: turn("major") },
+      ]),
+    ).watch();
+    assert.match(frames.at(-1).list[0].headline, /minor/);
+    return new Set(frames.map(({ heading }) => heading).filter(Boolean)).size;
+  };
+  assert.deepEqual([headings(498), headings(10)], [1, 2]);
+});
+
+test("play that stops just before a heading still tells the minor turn", () => {
+  const moments = [{ ms: 10, turn: turn("minor", 0, false) }, { ms: 11 }, { ms: 12, turn: turn("major") }];
+  const state = stateOf(moments);
+  state.branches[0].verdicts = [{ status: "violated", event: 2 }];
+  const player = playing(state);
+  assert.match(player.watch(5000).at(-1).heading.headline, /minor/);
+  assert.equal(player.store.playing, 0);
+});
+
 test("a pause keeps the heading, and counts as reading time", () => {
   const state = stateOf([THREE_TURNS[0], { ms: 10, turn: turn("same") }, THREE_TURNS[1]]);
   const [atOnce, later] = [0, 60_000].map((pausedMs) => {

@@ -38,3 +38,10 @@ def test_the_picture_waits_while_the_heading_tells_a_value_that_the_next_turn_ov
     told = [(lines[-1], cursor) for lines, cursor in sights if lines[-1] in additions]
     assert len(dict(told)) > 1
     assert not [event for heading, cursor in told for event in additions if heading < event <= cursor]
+
+
+def test_a_reason_that_each_order_has_is_told_once():
+    lab = dict(course_labs("dead-play"))["dead-play"]
+    turns = [turn for turn in lab.branches[0]["story"]["turns"] if turn["event"] > lab.cursor["event"]]
+    first, *later = (turn["reason"] for turn in turns if "confirms order" in turn["headline"])
+    assert first and later and not any(later)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Collection
+from copy import copy
 
 from dslab.sim import Event
 
@@ -18,6 +19,7 @@ MOST_FAULTS, MOST_ON_MESSAGES, MOST_REQUESTS, MOST_STEPS = 10, 4, 5, 7  # from w
 MORE_REQUESTS, MORE_STEPS = 3, 5  # in each further chapter
 MOST_LATE_REPLIES = 2  # in a chapter, to requests that were not told
 IN_SIGHT = 4  # turning points: the heading and the list, as in static/time/story.js
+REMEMBERED = 2 * IN_SIGHT  # turning points whose reasons the reader still knows
 
 
 class Ration:
@@ -60,6 +62,7 @@ class Chapters:
         self._start_us, self._own, self._has_opened = start_us, own, False
         self._facts = facts
         self._in_sight: deque[int] = deque(maxlen=IN_SIGHT)
+        self._reasons: deque[str] = deque(maxlen=REMEMBERED)
         self._latest: TurningPoint | None = None
         self._told: dict[str, list[str]] = {}
         self._asked: dict[str | None, tuple[Event, bool]] = {}  # a client's open request, and whether it was told
@@ -74,13 +77,26 @@ class Chapters:
             chosen = chosen.retold(tell_request(self._facts, event))
         self._latest = chosen
         self._in_sight.append(event.id)
-        return chosen.retold(tell_step(self._facts, event, chosen)) if chosen.kind == STEP else chosen
+        if chosen.kind == STEP:
+            return chosen.retold(tell_step(self._facts, event, chosen))
+        return self._without_repeated_reason(event, chosen)
+
+    def _without_repeated_reason(self, event: Event, turn: TurningPoint) -> TurningPoint:
+        """A minor turning point does not give a reason that the reader has just read."""
+        is_repeated = turn.told[1] in self._reasons
+        self._reasons.append(turn.told[1])
+        if not is_repeated or turn.major or event.kind == "complete" or event.id in self._own:
+            return turn
+        brief = copy(turn)
+        brief.why = False
+        return brief
 
     def _choose(self, event: Event, turn: TurningPoint) -> TurningPoint | None:
         if not self._has_opened and event.time_us >= self._start_us:
             self._has_opened = True
             self._latest = None
             self._in_sight.clear()
+            self._reasons.clear()
             self._forget()
             self._begin(event)
         if event.kind == "complete" and event.node in self._asked:

@@ -1,8 +1,9 @@
 // Follows a reader through a story while it plays: what is in sight, and how long play must wait until it is read.
 //
 // Turns are told in order, and the newest is the heading. Play slows down so that a turn happens only when there is room
-// for it. Turns that are too close for that are told one after the other.
+// for it. Turns that are too close for that are told one after the other. A minor turn may be told a little late.
 
+import { plainMsAt } from "./pace.js";
 import {
   LISTED,
   headingMs,
@@ -23,6 +24,7 @@ import {
 /** Play is never slower than this, so the picture keeps moving. */
 export const CRAWL_SPEED = 1 / 1500;
 const LATEST_HEADING_US = 10_000; // how far the picture may run ahead of a turn that waits to be shown
+const MINOR_DELAY_MS = 1000; // how late a minor turn may be told, to save a wait or a heading that only flashes up
 const LONGEST_BACKLOG = 8; // of more turns than this, the oldest are left unread
 const SPARE_MS = 50; // a sentence appears and goes only with a frame
 const LASTING_SHARE = 0.4; // play waits for a situation that lasts this share of its reading time anyway
@@ -54,6 +56,7 @@ export function createReading(store, readEvent = store.cursor.event) {
   let { told, showsSituation } = sightAt(store);
   let situation = situationIndex(story(), store.cursor.event);
   let [now, headingReadAt, situationReadAt] = [0, 0, 0];
+  let caughtUpAt = 0; // when no turn was waiting
   let actTold = null; // an act's first effect comes at once, so its heading does not hold up the next
   if (turnsUntil(story(), readEvent) < told) {
     actTold = told;
@@ -84,20 +87,43 @@ export function createReading(store, readEvent = store.cursor.event) {
     told = index + 1;
   }
 
+  /** @param {number} index */
+  function mayBeLate(index) {
+    return index < told + LISTED && !needsHeading(story().turns[index]) && !outdatesHeading(index);
+  }
+
+  /** Whether the next heading is so near that the minor turns before it can go straight into the list. */
+  function awaitsHeading() {
+    const { trace, cursor, asking } = store;
+    let index = told;
+    while (index < story().turns.length && mayBeLate(index)) index++;
+    if (asking || index < happened() || index === story().turns.length) return false;
+    const dueAt = now + plainMsAt(trace, turnUs(index)) - plainMsAt(trace, cursor.time_us);
+    return dueAt < caughtUpAt + MINOR_DELAY_MS;
+  }
+
   function moveTurns() {
     const count = happened();
     told = Math.max(told, count - LONGEST_BACKLOG);
-    while (told < count && (told === actTold || waitMs(told) <= 0)) show(told);
+    while (told < count && (told === actTold || (waitMs(told) <= 0 && !awaitsHeading()))) show(told);
+    if (told === count) caughtUpAt = now;
   }
 
-  /** The first turn's event that must wait, since it is a failure or overwrites what an unread sentence tells. */
+  /**
+   * Whether a turn is a failure, or overwrites what the heading or one that waits tells.
+   * @param {number} index
+   */
+  function outdatesHeading(index) {
+    const { event } = story().turns[index];
+    const unread = story().turns.slice(Math.max(0, told - 1, index - LONGEST_BACKLOG), index);
+    const outdates = unread.some((turn) => needsHeading(turn) && overwrites(store.trace, event, turn.event));
+    return outdates || isFailure(store.branch, event);
+  }
+
+  /** The first turn's event that has come too early, since it outdates an unread heading. */
   function earlyEvent() {
     for (let index = told, count = happened(); index < count; index++) {
-      if (index === actTold || waitMs(index) <= 0) continue;
-      const { event } = story().turns[index];
-      const unread = story().turns.slice(Math.max(0, told - 1, index - LONGEST_BACKLOG), index);
-      const outdates = unread.some((turn) => needsHeading(turn) && overwrites(store.trace, event, turn.event));
-      if (outdates || isFailure(store.branch, event)) return event;
+      if (index !== actTold && waitMs(index) > 0 && outdatesHeading(index)) return story().turns[index].event;
     }
     return undefined;
   }
@@ -150,8 +176,10 @@ export function createReading(store, readEvent = store.cursor.event) {
     /** @param {number} index */
     const dueUs = (index) => turnUs(index) + (index < count ? LATEST_HEADING_US : 0);
     const found = [];
-    for (let index = told; index < Math.min(known, count + 1); index++) {
-      found.push({ us: dueUs(index), ms: waitMs(index) });
+    for (let index = told; index < known; index++) {
+      const delayMs = index >= count && mayBeLate(index) ? MINOR_DELAY_MS : 0;
+      found.push({ us: dueUs(index), ms: waitMs(index) - delayMs });
+      if (index >= count && !delayMs) break;
     }
     const end = story().situations[situation + 1];
     if (end) found.push({ us: store.trace.time(end[0]), ms: situationReadAt - now });
