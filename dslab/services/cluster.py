@@ -1,10 +1,10 @@
-"""What ZooKeeper and Kafka have in common: members with names, which can crash, pause and come back."""
+"""What ZooKeeper and Kafka have in common: members with names, which can crash, pause and be cut off."""
 
 from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Protocol, TypeVar
 
 from dslab import memory
@@ -13,6 +13,7 @@ from dslab.live.keeper import ServiceError
 from . import confined
 from .idle import describe_stopped, make_room
 from .ports import HOST
+from .wires import Wires
 
 T = TypeVar("T")
 START_SECONDS = 300  # a busy machine may need so long until a leader is there
@@ -22,6 +23,7 @@ class Members(Protocol):
     """Processes, or a model of them. `ports` has where each takes clients."""
 
     ports: dict[str, int]
+    wires: Wires
 
     def start(self, member: str) -> None: ...
     def crash(self, member: str) -> None: ...
@@ -63,9 +65,40 @@ class Cluster:
         return [member for member, fault in self._faults.items() if fault == "down"]
 
     @property
+    def wires(self) -> Wires:
+        """Who reaches whom."""
+        return self._processes.wires
+
+    @property
+    def majority(self) -> list[str]:
+        """The running members that reach each other, if they are more than half of all; else none."""
+        for group in self.wires.groups or [self.members]:
+            side = [member for member in self.running if member in group]
+            if 2 * len(side) > len(self.members):
+                return side
+        return []
+
+    @property
     def has_majority(self) -> bool:
-        """Whether more than half of the members run."""
-        return 2 * len(self.running) > len(self.members)
+        """Whether more than half of the members run and reach each other."""
+        return bool(self.majority)
+
+    def partition(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
+        """Split the network, as `Wires.partition` does. The groups may also name these clients."""
+        if not isinstance(groups, list | tuple) or not groups or not all(
+                isinstance(group, list | tuple) and group for group in groups):
+            raise ServiceError(f"a partition is a list of groups, such as {[self.members[:1]]}, not {groups!r}")
+        known, named = [*self.members, *clients], [name for group in groups for name in group]
+        for name in named:
+            if name not in known:
+                raise ServiceError(f"there is no {name!r} to cut off; choose from {', '.join(known)}")
+            if named.count(name) > 1:
+                raise ServiceError(f"the partition names {name} twice; put it into one group")
+        self.wires.partition(groups)
+
+    def heal(self) -> None:
+        """End the partition. What it has held up arrives now."""
+        self.wires.partition([])
 
     def crash(self, member: str) -> None:
         """SIGKILL. The member keeps its disk."""
@@ -74,11 +107,11 @@ class Cluster:
             self._processes.crash(member)
 
     def restart(self, member: str) -> None:
-        """Starts a crashed member again. If a majority runs then, it returns when the member takes part."""
+        """Starts a crashed member again. If it reaches a majority, it returns when the member takes part."""
         if self._faults[self._known(member)] != "down":
             raise ServiceError(f"{member} has not crashed, so it can't be restarted; crash it first")
         self._start(member)
-        if self.has_majority:
+        if member in self.majority:
             self._wait_until_ready()
 
     def pause(self, member: str) -> None:
@@ -113,6 +146,8 @@ class Cluster:
             if (waited := time.monotonic() - start) > seconds:
                 raise ServiceError(f"there is no {what} after {seconds:g} s; restart members, or close some programs")
             time.sleep(max(0.03, waited / 30))  # on a busy machine, questions take the members' time
+        if 2 * len(self.running) > len(self.members):
+            raise ServiceError(f"there is no {what}, because no side of the partition has a majority; heal it")
         raise ServiceError(f"there is no {what}, because only {len(self.running)} of {len(self.members)} members run; "
                            "restart or resume one")
 

@@ -53,7 +53,7 @@ def new_ensemble() -> Iterator[Ensemble]:
 
 @contextmanager
 def shared_ensemble() -> Iterator[Ensemble]:
-    """The shared one, with all members up and without a node."""
+    """The shared one, with all members up and connected, and without a node."""
     if not _in_use.acquire(timeout=idle.STOP_SECONDS):
         raise DslabError("another lab is using ZooKeeper: begin this one after the end of its `with` block")
     try:
@@ -67,6 +67,7 @@ def _as_good_as_new() -> Ensemble | None:
     if ensemble is None or bool(ensemble.version) == bool(why_standin()):  # it may be installed by now
         return None
     try:
+        ensemble.heal()
         for member in ensemble.members:
             ensemble.resume(member)
             ensemble.delay(member, 0)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from types import TracebackType
 from typing import Any
 
@@ -67,7 +67,9 @@ class ZooKeeperLab(ClusterLab[Stage]):
         """A kazoo client for the cell's own requests. With a `server`, it connects to no other."""
         self._check_new(name, session)
         self.leader()
-        return self.stage.connect(name, session, server and self._server(server))
+        if server and self._server(server) not in self.stage.ensemble.majority:
+            raise LabError(f"{server} can't open a session while it is stopped or cut off; connect before that")
+        return self.stage.connect(name, session, server)
 
     def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
         """Runs `function(zk, job)` in a new process. Returns when that stands before its first line, or waits."""
@@ -116,13 +118,13 @@ class ZooKeeperLab(ClusterLab[Stage]):
     # ---- servers and faults
 
     def leader(self) -> str:
-        """The server that leads. After a crash, it waits for the election."""
+        """The server that leads. After a crash or a partition, it waits for the election."""
         return self.stage.ensemble.leader()
 
     def followers(self) -> list[str]:
         """The servers that follow it."""
-        self.leader()
-        return [name for name, status in self.stage.ensemble.status().items() if status.role == "follower"]
+        leader = self.leader()
+        return [name for name in self.stage.ensemble.majority if name != leader]
 
     def crash(self, name: str) -> None:
         """Kills the process of a server, or of a client that `start` has started."""
@@ -148,8 +150,26 @@ class ZooKeeperLab(ClusterLab[Stage]):
         """This client's connection breaks after its next `create` has reached ZooKeeper, before the reply."""
         self._tap(name).trap = Trap("lose reply", lambda request: request.operation in CREATES)
 
+    def partition(self, groups: Sequence[Sequence[str]]) -> None:
+        """Splits the network until `heal`, as in `lab.partition([["z1", "c1"]])`. Nobody is told.
+
+        It replaces an earlier partition. Servers in no group are one more group. Clients in no group reach all servers.
+        """
+        self.stage.partition(groups)
+
+    def heal(self) -> None:
+        """Removes the partition and all cuts."""
+        self.stage.heal()
+
     def cut_off(self, name: str) -> None:
-        """This client's connection breaks, and it reaches no server until `reconnect`."""
+        """Separates a server from the other servers, or a client from all servers, until `heal`.
+
+        A client's connection breaks at once, and `reconnect` also brings it back.
+        """
+        if name in self.stage.ensemble.members:
+            others = [[other for other in group if other != name] for group in self.stage.ensemble.wires.groups]
+            self.partition([*filter(None, others), [name]])
+            return
         tap = self._tap(name)
         tap.cut, end = True, time.monotonic() + ANSWER_SECONDS
         while tap.member and time.monotonic() < end:
@@ -157,6 +177,8 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     def reconnect(self, name: str, *, expired: bool = False) -> None:
         """Lets it reach the servers again. With `expired`, its session ends first, without the wait for its timeout."""
+        if name in self.stage.ensemble.members:
+            raise LabError(f"{name} is a server; `lab.heal()` brings it back")
         if not self._tap(name).cut:
             raise LabError(f"{name} is not cut off; call `lab.cut_off` first")
         if expired:

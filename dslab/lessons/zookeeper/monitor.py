@@ -35,14 +35,14 @@ class Monitor:
         self._thread.start()
 
     def look(self) -> None:
-        """Asks now."""
+        """Asks now. A leader without a majority may be outdated, so it only tells its role."""
         with self._asking:
             asked_us, said = now_us(), self._ensemble.status()
             for member, status in said.items():
                 if status != self._said.get(member) and status.role not in ("down", "paused"):
                     self._seen.add("status", member, asked_us, role=status.role, zxid=status.zxid)
             self._said = said
-            for leader in [member for member, status in said.items() if status.role == "leader"][:1]:
+            for leader in [member for member in self._ensemble.majority if said[member].role == "leader"][:1]:
                 self._find_ended(leader)
                 if said[leader] != self._read_at:
                     self._read_tree(leader)

@@ -104,7 +104,8 @@ class Stage:
         members = self.ensemble.members
         first = [*dict.fromkeys([*self.taps, name])].index(name) % len(members)
         order = [member] if member else members[first:] + members[:first]
-        self.taps[name] = Tap(name, {one: self.ensemble.ports[one] for one in order}, self.seen, limited)
+        ports = {one: self.ensemble.ports[one] for one in order}
+        self.taps[name] = Tap(name, ports, self.seen, limited, self.ensemble.wires)
         self.seen.add("join", name)
         return self.taps[name]
 
@@ -160,6 +161,18 @@ class Stage:
         """See `Ensemble.delay`."""
         self.ensemble.delay(member, seconds)
         self.seen.add("delay", member, delay_ms=round(seconds * 1000))
+
+    def partition(self, groups: Sequence[Sequence[str]]) -> None:
+        """See `Cluster.partition`."""
+        self.ensemble.partition(groups, list(self.taps))
+        self.seen.add("partition", "", groups=self.ensemble.wires.groups, in_flight="held")
+
+    def heal(self) -> None:
+        """End the partition, and reconnect every client that is cut off."""
+        self.seen.add("heal", "")
+        self.ensemble.heal()
+        for tap in self.taps.values():
+            tap.cut = False
 
     def _note(self, fault: str, name: str) -> None:
         self.seen.add(fault, name, None, **{"heard_us": self.taps[name].heard_us} if name in self.taps else {})

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from dslab.services.background import Reader, Writer, first_of
 from dslab.services.ports import HOST
+from dslab.services.wires import Wires
 from dslab.services.zookeeper import packets
 from dslab.services.zookeeper.packets import CREATES, NO_NODE, Fields, Hello, Request, buffer, read_packet
 
@@ -35,6 +36,7 @@ class Tap:
     Args:
         ports: the members that it tries, in this order.
         limited: the client is not trusted.
+        wires: a partition holds its packets up silently, whereas `cut` breaks its connection.
 
     Attributes:
         session: the latest one. sessions: the ids of all.
@@ -49,7 +51,8 @@ class Tap:
         holding: a request is held, until `trap` is None again.
     """
 
-    def __init__(self, name: str, ports: dict[str, int], seen: Observations, limited: bool) -> None:
+    def __init__(self, name: str, ports: dict[str, int], seen: Observations, limited: bool, wires: Wires) -> None:
+        self._wires = wires
         self.name, self._ports, self._seen, self._limited = name, ports, seen, limited
         self.session, self.member = Hello(0, 0, b""), ""
         self.sessions: set[int] = set()
@@ -79,6 +82,8 @@ class Tap:
         while self.cut:
             await asyncio.sleep(_LOOK)
         for member, port in self._ports.items():
+            if not self._wires.reaches(self.name, member):
+                continue
             self._greeting, to_server = True, None
             try:
                 with suppress(OSError, EOFError):  # it is down or paused, or has no leader
@@ -86,6 +91,7 @@ class Tap:
                         from_server, to_server = await asyncio.open_connection(HOST, port)
                         to_server.write(buffer(hello))
                         reply = await read_packet(from_server)
+                        await self._wires.passable(member, self.name)
                     self._greeting = False
                     to_client.write(buffer(reply))
                     if self._greeted(member, Hello.of_server(reply)):
@@ -126,6 +132,7 @@ class Tap:
     async def _up(self, from_client: Reader, to_server: Writer) -> None:
         while True:
             packet = await read_packet(from_client, LONGEST_REQUEST if self._limited else packets.LONGEST)
+            await self._wires.passable(self.name, self.member)
             request = packets.read_request(packet)
             self._requests += 1
             if self._limited and not request.operation:
@@ -163,8 +170,10 @@ class Tap:
             try:
                 fields = Fields(packet := await read_packet(from_server))
             except (OSError, EOFError):
+                await self._wires.passable(self.member, self.name)
                 self.dropped = True
                 return
+            await self._wires.passable(self.member, self.name)
             xid, zxid, error = fields.numbers("iqi")
             if xid == packets.NOTIFICATION:
                 self._notified(fields)

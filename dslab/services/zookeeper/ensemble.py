@@ -43,13 +43,13 @@ class Ensemble(Cluster):
         return {name: Status(fault) if fault else self._members.status(name) for name, fault in self._faults.items()}
 
     def leader(self, seconds: float = START_SECONDS) -> str:
-        """The member that leads, once all others that run follow it.
+        """The member that leads, once all others on the side of the majority follow it.
 
         Raises:
             ServiceError: no majority runs, they did not agree in time, or one has ended by itself.
         """
         def agreed() -> str | None:
-            roles = {name: one.role for name, one in self.status().items()}
+            roles = {name: self._members.status(name).role for name in self.majority}
             leaders = [name for name, role in roles.items() if role == "leader"]
             return leaders[0] if len(leaders) == 1 and "looking" not in roles.values() else None
 

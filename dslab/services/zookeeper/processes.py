@@ -11,14 +11,17 @@ import re
 import socket
 from collections.abc import Iterable
 from contextlib import ExitStack, closing, suppress
+from functools import partial
 
-from dslab.services.background import Background
+from dslab.services.background import Background, Reader
 from dslab.services.java.installed import Installed
 from dslab.services.java.processes import JavaProcesses
 from dslab.services.ports import HOST, Ports
+from dslab.services.wires import Wires
 
 from .links import Links
 from .members import LONGEST_SESSION, SHORTEST_SESSION, SILENCE_SECONDS, TICK_MS, Status
+from .packets import buffer, read_packet
 
 _MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
 _ANSWER_SECONDS, _MOST_DUMPS = 2, 20
@@ -51,11 +54,15 @@ class Processes(JavaProcesses):
         numbers = iter(stack.enter_context(closing(Ports(3 * len(names)))).numbers)
         self.ports, quorum, election = ({name: next(numbers) for name in names} for _ in range(3))
         self._background = stack.enter_context(closing(Background()))
-        self._links = Links(self._background, quorum)
+        self.wires = Wires(self._background, names)
+        self._links = Links(self._background, quorum, self.wires)
+        self._vote_ports = {(name, peer): self.wires.door(partial(self._greeting, name, peer), peer, election[peer])
+                            for name in names for peer in names if name != peer}
         super().__init__(stack, installed, _MAIN, heap_mb=64)
         digest = base64.b64encode(hashlib.sha1(administrator.encode()).digest()).decode()
         for number, name in enumerate(names, 1):
-            peers = {f"server.{k}": f"{HOST}:{self._links.ports.get((name, peer), quorum[peer])}:{election[peer]}"
+            peers = {f"server.{k}": f"{HOST}:{self._links.ports.get((name, peer), quorum[peer])}:"
+                                    f"{self._vote_ports.get((name, peer), election[peer])}"
                      for k, peer in enumerate(names, 1)}
             self.configure(name, _SETTINGS | peers | {
                 "dataDir": f"./{name}", "clientPort": self.ports[name],
@@ -63,6 +70,12 @@ class Processes(JavaProcesses):
             })
             (self._keeper.folder / name).mkdir()
             (self._keeper.folder / name / "myid").write_text(f"{number}\n")
+
+    async def _greeting(self, name: str, peer: str, reader: Reader) -> tuple[str, bytes]:
+        """Put the relay's address into a voter's greeting, because a peer with a higher id calls back there."""
+        version_and_id = await reader.readexactly(16)
+        await read_packet(reader)
+        return name, version_and_id + buffer(f"{HOST}:{self._vote_ports[peer, name]}".encode())
 
     def delay(self, member: str, seconds: float) -> None:
         self._background.call(self._links.delay, member, seconds)

@@ -234,3 +234,52 @@ def test_a_member_that_ends_at_its_start_is_reported_with_the_cause():
         with socket.create_server(("127.0.0.1", alone.ports["z1"])), pytest.raises(
                 ServiceError, match=r"z1 has ended by itself.*BindException"):
             alone.restart("z1")
+
+
+def wait_for_role(ensemble, member, role):
+    ensemble._wait_for(role, lambda: ensemble.status()[member].role == role or None, SECONDS)
+
+
+def test_a_follower_that_is_cut_off_answers_stale_reads_until_it_gives_up(ensemble, connect):
+    leader = ensemble.leader()
+    follower = next(member for member in ensemble.members if member != leader)
+    near, far = connect(ensemble.address(follower)), connect(ensemble.address(leader))
+    near.create("/cut", b"old", ephemeral=True)
+    ensemble.partition([[follower]])
+    far.set("/cut", b"new")
+    assert near.get("/cut")[0] == b"old"
+    wait_for_role(ensemble, follower, "looking")
+    assert ensemble.leader() == leader
+    ensemble.heal()
+    assert near.retry(near.get, "/cut")[0] == b"new"
+
+
+def test_the_majority_replaces_a_leader_that_is_cut_off(ensemble, connect):
+    zk = connect(ensemble.address(old := ensemble.leader()))
+    ensemble.partition([[old]])
+    write = zk.create_async("/minority")
+    assert ensemble.leader(SECONDS) != old
+    with pytest.raises(KazooException):
+        write.get(timeout=SECONDS)
+    ensemble.crash(old)
+    ensemble.restart(old)  # does not wait for a leader that it can't reach
+    ensemble.heal()
+    assert not zk.retry(zk.exists, "/minority")
+
+
+@pytest.mark.needs("zookeeper")
+def test_no_connection_between_members_misses_the_relays(real):
+    real.leader()
+    members = [child for child in psutil.Process().children(recursive=True) if child.name() == "java"]
+    ends = {(end.laddr, end.raddr) for member in members for end in member.net_connections() if end.raddr}
+    assert ends and not any((remote, local) in ends for local, remote in ends)
+
+
+def test_a_partition_without_a_majority_or_with_wrong_names_is_explained(model):
+    for groups, words in [(["z1"], "list of groups"), ([["z9"]], "no 'z9'"), ([["z1"], ["z1"]], "twice")]:
+        with pytest.raises(ServiceError, match=words):
+            model.partition(groups)
+    model.partition([["z1"], ["z2"]])
+    with pytest.raises(ServiceError, match="no side of the partition"):
+        model.leader()
+    model.heal()

@@ -30,10 +30,12 @@ class Member:
 
     Attributes:
         role: as in `Status`; a paused member keeps its role until the others give it up.
+        cut_off: a partition separates it from the leader.
         clients: {connection: its session}.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, name: str) -> None:
+        self.name, self.cut_off = name, False
         self.role, self.paused, self.delay = "down", False, 0.0
         self.tree = Tree()
         self.clients: dict[Writer, int] = {}
@@ -44,6 +46,11 @@ class Member:
     def serves(self) -> bool:
         """Whether it takes clients."""
         return self.role in ("leader", "follower")
+
+    @property
+    def in_touch(self) -> bool:
+        """Whether it is neither paused nor cut off."""
+        return not self.paused and not self.cut_off
 
     def stop_serving(self, role: str) -> None:
         """Drops its clients. Their watches go with the connections."""
@@ -65,7 +72,7 @@ class Member:
     def catch_up(self) -> None:
         """Applies the changes that are due."""
         now, delay = asyncio.get_running_loop().time(), self.delay * (self.role == "follower")
-        while self.arrivals and not self.paused and self.arrivals[0].sent + delay <= now:
+        while self.arrivals and self.in_touch and self.arrivals[0].sent + delay <= now:
             _, change, asker, reply = self.arrivals.popleft()
             code, body = self._apply(change, asker) if change else (0, b"")
             if asker in self.clients:

@@ -12,6 +12,7 @@ from contextlib import suppress
 from functools import partial
 
 from dslab.services.background import Background, Reader, Writer
+from dslab.services.wires import Wires
 
 from ..members import LONGEST_SESSION, SHORTEST_SESSION, SILENCE_SECONDS, Status
 from ..packets import WATCHING, Hello, Request, buffer, read_packet, read_request
@@ -28,11 +29,12 @@ class StandIn:
 
     def __init__(self, background: Background, names: list[str]) -> None:
         self._background, self._now = background, background.loop.time
-        self._members = {name: Member() for name in names}
+        self._members = {name: Member(name) for name in names}
+        self.wires = Wires(background, names)
         self._committed = Tree()
         self._sessions: dict[int, Hello] = {}
         self._heard: dict[int, float] = {}  # by session
-        self._paused_at: dict[Member, float] = {}
+        self._in_touch_at: dict[Member, float] = {}
         self._election_ends = 0.0
         self.ports = {name: background.run(background.listen(partial(self._serve, member)))
                       for name, member in self._members.items()}
@@ -46,7 +48,6 @@ class StandIn:
         self._change(member, lambda one: one.stop_serving("down"))
 
     def pause(self, member: str) -> None:
-        self._paused_at[self._members[member]] = self._now()
         self._change(member, lambda one: setattr(one, "paused", True))
 
     def resume(self, member: str) -> None:
@@ -81,10 +82,18 @@ class StandIn:
                 if self._can_commit() and self._now() > self._heard[session] + hello.timeout_ms / 1000:
                     self._commit(session, _CLOSE)
 
+    def _find_cuts(self) -> None:
+        leaders = [name for name, member in self._members.items() if member.role == "leader"]
+        for name, member in self._members.items():
+            member.cut_off = any(not self.wires.reaches(name, leader) for leader in leaders)
+
     def _elect(self) -> None:
         members = self._members.values()
+        self._find_cuts()
         for one in members:
-            if one.paused and one.serves and self._now() > self._paused_at[one] + SILENCE_SECONDS:
+            if one.in_touch or not one.serves:
+                self._in_touch_at[one] = self._now()
+            elif self._now() > self._in_touch_at[one] + SILENCE_SECONDS:
                 one.stop_serving("looking")
             one.catch_up()
         serving = [one for one in members if one.serves]
@@ -92,8 +101,10 @@ class StandIn:
             for one in serving:
                 one.stop_serving("looking")
             self._election_ends, serving = self._now() + _ELECTION, []
-        looking = [one for one in members if one.role == "looking" and not one.paused]
+        looking = [one for one in members if one.role == "looking" and one.in_touch]
         if not serving:
+            sides = [[member for member in looking if member.name in group] for group in self.wires.groups]
+            looking = max(sides, key=len, default=looking)
             if not self._is_majority(looking) or self._now() < self._election_ends:
                 return
             self._committed.zxid = (self._committed.zxid >> 32) + 1 << 32
@@ -106,7 +117,8 @@ class StandIn:
         return 2 * len(some) > len(self._members)
 
     def _can_commit(self) -> bool:
-        awake = [one for one in self._members.values() if one.serves and not one.paused]
+        self._find_cuts()
+        awake = [one for one in self._members.values() if one.serves and one.in_touch]
         return self._is_majority(awake) and any(one.role == "leader" for one in awake)
 
     def _commit(self, session: int, request: Request, asker: Writer | None = None,
@@ -129,13 +141,13 @@ class StandIn:
         member.clients[writer] = 0
         try:
             asked = Hello.of_client(await read_packet(reader))
-            await _until(lambda: not member.serves or (not member.paused and self._can_commit()), writer)
+            await _until(lambda: not member.serves or (self._can_commit() and member.in_touch), writer)
             if not member.serves or asked.seen_zxid > member.tree.zxid:  # a client never goes back in time
                 return
             hello = self._admit(asked)
             writer.write(buffer(hello.as_reply()))
             member.clients[writer] = hello.session
-            while hello.session in self._sessions:
+            while hello.session in self._sessions or member.cut_off:  # then it does not hear of the session's end
                 await self._answer(member, read_request(await read_packet(reader)), hello.session, writer)
         finally:
             del member.clients[writer]
@@ -162,10 +174,11 @@ class StandIn:
             answered.set()
 
         local = request.operation in (*WATCHING, "ping", "auth", "")
-        await _until(lambda: not member.paused and (local or self._can_commit()), writer)
-        if session not in self._sessions:
-            return
-        self._heard[session] = self._now()
+        await _until(lambda: not member.paused if local else self._can_commit() and member.in_touch, writer)
+        if not member.cut_off:
+            if session not in self._sessions:
+                return
+            self._heard[session] = self._now()
         if request.operation in WATCHING:
             reply(*member.read(request, writer))
         elif local:
