@@ -1,0 +1,104 @@
+"""The notebook's call that repeats a lab's faults on a real cluster. Each system's `Twin` knows how."""
+
+from __future__ import annotations
+
+import pkgutil
+import sys
+from collections.abc import Callable
+
+from IPython.display import display
+
+from dslab.check.grading_mode import is_grading
+from dslab.sim import DslabError
+from dslab.sim.schedule import call
+from dslab.widgets.lab import Lab
+from dslab.widgets.note import changing_note, show_measured
+from dslab.widgets.shell import notebook_shell, request_of_person
+
+from .chart import show_recording
+from .twin import Comparison, Twin
+
+_TWINS = {  # by the package of the model; imported late, because each needs its system's client library
+    "dslab.protocols.zookeeper": "dslab.lessons.zookeeper.twin:ZooKeeperTwin",
+    "dslab.protocols.kafka": "dslab.lessons.kafka.twin:KafkaTwin",
+}
+
+
+def repeat_for_real(lab: Lab) -> None:
+    """Repeat the branch that a lab shows on real ZooKeeper or Kafka servers, and show both outcomes and the real run.
+
+    The actions keep their order and hit the servers with the same roles. If an action can't be carried over, or the
+    real program is missing, it says so and starts nothing. It does nothing while a notebook is built or graded.
+
+    Raises:
+        DslabError: `lab` is not a Lab of one of the two models.
+    """
+    in_notebook = notebook_shell() is not None
+    if is_grading() or (in_notebook and request_of_person() is None):
+        return
+    twin_class = _twin_class(lab)
+    say: Callable[[str], None] = changing_note("") if in_notebook else print
+    if sys.platform == "emscripten":
+        return say("Real servers need Java, so run this cell on your own computer, on Binder or on a JupyterHub.")
+    if lab._is_predicting():
+        return say("Answer the lab's prediction first. Then run this cell again.")
+    twin: Twin = pkgutil.resolve_name(twin_class)(lab._runs.system, lab.trace())
+    try:
+        if refusal := _refusal(twin):
+            return say(refusal)
+        comparison = twin.compare(say)
+    except KeyboardInterrupt:
+        say("You have stopped the real run, so there is nothing to compare. Your lab is unchanged.")
+        if not in_notebook:
+            raise
+    except (DslabError, OSError) as error:
+        say(f"The real run has failed, so there is nothing to compare: {error}")
+    else:
+        say(_verdict(twin.title, comparison))
+        show_measured(_table(twin.title, comparison))
+        if in_notebook:
+            display(show_recording(comparison.trace))
+
+
+def _twin_class(lab: Lab) -> str:
+    if isinstance(lab, Lab) and not lab.spec["recorded"]:
+        for package, twin_class in _TWINS.items():
+            if all(node.__module__.startswith(package) for node in lab._runs.system.classes.values()):
+                return twin_class
+    raise DslabError(
+        f"repeat_for_real needs a Lab of the course's unchanged model of ZooKeeper or Kafka, not {lab!r:.60}; "
+        "run the cell of that lab again, and then this one"
+    )
+
+
+def _refusal(twin: Twin) -> str:
+    """Say why the real run does not start; empty if it can."""
+    actions, cannot = twin.model.schedule, f"This run can't be repeated on the real {twin.title}"
+    if why := twin.why_not_system():
+        return f"{cannot}: {why.rstrip('.')}."
+    if refused := [f"  {call(action)}: {why}." for action in actions if (why := twin.why_not(action))]:
+        return "\n".join([f"{cannot}. Undo these actions in the lab, and run this cell again:", *refused])
+    if not any(action["do"] in ("crash", "pause", "partition") for action in actions):
+        return "The lab shows no fault yet. Crash, pause or cut off something there. Then run this cell again."
+    if why := twin.why_missing():
+        return f"This cell needs the real {twin.title}. {why.rstrip('.')}."
+    return ""
+
+
+def _verdict(title: str, comparison: Comparison) -> str:
+    if comparison.differences:
+        lines = [f"The real {title} ended differently from the model. The table marks where."]
+        lines += comparison.departures[:1]
+        lines.append("Real timing varies, and the model leaves things out. Play the real run to see what happened.")
+    else:
+        lines = [f"The real {title} ended as the model did."]
+        lines += [f"But it took another way. {departure}" for departure in comparison.departures[:1]]
+    return " ".join([*lines, "A real server may have another name than the model's server with the same role."])
+
+
+def _table(title: str, comparison: Comparison) -> list[list[str]]:
+    rows = [["", "model", f"real {title}", ""]]
+    for question, answer in comparison.model.items():
+        mark = "differs" if question in comparison.differences else ""
+        rows.append([question, answer, comparison.real[question], mark])
+    return rows
