@@ -4,6 +4,7 @@ import contextlib
 import re
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import psutil
 import pytest
@@ -47,12 +48,16 @@ def stored(cluster, topic, count):
     return found
 
 
+def processes_of(cluster):
+    return [one for one in psutil.Process().children(recursive=True) if "kafka.Kafka" in one.cmdline()
+            and Path(one.cwd()) == cluster._folder.resolve()]
+
+
 @real
 def test_three_brokers_fit_into_700_mb_and_listen_on_the_loopback_only(cluster):
-    brokers = [one for one in psutil.Process().children(recursive=True) if "kafka.Kafka" in one.cmdline()
-               and Path(one.cwd()) == cluster._folder.resolve()]
+    brokers = processes_of(cluster)
     listening = [one.laddr.ip for broker in brokers for one in broker.net_connections() if one.status == "LISTEN"]
-    assert listening == ["127.0.0.1"] * 6 and sum(one.memory_info().rss for one in brokers) < 700e6
+    assert listening == ["127.0.0.1"] * 9 and sum(one.memory_info().rss for one in brokers) < 700e6
 
 
 @real
@@ -123,6 +128,36 @@ def test_what_is_acknowledged_survives_a_paused_leader(cluster):
     assert stored(cluster, "kept", len(values)) == values
     cluster.restart(first)
     assert repr(cluster).endswith("b1 up, b2 up, b3 up>")
+
+
+@real
+def test_no_broker_reaches_another_around_the_relays(cluster):
+    cluster.create_topic("relayed", 3)
+    assert acknowledged(cluster, "relayed", [b"tea"]) == [b"tea"]
+    ends = {(end.laddr, end.raddr) for broker in processes_of(cluster) for end in broker.net_connections() if end.raddr}
+    assert len(ends) >= 8 and not [(here, there) for here, there in ends if (there, here) in ends]
+
+
+@real
+def test_a_leader_that_is_cut_off_keeps_its_own_view_and_gets_nothing_new(cluster):
+    """After an upgrade of Kafka, this also shows whether a client id still names the broker that calls."""
+    cluster.create_topic("cut", [["b1", "b2", "b3"]])
+    cluster.wait_until_in_sync()
+    old = cluster.leader("cut")
+    cluster.partition([[old]])
+    try:
+        new = cluster.leader("cut")
+        views = [cluster.known_to(old) for _ in range(20)]
+        assert new != old and {view.topics["cut"][0].leader for view in views if view} == {old}
+        assert acknowledged(SimpleNamespace(bootstrap=cluster.address(new)), "cut", [b"tea"]) == [b"tea"]
+        assert cluster.log(old, "cut") == [] and cluster.controller(new) != old
+        cluster.partition([["b1"], ["b2"]])
+        with pytest.raises(ServiceError, match="heal it"):
+            cluster.leader("cut")
+    finally:
+        cluster.heal()
+    cluster.wait_until_in_sync()
+    assert [entry.value for entry in cluster.log(old, "cut")] == ["tea"]
 
 
 @real

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import importlib.util
+import json
+import socket
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, NamedTuple
@@ -13,12 +15,14 @@ from dslab.services.cluster import START_SECONDS, Cluster, member_names, require
 from dslab.services.java import jars
 from dslab.services.java.installed import GET_EXTRA
 from dslab.services.java.processes import ready_to_start
+from dslab.services.ports import HOST
 
 from .disk import Entry, read_log
 from .memory import BROKER_BYTES, room_for_brokers
 from .processes import Processes
 
 _ANSWER_SECONDS = 1
+_METADATA_VERSION = 7  # the first with leader epochs
 _QUIET: dict[str, Any] = {"log_level": 0, "error_cb": lambda _: None}  # else it prints twice a second of a dead broker
 
 
@@ -31,14 +35,15 @@ class Partition(NamedTuple):
 
 
 class Metadata(NamedTuple):
-    """The brokers that take clients, and the partitions of each topic."""
+    """The brokers that take clients, the partitions of each topic, and their leader epochs."""
 
     brokers: list[str]
     topics: dict[str, list[Partition]]
+    epochs: dict[str, list[int]]
 
 
 class Brokers(Cluster):
-    """Brokers b1, b2, ... of a cluster; made by `kafka`. Leaders change only while a majority of them runs.
+    """Brokers b1, b2, ... of a cluster; made by `kafka`. Leaders change only while a majority is connected.
 
     Attributes:
         version: of Kafka.
@@ -101,30 +106,41 @@ class Brokers(Cluster):
         """What one broker says now, be it outdated; None if it does not answer within a second."""
         if (said := self._ask(member)) is None:
             return None
-        return Metadata([f"b{number}" for number in sorted(said.brokers)], {
-            name: [_partition(topic.partitions[number]) for number in sorted(topic.partitions)]
-            for name, topic in said.topics.items()})
+        view = Metadata(sorted(f"b{broker.node_id}" for broker in said.brokers), {}, {})
+        for topic in said.topics:
+            partitions = sorted(topic.partitions, key=lambda partition: partition.partition_index)
+            view.topics[topic.name] = [_partition(partition) for partition in partitions]
+            view.epochs[topic.name] = [partition.leader_epoch for partition in partitions]
+        return view
+
+    def controller(self, member: str) -> str | None:
+        """The active controller, as this broker has last noted it on its disk; None if it knows of none."""
+        state = self._folder / self._known(member) / "__cluster_metadata-0" / "quorum-state"
+        with suppress(OSError, ValueError):
+            if (number := json.loads(state.read_bytes())["leaderId"]) > 0:
+                return f"b{number}"
+        return None
 
     def log(self, member: str, topic: str, partition: int = 0) -> list[Entry]:
         """What this broker has on its disk, whether it runs or not."""
         return read_log(self._folder / self._known(member) / f"{topic}-{partition}")
 
     def wait_until_in_sync(self) -> None:
-        """Returns when the running brokers are in sync for all their partitions, as some time after a restart.
+        """Returns when the majority's brokers are in sync for all their partitions, as some time after a restart.
 
         Raises:
             ServiceError: no majority runs, or they don't get there.
         """
         def in_sync() -> bool | None:
-            views = [self.known_to(member) for member in self.running]
-            return all(view and view == views[0] and set(self.running) <= set(view.brokers) and all(
-                one.leader and set(one.replicas) & set(self.running) <= set(one.in_sync)
+            views = [self.known_to(member) for member in self.majority]
+            return all(view and view == views[0] and set(self.majority) <= set(view.brokers) and all(
+                one.leader and set(one.replicas) & set(self.majority) <= set(one.in_sync)
                 for topic in view.topics.values() for one in topic) for view in views) or None
 
         self._wait_for("cluster with all copies in sync", in_sync, START_SECONDS)
 
     def partitions(self, topic: str) -> list[Partition]:
-        """A topic's partitions, once all running brokers say the same about them.
+        """A topic's partitions, once all brokers of the majority say the same about them.
 
         Raises:
             ServiceError: there is no such topic, or no majority runs.
@@ -135,7 +151,7 @@ class Brokers(Cluster):
         return found
 
     def leader(self, topic: str, partition: int = 0, seconds: float = START_SECONDS) -> str:
-        """The running broker that leads a partition. After a crash or a pause, it waits for the next one.
+        """The running broker that leads a partition. After a crash, a pause or a cut, it waits for the next one.
 
         Raises:
             ServiceError: there is no such partition, no majority runs, or no broker that may lead it.
@@ -145,7 +161,7 @@ class Brokers(Cluster):
 
         def running_leader() -> str | None:
             found = self._agreed(topic)
-            return found[partition].leader if found and found[partition].leader in self.running else None
+            return found[partition].leader if found and found[partition].leader in self.majority else None
 
         return self._wait_for(f"leader of partition {partition} of {topic!r}", running_leader, seconds)
 
@@ -153,7 +169,7 @@ class Brokers(Cluster):
         from confluent_kafka import KafkaException
 
         try:
-            with self._admin(self.running) as admin:
+            with self._admin(self.majority or self.running) as admin:
                 for future in ask(admin).values():
                     future.result()
         except (KafkaException, ValueError, TypeError) as error:
@@ -163,33 +179,40 @@ class Brokers(Cluster):
     def _wait_for_leaders(self, topic: str, count: int) -> None:
         def all_led() -> bool | None:
             found = self._agreed(topic) or []
-            return len(found) == count and all(one.leader in self.running for one in found) or None
+            return len(found) == count and all(one.leader in self.majority for one in found) or None
 
         self._wait_for(f"leader for each partition of {topic!r}", all_led, START_SECONDS)
 
     def _wait_until_ready(self) -> None:
         """A broker is listed when it takes clients."""
         def all_listed() -> bool | None:
-            wanted = set(map(self._number, self.running))
-            return all((said := self._ask(one)) and wanted <= said.brokers.keys() for one in self.running) or None
+            wanted = set(self.majority)
+            return all((said := self.known_to(member)) and wanted <= set(said.brokers) for member in wanted) or None
 
         self._wait_for("working cluster", all_listed, START_SECONDS)
 
     def _agreed(self, topic: str, unknown: list[Partition] | None = None) -> list[Partition] | None:
-        """None while the running brokers differ; `unknown` if none of them has the topic."""
+        """None while the majority's brokers differ; `unknown` if none of them has the topic."""
         views = []
-        for member in self.running:
+        for member in self.majority:
             if (said := self.known_to(member)) is None:
                 return None
             views.append(said.topics.get(topic, []))
         return (views[0] or unknown) if all(view == views[0] for view in views) else None
 
     def _ask(self, member: str) -> Any:
-        """A broker's own metadata. A new client knows no other broker yet, so it asks this one."""
-        from confluent_kafka import KafkaException
+        """A broker's own metadata. A client of the library might ask another broker, even across a cut."""
+        from kafka.protocol.metadata import MetadataRequest, MetadataResponse
 
-        with suppress(KafkaException), self._admin([member]) as admin:
-            return admin.list_topics(timeout=_ANSWER_SECONDS)
+        request = MetadataRequest(version=_METADATA_VERSION, topics=None, allow_auto_topic_creation=False)
+        request.with_header(client_id="lab")
+        address = HOST, self.ports[self._known(member)]
+        with suppress(OSError), socket.create_connection(address, _ANSWER_SECONDS) as connection:
+            connection.sendall(request.encode(header=True, framed=True))
+            with connection.makefile("rb") as stream:
+                length = int.from_bytes(stream.read(4))
+                if length and len(reply := stream.read(length)) == length:
+                    return MetadataResponse.decode(reply, _METADATA_VERSION, True)
         return None
 
     def _admin(self, members: list[str]) -> Any:
@@ -202,8 +225,8 @@ class Brokers(Cluster):
 
 
 def _partition(said: Any) -> Partition:
-    replicas, in_sync = (tuple(f"b{number}" for number in numbers) for numbers in (said.replicas, said.isrs))
-    return Partition(f"b{said.leader}" if said.leader > 0 else None, replicas, in_sync)
+    replicas, in_sync = (tuple(f"b{number}" for number in numbers) for numbers in (said.replica_nodes, said.isr_nodes))
+    return Partition(f"b{said.leader_id}" if said.leader_id > 0 else None, replicas, in_sync)
 
 
 def require_client() -> None:

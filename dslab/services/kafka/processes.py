@@ -13,16 +13,18 @@ import time
 from contextlib import ExitStack, closing
 
 from dslab.live.keeper import ServiceError
+from dslab.services.background import Background, Reader
 from dslab.services.cluster import START_SECONDS
 from dslab.services.java.installed import Installed
 from dslab.services.java.processes import JavaProcesses
 from dslab.services.ports import HOST, Ports
+from dslab.services.wires import Wires
 
 SILENCE_MS = 3000  # after which a broker loses its partitions, and a follower its place in the in-sync set
 _SETTINGS = {
     "process.roles": "broker,controller",
-    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
-    "inter.broker.listener.name": "PLAINTEXT",
+    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEERS:PLAINTEXT",
+    "inter.broker.listener.name": "PEERS",
     "controller.listener.names": "CONTROLLER",
     "auto.create.topics.enable": "false",
     "broker.heartbeat.interval.ms": 500,
@@ -48,24 +50,27 @@ _IN_SYNC = ("min.insync.replicas", "transaction.state.log.min.isr", "share.coord
 
 
 class Processes(JavaProcesses):
-    """Configures the brokers and formats their disks.
+    """Configures the brokers and formats their disks. They reach each other only through `wires`.
 
     Raises:
         ServiceError: that does not work.
     """
 
     def __init__(self, stack: ExitStack, installed: Installed, names: list[str]) -> None:
-        numbers = iter(stack.enter_context(closing(Ports(2 * len(names)))).numbers)
-        self.ports, controllers = ({name: next(numbers) for name in names} for _ in range(2))
+        numbers = iter(stack.enter_context(closing(Ports(3 * len(names)))).numbers)
+        self.ports, controllers, peers = ({name: next(numbers) for name in names} for _ in range(3))
+        self.wires = Wires(stack.enter_context(closing(Background())), names)
+        to_controller = {name: self.wires.door(_read_caller, name, controllers[name]) for name in names}
+        to_peer = {name: self.wires.door(_read_caller, name, peers[name]) for name in names}
         super().__init__(stack, installed, "kafka.Kafka", heap_mb=96)
         copies = min(3, len(names))
         shared = _SETTINGS | dict.fromkeys(_COPIES, copies) | dict.fromkeys(_IN_SYNC, copies // 2 + 1)
-        voters = ",".join(f"{number}@{HOST}:{controllers[name]}" for number, name in enumerate(names, 1))
+        voters = ",".join(f"{number}@{HOST}:{to_controller[name]}" for number, name in enumerate(names, 1))
         for number, name in enumerate(names, 1):
-            own = f"PLAINTEXT://{HOST}:{self.ports[name]}"
             self.configure(name, shared | {
                 "node.id": number, "log.dirs": f"./{name}", "controller.quorum.voters": voters,
-                "listeners": f"{own},CONTROLLER://{HOST}:{controllers[name]}", "advertised.listeners": own,
+                "listeners": _listeners(self.ports[name], controllers[name], peers[name]),
+                "advertised.listeners": _listeners(self.ports[name], to_controller[name], to_peer[name]),
             })
         self._format(*names)
 
@@ -83,6 +88,23 @@ class Processes(JavaProcesses):
             meta = shutil.copytree(disk, disk.with_name(name)) / "meta.properties"
             text = re.sub(r"(?m)^node\.id=.*", f"node.id={number}", meta.read_text())
             meta.write_text(re.sub(r"(?m)^directory\.id=.*", f"directory.id={_new_id()}", text))
+
+
+def _listeners(clients: int, controllers: int, peers: int) -> str:
+    return f"PLAINTEXT://{HOST}:{clients},CONTROLLER://{HOST}:{controllers},PEERS://{HOST}:{peers}"
+
+
+async def _read_caller(reader: Reader) -> tuple[str, bytes]:
+    """Return the broker that has opened a connection, and the bytes that were read to find out.
+
+    A broker advertises one address to all peers. The first number in a client id, such as "broker-2-fetcher-0", tells
+    them apart.
+    """
+    header = await reader.readexactly(14)  # length, kind, version, number, and the length of the client id
+    client_id = await reader.readexactly(max(0, int.from_bytes(header[12:], signed=True)))
+    if not (number := re.search(rb"\d+", client_id)):
+        raise ConnectionError(f"no broker calls itself {client_id!r}")
+    return f"b{number[0].decode()}", header + client_id
 
 
 def _new_id() -> str:
