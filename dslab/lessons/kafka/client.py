@@ -38,7 +38,7 @@ class Client(Listener):
         self._head_start_ends = 0.0
         self.holds_up = False
         self.late: Exchange | None = None
-        self._relay = Relay(stage, ledger, self, self._events)
+        self._relay = Relay(stage, ledger, self, self._events, reaches=partial(stage.reaches, name))
         # Without a quiet log, librdkafka prints a line for each connection that a fault breaks.
         self._mark = lambda _: None
         self.settings: dict[str, Any] = {"bootstrap.servers": self._relay.bootstrap, "client.id": name,

@@ -80,6 +80,7 @@ def _as_good_as_new(count: int) -> Brokers | None:
     if _running is None or len(_running.members) != count or _runs > MOST_RUNS:
         return None
     with suppress(ServiceError):
+        _running.heal()
         for member in _running.members:
             _running.resume(member)
         for member in _running.crashed:

@@ -71,7 +71,7 @@ class Events(Listener):
             return
         for one, asked, told in self._parts(exchange, "Produce"):
             if told and exchange.is_heard:
-                self._acknowledge(one, _texts(asked.records), told)
+                self._acknowledge(one, exchange.broker, _texts(asked.records), told)
         for one, asked, told in self._parts(exchange, "Fetch"):
             if told and told.records and not self._polls and exchange.is_heard:
                 self._stage.read_logs()
@@ -104,13 +104,13 @@ class Events(Listener):
             self._note(kind, {"partition": one.name, "offset": offsets[0], "offsets": offsets},
                        places=list(map(list, self._places.items())))
 
-    def _acknowledge(self, one: Partition, messages: list[_Texts], told: Any) -> None:
+    def _acknowledge(self, one: Partition, broker: str, messages: list[_Texts], told: Any) -> None:
         if "paused" in self._stage.faults.values():  # who is in sync by now explains the reply
             self._stage.look(ask=True)
         with self._stage.lock:
             self._stage.read_logs()
             if not told.error_code:
-                one.confirmed |= enumerate(messages, told.base_offset)
+                one.acknowledge(broker, told.base_offset, messages)
             self._note_each("refuse" if told.error_code else "confirm", one, messages, told.base_offset)
 
     def _of_transaction(self, exchange: Exchange) -> None:

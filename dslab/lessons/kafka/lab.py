@@ -6,7 +6,7 @@ import re
 import threading
 import time
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from types import TracebackType
 from typing import TYPE_CHECKING, Any
@@ -50,6 +50,7 @@ class KafkaLab(ClusterLab[Stage]):
         self._begin(shared_cluster(), Stage, "The brokers are starting.")
         from .ledger import Ledger  # only now is it known that its library is installed
 
+        self.stage.asks_all = True
         self._ledger, over = Ledger(self.stage, short_sessions=False), threading.Event()
         looking = threading.Thread(target=_keep_looking, args=[self.stage, over], name="dslab-kafka-lab", daemon=True)
         looking.start()
@@ -89,10 +90,9 @@ class KafkaLab(ClusterLab[Stage]):
         """Prints which messages were acknowledged, and what has become of them. It waits for an election first."""
         self.stage.wait_for_leaders()
         for one in self.stage.topic(topic):
-            confirmed = [value for _, value in list(one.confirmed.values())]
             lost = [value or "" for *_, value in one.lost]
             stored = Counter(entry.value or "" for entry in one.entries if not entry.state)
-            rows = {"Acknowledged": sorted([*lost, *(value or "" for value in confirmed)], key=_by_number),
+            rows = {"Acknowledged": sorted((entry.value or "" for _, entry in one.acknowledged), key=_by_number),
                     "Stored": [f"{value} (more than once)" if times > 1 else value for value, times in stored.items()]
                     if one.leader else ["nobody can read it, because it has no leader"], "Lost": lost}
             for title, values in rows.items():
@@ -198,6 +198,24 @@ class KafkaLab(ClusterLab[Stage]):
         if self.stage.brokers and self.stage.brokers.has_majority:
             self.stage.wait_for_leaders()
         self._fault("restart", broker)
+
+    def partition(self, groups: Sequence[Sequence[str]]) -> None:
+        """Splits the network, as in `[["b1", "p1"]]`. Other brokers are one more group, and other clients reach all."""
+        if len(self.stage.members) < 3:
+            raise LabError("a cut needs three real brokers; the note at the top says how to get them")
+        self.stage.split(groups, list(self._clients))
+
+    def cut_off(self, name: str) -> None:
+        """Separates a broker from the other brokers, or a client from all brokers, until `heal`. Earlier cuts stay."""
+        brokers = self.stage.brokers
+        groups = (brokers and brokers.wires.groups) or [self.stage.members]
+        others = [[other for other in group if other != name] for group in groups]
+        self.partition([[name], *filter(None, others)])
+
+    def heal(self) -> None:
+        """Ends all cuts."""
+        if self.stage.brokers and self.stage.brokers.wires.groups:
+            self.stage.split([])
 
     def wait(self, seconds: float) -> None:
         """Lets time pass."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from dslab.services.kafka import Entry
 
@@ -12,14 +12,24 @@ from .figure.moments import MOST_ENTRIES
 MESSAGES = ("", "open", "aborted")  # the states of entries that are no marks
 
 
+class Belief(NamedTuple):
+    """What one broker says of a partition."""
+
+    leader: str | None
+    epoch: int
+    in_sync: list[str]
+
+
 class Partition:
     """Partition `number` of the topic that students call `topic`. `needs` is its "min.insync.replicas".
 
     Attributes:
         entries: the log of its leader, or of its last one.
-        copies: for each broker, how many of these it has.
-        confirmed: key and value, by the offset that a producer was told.
-        lost: offset, key and value of acknowledged messages that have left the log.
+        epoch: its newest leader epoch that a broker has told.
+        logs: what each broker has on its disk.
+        copies: for each broker, how many of the leader's entries it has.
+        acknowledged: the offset and the entry of each message that a producer was told is stored.
+        lost: offset, key and value of those that a later leader lacks.
         saved: each group's committed offset.
         wanted: how many replicas it would have on three brokers, and how many of them it would need.
     """
@@ -30,9 +40,11 @@ class Partition:
         self.wanted = (len(replicas), needs)
         self.leader: str | None = replicas[0]
         self.in_sync = list(replicas)
+        self.epoch = 0
         self.entries: list[Entry] = []
+        self.logs: Mapping[str, Sequence[Entry]] = {}
         self.copies = dict.fromkeys(replicas, 0)
-        self.confirmed: dict[int, tuple[str | None, str | None]] = {}
+        self.acknowledged: list[tuple[int, Entry]] = []
         self.lost: list[list[Any]] = []
         self.saved: dict[str, int] = {}
         self._shown = replicas[0]
@@ -40,12 +52,18 @@ class Partition:
     def compare(self, logs: Mapping[str, Sequence[Entry]]) -> None:
         """Takes in what each broker has. An epoch and an offset identify an entry."""
         self._shown = self.leader or self._shown
-        before, self.entries = self.entries, list(logs[self._shown])
-        kept = _in_common(before, self.entries)
-        for offset, entry in enumerate(before[kept:], kept):
-            if self.confirmed.pop(offset, None) == (entry.key, entry.value):
-                self.lost = [*self.lost, [offset, entry.key, entry.value]]
+        self.logs, self.entries = logs, list(logs[self._shown])
+        self.lost = [[offset, entry.key, entry.value] for offset, entry in self.acknowledged if entry.epoch < self.epoch
+                     and (offset >= len(self.entries) or self.entries[offset]._replace(state="") != entry)]
         self.copies = {broker: _in_common(self.entries, log) for broker, log in logs.items()}
+
+    def acknowledge(self, broker: str, first: int, messages: Sequence[tuple[str | None, str | None]]) -> None:
+        """Note that a broker has acknowledged these keys and values. Two leaders may acknowledge the same offset."""
+        log = self.logs.get(broker, ())
+        for offset, (key, value) in enumerate(messages, first):
+            is_there = offset < len(log) and (log[offset].key, log[offset].value) == (key, value)
+            entry = Entry(log[offset].epoch if is_there else 0, key, value)
+            self.acknowledged.append((offset, entry))
 
     @property
     def readable(self) -> int:
@@ -66,10 +84,14 @@ class Partition:
         """As a trace has it."""
         return {"leader": self.leader or "", "replicas": self.replicas, "in_sync": sorted(self.in_sync),
                 "needs": self.needs, "lost": self.lost,
-                "entries": [[epoch, key and key[:60], value and value[:60], state]
-                            for epoch, key, value, state in self.entries[:MOST_ENTRIES]],
+                "entries": as_rows(self.entries),
                 "copies": [self.copies[one] for one in self.replicas],
                 "saved": list(map(list, dict(self.saved).items()))}
+
+
+def as_rows(log: Sequence[Entry]) -> list[list[Any]]:
+    """Shorten a log for a trace."""
+    return [[epoch, key and key[:60], value and value[:60], state] for epoch, key, value, state in log[:MOST_ENTRIES]]
 
 
 def _in_common(one: Sequence[Entry], other: Sequence[Entry]) -> int:

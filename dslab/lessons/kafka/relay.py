@@ -12,7 +12,7 @@ import socket
 import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
@@ -55,6 +55,7 @@ class _Pipe:
     exchange: Exchange | None = None
     since: float = 0.0  # when the broker got it; 0 until then
     has_client: bool = True
+    is_broken: bool = False  # a cut has swallowed a request or a reply
 
 
 class Relay:
@@ -64,6 +65,8 @@ class Relay:
         doors: without any, it opens its own.
         most_bytes: of one request.
         own_groups: its clients meet no others in their groups, and share no committed offsets with them.
+        reaches: whether its clients reach a broker now. As in a Lab, what meets a cut is lost. Its connection stays
+            silent, and ends when the cut does.
 
     Attributes:
         addresses: of its doors, in the order of the brokers.
@@ -72,8 +75,9 @@ class Relay:
     """
 
     def __init__(self, stage: Stage, *listeners: Listener, doors: Sequence[socket.socket] = (),
-                 most_bytes: int = 8_000_000, own_groups: bool = False) -> None:
-        self._listeners, self._most_bytes = listeners, most_bytes
+                 most_bytes: int = 8_000_000, own_groups: bool = False,
+                 reaches: Callable[[str], bool] = lambda _: True) -> None:
+        self._listeners, self._most_bytes, self._reaches = listeners, most_bytes, reaches
         self._names = wire.Names(stage.prefix, stage.prefix + secrets.token_hex(4) * own_groups, stage.real)
         self._brokers = {name: int(address.rpartition(":")[2])
                          for name, address in zip(stage.members, stage.cluster.bootstrap.split(","))}
@@ -123,6 +127,9 @@ class Relay:
             elif key.data in self._pipes:
                 self._read(key.data, key.fileobj)
         for pipe in self._pipes[:]:
+            if pipe.is_broken or not self._reaches(pipe.name):
+                self._swallow(pipe)
+                continue
             try:
                 while not self.is_closed and (self._pass_reply(pipe) or self._pass_request(pipe)):
                     pass
@@ -171,6 +178,15 @@ class Relay:
         """Leaves the groups in its clients' names, so that nobody waits for their sessions. False: try again."""
         self._members = {key: goodbye for key, goodbye in self._members.items() if not self.ask(goodbye, brokers)}
         return not self._members
+
+    def _swallow(self, pipe: _Pipe) -> None:
+        """Lose what meets a cut. The listeners still learn what the broker has done."""
+        if pipe.asked or pipe.answered:
+            pipe.is_broken = True
+            pipe.asked.clear()
+            self._pass_reply(pipe)
+        if self._reaches(pipe.name) or not pipe.has_client:
+            self._drop(pipe)
 
     def _pass_request(self, pipe: _Pipe) -> bool:
         if not pipe.exchange:
@@ -224,7 +240,7 @@ class Relay:
         return True
 
     def _finish(self, pipe: _Pipe, exchange: Exchange) -> None:
-        pipe.exchange, exchange.is_heard = None, pipe.has_client
+        pipe.exchange, exchange.is_heard = None, pipe.has_client and not pipe.is_broken
         for listener in self._listeners:
             listener.answered(exchange)
         if exchange.reply is not None:

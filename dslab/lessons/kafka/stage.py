@@ -8,15 +8,16 @@ from __future__ import annotations
 import secrets
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from typing import Any, TypeVar
 
 from dslab.lessons.clusters.lab import LabError
 from dslab.services.kafka import Brokers, Mock, ServiceError
+from dslab.services.kafka.brokers import Metadata
 from dslab.sim import Trace
 
-from .partition import Partition
+from .partition import Belief, Partition, as_rows
 from .recording import Recorder
 from .settings import checked
 
@@ -36,6 +37,9 @@ class Stage:
         brokers: the real ones; None on the stand-in.
         topics: the partitions of each, by the name that students use.
         faults: "crashed" or "paused", by broker.
+        views: what each broker has last said, be it outdated.
+        controllers: whom each broker takes for the active controller.
+        asks_all: whether every broker's view is asked for and recorded. Without a cut, one broker can speak for all.
         unfinished: the ids of the transactions whose end the record still lacks.
         lock: held while the partitions or the record change.
         closing: what ends with the run.
@@ -48,11 +52,14 @@ class Stage:
         self.prefix = f"lab{secrets.token_hex(4)}."
         self.topics: dict[str, list[Partition]] = {}
         self.faults: dict[str, str] = {}
+        self.views: dict[str, Metadata] = {}
+        self.controllers: dict[str, str | None] = {}
+        self.asks_all = False
         self.unfinished: set[str] = set()
         self.listed = self.members[:]  # the brokers that the cluster counts on
         self.record, self.closing = Recorder(cluster.title, self.members), ExitStack()
         self.lock, self._asking, self._showing = self.record.lock, threading.Lock(), threading.Lock()
-        self._witnesses = self.members[:]  # whoever has run longest knows most
+        self._witnesses = self.members[:]  # whoever has been with the majority longest knows most
         self._asked = self._shown = self._paused = self._created = 0.0
         self._final: Trace | None = None
 
@@ -78,6 +85,16 @@ class Stage:
         if self.brokers and self.brokers.running:
             return ",".join(map(self.brokers.address, self.brokers.running))
         return self.cluster.bootstrap
+
+    @property
+    def absent(self) -> list[str]:
+        """The brokers that are crashed, paused, or on the smaller side of a cut."""
+        return [broker for broker in self.members if broker in self.faults
+                or 2 * sum(self.reaches(broker, other) for other in self.members) <= len(self.members)]
+
+    def reaches(self, source: str, target: str) -> bool:
+        """Whether no cut lies between these brokers or clients."""
+        return not self.brokers or self.brokers.wires.reaches(source, target)
 
     # ---- topics
 
@@ -146,8 +163,8 @@ class Stage:
         return Partition(topic, number, [self.members[(number + k) % len(self.members)] for k in range(copies)], needs)
 
     def _check_room(self, more: object) -> None:
-        if self.faults:
-            raise LabError("a lab makes partitions only while all brokers run; make them before the fault")
+        if self.absent:
+            raise LabError("a lab makes partitions only while all brokers take part; make them before the fault")
         if type(more) is not int or not 1 <= more <= MOST_PARTITIONS - len(self.partitions):
             raise LabError(f"a lab has room for {MOST_PARTITIONS} partitions in all, and a topic needs one; "
                                  f"so it can't add {more!r:.20}")
@@ -160,7 +177,7 @@ class Stage:
         if kind == "pause":
             self.wait_for("the followers", lambda: all(
                 one.copies[other] == len(one.entries) for one in self.partitions if one.leader not in self.faults
-                for other in one.in_sync if other not in self.faults))
+                for other in one.in_sync if other not in self.faults and self.reaches(other, one.leader or other)))
         self.look()
         if kind == "restart":
             self.record.add("boot", broker)
@@ -178,6 +195,19 @@ class Stage:
                 self.record.add(kind, broker)
         self.show(at_once=True)
 
+    def split(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
+        """Partition the network among the brokers and these clients. Without groups, heal it."""
+        assert self.brokers
+        self.look()
+        with self._asking, self.lock:
+            self.brokers.partition(groups, clients)
+            self._witnesses.sort(key=lambda broker: broker in self.absent)
+            if groups:
+                self.record.add("partition", "", {"groups": self.brokers.wires.groups})
+            else:
+                self.record.add("heal", "")
+        self.show(at_once=True)
+
     def let_pauses_begin(self) -> None:
         """Waits until a paused follower has no open question, whose answer would still bring it the next message."""
         while "paused" in self.faults.values() and time.monotonic() < self._paused + _FETCH_SECONDS:
@@ -192,8 +222,8 @@ class Stage:
     def wait_for_leaders(self) -> None:
         """Returns when the cluster has noticed every fault and every return. A partition may have no leader then."""
         self.look(ask=True)
-        self.wait_for("new leaders", lambda: set(self.listed) == set(self.members) - set(self.faults)
-                      and not any(one.leader in self.faults for one in self.partitions))
+        self.wait_for("new leaders", lambda: set(self.listed) == set(self.members) - set(self.absent)
+                      and not any(one.leader in self.absent for one in self.partitions))
 
     # ---- looking
 
@@ -207,27 +237,54 @@ class Stage:
     def read_logs(self) -> None:
         """The part of `look` that waits for nobody."""
         with self.lock:
-            for one in self.partitions:
+            partitions = self.partitions
+            for one in partitions:
                 if self.brokers:  # the leader last, so that no follower seems to be ahead
                     one.compare({broker: self.brokers.log(broker, self.real(one.topic), one.number)
                                  for broker in sorted(one.replicas, key=lambda broker: broker == one.leader)})
                 else:  # the ledger keeps its entries
                     one.copies = {"b1": len(one.entries)}
+            for broker in self.members if self.brokers and self.asks_all else ():
+                self._record_view(broker)
+            for one in partitions:
                 self.record.update("look", one.name, **one.fields())
+
+    def _record_view(self, broker: str) -> None:
+        leaders = [[partition.name, told.leader or "", told.in_sync, told.epoch]
+                   for partition in self.partitions if (told := self.belief(broker, partition))]
+        logs = [[partition.name, as_rows(partition.logs[broker])]
+                for partition in self.partitions if broker in partition.logs]
+        self.record.update("view", broker, leaders=leaders, logs=logs, controller=self.controllers.get(broker) or "")
 
     def _ask(self, brokers: Brokers) -> None:
         with self._asking:
-            witness, partitions = next((one for one in self._witnesses if one not in self.faults), ""), self.partitions
-            if witness and (said := brokers.known_to(witness)):
-                self.listed = said.brokers
-                for one in partitions:
-                    for told in said.topics.get(self.real(one.topic), [])[one.number:one.number + 1]:
-                        self._take_in(one, told.leader, list(told.in_sync))
+            witnesses, partitions = [one for one in self._witnesses if one not in self.faults], self.partitions
+            for broker in witnesses if self.asks_all else witnesses[:1]:
+                if not (said := brokers.known_to(broker)):
+                    continue
+                self.views[broker], self.controllers[broker] = said, brokers.controller(broker)
+                if broker == witnesses[0]:
+                    self.listed = said.brokers
+                for partition in partitions:
+                    self._take_in(partition, broker, is_witness=broker == witnesses[0])
             self._asked = time.monotonic()
 
-    def _take_in(self, one: Partition, leader: str | None, in_sync: list[str]) -> None:
+    def belief(self, broker: str, partition: Partition) -> Belief | None:
+        """What a broker has last said of a partition, if anything."""
+        view, topic = self.views.get(broker), self.real(partition.topic)
+        if not view or partition.number >= len(view.topics.get(topic, ())):
+            return None
+        told = view.topics[topic][partition.number]
+        return Belief(told.leader, view.epochs[topic][partition.number], sorted(told.in_sync))
+
+    def _take_in(self, one: Partition, broker: str, is_witness: bool) -> None:
+        """The newest leader epoch counts, whoever tells it. Within an epoch, only the witness does."""
+        told = self.belief(broker, one)
+        if not told or told.epoch < one.epoch or (told.epoch == one.epoch and not is_witness):
+            return
         with self.lock:
-            same_leader, one.leader, one.in_sync = one.leader == leader, leader, in_sync
+            same_leader = one.leader == told.leader
+            one.leader, one.epoch, one.in_sync = told
             if same_leader:  # news of its own, apart from what the logs bring
                 self.record.update("look", one.name, **one.fields())
 
@@ -254,11 +311,15 @@ class Stage:
             self.look()
             waited = time.monotonic() - start
             stuck = (self.brokers and not self.brokers.has_majority) or any(
-                one.needs > len(set(one.replicas) - set(self.faults)) or not one.leader for one in self.partitions)
+                one.needs > len(set(one.replicas) - set(self.absent)) or not one.leader for one in self.partitions)
+            if stuck and set(self.absent) - set(self.faults) and waited > _HOPELESS:
+                raise ServiceError(f"the lab would wait for {what} for ever, because too few brokers reach each other; "
+                                   "call `lab.heal()` first")
             if stuck and self.faults and waited > _HOPELESS:
                 raise ServiceError(f"the lab would wait for {what} for ever, because too few brokers run; "
                                    f"resume or restart {' or '.join(self.faults)} first")
             if waited > PATIENCE:
-                raise ServiceError(f"the lab has waited {PATIENCE} s for {what}; close some programs, and run it again")
+                advice = "heal the cut first" if self.brokers and self.brokers.wires.groups else "close some programs"
+                raise ServiceError(f"the lab has waited {PATIENCE} s for {what}; {advice}, and run it again")
 
         return meanwhile
