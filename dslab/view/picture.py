@@ -32,6 +32,7 @@ from .still.links import draw_links
 from .still.logs import LOGS_WIDTH, draw_logs, has_logs
 from .still.messages import draw_messages, in_flight
 from .still.nodes import draw_client, draw_server, draw_words
+from .still.services import SERVICE_WIDTH, draw_service, service_rows
 from .tints import Tints
 from .words import shorten
 
@@ -65,8 +66,9 @@ def cluster(
         return ring(scene, reading.events[event].node, asking, moved_keys(reading, scene, event))
     busy = {*said.replace("'", " ").split(), *(end for m in in_flight(reading, event) for end in (m.source, m.target))}
     clients = [client for client in scene.clients if len(scene.clients) <= MOST_IDLE_CLIENTS or client in busy]
-    logs = has_logs(scene)
-    canvas = Canvas(FRAME._replace(right=FRAME.right - LOGS_WIDTH - 5) if logs else FRAME)
+    rows, logs = service_rows(scene, asking), has_logs(scene)
+    aside = FRAME._replace(left=FRAME.right - (SERVICE_WIDTH if rows else LOGS_WIDTH))
+    canvas = Canvas(FRAME._replace(right=aside.left - 5) if rows or logs else FRAME)
     declared = declared or wording(reading.trace)
     tints = Tints(reading, declared)
     lettering = Lettering(declared, beside, asking, tints, tints.contested_subject(scene))
@@ -75,8 +77,10 @@ def cluster(
         words = f"with {shorten(beside, 14)}"
         canvas.marks.append(centred(text_width(words) / 2, FRAME.bottom - 5, words))
     draw_messages(canvas, reading, event, spots, [] if scene.topology else islands, answers, lettering)
-    if logs:
-        draw_logs(canvas, scene, FRAME._replace(left=FRAME.right - LOGS_WIDTH), islands, asking)
+    if rows:
+        draw_service(canvas, rows, aside)
+    elif logs:
+        draw_logs(canvas, scene, aside, islands, asking)
     return canvas.svg()
 
 

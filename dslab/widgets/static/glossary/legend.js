@@ -9,7 +9,7 @@ const JUDGING_MARKS = ["quorum", "log", "committed"];        // their rows could
 const MARK_ICONS = {
   paused: "pausenode", skew: "clock", disk: "disk", side: "more", picked: "check", held: "pausenode", delayed: "hourglass", duplicate: "copy", cut: "partition",
   "property-held": "check", "property-waiting": "hourglass", "property-violated": "cross", "property-unknown": "unknown",
-  "property-pending": "hourglass",
+  "property-pending": "hourglass", watch: "watch", connection: "minus",
 };
 
 /** @param {Context} ctx */
@@ -30,6 +30,7 @@ export function createLegend({ doc, store, spec, icon }) {
   function marksOnShow(frame) {
     const drawn = [...el.closest(".dslab-lab").querySelectorAll(":is(.ds-stage-area, .ds-remarks) [data-mark]")]
       .filter((mark) => mark.style.display !== "none" && !mark.closest("[hidden]"));
+    drawn.push(...el.closest(".dslab-lab").querySelectorAll(":is(.ds-ensemble, .ds-topics) [data-mark]"));
     const flying = drawn.some((mark) => mark.dataset.mark === "lane") ? [] : frame.flying;      // lanes draw all classes alike
     const logs = [...frame.nodes.values()].map(({ fields }) => fields).filter(({ log }) => log?.length);
     return new Set([...[...frame.nodes.values()].map(({ status }) => status), ...drawn.flatMap((mark) => mark.dataset.mark.split(" ")), ...flying.map(store.trace.messages.klass),

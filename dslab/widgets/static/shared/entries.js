@@ -3,10 +3,14 @@ import { valueText } from "./format.js";
 
 /** An item of a log as a record. A pair that begins with a whole number is (term, command); any other plain value is a command. */
 export function logEntry(item) {
+  if (Number.isInteger(item?.epoch) && item.term === undefined) return { ...item, term: item.epoch };
   if (item !== null && typeof item === "object" && !Array.isArray(item)) return item;
   if (Array.isArray(item) && item.length === 2 && Number.isInteger(item[0])) return { term: item[0], command: item[1] };
   return { command: item };
 }
+
+/** What an entry's protocol calls a term. */
+export const entryEra = (entry) => (entry.epoch === undefined ? "term" : "epoch");
 
 /** What a cell says: the command, or the entry itself where it has none. */
 export function entryText(entry) {
@@ -19,7 +23,7 @@ export function entryText(entry) {
 /** Whether a node runs. */
 export const isUp = (node) => node.status !== "crashed";
 /** The order of nodes with the highest term first. */
-export const byTerm = (a, b) => (b.fields.term ?? 0) - (a.fields.term ?? 0);
+export const byTerm = (a, b) => (b.fields.term ?? b.fields.epoch ?? 0) - (a.fields.term ?? a.fields.epoch ?? 0);
 
 /** The leader whose word counts: the one of the highest term that is not down. */
 export function currentLeader(nodes) {

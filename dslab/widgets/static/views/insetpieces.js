@@ -49,6 +49,12 @@ export function insetTable(doc, title, head, rows, foot, klass = "") {
     h(doc, "tbody", {}, rows), foot && h(doc, "tfoot", {}, foot));
 }
 
+/** A titled list of the `most` newest items, which counts the earlier ones. */
+export function newestItems(doc, title, items, most, draw) {
+  const earlier = items.length > most && h(doc, "li", { class: "ds-quiet" }, `+${items.length - most}`, unseen(doc, " more"));
+  return h(doc, "div", { class: "ds-newest" }, h(doc, "b", {}, title), h(doc, "ol", { "aria-label": title }, earlier, items.slice(-most).map(draw)));
+}
+
 /** A server's row has the ground of its island. */
 function tintRow(row, tint) {
   if (tint) row?.classList.add("is-ashore", `ds-tint-${tint}`);

@@ -1,1 +1,117 @@
-// Kafka's partitions.
+// Kafka: a table for each partition, the work that consumers have done, and a key to the marks.
+
+import { h, listText, termClass, valueText } from "../shared/format.js";
+import { designPixel } from "../shared/host.js";
+import { parts } from "../shared/parts.js";
+import { boldWidth } from "../stage/labelboxes.js";
+import { valueTint } from "../stage/tints.js";
+import { insetView, newestItems, unseen } from "./insetpieces.js";
+import { TRANSACTION_MARKERS, topicsAt } from "./partitions/data.js";
+import { acknowledgedMark, partitionTable } from "./partitions/rows.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { KafkaEntry, KafkaPartition } from "./partitions/data.js" */
+/** @typedef {ReturnType<typeof topicsAt>} Topics */
+
+const UNFOLDED_REPLICAS = 4;
+const WORK_IN_VIEW = 12;
+const ORDER_WIDTH = { least: 32, most: 76, padding: 9 };
+const BESIDE_ORDERS = 190; // the first and last columns and the margins, in design pixels
+
+parts.partitions = {
+  tabs: (spec) => (spec.words?.broker ? [["partitions", "Partitions"]] : []),
+  views: (ctx) => (ctx.spec.words?.broker ? { partitions: createPartitionsView(ctx) } : {}),
+};
+
+/** @param {Context} ctx */
+function createPartitionsView(ctx) {
+  const { doc, store, spec } = ctx;
+  /** @type {Map<string, number>} */
+  const pages = new Map();
+  /** @type {WeakMap<object, ReturnType<typeof orderStyle>>} */
+  const styles = new WeakMap();
+  const view = insetView(ctx, "ds-topics", (frame) => topicsAt(frame, spec), draw);
+
+  /** @param {Topics} topics */
+  function draw({ partitions, work, database }) {
+    if (!partitions.length) return [[h(doc, "p", { class: "ds-quiet" }, "There is no topic yet.")], []];
+    if (store.playing) pages.clear();
+    if (!styles.has(store.trace)) styles.set(store.trace, orderStyle(ctx));
+    const { colourOf, width } = styles.get(store.trace);
+    const room = Math.max(3, Math.floor((view.el.clientWidth / designPixel(view.el) - BESIDE_ORDERS) / width));
+    const isFolded = partitions.length > 1 && partitions.flatMap(({ replicas }) => replicas).length > UNFOLDED_REPLICAS;
+    const tables = partitions.map((partition) => {
+      const { name } = partition;
+      return partitionTable(ctx, partition, {
+        room,
+        isFolded,
+        colourOf,
+        pages: pages.get(name) ?? 0,
+        turn: (step) => turn(name, step),
+      });
+    });
+    const rows = database.map(([name, value]) => `${name} = ${valueText(value)}`);
+    const outside = [
+      work.length && newestItems(doc, "Shipped", work, WORK_IN_VIEW, (job) => workItem(doc, job, colourOf(job.entry))),
+      rows.length && newestItems(doc, "Database", rows, Infinity, (row) => h(doc, "li", { class: "ds-entry" }, row)),
+    ];
+    return [[...tables, ...outside, partitionsKey(ctx, tables, partitions)], []];
+  }
+
+  /** @type {(partition: string, step: number) => void} */
+  function turn(partition, step) {
+    pages.set(partition, (pages.get(partition) ?? 0) + step);
+    view.redraw();
+  }
+
+  return view;
+}
+
+/**
+ * The width and the colours of entries, which hold for a whole run. An entry without a key has its epoch's colour.
+ * @param {Context} ctx
+ */
+function orderStyle({ store: { trace }, spec }) {
+  const { partitions } = topicsAt(trace.frameAt(trace.n - 1), spec);
+  const entries = partitions.flatMap(({ replicas, lost }) => [...replicas.flatMap(({ log }) => log), ...lost]);
+  const keys = [...new Set(entries.map(({ key }) => key).filter(Boolean))].sort();
+  const texts = entries.flatMap(({ key, value, state }) =>
+    TRANSACTION_MARKERS.includes(state) ? [state] : [key, value],
+  );
+  const widest = texts.reduce((most, text) => Math.max(most, boldWidth(text) + ORDER_WIDTH.padding), ORDER_WIDTH.least);
+  /** @type {(entry: KafkaEntry) => number} */
+  const colourOf = ({ key, epoch }) => (key ? valueTint(trace, key) || keys.indexOf(key) + 1 : epoch + 1);
+  return { colourOf, width: Math.min(ORDER_WIDTH.most, widest) };
+}
+
+/** @type {(doc: Document, job: Topics["work"][number], colour: number) => HTMLElement} */
+function workItem(doc, { entry: { key, value }, by }, colour) {
+  const isRepeated = by.length > 1;
+  const look = {
+    class: `ds-entry ${isRepeated ? "is-repeated" : "ds-stored"} ${termClass(colour)}`,
+    title: `${key} ${value}, by ${listText(by)}`,
+  };
+  return h(doc, "li", look, unseen(doc, `${key} `), value, isRepeated && h(doc, "b", {}, ` ×${by.length}`));
+}
+
+/**
+ * Explains the marks that the tables have now.
+ * @type {(ctx: Context, tables: HTMLElement[], partitions: KafkaPartition[]) => HTMLElement}
+ */
+function partitionsKey(ctx, tables, partitions) {
+  const { doc } = ctx;
+  const marks = [
+    [".ds-acked", acknowledgedMark(ctx), "acknowledged"],
+    [".is-high-water", h(doc, "i", { class: "ds-high-water" }), "high-water mark"],
+    [".ds-committed-offset", h(doc, "i", { class: "ds-committed-offset" }), "committed offset"],
+    [".ds-conflicting", h(doc, "i", { class: "ds-entry-sample is-conflicting" }), "the leader lacks it"],
+    [".is-aborted", h(doc, "i", { class: "ds-entry-sample is-uncommitted is-aborted" }), "aborted"],
+  ].filter(([selector]) => tables.some((table) => table.querySelector(selector)));
+  const needs = new Set(partitions.map((partition) => partition.needs));
+  return h(
+    doc,
+    "p",
+    { class: "ds-log-key" },
+    marks.map(([, sample, words]) => h(doc, "span", { "aria-hidden": "true" }, sample, words)),
+    needs.size === 1 && !needs.has(1) && h(doc, "span", {}, `minimum in sync: ${partitions[0].needs}`),
+  );
+}

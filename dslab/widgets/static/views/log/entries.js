@@ -1,5 +1,5 @@
 // Logs as data: what an entry is, which one counts, why it is or is not committed. No drawing here.
-import { byTerm, currentLeader, entryText, isUp, logEntry } from "../../shared/entries.js";
+import { byTerm, currentLeader, entryEra, entryText, isUp, logEntry } from "../../shared/entries.js";
 import { listText } from "../../shared/format.js";
 import { quorumAt, quorumOf, votersOf } from "../../stage/glyphs.js";
 
@@ -107,7 +107,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
   }
 
   function conflictWords() {
-    const rival = `\`${entryText(authority.entry)}\` of term {term:${authority.entry.term}}`;
+    const rival = `\`${entryText(authority.entry)}\` of ${entryEra(entry)} {term:${authority.entry.term}}`;
     return {
       title: `Entry ${index} of ${id} conflicts.`,
       text: authority.committed
@@ -133,6 +133,10 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     const leader = currentLeader(nodes);
     const contender = leader ?? nodes.filter((item) => isUp(item) && item.fields.role === "candidate").sort(byTerm)[0];
     const title = k >= quorum ? `Entry ${index} is on ${k} of ${n} servers but not committed.` : `Entry ${index} is on ${k} of ${n} servers.`;
+    // ZAB commits the entries of earlier epochs by another rule than Raft.
+    if (entryEra(entry) === "epoch" && leader?.fields.epoch !== entry.epoch) {
+      return { title, text: "It survives only if the log that a new leader gives to a majority has it." };
+    }
     if (leader && !sameEntry(entryAt(leader, index), entry)) {
       return { title, text: formerLeader(`${leader.id} leads term {term:${leader.fields.term}} without it and will replace it.`) };
     }
