@@ -112,6 +112,8 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
         if item["do"] == "turn_traitor" and (wrong := needs(item["behaviour"], item)):
             raise ScheduleError(f"{where}: {wrong}")
         if item["do"] == "request" and system is not None:
+            if system.clients and not system.clients[0].startswith("c"):    # such as Kafka's producers
+                item = {"client": system.clients[0], **item}
             wanted = _client(item.get("client", "c1"), system)
             if wanted:
                 raise ScheduleError(f"{where}: client must be {wanted}")

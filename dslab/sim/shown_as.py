@@ -60,6 +60,8 @@ WORDS = {
     "hold_back": Word("a peer of a chat holds a message back until it has shown its causes", "held clock", "chat"),
     "total_order": Word("updates [stamp, sender, text] wait in a queue until every peer is heard from",
                         "clock queue heard delivered", "queues"),
+    "health_checks": Word("a balancer uses the servers that pass its checks, as in `balancing.website`",
+                          "load requests used streaks", "queues"),
     "mutex": Word("a server asks all others for a lock, and they may defer their replies, as in `mutual_exclusion`",
                   "clock state mine awaited deferred", "waiting"),
     "snapshot": Word("banks send each other an `amount`, and record their balances and the money on its way",
@@ -93,11 +95,13 @@ WORDS = {
     "messages": Word("its messages matter most, so no values are drawn beside it", "sent_messages sent_bytes"),
     "anti_entropy": Word("replicas repair each other's `store`, or spread a rumour, as in `anti_entropy`"),
     "broadcast": Word("it delivers one piece of `news`, as in `broadcast`"),
+    "kafka": Word("it is a broker, a producer or a consumer of the model `kafka`"),
     "local_reads": Word("it has `applied` a log to its `values`, as in `local_reads`"),
     "sharded_store": Word("its group `serves` some shards of a `store`, as in `kv_store.shards`"),
     "transfer": Word("its `state` follows the votes on a transfer of money, as in `transfer`"),
     "two_generals": Word("it comes to a `decision` by the messages that reach it, as in `two_generals`"),
     "two_phase_commit": Word("it saves its `state` in a transaction with a manager, as in `two_phase_commit`"),
+    "zab": Word("it is a server, a client or the file of the model in `zookeeper`"),
     "service": Word("programs may ask it from both sides of a partition, as they ask Maelstrom's lin-kv"),
 }
 

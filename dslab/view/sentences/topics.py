@@ -3,6 +3,7 @@
 from .agreement import Agreement, Orders, ViewChanges
 from .ballots import Ballots, Choices
 from .broadcasts import Broadcasts
+from .brokers import Brokers
 from .calls import Calls
 from .chains import Chains
 from .chats import Chats
@@ -11,6 +12,7 @@ from .counters import Counters
 from .elections import Elections
 from .graphs import Graphs, Trees
 from .groups import Groups
+from .health_checks import HealthChecks
 from .job_stories import Appends, Tasks
 from .jobs import Jobs
 from .leaders import Leaders
@@ -51,11 +53,13 @@ TOPICS: dict[type[Teller], set[str]] = {
     Jobs: {"chunks", "job"},
     Appends: {"chunks"},
     Tasks: {"job"},
+    Brokers: {"kafka"},
     Clients: {"client"},
     Programs: {"program"},
     Takeovers: {"failover"},
     Detectors: {"detector"},
     Queues: {"queue"},
+    HealthChecks: {"health_checks"},
     Repairs: {"anti_entropy"},
     Transfers: {"transfer"},
     Transactions: {"two_phase_commit"},

@@ -1,0 +1,235 @@
+"""The words for the model of Kafka: who leads, who is in sync, and what becomes of each order."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from dslab.sim import Event
+from dslab.sim.wording import listed
+
+from ..scene import changed_state
+from ..words import Said, as_written, say, shorten
+from .teller import SILENT, Facts, Teller, turning
+
+State = dict[str, Any]
+ELECTED_AS = {
+    "in sync": "{} was in sync, so the controller chose it.",
+    "eligible": "No replica was in sync, but {} has all below the high-water mark.",
+    "unclean": "The election is unclean: {} was not in sync.",
+}
+
+
+def _orders(values: Sequence[str]) -> str:
+    if len(values) > 4:
+        return f"{len(values)} orders"
+    names = [shorten(as_written(value), 12) for value in values]
+    return f"orders {listed(names)}" if names[1:] else f"order {names[0]}"
+
+
+def _partitions(numbers: Sequence[object]) -> str:
+    if not numbers:
+        return "no partition"
+    return f"partitions {listed([str(number) for number in numbers])}" if numbers[1:] else f"partition {numbers[0]}"
+
+
+def _changed(old: State, new: State, field: str) -> list[str]:
+    """Returns the partitions whose value in this field was known, and has changed."""
+    return [partition for partition, value in new[field].items() if old[field].get(partition, value) != value]
+
+
+class Brokers(Teller):
+    """Tells the steps of brokers, producers and consumers. A decision is told where it first takes effect."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._brokers, self._consumers = (
+            {name: self.scene.nodes[name].state for name in nodes if word in self.scene.nodes[name].shown_as}
+            for word in ("broker", "consumer")
+        )
+        self._epochs: dict[str, int] = {}  # the newest that has been told
+
+    def tell_event(self, event: Event) -> Said | None:
+        if event.kind not in ("deliver", "timer") or event.node is None or event.node not in self.nodes:
+            return None
+        me, new = event.node, self.scene.nodes[event.node].state
+        if me in self.scene.clients:
+            return self._producer(event, me, new) or SILENT
+        if not changed_state(event):
+            return SILENT
+        old = self.facts.state_before[me]
+        if me in self._consumers:
+            return self._consumer(me, old, new) or SILENT
+        said = self._election(new) or self._decision(old, new) or self._role(me, old, new)
+        return said or self._log(event, me, old, new) or SILENT
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        """An order is told once, when its acknowledgement arrives."""
+        return SILENT if event.kind in ("invoke", "complete") else None
+
+    def _election(self, new: State) -> Said | None:
+        fresh = {
+            partition: epoch for partition, epoch in new["epochs"].items() if epoch > self._epochs.get(partition, 0)
+        }
+        self._epochs.update(fresh)
+        for partition, epoch in fresh.items():
+            said = say(f"Partition {partition} has no leader now", "The controller finds no replica that may lead.")
+            if leader := new["leaders"][partition]:
+                said = say(
+                    f"{leader} is chosen to lead partition {partition}",
+                    ELECTED_AS[new["elected_as"][partition]].format(leader),
+                )
+            return turning(said, "leader chosen", partition, epoch, major=True, why=True)
+        return None
+
+    def _decision(self, old: State, new: State) -> Said | None:
+        if not (new["is_controller"] and old["registered"]):
+            return None
+        for partition in _changed(old, new, "in_sync"):
+            before, now = old["in_sync"][partition], new["in_sync"][partition]
+            name = min({*before} ^ {*now})
+            headline = f"{name} is in sync again" if name in now else f"{name} drops out of sync"
+            said = say(headline, f"The controller lists {listed(now) if now else 'nobody'} for partition {partition}.")
+            return turning(said, "in sync", headline, major=name not in now)
+        for name in sorted({*old["members"]} - {*new["members"]}):
+            said = say(f"{name} is expelled from the group", "Its session has run out without a heartbeat.")
+            return turning(said, "expelled", name, major=True, why=True)
+        for partition in _changed(old, new, "committed"):
+            offset = new["committed"][partition]
+            return say(f"The committed offset is now {offset}", f"A new reader of partition {partition} begins there.")
+        return None
+
+    def _role(self, me: str, old: State, new: State) -> Said | None:
+        if new["is_controller"] != old["is_controller"]:
+            verb = "becomes" if new["is_controller"] else "is no longer"
+            said = say(f"{me} {verb} the active controller", "A controller needs the support of most brokers.")
+            return turning(said, "controller", me, verb)
+        if gone := [partition for partition in old["leads"] if partition not in new["leads"]]:
+            return turning(
+                say(f"{me} stops leading {_partitions(gone)}", "It has learned of a newer epoch."), "deposed", me
+            )
+        if gained := [partition for partition in new["leads"] if partition not in old["leads"]]:
+            return say(f"{me} starts leading {_partitions(gained)}", "It has learned of the controller's choice.")
+        if new["registered"] and not old["registered"]:
+            return say(f"{me} has registered with the controller", "Since its restart, it had served nobody.")
+        return None
+
+    def _log(self, event: Event, me: str, old: State, new: State) -> Said | None:
+        for partition in _changed(old, new, "logs"):
+            before, now = ([record["value"] for record in state["logs"][partition]] for state in (old, new))
+            sender = self.facts.sender(event)
+            if len(now) < len(before):
+                said = say(
+                    f"{me} deletes {_orders(before[len(now) :])}",
+                    f"Its log differed from {sender}'s at offset {len(now)}, and the leader's log counts.",
+                )
+                return turning(said, "truncates", event.id, major=True, why=True)
+            verb = "copies" if sender in self._brokers else "stores"
+            return say(
+                f"{me} {verb} {_orders(now[len(before) :])}",
+                f"It writes at offset {len(before)} of partition {partition}.",
+            )
+        for partition in _changed(old, new, "high_water"):
+            if int(partition) in new["leads"]:
+                return say(
+                    f"{me} moves the high-water mark to {new['high_water'][partition]}",
+                    f"Consumers may read partition {partition} below this offset.",
+                )
+        return None
+
+    def _producer(self, event: Event, me: str, new: State) -> Said | None:
+        if event.message is None:
+            return say(f"{me} repeats its order to {new['contact']}", "It also asks all brokers who leads.")
+        m, changed = self.reading.messages[event.message], changed_state(event)
+        if m.type == "NotEnoughReplicas":
+            said = say(
+                f"{me}'s {_orders([m.fields['value']])} is refused", "Fewer replicas were in sync than the minimum."
+            )
+            return turning(said, "refused", me, major=True, why=True)
+        if "acked" in changed:
+            partition, offset, _, value = new["acked"][-1]
+            holders = [name for name in self._brokers if self._value_at(name, partition, offset) == value]
+            reason = f"In partition {partition}, it is stored on {listed(holders) if holders else 'no broker'}."
+            is_alone = len(holders) == 1
+            said = say(
+                f"{me}'s {_orders([value])} is acknowledged",
+                f"It is stored on {holders[0]} alone." if is_alone else reason,
+            )
+            if self._consumers and new["acked"][6:] and not is_alone:  # by now, the story is about shipping
+                return said
+            return turning(said, f"acknowledged by {m.source}", value, why=is_alone)
+        if "contact" in changed:
+            return turning(
+                say(f"{me} turns to {new['contact']}", "It has learned of a newer epoch."), "turns", me, new["contact"]
+            )
+        return None
+
+    def _value_at(self, broker: str, partition: int, offset: int) -> str | None:
+        log = self._brokers[broker]["logs"].get(str(partition), [])
+        return log[offset]["value"] if offset < len(log) else None
+
+    def _consumer(self, me: str, old: State, new: State) -> Said | None:
+        if len(new["done"]) > len(old["done"]):
+            partition, offset, key, value = order = new["done"][-1]
+            whose = f"{shorten(as_written(key), 8)}'s " if key else ""
+            ships = f"{me} ships {whose}{_orders([value])}"
+            if sum(state["done"].count(order) for state in self._consumers.values()) > 1:
+                said = say(f"{ships} again", "It began at the committed offset, which did not cover this order.")
+                return turning(said, "ships again", me, value, major=True, why=True)
+            return turning(say(ships, f"It read offset {offset} of partition {partition}."), "ships", value, times=6)
+        if new["generation"] != old["generation"] and new["step"] != "joining":
+            said = say(f"{me} is assigned {_partitions(new['assigned'])}", "Each partition goes to one member.")
+            return turning(said, "assigned", me, new["generation"], major=new["generation"] > 1)
+        if old["assigned"] and not new["assigned"]:
+            said = say(
+                f"{me} gives up {_partitions(old['assigned'])}", "It has learned of a rebalance, and joins again."
+            )
+            return turning(said, "revoked", me, new["generation"])
+        return None
+
+    def tell_situation(self) -> str | None:
+        if not all(self._brokers.values()) or not all(self._consumers.values()):
+            return None
+        reached = ({*self.scene.reach(name)} & {*self._brokers} for name in self._brokers if self.scene.is_up(name))
+        if not any(2 * len(names) > len(self._brokers) for names in reached):
+            return "The controllers lack a majority, which they need to change a leader or who is in sync."
+        partitions = next(iter(self._brokers.values()))["epochs"]
+        views = {partition: self._newest_view(partition) for partition in partitions}
+        for partition, view in views.items():
+            if trouble := self._trouble(partition, view):
+                return trouble
+        if self._consumers:
+            return " ".join(self._reading(name, state) for name, state in list(self._consumers.items())[:3])
+        leader = views["0"]["leaders"]["0"]
+        return f"The leader {leader} of partition 0 counts {listed(views['0']['in_sync']['0'])} as in sync."
+
+    def _newest_view(self, partition: str) -> State:
+        def rank(state: State) -> tuple[int, bool, bool]:
+            return state["epochs"][partition], int(partition) in state["leads"], state["registered"]
+
+        return max(self._brokers.values(), key=rank)
+
+    def _trouble(self, partition: str, view: State) -> str | None:
+        leader = view["leaders"].get(partition)
+        for name, state in self._brokers.items():
+            if leader and name != leader and int(partition) in state["leads"] and self.scene.is_up(name):
+                return f"{name} still acts as the leader of partition {partition}, although {leader} was chosen."
+        if not leader or int(partition) not in view["leads"]:
+            return f"Partition {partition} is waiting for a leader."
+        if why := self.scene.condition(leader):
+            return f"Partition {partition} has no other leader yet, and {why}."
+        in_sync = view["in_sync"][partition]
+        if silent := [name for name in in_sync if self.scene.silence(name, leader)]:
+            return f"{leader} still counts {listed(silent)} as in sync, but no copy gets there."
+        if len(in_sync) < view["min_in_sync"]:
+            return f"Partition {partition} has too few replicas in sync, so its high-water mark stands still."
+        return None
+
+    def _reading(self, name: str, state: State) -> str:
+        if not self.scene.is_up(name):
+            return f"{name} is not reading."
+        return (
+            f"{name} is joining the group."
+            if state["step"] == "joining"
+            else f"{name} works on {_partitions(state['assigned'])}."
+        )

@@ -1,0 +1,67 @@
+"""What the situations claim about Kafka's brokers and consumers."""
+
+import re
+
+BROKERS = r"(b\d(?:(?:, | and )b\d)*)"
+PARTITIONS = r"(no partition|partitions? \d(?:(?:, | and )\d)*)"
+
+
+def brokers(t):
+    return [t.nodes[name] for name in t.servers if t.get(name, "logs") is not None]
+
+
+def names(text):
+    return re.findall(r"b\d", text)
+
+
+def numbers(text):
+    return [int(digit) for digit in re.findall(r"\d+", text)]
+
+
+def up_to_date(t, partition):
+    newest = max(broker.epochs[int(partition)] for broker in brokers(t))
+    return [broker for broker in brokers(t) if broker.epochs[int(partition)] == newest]
+
+
+def leader_of(t, partition):
+    return next((b.id for b in up_to_date(t, partition) if b.leaders.get(int(partition)) == b.id), None)
+
+
+def in_sync(t, partition):
+    return t.get(leader_of(t, partition), "in_sync")[int(partition)]
+
+
+def no_majority(t):
+    return all(len(names(" ".join(t.reach(broker.id)))) <= len(brokers(t)) // 2 for broker in brokers(t))
+
+
+def is_deposed(t, name, partition, chosen):
+    believes = t.up(name) and t.get(name, "leaders")[int(partition)] == name != chosen
+    return believes and any(broker.leaders.get(int(partition)) == chosen for broker in up_to_date(t, partition))
+
+
+def counts_in_vain(t, leader, silent):
+    counted = {name for partition in t.get(leader, "leads") for name in t.get(leader, "in_sync")[partition]}
+    return set(names(silent)) <= counted - set(t.reach(leader))
+
+
+CLAIMS = {
+    r"The controllers lack a majority, which they need to change a leader or who is in sync\.": no_majority,
+    rf"The leader (b\d) of partition (\d) counts {BROKERS} as in sync\.": lambda t, name, partition, listed: (
+        t.up(name) and leader_of(t, partition) == name and in_sync(t, partition) == names(listed)
+    ),
+    r"(b\d) still acts as the leader of partition (\d), although (b\d) was chosen\.": is_deposed,
+    r"Partition (\d) is waiting for a leader\.": lambda t, partition: leader_of(t, partition) is None,
+    r"Partition (\d) has no other leader yet, and (b\d) is (\w+)\.": lambda t, partition, name, how: (
+        leader_of(t, partition) == name and t.nodes[name].status == how.replace("down", "crashed")
+    ),
+    rf"(b\d) still counts {BROKERS} as in sync, but no copy gets there\.": counts_in_vain,
+    r"Partition (\d) has too few replicas in sync, so its high-water mark stands still\.": lambda t, partition: (
+        len(in_sync(t, partition)) < brokers(t)[0].min_in_sync
+    ),
+    r"(c\d) is not reading\.": lambda t, name: not t.up(name),
+    r"(c\d) is joining the group\.": lambda t, name: t.up(name) and not t.get(name, "assigned"),
+    rf"(c\d) works on {PARTITIONS}\.": lambda t, name, listed: (
+        t.up(name) and t.get(name, "assigned") == numbers(listed)
+    ),
+}
