@@ -50,6 +50,7 @@ CLAIMS = {
     rf"The leader (b\d) of partition (\d) counts {BROKERS} as in sync\.": lambda t, name, partition, listed: (
         t.up(name) and leader_of(t, partition) == name and in_sync(t, partition) == names(listed)
     ),
+    r"Only the leader (b\d) counts as in sync for partition 0\.": lambda t, name: in_sync(t, 0) == [name],
     r"(b\d) still acts as the leader of partition (\d), although (b\d) was chosen\.": is_deposed,
     r"Partition (\d) is waiting for a leader\.": lambda t, partition: leader_of(t, partition) is None,
     r"Partition (\d) has no other leader yet, and (b\d) is (\w+)\.": lambda t, partition, name, how: (

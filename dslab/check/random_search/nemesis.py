@@ -125,6 +125,8 @@ class Nemesis:
             "client": self.random.choice(idle or clients),
             "to": to if to in contacts else self.random.choice(contacts),
         }
+        if getattr(self.system.classes[request["client"]], "chooses_server", False):
+            del request["to"]
         given = self.commands(self.random, self.requests)
         try:
             [request] = check_schedule([request | as_request(given)], self.system)

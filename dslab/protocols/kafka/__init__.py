@@ -1,7 +1,7 @@
 """A model of Kafka: partitioned logs, their in-sync replicas, and a consumer group."""
 
 from ..folders import forward_assignments
-from . import broker, cases, consumer, controller, messages, metadata, outcomes, producer, properties
+from . import broker, cases, consumer, controller, messages, metadata, outcomes, producer, properties, scenes
 from .outcomes import Outcome, outcome
 from .protocol import *
 

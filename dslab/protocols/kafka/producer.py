@@ -27,6 +27,7 @@ class Producer(Client):
     shown_as = ("producer", "kafka")
     caption = "{#acked} acked"
     staging = Staging(role="producer")
+    chooses_server = True  # so a search names none in its requests
     acks: int | str = "all"
     partitions, partitioner = 1, "key"
 

@@ -128,7 +128,3 @@ def all_catch_up(world: World) -> bool | str:
 
 for _added in (shipped_once, all_catch_up):  # for "copy as code"
     vars(_added)["code"] = f"kafka.properties.{_added.__name__}"
-
-OF_BROKERS = (acknowledged_are_kept, readable_orders_stay)
-OF_CONSUMERS = (none_is_skipped, keys_stay_in_order)
-EVENTUALLY = (acknowledges,)

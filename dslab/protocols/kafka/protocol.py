@@ -78,11 +78,21 @@ def cluster(
         "commit": _checked("commit", commit, ("after", "before")),
         "gap": _checked("gap", gap, range(1, 10_001)),
     }
+    return _system(nodes, server, clients, options)
+
+
+def _system(nodes: int, server: type[Broker], clients: int, options: dict[str, Any]) -> System:
+    consumers = options["consumers"]
+    always = [properties.acknowledged_are_kept]
+    if not options["unclean"]:  # or it would report the same loss a second time
+        always.append(properties.readable_orders_stay)
+    if consumers:
+        always += [properties.none_is_skipped, properties.keys_stay_in_order]
     system = System(
         {**dict.fromkeys(_names("b", nodes), server), **dict.fromkeys(_names("c", consumers), Consumer)},
         network=Network(latency=LATENCY),
-        always=(*properties.OF_BROKERS, *properties.OF_CONSUMERS) if consumers else properties.OF_BROKERS,
-        eventually=properties.EVENTUALLY,
+        always=always,
+        eventually=[properties.acknowledges],
         tolerates=0,  # a broker that stays down may be the last one that is eligible
         name="kafka",
     )

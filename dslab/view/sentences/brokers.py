@@ -50,6 +50,9 @@ class Brokers(Teller):
         self._epochs: dict[str, int] = {}  # the newest that has been told
 
     def tell_event(self, event: Event) -> Said | None:
+        if event.kind == "invoke" and event.node in self.nodes:
+            order = _orders([str(event.detail["command"]).rpartition("=")[2]])
+            return say(f"{event.node} sends {order}", "It asks the broker that it takes for the partition's leader.")
         if event.kind not in ("deliver", "timer") or event.node is None or event.node not in self.nodes:
             return None
         me, new = event.node, self.scene.nodes[event.node].state
@@ -201,6 +204,8 @@ class Brokers(Teller):
         if self._consumers:
             return " ".join(self._reading(name, state) for name, state in list(self._consumers.items())[:3])
         leader = views["0"]["leaders"]["0"]
+        if views["0"]["in_sync"]["0"] == [leader]:
+            return f"Only the leader {leader} counts as in sync for partition 0."
         return f"The leader {leader} of partition 0 counts {listed(views['0']['in_sync']['0'])} as in sync."
 
     def _newest_view(self, partition: str) -> State:

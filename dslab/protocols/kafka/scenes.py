@@ -1,0 +1,49 @@
+"""The labs that open the parts on Kafka, as in `Lab(**kafka.scenes.leader(acks=1))`. Keywords go to `cluster`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from dslab.sim.case import at
+
+from .cases import BACKLOG, PAIRS, SIX_ORDERS, STEADY_ORDERS
+from .properties import shipped_once
+from .protocol import cluster
+
+
+def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
+    """Six orders go to three partitions while the consumer is paused. With `pairs`, a customer orders twice running."""
+    return {
+        "system": cluster(**{"partitions": 3, "consumers": 1, **settings}),
+        "schedule": [at(200, "pause", node="c1"), *(PAIRS if pairs else SIX_ORDERS)],
+        "start": 230,
+        "request": "ann=7",
+        "title": "Keys and order",
+    }
+
+
+def group(**settings: Any) -> dict[str, Any]:
+    """Two slow consumers have a backlog, so nearly every crash falls between shipping and committing."""
+    return {
+        "system": cluster(**{"partitions": 2, "consumers": 2, "gap": 800, **settings}).expecting(shipped_once),
+        "schedule": BACKLOG,
+        "start": 450,
+        "request": "ann=19",
+        "title": "A group shares the work",
+    }
+
+
+def leader(**settings: Any) -> dict[str, Any]:
+    """Orders keep coming to one partition, which b1 leads."""
+    return {
+        "system": cluster(**settings),
+        "schedule": STEADY_ORDERS,
+        "start": 800,
+        "request": "13",
+        "title": "Acknowledged orders",
+    }
+
+
+def stale_replica(**settings: Any) -> dict[str, Any]:
+    """The same with replicas on b1 and b2 only, so the controllers keep their majority when b1 is alone in sync."""
+    return leader(**{"replication_factor": 2, "min_in_sync": 1, **settings}) | {"title": "A stale replica"}
