@@ -31,15 +31,16 @@ class Reading(NamedTuple):
 def read(trace: Trace) -> Reading:
     """Reads a trace. A service is drawn only if it gets a message or an action happens to it."""
     events, messages = list(trace.events), list(trace.messages)
-    if idle := set(services_of(trace)):
+    if idle := {server for server in services_of(trace) if "service" in trace.shown_as[server]}:
         idle -= {record.target for record in messages} | {event.node for event in events if event.kind != "start"}
     return Reading(trace, events, messages, [server for server in trace.servers if server not in idle])
 
 
 def services_of(trace: Trace) -> list[str]:
-    """The servers that are there for programs to ask. Like clients, they reach both sides of a partition."""
+    """The servers that are there for others to ask. Like clients, they have no vote and reach all sides."""
     programs = any("program" in words for words in trace.shown_as.values())
-    return [server for server in trace.servers if programs and "service" in trace.shown_as[server]]
+    word = "service" if programs else "shared_file"
+    return [server for server in trace.servers if word in trace.shown_as[server]]
 
 
 class NodeScene:
@@ -132,6 +133,7 @@ class Scene:
                  topology: Topology | None = None, services: Sequence[str] = (), in_place: bool = False) -> None:
         self.servers, self.clients, self.topology, self.services = servers, clients, topology, services
         self.nodes = {node: NodeScene(node, shown_as[node]) for node in [*servers, *services, *clients]}
+        self._members = [server for server in servers if server not in services]
         self.groups: list[list[str]] = []
         self.cuts: dict[tuple[str, str], bool] = {}
         self._in_place, self._configured = in_place, False
@@ -167,7 +169,7 @@ class Scene:
 
     def _voters_in(self, now: dict[str, Any] | None) -> list[str]:
         if now is None:
-            return self.servers
+            return self._members
         return [server for server in self.servers if server in now["voters"] or server in now["outgoing"]]
 
     @property
@@ -272,7 +274,7 @@ class Scene:
     def reaches_majority(self, node: str) -> bool:
         """Whether a server runs and can talk with a majority: of the old voters too, while they are being changed."""
         reached, now = set(self.reach(node)), self._configuration_of(node)
-        electorates = [now["voters"], now["outgoing"]] if now else [self.servers]
+        electorates = [now["voters"], now["outgoing"]] if now else [self._members]
         return self.is_up(node) and all(2 * len(reached & {*voters}) > len(voters) for voters in electorates if voters)
 
     def sides(self, with_clients: bool = False) -> list[list[str]]:

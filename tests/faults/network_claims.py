@@ -45,7 +45,7 @@ def leads(truth: Truth, name: str) -> bool:
 def majority(truth: Truth, name: str) -> set[bool]:
     """Whether a server reaches a majority, by each configuration that some server goes by."""
     shown = [found for server in truth.servers if (found := truth.get(server, "configuration"))]
-    electorates = [(found.voters, found.outgoing) for found in shown] or [(truth.servers,)]
+    electorates = [(found.voters, found.outgoing) for found in shown] or [(truth.members,)]
     reached = set(truth.reach(name))
     return {all(len(reached & set(group)) > len(group) / 2 for group in groups if group) for groups in electorates}
 

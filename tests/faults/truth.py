@@ -29,6 +29,7 @@ class Truth:
 
     Attributes:
         nodes: {name: node}, with `status` and the shown attributes, as a property sees them.
+        members: the servers without a shared file, which has no vote and reaches all sides.
         waiting: the clients that have begun an operation, and have not finished it, given it up or crashed.
         traitors: the nodes that lie.
         clocks: the offset and the rate of those that were skewed.
@@ -42,6 +43,7 @@ class Truth:
 
     def __init__(self, trace: Trace) -> None:
         self.trace, self.servers = ListedTrace(trace), trace.servers
+        self.members = [name for name in self.servers if "shared_file" not in trace.shown_as[name]]
         self.memory: dict[str, Any] = {}
         self.waiting: set[str | None] = set()
         self.traitors: set[str | None] = set()
@@ -56,7 +58,7 @@ class Truth:
         for event, world in zip(self.trace.events, worlds, strict=True):
             self.event, self.nodes = event, world.nodes
             if event.kind == "partition":
-                self._sides = dict.fromkeys(self.servers, -1)
+                self._sides = dict.fromkeys(self.members, -1)
                 self._sides |= {name: side for side, group in enumerate(event.detail["groups"]) for name in group}
             elif event.kind == "heal":
                 self._sides, self._cuts = {}, set()

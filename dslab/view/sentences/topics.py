@@ -10,6 +10,7 @@ from .chats import Chats
 from .clients import Clients
 from .counters import Counters
 from .elections import Elections
+from .ensembles import Ensembles
 from .graphs import Graphs, Trees
 from .groups import Groups
 from .health_checks import HealthChecks
@@ -18,6 +19,7 @@ from .jobs import Jobs
 from .leaders import Leaders
 from .leases import Leases
 from .local_reads import LocalReads
+from .lock_holders import LockHolders
 from .log_turns import LogTurns
 from .lookups import Lookups
 from .merges import Merges
@@ -49,6 +51,8 @@ TOPICS: dict[type[Teller], set[str]] = {
     Calls: {"caller"},
     Shards: {"shard"},
     Leases: {"lease"},
+    LockHolders: {"zab"},
+    Ensembles: {"zab"},
     Times: {"time_server"},
     Jobs: {"chunks", "job"},
     Appends: {"chunks"},
@@ -101,6 +105,8 @@ def tellers_for(facts: Facts) -> list[Teller]:
     """Makes a teller for each topic that a node declares, and a last one for the faults of a topology."""
     trace = facts.reading.trace
     all_declared = {word for declared in trace.shown_as.values() for word in declared}
+    if "zab" in all_declared:
+        all_declared.discard("log")  # ZAB's log is drawn like Raft's, but follows other rules
     tellers = []
     for topic, words in TOPICS.items():
         if not words.isdisjoint(all_declared):

@@ -1,0 +1,45 @@
+"""The labs that open the parts on ZooKeeper, as in `Lab(**scenes.herd())`. Each takes the settings of `cluster`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from dslab.sim import System
+from dslab.sim.schedule import Action
+
+from . import cases
+from .protocol import cluster
+
+
+def _scene(title: str, system: System, schedule: list[Action], until: float = 1_500) -> dict[str, Any]:
+    """Opens when c1 holds the lock and the others wait, just before any fault."""
+    title = f"{title} (a model)"
+    return {"system": system, "schedule": schedule, "start": 300, "until": until, "title": title, "request": "lock"}
+
+
+def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
+    """c1, whose server is `at`, keeps the lock until somebody interferes."""
+    system = cluster(**{"lines": None, **settings})
+    return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
+
+
+def crashed_holder(**settings: Any) -> dict[str, Any]:
+    """c1 crashes, and its session runs out."""
+    system = cluster(**{"lock": "simple", "lines": None, **settings})
+    return _scene("The holder crashes", system, cases.CRASHED_HOLDER.schedule, cases.CRASHED_HOLDER.until)
+
+
+def herd(**settings: Any) -> dict[str, Any]:
+    """Five clients do a job each. They are woken ten times, or four times with `lock="line"`."""
+    system = cluster(**{"lock": "herd", "clients": 5, "lines": 4, **settings})
+    return _scene("Many clients and one lock", system, cases.queue(len(system.clients)), until=1_400)
+
+
+def cut_off_follower(**settings: Any) -> dict[str, Any]:
+    """c1 is cut off with a follower, and the lock gets two holders."""
+    return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
+
+
+def cut_off_leader(**settings: Any) -> dict[str, Any]:
+    """c1 is cut off with the leader, and stops before c2 gets the lock."""
+    return _scene("The leader is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_LEADER.schedule)
