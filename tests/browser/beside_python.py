@@ -52,4 +52,5 @@ def answer(page: Page, lab: Lab) -> None:
             lab.set_state(sent["traits"])
         else:
             lab._receive(lab, sent["command"], [])
-    page.evaluate("text => hear(JSON.parse(text))", json.dumps([_traits(lab, ("spec", "branches", "cursor")), replies]))
+    traits = _traits(lab, ("spec", "branches", "cursor", "feedback"))
+    page.evaluate("text => hear(JSON.parse(text))", json.dumps([traits, replies]))

@@ -144,6 +144,18 @@ class Student:
             "() => new Promise((laidOut) => requestAnimationFrame(() => requestAnimationFrame(laidOut)))"
         )
         self.page.add_script_tag(path=Path(__file__).with_name("fast_clock.js"))
+        if lab.spec["predict"]:
+            self._predict()
+
+    def _predict(self) -> None:
+        """Chooses the first option and plays to the outcome, with which the steps appear."""
+        self.page.locator(".ds-predict form input").first.check()
+        self._press("Certain")
+        answer(self.page, self.lab)
+        self._pass_second()
+        if not self.state().playing:
+            self._press("Play")
+        self.watch()
 
     def _pass_second(self, until_ms: float = math.inf) -> None:
         self.page.evaluate("given => playFrames(given)", [FRAMES_PER_SECOND, 1000 * until_ms])

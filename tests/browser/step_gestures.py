@@ -83,6 +83,13 @@ GESTURES: dict[str, list[str | None]] = {
     "dead-play": ["click n1; Crash", SPLIT_BRAIN],
     "dead-own": ["click n1; Crash", SPLIT_BRAIN],
     "lease-play": ["click n3; Pause", "click n3; Resume"],
+    "balance-play": [
+        "click s2; Restart",
+        "click s1; Pause",
+        "click s3; Cut off",
+        "click s2; Crash",
+        "Heal; click s1; Resume",
+    ],
     "job-play": ["click w3; Pause", "click w3; Resume", BY_HAND],
     "job-own": ["play; watch until 1400; click w1 as that worker; Crash", WATCH],
     "elect-own": ["play", "click n1 as click it; Crash"],

@@ -49,6 +49,7 @@ CRASHES_WORKER = Step("1400 crash w1", "1200 crash w3", misses=["500 crash w1", 
 SPLITS_BRAIN = Step(
     "start pause n1, 2700 resume n1", misses=["start pause n1, 1600 resume n1", "start pause n2, 2700 resume n2"]
 )
+LEAVES_S2_ALONE = "1650 restart s2, 2600 pause s1, 3600 partition s3"
 READS_CART = Step(PLAY, misses=["750 crash c3"])
 
 CASES: dict[str, list[Step | None]] = {
@@ -239,6 +240,17 @@ CASES: dict[str, list[Step | None]] = {
     "dead-own": [
         Step("start crash n1", "1500 crash n1", misses=["start crash n2", "start pause n1, 2700 crash n1"]),
         SPLITS_BRAIN,
+    ],
+    "balance-play": [
+        Step("1650 restart s2", misses=["1650 restart s2, 2200 crash s2"]),
+        Step("1650 restart s2, stop pause s1", misses=["2600 pause s3", "2600 pause s1, 3200 resume s1"]),
+        Step(LEAVES_S2_ALONE, misses=["1650 restart s2, 3600 partition s3", "1650 restart s2, 3600 partition s1 s3"]),
+        Step(f"{LEAVES_S2_ALONE}, stop crash s2", misses=[f"{LEAVES_S2_ALONE}, stop pause s2"]),
+        Step(
+            f"{LEAVES_S2_ALONE}, 5500 crash s2, stop heal, 7000 resume s1",
+            f"{LEAVES_S2_ALONE}, 5500 resume s1, 7000 heal",
+            misses=[f"{LEAVES_S2_ALONE}, 5500 heal", f"{LEAVES_S2_ALONE}, 5500 resume s1"],
+        ),
     ],
     "lease-play": [
         Step("start pause n3", misses=["start pause n2", "start pause n3, 320 resume n3", "2000 pause n3"]),

@@ -78,6 +78,8 @@ def is_ticked(judge: Judge, name: str, lab: Lab, conditions: list[str], attempt:
     gestures = [] if attempt in (PLAY, LEAVES_EARLY) else attempt.split(", ")
     if " => " in attempt:
         lab = edited_lab(name, *gestures.pop(0).split(" => "))
+    if lab.spec["predict"]:
+        lab.prediction = {"choice": lab._predict.right, "confidence": 1}
     command(lab, "start_over")
     start = lab.spec["start_us"]
     times = [event.time_us for event in lab.trace().events]

@@ -4,6 +4,22 @@ from __future__ import annotations
 
 from .cases import REPORTS_MS, SHOP_MS, VIDEOS_MS
 
+AFTER_A_CRASH = {
+    "question": "s2 has just crashed. How many more requests does b1 send to it?",
+    "options": [
+        ("none", "None, because b1 checks its servers.",
+         "Nobody tells b1 of the crash. It finds out only when its next checks get no answer."),
+        ("one", "One, because b1 then waits for the reply.",
+         "b1 does not wait for replies. s2 gets its turn as long as it is not marked down."),
+        ("few", "A few, because b1 needs time to notice.",
+         "s2 keeps its turn until it has failed two checks. The three requests that b1 sends it until then are lost."),
+        ("third", "Every third, because the servers take turns.",
+         "That would happen without health checks. A server that is marked down gets no turn."),
+    ],
+    "right": "few",
+    "reveal": 1_650, "shuffle": True,
+}
+
 SHORTER_WAIT = {
     "question": "The reports are up to one second old. Where do users wait less, on average?",
     "options": [

@@ -11,6 +11,27 @@ from ..words import Said, counted, say
 from .teller import Facts, SoleTeller, turning
 
 
+def tell_request(facts: Facts, event: Event, node: NodeScene, request: str) -> Said:
+    """Tells a step in which a node sends or gets a request, or the reply to it."""
+    sent = next(reversed(facts.sent_in.get(event.id, [])), None)
+    got = None if event.message is None else facts.reading.messages[event.message]
+    if "load" in node.fields:
+        does = "finishes" if got is None else "refuses" if sent else "gets"
+        load = node.fields["load"]
+        return say(f"{node.id} {does} {request}", f"It holds {load or 'no'} request{'s' * (load != 1)}.")
+    if got is None:
+        balancer = facts.sent_in[event.id][-1].target
+        return say(f"The users send {request}",
+                   facts.unless_stopped(node.id, balancer, f"It goes to the balancer {balancer}"))
+    what = request if got.type == "Request" else "the reply" if got.fields.get("ok") else "the error"
+    if sent is None:
+        return say(f"The users get {what}", f"It belongs to {request}.")
+    if got.type == "Request":
+        return say(f"{node.id} passes {request} to {sent.target}",
+                   facts.unless_stopped(node.id, sent.target, "The balancer's rule has chosen this server"))
+    return say(f"{node.id} passes on {what} from {got.source}", f"It belongs to {request}.")
+
+
 class Queues(SoleTeller):
     """Tells what nodes with the word "queue" do. Those that show a `load` are the servers."""
 
@@ -33,20 +54,7 @@ class Queues(SoleTeller):
                            major=True, why=True)
         number = about.fields.get("number")
         request = f"request {number + 1}" if isinstance(number, int) else "a request"
-        if "load" in node.fields:
-            does = "finishes" if got is None else "refuses" if sent else "gets"
-            load = node.fields["load"]
-            return say(f"{node.id} {does} {request}", f"It holds {load or 'no'} request{'s' * (load != 1)}.")
-        if got is None:
-            return say(f"The users send {request}",
-                       self.facts.unless_stopped(node.id, about.target, f"It goes to the balancer {about.target}"))
-        what = request if got.type == "Request" else "the reply" if got.fields.get("ok") else "the error"
-        if sent is None:
-            return say(f"The users get {what}", f"It belongs to {request}.")
-        if got.type == "Request":
-            return say(f"{node.id} passes {request} to {sent.target}",
-                       self.facts.unless_stopped(node.id, sent.target, "The balancer's rule has chosen this server"))
-        return say(f"{node.id} passes on {what} from {got.source}", f"It belongs to {request}.")
+        return tell_request(self.facts, event, node, request)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said and event.kind == "timer" and event.node in self._began_us:

@@ -1,15 +1,20 @@
 // Total order: what each server has delivered, its hold-back queue, and whom each queued update still waits for.
+// The queues behind a load balancer have the same tab.
 
 import { h, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { insetTable, insetView, obstacleAlong, rowHead } from "./insetpieces.js";
 import { firstDisagreement, holdBackRows } from "./waiting/data.js";
+import { createServerQueuesView } from "./waiting/requests.js";
 
 const DELIVERED_IN_VIEW = 2;
 
 parts.queues = {
-  tabs: (spec) => (spec.words?.total_order ? [["queues", "Queues"]] : []),
-  views: (ctx) => (ctx.spec.words?.total_order ? { queues: createQueuesView(ctx) } : {}),
+  tabs: (spec) => (spec.words?.total_order || spec.words?.health_checks ? [["queues", "Queues"]] : []),
+  views(ctx) {
+    if (ctx.spec.words?.health_checks) return { queues: createServerQueuesView(ctx) };
+    return ctx.spec.words?.total_order ? { queues: createQueuesView(ctx) } : {};
+  },
   underStage: (ctx) => (ctx.spec.words?.total_order ? { tab: "queues", view: createQueuesView(ctx) } : null),
 };
 

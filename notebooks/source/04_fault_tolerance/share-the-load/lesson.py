@@ -7,22 +7,45 @@
 # In May 2020, nobody could connect to the chat service Slack for 48 minutes. Some of its servers had been switched off,
 # but the load balancers still sent users to them.
 #
-# In this part you will set up HAProxy, a real load balancer, so that it notices when a server has a problem. You start
-# from the configuration `TAKING_TURNS`:
+# You will break a model of a load balancer, and then set up a real one, HAProxy.
 
 # %% name="balance-setup"
-from dslab import Prediction, show_without
-from dslab.lessons.balancing import TAKING_TURNS, compare_rules, questions, try_out
+from dslab import Lab, Prediction, at, show_without
+from dslab.lessons.balancing import TAKING_TURNS, compare_rules, try_out
 from dslab.protocols import balancing
 
-print(TAKING_TURNS)
-
-# %% [markdown] name="balance-predict-task" tags=["predict"]
-# The section `defaults` sets the timeouts. `frontend` has the address that clients connect to, and `backend` lists the
-# servers. The course fills in addresses such as `$S1`. With the rule *round robin*, written `roundrobin`, the servers
-# take turns.
+# %% [markdown] name="balance-play-task" tags=["predict"]
+# ### Take servers away
 #
+# In this model, the balancer b1 passes ten requests a second to its servers in turn. A request takes 180 ms.
+#
+# A load balancer can ask each server regularly whether it still works. This is called a *health check*. A server that
+# fails several checks in a row is "marked down" and gets no new requests.
+#
+# 1. Click s2 and choose *Restart*. When does b1 use it again?
+# 2. Click s1 and choose *Pause*. Are its requests lost?
+# 3. Click s3 and choose *Cut off*. Can s2 keep up alone?
+# 4. Click s2 and choose *Crash*. What happens to its queue?
+# 5. Press *Heal*. Click s1 and choose *Resume*.
+
+# %% name="balance-play" tags=["predict"] done=["did('restart', 's2') and not 's2' in b1.used then 's2' in b1.used", "did('pause', 's1') then not 's1' in b1.used", "did('partition') and side('s3') == ['s3'] then b1.used == ['s2'] and s2.load >= 8", "b1.used == ['s2'] then did('crash', 's2') then not 's2' in b1.used then wait 100", "not 's1' in b1.used and not 's3' in b1.used and had('partition') then had('heal') and had('resume', 's1') and 's1' in b1.used and 's3' in b1.used"] fold=true
+Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=750,
+    predict=Prediction(**balancing.questions.AFTER_A_CRASH), title="A model of a load balancer")
+
+# %% [markdown] name="balance-play-answer" tags=["predict"]
+# <details><summary>What happened?</summary>
+#
+# 1. b1 waits until s2 has passed two checks in a row.
+# 2. No, they wait until s1 resumes.
+# 3. No, s2 finishes fewer than six requests a second. Yet it passes its checks.
+# 4. It is lost. With no server left, b1 then refuses all requests.
+#
+# </details>
+
+# %% [markdown] name="balance-predict-task" tags=["play"]
 # ### One server is slow
+#
+# With the rule *round robin*, written `roundrobin`, the servers take turns.
 #
 # The cell starts HAProxy and three servers on your computer. If HAProxy is not installed, a simpler balancer takes its
 # place. For four seconds, 90 clients a second arrive, each with one request. A server works on one request at a time.
@@ -34,10 +57,10 @@ print(TAKING_TURNS)
 # bars at the bottom show how long the replies took. The time within which 99% of them came is called *p99*. Half of
 # them came within p50.
 #
-# Wait until the cell has finished, and then answer its question.
+# Watch the queue of s3, which gets 30 requests a second and can finish only 20.
 
-# %% name="balance-predict" tags=["predict"] fold="Chart: One slow server"
-try_out(TAKING_TURNS, slow="s3", predict=Prediction(**questions.SLOW_SERVER))
+# %% name="balance-predict" tags=["play"] fold="Chart: One slow server"
+try_out(TAKING_TURNS, slow="s3")
 
 # %% [markdown] name="balance-rules-task" tags=["experiment"]
 # ### Compare three rules
@@ -60,33 +83,15 @@ compare_rules()
 # </details>
 # The time that the slowest requests take, such as p99, is called *tail latency*.
 #
-# ### Pause a server
+# ### Health checks in HAProxy
 #
-# Now all servers are equally fast, but s2 is paused after one second. A client that gets an error, or no reply for two
-# seconds, asks once more. If that doesn't help, its request has failed.
-#
-# 1. Watch the run to its end. How many requests have failed?
-# 2. Replace `pause` with `crash`, and run the cell again. Does HAProxy stop using s2?
-
-# %% name="balance-break" tags=["play"]
-try_out(TAKING_TURNS, pause="s2")
-
-# %% [markdown] name="balance-break-answer" tags=["play"]
-# <details><summary>What happened?</summary>
-#
-# Both times, roughly one request in ten failed. HAProxy kept using s2, and some clients were sent there twice.
-#
-# If the process s2 has crashed, its operating system still runs and refuses the connection, and HAProxy tries s2 again.
-# If s2 is paused, the operating system still accepts the connection, but no reply comes.
-#
-# </details>
-#
-# A load balancer can ask each server regularly whether it still works. This is called a *health check*. A server that
-# fails several checks in a row is "marked down" and gets no new requests.
+# Unlike our model, HAProxy opens connections. If a server's process has crashed, its operating system refuses them. If
+# it is paused, they are accepted, but no reply comes. After an error, or two seconds without a reply, our clients ask
+# once more.
 #
 # ![](health.svg)
 #
-# Before an update, a server can fail these checks on purpose while it finishes its requests. Such a server is
+# Before an update, a server can fail its health checks on purpose while it finishes its requests. Such a server is
 # *draining*.
 
 # %% [markdown] name="balance-requests-statement" tags=["exercise"]
@@ -100,8 +105,8 @@ try_out(TAKING_TURNS, pause="s2")
 # - **A server is five times slower.** All three servers get requests, and 99% of the clients get their reply within a
 #   second.
 #
-# Write your lines in `backend`, above the `server` lines. Replace `RULE`, `/page` and the numbers, but set no time
-# below 100 ms.
+# Write your lines in `backend`, above the `server` lines, whose addresses the course fills in. Replace `RULE`, `/page`
+# and the numbers, but set no time below 100 ms.
 #
 # | line | what HAProxy does |
 # |---|---|
@@ -437,8 +442,7 @@ dslab.judge_balancer("balance-requests", configuration, "slow", "s2")
 #
 # Watch HAProxy mark s2 down in the next chart. A few clients still ask twice, because they were sent to s2 before that.
 #
-# Then replace `pause="s2"` with `drain="s3"` or `slow="s3"`. Finally, try two problems at once:
-# `pause="s2", crash="s1"`.
+# Then replace `pause="s2"` with `drain="s3"`, `slow="s3"` or `crash="s1"`.
 
 # %% name="balance-own" tags=["play"]
 try_out(configuration, pause="s2")

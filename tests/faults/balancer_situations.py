@@ -1,0 +1,18 @@
+"""What the situations claim about a balancer with health checks."""
+
+from .balancer_claims import used
+from .network_claims import NAMES, named
+
+
+def uses(truth, names=""):
+    return truth.up("b1") and used(truth) == named(truth, names)
+
+
+CLAIMS = {
+    r"b1 has marked every server down, so it refuses all requests\.": uses,
+    r"b1 passes all requests to (\w+)\.": uses,
+    rf"b1 passes requests to {NAMES} in turn\.": uses,
+    r"b1 still uses (\w+), from which no new answer can come\.": lambda t, server: (
+        t.up("b1") and server in used(t) and server not in t.reach("b1")
+    ),
+}
