@@ -19,7 +19,7 @@ from .chart import show_recording
 from .twin import Comparison, Twin
 
 _TWINS = {  # by the package of the model; imported late, because each needs its system's client library
-    "dslab.protocols.zookeeper": "dslab.lessons.zookeeper.twin:ZooKeeperTwin",
+    "dslab.protocols.zookeeper": "dslab.lessons.zookeeper.twin.run:ZooKeeperTwin",
     "dslab.protocols.kafka": "dslab.lessons.kafka.twin:KafkaTwin",
 }
 

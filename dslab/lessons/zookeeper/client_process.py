@@ -15,7 +15,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, BinaryIO
 
 from kazoo.client import KazooClient
 from kazoo.handlers.threading import SequentialThreadingHandler
@@ -79,28 +79,35 @@ def kazoo_client(dial: Callable[[], socket.socket], session: float) -> KazooClie
                        connection_retry=_AGAIN, command_retry=_AGAIN)  # fmt: skip
 
 
-def serve(function: Callable[..., Any], listener: socket.socket, password: str, settings: str) -> None:
-    """Runs each job that comes. Between jobs the session stays open, as in a program that has more to do."""
+def meet_course(listener: socket.socket, password: str,
+                settings: str) -> tuple[str, KazooClient, Callable[..., None], BinaryIO]:
+    """Return the client's name, kazoo before its start, a function that tells the course, and the course's replies."""
     name, session, hours = json.loads(settings)
     _be_another_computer(hours, seed=password)
     die_with_parent()  # a paused process can't notice that its input has closed
-    control, sending, asking = accept(listener, password), threading.Lock(), threading.Lock()
-    replies = control.makefile("rb")
+    control, sending = accept(listener, password), threading.Lock()
 
     def tell(*message: Any) -> None:
         with sending:
             control.sendall(json.dumps(message).encode() + b"\n")
+
+    def dial() -> socket.socket:
+        tell("dial")
+        return accept(listener, password)
+
+    return name, kazoo_client(dial, session), tell, control.makefile("rb")
+
+
+def serve(function: Callable[..., Any], listener: socket.socket, password: str, settings: str) -> None:
+    """Runs each job that comes. Between jobs the session stays open, as in a program that has more to do."""
+    name, zk, tell, replies = meet_course(listener, password, settings)
+    asking = threading.Lock()
 
     def ask(*message: Any) -> Any:
         with asking:
             tell(*message)
             return json.loads(replies.readline())
 
-    def dial() -> socket.socket:
-        tell("dial")
-        return accept(listener, password)
-
-    zk = kazoo_client(dial, session)
     zk.start_async().wait()
     while order := replies.readline():
         try:

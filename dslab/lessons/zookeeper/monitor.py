@@ -25,8 +25,9 @@ class Monitor:
     def __init__(self, ensemble: Ensemble, seen: Observations, taps: Callable[[], Iterable[Tap]],
                  after: Callable[[], None]) -> None:
         self._ensemble, self._seen, self._taps, self._after = ensemble, seen, taps, after
-        self._said: dict[str, Status] = {}
+        self.said: dict[str, Status] = {}
         self._read_at: Status | None = None
+        self._owners: dict[int, str] = {}  # by session, which may outlive a restart of its client
         self._ended = {0}  # sessions; 0 is that of a client without one
         self._inspector: Inspector | None = None
         self._asking, self._closed = threading.Lock(), threading.Event()
@@ -39,9 +40,9 @@ class Monitor:
         with self._asking:
             asked_us, said = now_us(), self._ensemble.status()
             for member, status in said.items():
-                if status != self._said.get(member) and status.role not in ("down", "paused"):
+                if status != self.said.get(member) and status.role not in ("down", "paused"):
                     self._seen.add("status", member, asked_us, role=status.role, zxid=status.zxid)
-            self._said = said
+            self.said = said
             for leader in [member for member in self._ensemble.majority if said[member].role == "leader"][:1]:
                 self._find_ended(leader)
                 if said[leader] != self._read_at:
@@ -60,7 +61,8 @@ class Monitor:
             self._after()
 
     def _find_ended(self, leader: str) -> None:
-        known = {tap.session.session: tap.name for tap in self._taps() if tap.session.session not in self._ended}
+        self._owners |= {tap.session.session: tap.name for tap in self._taps()}
+        known = {session: name for session, name in self._owners.items() if session not in self._ended}
         if known and (living := self._ensemble.sessions(leader)) is not None:
             for session in known.keys() - living:
                 self._ended.add(session)
@@ -77,7 +79,7 @@ class Monitor:
         if read is None:
             self._hang_up()
         elif not any(tap.busy for tap in self._taps()) and self._seen.last_write_us < begin_us:
-            self._read_at = self._said[leader]
+            self._read_at = self.said[leader]
             self._seen.add("tree", "", begin_us, nodes=[one._asdict() | {"data": as_text(one.data)} for one in read])
 
     def _hang_up(self) -> None:

@@ -48,6 +48,8 @@ class Program:
         LaunchError: the function can't run in another process.
     """
 
+    _serve = staticmethod(client_process.serve)
+
     def __init__(self, function: Callable[..., Any], tap: Tap, session: float, hours: int, background: Background,
                  file: SharedFile, seen: Observations) -> None:
         self.name, self.tap = tap.name, tap
@@ -58,7 +60,7 @@ class Program:
         self.fault, self.log = "", Log()
         self._orders: asyncio.Queue[Any] = asyncio.Queue()
         self._password = secrets.token_hex()
-        self._server = launch(function, through=client_process.serve,
+        self._server = launch(function, through=self._serve,
                               texts=[self._password, json.dumps([self.name, session, hours])])
         self.pid = self._server.pid
         self._task = background.call(lambda: background.spawn(self._listen()))

@@ -17,7 +17,7 @@ DIGITS = 10  # that ZooKeeper appends to the name of a sequential node
 def simple_lock(zk: KazooClient, job: Job) -> None:
     """The client that creates /lock has the lock. All others watch that node. It does not survive a lost reply."""
     while not (own := _created(zk, "/lock")):
-        _wait_for_change(zk, "/lock")
+        wait_for_change(zk, "/lock")
     job.run()
     if zk.retry(zk.exists, "/lock") == own:  # else its session has ended, and the node is gone or another client's
         zk.delete("/lock")
@@ -47,7 +47,7 @@ def wait_for_turn(zk: KazooClient, node: str, *, unique_name: bool = False) -> N
                     zk.retry(zk.delete, f"{parent}/{name}")
         if own not in waiting or own == waiting[0]:
             return
-        _wait_for_change(zk, f"{parent}/{waiting[waiting.index(own) - 1]}")
+        wait_for_change(zk, f"{parent}/{waiting[waiting.index(own) - 1]}")
 
 
 def _created(zk: KazooClient, path: str) -> ZnodeStat | None:
@@ -57,7 +57,7 @@ def _created(zk: KazooClient, path: str) -> ZnodeStat | None:
         return None
 
 
-def _wait_for_change(zk: KazooClient, path: str) -> None:
+def wait_for_change(zk: KazooClient, path: str) -> None:
     """Returns at once if there is no such node. kazoo also calls a watch when the connection is lost."""
     told = threading.Event()
     try:

@@ -94,10 +94,10 @@ class Stage:
         zk.start(ANSWER_SECONDS)
         return zk
 
-    def launch(self, name: str, function: Callable[..., Any], session: float) -> Program:
+    def launch(self, name: str, function: Callable[..., Any], session: float, kind: type[Program] = Program) -> Program:
         """A client in a new process, which waits for a job."""
         tap = self._tap(name, None, limited=True)
-        self.programs[name] = Program(function, tap, session, len(self.taps), self._background, self.file, self.seen)
+        self.programs[name] = kind(function, tap, session, len(self.taps), self._background, self.file, self.seen)
         return self.programs[name]
 
     def _tap(self, name: str, member: str | None, limited: bool) -> Tap:
@@ -192,6 +192,10 @@ class Stage:
     def look(self) -> None:
         """Asks the ensemble now, so that the trace has this very moment."""
         self._monitor.look()
+
+    def roles(self) -> dict[str, str]:
+        """What each member said when it was last asked."""
+        return {member: status.role for member, status in self._monitor.said.items()}
 
     def _inspector(self) -> closing[Inspector]:
         return closing(Inspector(self.ensemble, self.ensemble.leader(), ANSWER_SECONDS))

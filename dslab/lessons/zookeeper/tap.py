@@ -102,6 +102,10 @@ class Tap:
             finally:
                 self._disconnected(to_server)
 
+    def route(self, ports: dict[str, int]) -> None:
+        """Replace the members that later connections try."""
+        self._ports = ports
+
     def close(self) -> None:
         """In the loop: ends the connection, and refuses later ones."""
         self._ports, self.cut = {}, False

@@ -54,6 +54,7 @@ class Links:
                     await first_of(asyncio.sleep(left), self._changed.wait())
                 await self._wires.passable(leader, follower)
                 to_follower.write(data)
+                await to_follower.drain()
 
         try:
             await first_of(self._wires.carry(follower, leader, from_follower, to_leader), take(), down())
