@@ -86,7 +86,8 @@ def cluster(
 
 def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Lettering) -> tuple[Spots, list[Island]]:
     """Draws the servers, these clients and the ground on the whole canvas, and returns where they are."""
-    sides = [[node for node in side if node in scene.servers or node in clients] for side in sides_of(scene)]
+    drawn = {node for node in [*scene.servers, *clients] if "shared_file" not in scene.nodes[node].shown_as}
+    sides = [[node for node in side if node in drawn] for side in sides_of(scene)]
     places = graph_places(scene.topology)
     titled = len(sides) > 1 and not lettering.asking and not places and counts_majorities(scene)
     ashore = set(scene.servers) if places else {node for side in sides for node in side}

@@ -14,7 +14,8 @@ LIES = {"silent": "silent", "equivocate": "equivocates", "corrupt": "lies", "del
 PLAIN_LIES = {**LIES, "silent": "omits messages", "equivocate": "lies to some"}     # where a class declares no protocol
 DECIDED = ("chosen", "decided", "decision")   # fields that are None until a value is decided
 DONE = ("committed", "executed")              # states of a slot
-SURVEYED = frozenset({"role", "ballot", "commit_index", "slots", "lookups", *DECIDED})  # all whose change matters here
+# All attributes whose change matters here.
+SURVEYED = frozenset({"role", "ballot", "epoch", "commit_index", "slots", "lookups", *DECIDED})
 ROUTINE = frozenset({"request", "deliver", "timer", "write"})
 MOMENTS = ("join", "leave", "lose_disk", "skew", "timeout", "load_dice", "hold", "delay", "duplicate", "deliver_now",
            "delay_next")
@@ -44,7 +45,8 @@ def survey(reading: Reading) -> dict[str, Any]:
         if is_routine and SURVEYED.isdisjoint(changed):
             continue
         fault = faults.note(event, scene)
-        if "role" in changed or "ballot" in changed or (event.kind in ("crash", "restart") and fault):
+        has_new_epoch = "epoch" in changed and "log" in scene.nodes[event.node or ""].shown_as  # in ZAB, after the role
+        if "role" in changed or "ballot" in changed or has_new_epoch or (event.kind in ("crash", "restart") and fault):
             before = leaders[-1]["node"] if leaders else event.node if event.kind == "start" else None
             _span(leaders, event, scene)
             now = leaders[-1] if leaders and leaders[-1]["to_us"] is None else None

@@ -34,7 +34,7 @@ def round_ground(x: float, y: float, r: float, tint: int) -> str:
 
 def counts_majorities(scene: Scene) -> bool:
     """Whether the servers replicate a log to a plain majority of them all."""
-    servers = [scene.nodes[server] for server in scene.servers]
+    servers = [scene.nodes[server] for server in scene.voters]
     return scene.configuration is None and all("log" in node.shown_as and node.status != "absent" for node in servers)
 
 
@@ -50,13 +50,13 @@ def draw_island(canvas: Canvas, scene: Scene, island: Island, titled: bool) -> N
     ]
     if not corners:
         return
-    servers = [node for node in island.nodes if node in scene.servers]
+    servers = [node for node in island.nodes if node in scene.servers and node not in scene.services]
     running = sum(map(scene.is_up, servers))
     titled = titled and bool(servers)
     enough = running >= scene.majority
     canvas.ground.append(f'<path d="{_rounded(_hull(corners))}" {ground_paint(island.tint, titled and not enough)}/>')
     if titled:
-        count = f"{running} of {len(scene.servers)}" + (" up" if running < len(servers) else "")
+        count = f"{running} of {len(scene.voters)}" + (" up" if running < len(servers) else "")
         y = min(y for _, y in corners) - TITLE_HEIGHT / 2
         for title in (f"{count}: {'a majority' if enough else 'too few'}", count):
             width = text_width(title)

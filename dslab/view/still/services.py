@@ -10,8 +10,8 @@ from ..svg import DANGER, INK, INK2, PAPER, rect, term_fill
 from ..words import shorten
 from .canvas import Box, Canvas, centred, text_width
 
-SERVICE_WIDTH, ROW_HEIGHT, NAME_WIDTH = 118, 14, 18
-CELLS, MOST_ZNODES = 4, 8
+SERVICE_WIDTH, ROW_HEIGHT, NAME_WIDTH = 126, 14, 18
+CELLS, MOST_ZNODES = 6, 8
 
 Cell = tuple[str, int, bool]  # its text, the number of its colour, and whether it is filled
 Row = tuple[str, list[Cell]]
@@ -38,7 +38,7 @@ def draw_service(canvas: Canvas, rows: list[Row], box: Box) -> None:
             edge, ink = term_fill(colour) if colour else (DANGER, INK2)
             fill, ink, dashes = (edge, ink, "") if is_filled else (PAPER, INK, "2 1.5")
             canvas.marks.append(rect(x + 1, y - 6, pitch - 2, 12, fill, edge, dashes))
-            canvas.marks.append(centred(x + pitch / 2, y, shorten(text, 4), ink, size=8))
+            canvas.marks.append(centred(x + pitch / 2, y, shorten(text, 3), ink, size=8))
 
 
 def _items(value: Any) -> list[Any]:
@@ -76,7 +76,7 @@ def _file_rows(nodes: list[NodeScene], clients: list[str]) -> Iterator[Row]:
     lines = [line for node in nodes for line in _records(node.fields.get("lines"), 4)]
     cells = [
         (str(client), clients.index(client) + 1 if stored and client in clients else 0, bool(stored))
-        for client, _, _, stored in lines[-3 * CELLS :]
+        for client, _, _, stored in lines[-2 * CELLS :]
     ]
     for first in range(0, len(cells), CELLS):
         yield "" if first else "file", cells[first : first + CELLS]

@@ -2,7 +2,7 @@
 
 import { currentLeader } from "../shared/entries.js";
 import { setAttrs } from "../shared/format.js";
-import { quorumAt, quorumOf, votersOf } from "../stage/glyphs.js";
+import { clusterMembers, quorumAt, quorumOf, votersOf } from "../stage/glyphs.js";
 import { answerWords, markWords } from "./words.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -37,7 +37,7 @@ export function createGlossary({ doc, store, spec }, root, sentence) {
     const { means, here } = entries[word] ?? {};
     if (!here || !nodes.length) return means;
     const node = currentLeader(nodes) ?? nodes[0];
-    const n = votersOf(node, spec.servers).length;
+    const n = votersOf(node, clusterMembers(spec)).length;
     return !store.asking && quorumAt(node, spec) === quorumOf(n) ? here.replace("{k}", quorumOf(n)).replace("{n}", n) : undefined;
   }
 

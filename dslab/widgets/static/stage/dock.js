@@ -5,7 +5,15 @@ import { NODE } from "./geometry.js";
 import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
 /** @import { Box, Place } from "./types.js" */
 
-const DOCK = { line: 46, scale: 0.72, leastPitch: 38, mostLines: 3, widestColumn: 210, columnFrom: 380 };
+const DOCK = {
+  line: 46,
+  scale: 0.72,
+  leastPitch: 38,
+  mostLines: 3,
+  widestColumn: 210,
+  columnFrom: 380,
+  tiersFrom: 300,
+};
 const MOST_REQUEST_ROWS = 5;
 
 /**
@@ -20,6 +28,26 @@ export function dockPlaces(ids, servers, area) {
   if (!ids.length) return { places: new Map(), sea: area, isColumn: false };
   const isColumn = servers <= 2 && ids.length <= 3 && area.w >= DOCK.columnFrom;
   return { ...(isColumn ? dockColumn(ids, area) : dockLines(ids, area)), isColumn };
+}
+
+/**
+ * For clients that the lesson is about: a row with their words below them, and under it the services that they share.
+ * Null if there is no room for that.
+ * @param {string[]} clients
+ * @param {string[]} services
+ * @param {Box} area
+ */
+export function dockTiers(clients, services, area) {
+  const pitch = Math.min(170, area.w / clients.length);
+  if (!clients.length || pitch < DOCK.leastPitch || area.h < DOCK.tiersFrom) return null;
+  const { places, sea } = dockPlaces(services, Infinity, area);
+  const scale = pitch > 80 ? 0.85 : DOCK.scale;
+  const room = { w: pitch > 60 ? pitch - 4 : 0, rows: 1, side: 0 };
+  const y = sea.y + sea.h - captionTop(scale) - LABEL_ROW - 0.03 * area.h;
+  clients.forEach((id, i) => {
+    places.set(id, { x: area.x + area.w / 2 + (i - (clients.length - 1) / 2) * pitch, y, scale, room });
+  });
+  return { places, sea: { ...sea, h: y - sea.y - (NODE.ring + 24) * scale }, isColumn: false };
 }
 
 /**

@@ -79,6 +79,28 @@ export function rowFormation(count, box, footprint) {
 }
 
 /**
+ * Some nodes in a row along the top, and the others under them in an arch.
+ * @param {number} above
+ * @param {number} below
+ * @param {Box} box
+ * @param {Footprint} footprint
+ * @returns {Point[] | null}
+ */
+export function tierFormation(above, below, box, footprint) {
+  const pitch = box.w / Math.max(2, above - 1, below - 1);
+  /** @type {(count: number, y: number, sag: number) => Point[]} */
+  const tier = (count, y, sag) =>
+    Array.from({ length: count }, (_, i) => ({
+      x: box.x + box.w / 2 + (i - (count - 1) / 2) * pitch,
+      y: i % 2 ? y + sag : y,
+    }));
+  // Every other node stands aside, so that messages between its neighbours pass it.
+  const sag = below > 2 ? Math.min(44, box.h / 4) : 0;
+  const points = [...tier(above, box.y, 0), ...tier(below, box.y + box.h - sag, sag)];
+  return elbowRoom(points, footprint) >= 1 ? points : null;
+}
+
+/**
  * Nodes in lines, like words, with the number of columns that leaves them the most room.
  * @param {number} count
  * @param {Box} box

@@ -1,9 +1,10 @@
 // Where every node stands, for one size of the stage and one state of the network. Pure numbers in design pixels.
 
-import { dockPlaces } from "./dock.js";
+import { dockPlaces, dockTiers } from "./dock.js";
 import { captionRoom, elbowRoom, footprintsFor } from "./footprints.js";
-import { gridFormation, ringFormation, rowFormation } from "./formations.js";
+import { gridFormation, ringFormation, rowFormation, tierFormation } from "./formations.js";
 import { SVG_NODES, passesRound } from "./geometry.js";
+import { isConsumer } from "./glyphs.js";
 import { PAXOS_GROUPS, replicasOf, standsInGroups } from "./groups.js";
 import { ISLAND_TITLE, islandPlaces, mayStandInGrid } from "./islands.js";
 import { shoreAround, shoreMargins } from "./shores.js";
@@ -50,7 +51,10 @@ function layoutWith(spec, size, sides, home) {
   const isTopFree = size.guided || (!home && (size.bare || leavesCornersFree(spec, size)));
   const top = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
   const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: stage.height - top - STAGE_EDGE };
-  const dock = dockPlaces(offshore, spec.servers.length - (spec.services?.length ?? 0), area);
+  const clients = offshore.filter((id) => spec.shown_as?.[id]?.includes("session"));
+  const others = offshore.filter((id) => !clients.includes(id));
+  const tiers = home ? null : dockTiers(clients, others, area);
+  const dock = tiers ?? dockPlaces(offshore, spec.servers.length - (spec.services?.length ?? 0), area);
   const { footprint, points } = largestFit(footprintsFor(spec, Boolean(size.beside)), [...ashore], (tried) => {
     if (!home) return wholePlaces(spec, [...ashore], dock, tried, size.shape);
     const title = tried.rows && (Object.keys(spec.quorums ?? {}).length || standsInGroups(spec)) ? ISLAND_TITLE : 0;
@@ -103,7 +107,7 @@ function layoutWith(spec, size, sides, home) {
  */
 function leavesCornersFree(spec, { width, shape }) {
   const count = spec.servers.length - (spec.services?.length ?? 0);
-  const isRing = !spec.places && !standsInGroups(spec) && shape !== "rows";
+  const isRing = !spec.places && !standsInGroups(spec) && shape !== "rows" && !spec.words?.consumer;
   return isRing && width >= TOOLS_LEAVE_MIDDLE_FROM && count > 2 && count <= 6;
 }
 
@@ -138,15 +142,24 @@ function wholePlaces(spec, ids, { sea, isColumn }, footprint, shape) {
   }
   const { side, above: swollen, below, bulge } = shoreMargins(footprint);
   const hasPeak =
-    !spec.places && shape !== "rows" && ids.length > 2 && ids.length < 7 && !mayStandInGrid(ids.length, footprint);
+    !spec.words?.consumer &&
+    !spec.places &&
+    shape !== "rows" &&
+    ids.length > 2 &&
+    ids.length < 7 &&
+    !mayStandInGrid(ids.length, footprint);
   const above = hasPeak ? swollen - bulge + 1 : swollen;
   const box = { x: sea.x + side, y: sea.y + above, w: sea.w - 2 * side, h: sea.h - above - below };
   if (box.w < 0 || box.h < 0) return null;
   let points = null;
-  if (spec.places) {
+  const consumers = ids.filter((id) => isConsumer(spec, id));
+  if (consumers.length) {
+    ids = [...consumers, ...ids.filter((id) => !consumers.includes(id))];
+    points = tierFormation(consumers.length, ids.length - consumers.length, box, footprint);
+  } else if (spec.places) {
     points = ids.map((id) => ({ x: box.x + spec.places[id][0] * box.w, y: box.y + spec.places[id][1] * box.h }));
     if (footprint.scale > 0.25 && elbowRoom(points, footprint) < 1) return null;
-  } else if (shape === "rows" && ids.length > 2 && ids.length <= FEW_SERVERS) {
+  } else if ((shape === "rows" || spec.words?.session) && ids.length > 2 && ids.length <= FEW_SERVERS) {
     points = rowFormation(ids.length, box, footprint);
   } else if (ids.length === 2 && !isColumn && sea.w > sea.h) {
     points = ringFormation(2, box, footprint, 0.5)?.reverse();

@@ -6,6 +6,8 @@ import { emblemIcon } from "../stage/emblems.js";
 import { nodeView } from "../stage/glyphs.js";
 import { sidesAt, tintOfNode } from "../stage/sides.js";
 
+const LONGEST_ARRIVAL_MS = 900;
+
 export const unseen = (doc, text) => h(doc, "span", { class: "ds-vh" }, text);
 export const mono = (doc, text) => h(doc, "code", { class: "ds-mono" }, text);
 
@@ -49,10 +51,10 @@ export function insetTable(doc, title, head, rows, foot, klass = "") {
     h(doc, "tbody", {}, rows), foot && h(doc, "tfoot", {}, foot));
 }
 
-/** A titled list of the `most` newest items, which counts the earlier ones. */
-export function newestItems(doc, title, items, most, draw) {
-  const earlier = items.length > most && h(doc, "li", { class: "ds-quiet" }, `+${items.length - most}`, unseen(doc, " more"));
-  return h(doc, "div", { class: "ds-newest" }, h(doc, "b", {}, title), h(doc, "ol", { "aria-label": title }, earlier, items.slice(-most).map(draw)));
+/** A row of items after a title. Of a `total` of more, it counts the earlier ones that are left out. */
+export function titledList(doc, title, items, total = items.length) {
+  const earlier = total > items.length && h(doc, "li", { class: "ds-quiet" }, `+${total - items.length}`, unseen(doc, " more"));
+  return h(doc, "div", { class: "ds-newest" }, h(doc, "b", {}, title), h(doc, "ol", { "aria-label": title }, earlier, items));
 }
 
 /** A server's row has the ground of its island. */
@@ -77,6 +79,23 @@ function rove(el) {
   });
 }
 
+/** Animates each element whose `data-news` is new. One that is drawn anew meanwhile goes on where it was. */
+function createArrivals({ store, settings }, content) {
+  let arrived = new Map();
+  return () => {
+    const now = performance.now();
+    const items = [...content.querySelectorAll("[data-news]")];
+    const start = store.playing > 0 && !settings?.reducedMotion ? now : -Infinity;
+    arrived = new Map(items.map(({ dataset: { news } }) => [news, arrived.get(news) ?? start]));
+    for (const item of items) {
+      const age = now - arrived.get(item.dataset.news);
+      if (age > LONGEST_ARRIVAL_MS) continue;
+      item.classList.add("is-arriving");
+      item.style.animationDelay = `${-age}ms`;
+    }
+  };
+}
+
 // A view that draws anew only when what it shows has changed, and then keeps the focus where it was.
 // `draw` gives the facts and a note on what follows from them; the note waits while a question is open.
 export function insetView(ctx, klass, read, draw) {
@@ -86,6 +105,7 @@ export function insetView(ctx, klass, read, draw) {
   const scroller = h(doc, "div", { class: "ds-inset-scroll" }, content);
   const el = h(doc, "div", { class: `ds-inset ${klass}` }, scroller, note);
   const more = markMore(scroller);
+  const animateArrivals = createArrivals(ctx, content);
   markBelow(scroller, content);
   let shown = "";
   let frame = null;
@@ -111,6 +131,7 @@ export function insetView(ctx, klass, read, draw) {
     el.style.setProperty("--ds-rows", String(content.querySelectorAll("tr").length || 1));
     if (atEnd && content.querySelector(".ds-slots")) scroller.scrollLeft = scroller.scrollWidth;      // a log follows its newest slot
     more();
+    animateArrivals();
     note.replaceChildren(...store.asking ? [] : said.filter(Boolean));
     note.hidden = !note.childNodes.length;
     const stops = [...el.querySelectorAll("[data-row]")];

@@ -1,20 +1,21 @@
 // Kafka: a table for each partition, the work that consumers have done, and a key to the marks.
 
-import { h, listText, termClass, valueText } from "../shared/format.js";
+import { h, termClass, valueText } from "../shared/format.js";
 import { designPixel } from "../shared/host.js";
 import { parts } from "../shared/parts.js";
 import { boldWidth } from "../stage/labelboxes.js";
 import { valueTint } from "../stage/tints.js";
-import { insetView, newestItems, unseen } from "./insetpieces.js";
-import { TRANSACTION_MARKERS, topicsAt } from "./partitions/data.js";
+import { insetView, titledList, unseen } from "./insetpieces.js";
+import { TRANSACTION_MARKERS, topicsAt, workEvents } from "./partitions/data.js";
 import { acknowledgedMark, partitionTable } from "./partitions/rows.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { KafkaEntry, KafkaPartition } from "./partitions/data.js" */
 /** @typedef {ReturnType<typeof topicsAt>} Topics */
 
 const UNFOLDED_REPLICAS = 4;
-const WORK_IN_VIEW = 12;
-const ORDER_WIDTH = { least: 32, most: 76, padding: 9 };
+const WORK_IN_VIEW = 10;
+const WORK_WITH_KEYS = 7;
+const ORDER_WIDTH = { least: 36, marker: 50, most: 76, padding: 9 };
 const BESIDE_ORDERS = 190; // the first and last columns and the margins, in design pixels
 
 parts.partitions = {
@@ -27,16 +28,20 @@ function createPartitionsView(ctx) {
   const { doc, store, spec } = ctx;
   /** @type {Map<string, number>} */
   const pages = new Map();
-  /** @type {WeakMap<object, ReturnType<typeof orderStyle>>} */
-  const styles = new WeakMap();
-  const view = insetView(ctx, "ds-topics", (frame) => topicsAt(frame, spec), draw);
+  /** @type {WeakMap<object, ReturnType<typeof orderStyle> & {events: Map<string, number[]>}>} */
+  const runs = new WeakMap();
+  const view = insetView(ctx, "ds-topics", (frame) => topicsAt(frame, spec, wholeRun().events), draw);
+
+  function wholeRun() {
+    if (!runs.has(store.trace)) runs.set(store.trace, { ...orderStyle(ctx), events: workEvents(store.trace) });
+    return runs.get(store.trace);
+  }
 
   /** @param {Topics} topics */
   function draw({ partitions, work, database }) {
     if (!partitions.length) return [[h(doc, "p", { class: "ds-quiet" }, "There is no topic yet.")], []];
     if (store.playing) pages.clear();
-    if (!styles.has(store.trace)) styles.set(store.trace, orderStyle(ctx));
-    const { colourOf, width } = styles.get(store.trace);
+    const { colourOf, width } = wholeRun();
     const room = Math.max(3, Math.floor((view.el.clientWidth / designPixel(view.el) - BESIDE_ORDERS) / width));
     const isFolded = partitions.length > 1 && partitions.flatMap(({ replicas }) => replicas).length > UNFOLDED_REPLICAS;
     const tables = partitions.map((partition) => {
@@ -49,11 +54,8 @@ function createPartitionsView(ctx) {
         turn: (step) => turn(name, step),
       });
     });
-    const rows = database.map(([name, value]) => `${name} = ${valueText(value)}`);
-    const outside = [
-      work.length && newestItems(doc, "Shipped", work, WORK_IN_VIEW, (job) => workItem(doc, job, colourOf(job.entry))),
-      rows.length && newestItems(doc, "Database", rows, Infinity, (row) => h(doc, "li", { class: "ds-entry" }, row)),
-    ];
+    const rows = database.map(([name, value]) => h(doc, "li", { class: "ds-entry" }, `${name} = ${valueText(value)}`));
+    const outside = [work.length && shippedList(doc, work, colourOf), rows.length && titledList(doc, "Database", rows)];
     return [[...tables, ...outside, partitionsKey(ctx, tables, partitions)], []];
   }
 
@@ -74,23 +76,32 @@ function orderStyle({ store: { trace }, spec }) {
   const { partitions } = topicsAt(trace.frameAt(trace.n - 1), spec);
   const entries = partitions.flatMap(({ replicas, lost }) => [...replicas.flatMap(({ log }) => log), ...lost]);
   const keys = [...new Set(entries.map(({ key }) => key).filter(Boolean))].sort();
-  const texts = entries.flatMap(({ key, value, state }) =>
-    TRANSACTION_MARKERS.includes(state) ? [state] : [key, value],
-  );
-  const widest = texts.reduce((most, text) => Math.max(most, boldWidth(text) + ORDER_WIDTH.padding), ORDER_WIDTH.least);
+  const texts = entries
+    .filter(({ state }) => !TRANSACTION_MARKERS.includes(state))
+    .flatMap(({ key, value }) => [key, value]);
+  const least = entries.some(({ state }) => state) ? ORDER_WIDTH.marker : ORDER_WIDTH.least;
+  const widest = texts.reduce((most, text) => Math.max(most, boldWidth(text) + ORDER_WIDTH.padding), least);
   /** @type {(entry: KafkaEntry) => number} */
   const colourOf = ({ key, epoch }) => (key ? valueTint(trace, key) || keys.indexOf(key) + 1 : epoch + 1);
   return { colourOf, width: Math.min(ORDER_WIDTH.most, widest) };
 }
 
-/** @type {(doc: Document, job: Topics["work"][number], colour: number) => HTMLElement} */
-function workItem(doc, { entry: { key, value }, by }, colour) {
-  const isRepeated = by.length > 1;
-  const look = {
-    class: `ds-entry ${isRepeated ? "is-repeated" : "ds-stored"} ${termClass(colour)}`,
-    title: `${key} ${value}, by ${listText(by)}`,
-  };
-  return h(doc, "li", look, unseen(doc, `${key} `), value, isRepeated && h(doc, "b", {}, ` ×${by.length}`));
+/**
+ * The newest work, and any that was repeated. Keys are written out while there is room.
+ * @type {(doc: Document, work: Topics["work"], colourOf: (entry: KafkaEntry) => number) => HTMLElement}
+ */
+function shippedList(doc, work, colourOf) {
+  const shown = work.filter(({ isRepeated }, i) => isRepeated || i >= work.length - WORK_IN_VIEW);
+  const items = shown.map(({ entry, by, event, isRepeated }) => {
+    const look = {
+      class: `ds-entry ${isRepeated ? "is-repeated" : "ds-stored"} ${termClass(colourOf(entry))}`,
+      title: `${entry.key} ${entry.value}, by ${by}`,
+      "data-news": event,
+    };
+    const key = shown.length > WORK_WITH_KEYS ? unseen(doc, `${entry.key} `) : `${entry.key} `;
+    return h(doc, "li", look, key, entry.value, isRepeated && h(doc, "b", {}, " again"));
+  });
+  return titledList(doc, "Shipped", items, work.length);
 }
 
 /**
@@ -106,12 +117,14 @@ function partitionsKey(ctx, tables, partitions) {
     [".ds-conflicting", h(doc, "i", { class: "ds-entry-sample is-conflicting" }), "the leader lacks it"],
     [".is-aborted", h(doc, "i", { class: "ds-entry-sample is-uncommitted is-aborted" }), "aborted"],
   ].filter(([selector]) => tables.some((table) => table.querySelector(selector)));
-  const needs = new Set(partitions.map((partition) => partition.needs));
+  // Among several partitions, the minimum is worth its room once a replica is out of sync.
+  const { needs = 1 } =
+    partitions.find(({ replicas }) => partitions.length === 1 || replicas.some(({ isInSync }) => !isInSync)) ?? {};
   return h(
     doc,
     "p",
     { class: "ds-log-key" },
     marks.map(([, sample, words]) => h(doc, "span", { "aria-hidden": "true" }, sample, words)),
-    needs.size === 1 && !needs.has(1) && h(doc, "span", {}, `minimum in sync: ${partitions[0].needs}`),
+    needs > 1 && h(doc, "span", {}, `minimum in sync: ${needs}`),
   );
 }

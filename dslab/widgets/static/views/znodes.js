@@ -3,8 +3,9 @@
 import { countText, h, listText, setText, termClass, valueText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
 import { emblemIcon } from "../stage/emblems.js";
+import { valueTint } from "../stage/tints.js";
 import { cutToLetters } from "../stage/values.js";
-import { insetView, newestItems, unseen } from "./insetpieces.js";
+import { insetView, titledList, unseen } from "./insetpieces.js";
 import { ensembleAt } from "./znodes/data.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame } from "../stage/types.js" */
@@ -39,14 +40,26 @@ function createZnodesView(ctx) {
 
   /** @param {Ensemble} ensemble */
   function draw(ensemble) {
-    const { root, lines } = ensemble;
-    const tops = root.children.length && !root.watchers.length ? root.children : [root];
+    const { root, otherSide, lines } = ensemble;
+    const trees = [treePanel(ctx, treeRemark(doc, ensemble), root, sessions)];
+    if (otherSide) {
+      const remark = h(doc, "p", { class: "ds-quiet" }, `${otherSide.server}’s tree`);
+      trees.push(
+        treePanel(
+          ctx,
+          remark,
+          otherSide.root,
+          sessions.filter(({ server }) => server === otherSide.server),
+        ),
+      );
+    }
     const isCrowd = sessions.length > SESSIONS_IN_FULL;
     const cards = sessions.map((session) => sessionCard(ctx, session, isCrowd));
+    const newestLines = lines?.slice(-FILE_LINES_IN_VIEW).map((line) => fileLine(ctx, line));
     const sections = [
       h(doc, "ul", { class: `ds-sessions${isCrowd ? " is-crowd" : ""}`, "aria-label": "Sessions" }, cards),
-      h(doc, "div", { class: "ds-znodes" }, treeRemark(doc, ensemble), znodeList(ctx, tops, sessions)),
-      lines?.length && newestItems(doc, "File", lines, FILE_LINES_IN_VIEW, (line) => fileLine(ctx, line)),
+      h(doc, "div", { class: "ds-znode-trees" }, trees),
+      lines?.length && titledList(doc, "File", newestLines, lines.length),
     ];
     return [sections, []];
   }
@@ -70,7 +83,7 @@ function createZnodesView(ctx) {
  * A client has one colour for its session, its nodes and its lines.
  * @type {(ctx: Context, id: string) => string}
  */
-const clientColour = ({ spec }, id) => termClass(spec.clients.indexOf(id) + 1);
+const clientColour = ({ spec, store }, id) => termClass(valueTint(store.trace, id) || spec.clients.indexOf(id) + 1);
 
 /** @type {(doc: Document, ensemble: Ensemble) => HTMLElement} */
 function treeRemark(doc, { server, differing, sessions }) {
@@ -83,6 +96,15 @@ function treeRemark(doc, { server, differing, sessions }) {
     server && `${server}’s tree${others}`,
     wakeups > 0 && h(doc, "b", {}, ` ${countText(wakeups, "wake-up")}`),
   );
+}
+
+/**
+ * The root gets a row only in a flat tree, or if it is watched.
+ * @type {(ctx: Context, remark: HTMLElement, root: Znode, sessions: ClientSession[]) => HTMLElement}
+ */
+function treePanel(ctx, remark, root, sessions) {
+  const hasRoot = root.watchers.length > 0 || root.children.every(({ children }) => !children.length);
+  return h(ctx.doc, "div", { class: "ds-znodes" }, remark, znodeList(ctx, hasRoot ? [root] : root.children, sessions));
 }
 
 /** @type {(ctx: Context, nodes: Znode[], sessions: ClientSession[]) => HTMLElement} */
@@ -106,6 +128,7 @@ function znodeRow(ctx, { path, name, data, owner, watchers, isMissing }, session
   const look = {
     class: `ds-znode${isMissing ? " is-missing" : ""}`,
     title: path,
+    "data-news": !isMissing && `${path} ${owner}`,
     "data-mark": owner ? "ephemeral" : null,
   };
   return h(
@@ -129,7 +152,7 @@ function znodeRow(ctx, { path, name, data, owner, watchers, isMissing }, session
 }
 
 /** @type {(ctx: Context, session: ClientSession, isCrowd: boolean) => HTMLElement} */
-function sessionCard(ctx, { id, server, state, holding, isOpen }, isCrowd) {
+function sessionCard(ctx, { id, server, state, holding, isOpen, wakeups }, isCrowd) {
   const { doc, store } = ctx;
   const isTroubled = state !== "" && state !== "CONNECTED";
   const where = isTroubled ? state.toLowerCase() : server && `at ${server}`;
@@ -137,6 +160,7 @@ function sessionCard(ctx, { id, server, state, holding, isOpen }, isCrowd) {
     type: "button",
     class: `ds-session ${clientColour(ctx, id)}${isOpen ? "" : " is-over"}`,
     "data-row": id,
+    "data-news": wakeups > 0 && `${id} ${wakeups}`,
     "aria-pressed": String(store.selection?.id === id),
     onclick: () => ctx.select({ kind: "node", id }),
   };
@@ -165,12 +189,12 @@ function sessionCard(ctx, { id, server, state, holding, isOpen }, isCrowd) {
 
 /** @type {(card: HTMLElement, session: ClientSession, us: number) => void} */
 function drainSession(card, { isOpen, expiry }, us) {
-  let [share, words] = isOpen ? [1, "session open"] : [0, "no session"];
+  let [share, words] = isOpen ? [1, "in session"] : [0, "no session"];
   if (expiry) {
     const left = Math.max(0, expiry.due - us);
     share = Math.min(1, left / expiry.whole);
-    if (expiry.isEstimate) words = left ? `about ${Math.ceil(left / 1e6)} s left` : "ends soon";
-    else if (share < COUNTDOWN_FROM) words = `${(left / 1e6).toFixed(1)} s left`;
+    if (expiry.isEstimate) words = left ? `≈ ${Math.ceil(left / 1e6)} s left` : "ends soon";
+    else if (share < COUNTDOWN_FROM) words = `${(left / 1e6).toFixed(2)} s left`;
   }
   card.style.setProperty("--ds-share", share.toFixed(2));
   card.classList.toggle("is-running-out", isOpen && share < COUNTDOWN_FROM);

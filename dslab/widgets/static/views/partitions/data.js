@@ -29,8 +29,9 @@ export const isSameOrder = (a, b) => a.key === b?.key && a.value === b.value;
 /**
  * @param {Frame} frame
  * @param {Record<string, any>} spec
+ * @param {Map<string, number[]>} [events] see `workEvents`
  */
-export function topicsAt(frame, spec) {
+export function topicsAt(frame, spec, events = new Map()) {
   const [brokers, controllers, producers, consumers] = ["broker", "controller", "producer", "consumer"].map((word) =>
     nodesShownAs(frame, spec, word),
   );
@@ -38,7 +39,7 @@ export function topicsAt(frame, spec) {
   names.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const partitions = names.map((name) => kafkaPartition(name, { brokers, controllers, producers, consumers }));
   const database = Object.fromEntries(consumers.flatMap(({ fields }) => fieldPairs(fields.database)));
-  return { partitions, work: consumersWork(consumers, partitions), database: Object.entries(database) };
+  return { partitions, work: consumersWork(consumers, partitions, events), database: Object.entries(database) };
 }
 
 /**
@@ -121,22 +122,44 @@ function readingGroups(name, { brokers, controllers, consumers }) {
 }
 
 /**
- * Each order that a group has worked on, and who did so. Work that was repeated comes last, where it stays in view.
+ * The events at which each consumer did its pieces of work. Their own lists do not say who came first.
+ * @param {any} trace
+ */
+export function workEvents(trace) {
+  /** @type {Map<string, number[]>} */
+  const events = new Map();
+  for (let event = 0; event < trace.n; event++) {
+    const change = trace.statePatch(event).find(([name]) => name === "done");
+    if (!change) continue;
+    const length = (change.length > 2 ? change[1] : 0) + fieldItems(change.at(-1)).length;
+    const own = events.get(trace.node(event)) ?? [];
+    while (own.length < length) own.push(event);
+    events.set(trace.node(event), own);
+  }
+  return events;
+}
+
+/**
+ * All work in the order in which it was done. It `isRepeated` if the same group has done it before.
  * @param {FrameNode[]} consumers
  * @param {KafkaPartition[]} partitions
+ * @param {Map<string, number[]>} events
  */
-function consumersWork(consumers, partitions) {
-  /** @type {Map<string, {offset: number, entry: KafkaEntry, by: string[]}>} */
-  const work = new Map();
-  for (const { id, fields } of consumers) {
-    for (const [partition, offset, ...order] of fieldRows(fields.done)) {
+function consumersWork(consumers, partitions, events) {
+  const work = consumers.flatMap(({ id, fields }) =>
+    fieldRows(fields.done).map(([partition, offset, ...order], i) => {
       const stored = partitions.find(({ name }) => name === String(partition))?.main?.log[fieldCount(offset)];
       const entry = order.length > 1 ? kafkaEntry([0, ...order]) : (stored ?? kafkaEntry([0, "", "?"]));
       const place = JSON.stringify([fields.group, partition, offset, entry.value]);
-      work.set(place, { offset, entry, by: [...(work.get(place)?.by ?? []), id] });
-    }
+      return { by: id, entry, place, event: events.get(id)?.[i] ?? 0, isRepeated: false };
+    }),
+  );
+  const seen = new Set();
+  for (const job of work.sort((a, b) => a.event - b.event)) {
+    job.isRepeated = seen.has(job.place);
+    seen.add(job.place);
   }
-  return [...work.values()].sort((a, b) => a.by.length - b.by.length || a.offset - b.offset);
+  return work;
 }
 
 /**
@@ -161,7 +184,8 @@ export function offsetWindow({ replicas, lost, groups }, room, pages) {
       readers.map(({ position }) => Math.max(committed ?? 0, position - room + 2)),
     ),
   ];
-  const last = Math.max(0, end + Math.min(1, groups.length) - room);
+  const pointers = groups.flatMap(({ committed, readers }) => [committed, ...readers.map(({ position }) => position)]);
+  const last = Math.max(0, (pointers.includes(end) ? end + 1 : end) - room);
   const followed = Math.max(0, Math.min(last, ...marks.map((offset) => offset - 1)));
   const first = Math.max(0, Math.min(last, followed + pages * room));
   return {

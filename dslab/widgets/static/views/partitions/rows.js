@@ -100,18 +100,21 @@ function brokerRow(ctx, partition, replica, offsets, { colourOf }) {
     const entry = log[offset];
     if (!entry) return h(doc, "td", { class: "is-bare" });
     const diverges = divergesFromLeader(partition, entry, offset);
-    const isReadable = offset < (highWater ?? (diverges ? 0 : (partition.main.highWater ?? 0)));
+    const mark = highWater ?? (diverges ? 0 : partition.main.highWater); // a real run may not know it
+    const isAbove = mark !== null && offset >= mark;
+    const settled = mark === null ? "ds-stored" : "ds-committed";
     const isAcked = partition.acked.some((order) => order.offset === offset && isSameOrder(order, entry));
     const isDoomed = diverges && !store.asking;
-    const fill = isReadable && !entry.state ? "ds-committed" : "ds-uncommitted";
+    const fill = isAbove || entry.state ? "ds-uncommitted" : settled;
     const facts = [
       `epoch ${entry.epoch}`,
       entry.state,
       isAcked && "acknowledged",
-      !isReadable && "above the high-water mark",
+      isAbove && "above the high-water mark",
       isDoomed && "the leader lacks it",
     ];
     const box = orderBox(doc, entry, [termClass(colourOf(entry)), fill, isDoomed && "ds-conflicting"], facts);
+    box.dataset.news = `${partition.name} ${id} ${offset} ${entry.epoch}`;
     if (isAcked) box.append(acknowledgedMark(ctx));
     return h(
       doc,

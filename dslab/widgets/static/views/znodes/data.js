@@ -31,11 +31,20 @@ export function ensembleAt(frame, spec, chosen) {
   const others = keepers.filter(
     ({ status, fields }) => status !== "crashed" && JSON.stringify(fields.tree) !== treeText,
   );
+  const cutOff = others.find(({ id }) => frame.cut.has(`${shown.id}>${id}`));
+  const cutOffSessions = sessions.filter(({ server }) => server === cutOff?.id);
   const [file] = nodesShownAs(frame, spec, "shared_file");
   return {
     server: keepers.length > 1 ? shown.id : null,
-    differing: others.map(({ id }) => id).sort(),
-    root: znodeTree(shown?.fields.tree, sessions),
+    differing: others
+      .filter((other) => other !== cutOff)
+      .map(({ id }) => id)
+      .sort(),
+    root: znodeTree(
+      shown?.fields.tree,
+      sessions.filter((session) => !cutOffSessions.includes(session)),
+    ),
+    otherSide: cutOff ? { server: cutOff.id, root: znodeTree(cutOff.fields.tree, cutOffSessions) } : null,
     sessions,
     lines: file ? fieldRows(file.fields.lines) : null,
   };
@@ -56,8 +65,14 @@ function byNewestChange(a, b) {
  * @returns {Znode} the root
  */
 function znodeTree(tree, sessions) {
-  const rows = Array.isArray(tree) ? fieldRows(tree) : fieldPairs(tree).map(([path, node]) => [path, ...fieldItems(node)]);
+  const rows = Array.isArray(tree)
+    ? fieldRows(tree)
+    : fieldPairs(tree).map(([path, node]) => [path, ...fieldItems(node)]);
   const stored = new Map(rows.map(([path, ...rest]) => [String(path), rest]));
+  for (const path of stored.keys()) {
+    const parent = path.replace(/\/[^/]*$/, "");
+    if (parent && !stored.has(parent)) stored.set(parent, []); // a model may leave parents out
+  }
   const missing = sessions.flatMap(({ watches }) => watches).filter((path) => !stored.has(path));
   /** @type {Map<string, Znode>} */
   const nodes = new Map();
