@@ -5,6 +5,8 @@ Unlike in Raft, a server changes its vote, and to be elected gives no rights yet
 
 from __future__ import annotations
 
+from functools import cached_property
+
 from dslab.sim import Node, message
 
 from .shared_file import FILE
@@ -31,6 +33,14 @@ class Voter(Node):
     round: int
     leader: str | None
 
+    @cached_property
+    def others(self) -> list[str]:
+        return [peer for peer in self.peers if peer != FILE]
+
+    @property
+    def quorum(self) -> int:
+        return (len(self.others) + 1) // 2 + 1
+
     def own_vote(self) -> Vote:
         """Returns this server's vote for itself."""
         raise NotImplementedError
@@ -40,8 +50,6 @@ class Voter(Node):
         raise NotImplementedError
 
     def on_start(self) -> None:
-        self.others = [peer for peer in self.peers if peer != FILE]
-        self.quorum = (len(self.others) + 1) // 2 + 1
         self.look_for_leader()
 
     def look_for_leader(self) -> None:
