@@ -21,6 +21,7 @@ from dslab.sim import DslabError
 from dslab.view.charts.picture import chart_picture, chart_words
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
+from dslab.widgets.live import LiveLab
 from dslab.widgets.note import WIDGET
 from dslab.widgets.predict import Prediction
 from dslab.widgets.saved import SVG
@@ -105,6 +106,8 @@ def playing(widget: Any) -> Iterator[tuple[str, str, str]]:
             if one.problem:
                 raise DslabError(one.problem)
             svg, words = chart_picture(one.drawing), chart_words(one.drawing)
+        elif isinstance(one, LiveLab):  # likewise
+            svg, words = one._storyboard()
         else:
             data = one._repr_mimebundle_()[0]
             svg, words = data[SVG], data["text/plain"]

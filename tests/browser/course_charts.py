@@ -2,27 +2,17 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
 import pytest
 
 import dslab
-from dslab import HistoryChart, Operation, Trace, ZooKeeperLab, puzzle
+from dslab import HistoryChart, Operation, puzzle
 from dslab.lessons import forward_secrecy, nines, oauth, tls
 from dslab.lessons.balancing.figure import draw_balancer
-from dslab.lessons.clusters import lab as cluster_lab
-from dslab.lessons.kafka import lessons as kafka
-from dslab.lessons.kafka.figure import draw_cluster
 from dslab.lessons.tokens import bank, show_token
-from dslab.lessons.zookeeper import lab as zookeeper_lab
-from dslab.lessons.zookeeper import recipes
 from dslab.protocols import failover, leases, retries
 from dslab.protocols.shop.comparison import two_stores
 from dslab.widgets.charts.chart import Chart
 from tests.lessons.test_balancer_chart import made_up
-
-RECORDED = Path(kafka.__file__).parent / "recorded"
 
 
 def lines(kept, arrived):
@@ -30,45 +20,10 @@ def lines(kept, arrived):
     return whole, rest
 
 
-def queue_of_five():
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("DSLAB_ZOOKEEPER", "none")
-        patch.setattr(zookeeper_lab, "_STEP", 0)
-        with ZooKeeperLab(chart=False) as lab:
-            for number in range(1, 6):
-                lab.start(f"c{number}", recipes.library_lock, lines=1, session=60)
-            lab.write("c1")
-    return dslab.show_recording(lab.trace)
-
-
-def six_orders():
-    """The stand-in has one broker and three partitions; the tallest run of the lectures has three and four."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("DSLAB_KAFKA", "none")
-        patch.setattr(cluster_lab, "display", (shown := []).append)
-        kafka.show_six_orders()
-    run, brokers = shown[0].data, ("b1", "b2", "b3")
-    moments = []
-    for now in run.moments:
-        logs = {name: one._replace(copies=dict.fromkeys(brokers, len(one.entries)), in_sync=brokers)
-                for name, one in now.partitions.items()}
-        if "orders 2" in logs:
-            logs["orders 3"] = logs["orders 2"]._replace(name="orders 3")
-        moments.append(now._replace(partitions=logs, brokers=dict.fromkeys(brokers, "up")))
-        if now.node == "orders 2":
-            moments.append(moments[-1]._replace(node="orders 3"))
-    return Chart(lambda: run._replace(moments=tuple(moments)), draw_cluster)
-
-
 def stolen_code():
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("DSLAB_BROWSER", "none")
         return oauth.show_stolen_code()
-
-
-def recorded(name):
-    trace = json.loads((RECORDED / f"{name}.json").read_text("utf-8"))["trace"]
-    return dslab.show_recording(Trace.from_json(json.dumps(trace)))
 
 
 CHARTS = {
@@ -89,9 +44,5 @@ CHARTS = {
     "theft": forward_secrecy.show_recording,
     "token": lambda: show_token(bank.log_in("Ann", audience="photos", salary=5200), bank.BANK, switch="aud"),
     "oauth": stolen_code,
-    "ensemble": queue_of_five,
-    "partitions": six_orders,
-    "replicas": lambda: recorded("crash_the_leader-acks-1"),
-    "transaction": lambda: recorded("crash_in_a_transaction"),
 }
 TIMELESS = {"nines", "puzzle", "token"}

@@ -55,7 +55,14 @@ def test_a_crash_of_two_milliseconds_is_read_and_listed_while_repeats_pass_quick
     errors = []
     page.emulate_media(reduced_motion="no-preference")
     page.on("pageerror", lambda error: errors.append(error))
-    lasted = {said["headline"]: said["ms"] for said in replay(page, CHARTS["replicas"]())}
+    captions = [
+        *(Caption(f"p1 sends `{order}`", "It goes to the topic orders.", order - 1) for order in (1, 2, 3)),
+        Caption("b3 is paused", "It copies nothing and answers nobody at all.", 3000),
+        Caption("b1 crashes", "Its process is killed. What is on its disk stays there.", 4069),
+        Caption("b3 goes on", at=4071),
+    ]
+    chart = Chart(lambda: None, lambda *_: Drawing(99, [], captions, "", until=8000, seconds=8))
+    lasted = {said["headline"]: said["ms"] for said in replay(page, chart)}
     assert lasted["b1 crashes"] >= 4000 and lasted["b3 is paused"] >= 3000
     assert 500 <= lasted["p1 sends 2"] < 1000
     for at in (4070, 4100):

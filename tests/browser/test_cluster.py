@@ -1,9 +1,10 @@
-"""Real brokers in JupyterLab: the chart shows a crash, and plays it again."""
+"""Real brokers in JupyterLab: the lab shows a crash, and plays it again."""
 
 import pytest
 
 from .accessibility import axe_violations
 from .assertions import expect
+from .tabs import choose_item
 
 CRASH = """\
 from dslab import KafkaLab
@@ -22,11 +23,13 @@ with KafkaLab() as lab:
 def test_a_leader_of_kafka_crashes_and_the_run_is_played_again(page, write_notebook, run_notebook, axe):
     write_notebook("cluster.ipynb", CRASH)
     assert [errors for _, _, errors in run_notebook("cluster.ipynb")] == [0]
-    chart = page.locator(".dslab-chart")
+    chart = page.locator(".dslab-lab")
+    expect(chart.locator(".ds-source")).to_contain_text("(recorded)")
+    choose_item(chart, "To end")
     expect(chart.locator(".ds-headline")).to_have_text("The run is over")
-    for words in "Kafka 4.", "2 of 3 in sync", "lag 1", "committed":
-        expect(chart.locator(".ds-chart-marks")).to_contain_text(words)
+    for words in "Kafka 4.", "in sync", "leads orders 0 now":
+        expect(chart).to_contain_text(words)
     chart.get_by_role("button", name="Step back").click()
-    expect(chart.locator(".ds-headline")).to_contain_text("leads orders 0 now")
+    expect(chart.locator(".ds-headline")).not_to_have_text("The run is over")
     page.add_script_tag(path=axe)
-    assert axe_violations(page, ".dslab-chart") == []
+    assert axe_violations(page, ".dslab-lab") == []

@@ -1,4 +1,4 @@
-"""The chart of a real cluster, live or from its trace; and that trace as a file, to keep or to hand in."""
+"""The lab of a real cluster, live or from its trace; and that trace as a file, to keep or to hand in."""
 
 from __future__ import annotations
 
@@ -6,58 +6,61 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from dslab.lessons.kafka import figure as kafka
-from dslab.lessons.zookeeper import figure as zookeeper
+from dslab.lessons.kafka.replay import moments as kafka
+from dslab.lessons.kafka.replay.nodes import replay_cluster
+from dslab.lessons.zookeeper.replay import moments as zookeeper
+from dslab.lessons.zookeeper.replay.nodes import replay_ensemble
 from dslab.limits import RECORDING_BYTES
 from dslab.outputs import replace_file
 from dslab.sim import Trace
 from dslab.sim.errors import TraceError
-from dslab.view.charts.drawing import Drawing
-from dslab.widgets.charts.chart import Chart
+from dslab.widgets.live import LiveLab, Replay
 from dslab.widgets.predict import Prediction
 
 LARGEST = RECORDING_BYTES
 
 
 class View(NamedTuple):
-    """How one system's traces are read and drawn. `recording(note=...)` is a run that has not begun."""
+    """How one system's traces are read and played. `recording(note=...)` is a run that has not begun."""
 
     recording: Callable[..., Any]
     read: Callable[[Trace], Any]
-    draw: Callable[[Any, int, bool], Drawing]
+    replay: Callable[..., Replay]
 
 
-ZOOKEEPER = View(zookeeper.Recording, zookeeper.read_recording, zookeeper.draw_ensemble)
-KAFKA = View(kafka.Recording, kafka.read_recording, kafka.draw_cluster)
+ZOOKEEPER = View(zookeeper.Recording, zookeeper.read_recording, replay_ensemble)
+KAFKA = View(kafka.Recording, kafka.read_recording, replay_cluster)
 
 
-class LiveChart(Chart):
-    """Shows each trace that is pushed. What a notebook saves of it is the picture before the run.
+class LiveChart(LiveLab):
+    """The lab that plays each trace that is pushed.
 
     Attributes:
-        trace: the latest one.
+        trace: the latest one, as it was recorded.
     """
+
+    trace: Trace | None = None  # type: ignore[assignment]
 
     def __init__(self, view: View, predict: Prediction | None = None,
                  first_words: str = "Run the cell to start them.") -> None:
-        self.trace: Trace | None = None
-        self._view, before = view, view.recording(note=first_words)
-        super().__init__(lambda: before, view.draw, predict=predict, saved=before)
+        self._view = view
+        super().__init__(view.replay(view.recording(note=first_words)), predict)
 
-    def push(self, data: Any, live: bool = True) -> None:
+    def push(self, data: Trace, live: bool = True) -> None:
+        """Shows the run so far. The last call says `live=False`."""
         self.trace = data
-        super().push(self._view.read(data), live)
+        self._show(self._view.replay(self._view.read(data), keeps_up=bool(self.verbs)), live)
 
     def wait(self, words: str) -> None:
         """Shows the picture before a run, with these words."""
-        super().push(self._view.recording(note=words), live=False)
+        self._show(self._view.replay(self._view.recording(note=words)), is_growing=False, is_new=True)
 
     def save(self, path: str | Path) -> None:
         """Writes the run to a file, which `show_recording` opens."""
         save_trace(self.trace, path)
 
 
-def show_recording(recording: str | Path | Trace) -> Chart:
+def show_recording(recording: str | Path | Trace) -> LiveChart:
     """Plays a run of a ZooKeeper or Kafka lab again: the file that `lab.save` has written, or `lab.trace`.
 
     Raises:
@@ -65,8 +68,12 @@ def show_recording(recording: str | Path | Trace) -> Chart:
     """
     trace = recording if isinstance(recording, Trace) else load_trace(recording)
     view = KAFKA if "b1" in trace.servers else ZOOKEEPER
-    read = view.read(trace)
-    return Chart(lambda: read, view.draw, saved=view.recording(note="Run the cell to open the recording."))
+    lab = LiveChart(view, first_words="Run the cell to open the recording.")
+    try:
+        lab.push(trace, live=False)
+    except (LookupError, ValueError) as error:
+        raise TraceError("this recording contradicts itself; open a file that `save` has written") from error
+    return lab
 
 
 def save_trace(trace: Trace | None, path: str | Path) -> None:

@@ -9,6 +9,7 @@ from typing import Generic, Protocol, TypeVar
 
 from IPython.display import display
 
+from dslab.check.grading_mode import is_grading
 from dslab.lessons.clusters.chart import LiveChart, save_trace
 from dslab.sim import DslabError, Trace
 
@@ -34,7 +35,7 @@ class ClusterLab(Generic[R]):
     """A subclass calls `_begin` when its `with` block begins, and closes `_stack` when that ends."""
 
     def __init__(self, chart: LiveChart | None) -> None:
-        self._chart = chart
+        self._chart = None if is_grading() else chart
         self._running: R | None = None
         self._ended: R | None = None
 

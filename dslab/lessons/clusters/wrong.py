@@ -7,7 +7,7 @@ from functools import partial
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import WrongAnswerError
 from dslab.check.grading_mode import is_grading
-from dslab.lessons.clusters.chart import show_recording
+from dslab.lessons.clusters.chart import LiveChart, show_recording
 from dslab.services.student.process import Log
 from dslab.services.student.troubles import failed_with_log
 from dslab.sim import Trace
@@ -36,5 +36,12 @@ def reject(name: str, story: str, wrong: WrongError, question: str, trace: Trace
         show_outcome(name, not_answered(name, minutes))
         return
     if not is_grading():
-        show_after_cell(partial(show_recording, trace))
+        show_after_cell(partial(_open_at_failure, trace))
     raise failed_with_log(name, WrongAnswerError(story, wrong.expected, wrong.found, question), "Found", log)
+
+
+def _open_at_failure(trace: Trace) -> LiveChart:
+    """A trial ends when its check has found the mistake."""
+    lab = show_recording(trace)
+    lab.seek(lab.branches[0]["until_us"] / 1000)
+    return lab

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from dslab.services.kafka import Entry
 
-from .figure.moments import MOST_ENTRIES
+from .replay.moments import MOST_ENTRIES
 
 MESSAGES = ("", "open", "aborted")  # the states of entries that are no marks
 

@@ -1,4 +1,4 @@
-"""Writes a run down as a trace, in the format of simulated runs. `dslab.lessons.kafka.figure` draws it.
+"""Writes a run down as a trace, in the format of simulated runs. `dslab.lessons.kafka.replay` reads it.
 
 Beside the brokers, each partition is a server of the trace, with a name such as "orders 0".
 """
@@ -10,7 +10,8 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
-from dslab.lessons.kafka.figure.moments import MOST_EVENTS
+from dslab.lessons.clusters.moments import patch_of
+from dslab.lessons.kafka.replay.moments import MOST_EVENTS
 from dslab.sim import Trace
 
 
@@ -42,7 +43,7 @@ class Recorder:
             if node and node not in self._state and node not in self._clients:
                 self._servers.append(node)
             state = self._state.setdefault(node, {})
-            self._patches[len(self._events)] = [_patch(name, state.get(name), new) for name, new in fields.items()
+            self._patches[len(self._events)] = [patch_of(name, state.get(name), new) for name, new in fields.items()
                                                 if state.get(name, ...) != new]
             self._events.append((self._now_us(), kind, node or None, None, None, detail or {}))
             state |= fields
@@ -60,11 +61,3 @@ class Recorder:
 
     def _now_us(self) -> int:
         return (time.monotonic_ns() - self._start) // 1000
-
-
-def _patch(name: str, old: Any, new: Any) -> list[Any]:
-    """Of a list, only its new end is written."""
-    if not (isinstance(old, list) and isinstance(new, list)):
-        return [name, new]
-    same = next((at for at, (one, other) in enumerate(zip(old, new)) if one != other), min(len(old), len(new)))
-    return [name, same, len(old) - same, new[same:]]

@@ -1,4 +1,4 @@
-"""An ensemble to play with: three clients take turns with a lock, and the chart's buttons bring the faults."""
+"""An ensemble to play with: three clients take turns with a lock, and buttons and menus bring the faults."""
 
 from __future__ import annotations
 
@@ -13,10 +13,13 @@ from typing import Any
 from dslab.lessons.clusters.chart import ZOOKEEPER, LiveChart
 from dslab.services.student.troubles import is_stub
 from dslab.sim import DslabError
+from dslab.sim.schedule import Action
+from dslab.sim.verbs import VERB_TABLE
 from dslab.view.words import UNANSWERED
 
 from .current import new_ensemble, say_if_standin
 from .program import Program
+from .replay.moments import FILE
 from .stage import LINE, Stage
 
 SECONDS, SESSION, CLIENTS, LINES = 120, 5, 3, 4
@@ -27,10 +30,12 @@ START, STOP = "Start", "Stop"
 class Playground(LiveChart):
     """Each press of Start runs an ensemble of its own, in a thread, so that other cells can run meanwhile."""
 
+    verbs = ("crash", "restart", "pause", "resume", "partition", "heal")
+
     def __init__(self, function: Callable[..., Any]) -> None:
         super().__init__(ZOOKEEPER, first_words="Press Start.")
         self._function = function
-        self._pressed: queue.SimpleQueue[str] = queue.SimpleQueue()
+        self._pressed: queue.SimpleQueue[str | Action] = queue.SimpleQueue()
         self._thread: threading.Thread | None = None
         self.offer([START], self.press)
 
@@ -49,6 +54,11 @@ class Playground(LiveChart):
         self._pressed.put(STOP)
         if self._thread:
             self._thread.join()
+
+    def _steer(self, action: Action) -> None:
+        if FILE in (action.get("node"), *(node for group in action.get("groups", ()) for node in group)):
+            raise DslabError("the file cannot fail or be cut off; choose servers and clients")
+        self._pressed.put(action)
 
     def _leave(self) -> None:
         self._pressed.put(STOP)
@@ -83,7 +93,24 @@ class Playground(LiveChart):
             with suppress(queue.Empty):
                 if (pressed := self._pressed.get(timeout=0.1)) == STOP:
                     return
-                buttons.get(pressed, lambda: None)()
+                if not isinstance(pressed, str):
+                    self._carry_out(stage, pressed)
+                elif pressed in buttons:
+                    buttons[pressed]()
+
+    def _carry_out(self, stage: Stage, action: Action) -> None:
+        """A paused lab shows the past, so an action that no longer fits its node is left out."""
+        verb, name = action["do"], action.get("node", "")
+        if verb == "partition":
+            stage.partition(action["groups"])
+        elif verb == "heal":
+            stage.heal()
+        elif (trace := stage.trace()).state_at(len(trace) - 1)[name]["status"] not in (VERB_TABLE[verb].statuses or ()):
+            return
+        elif verb == "restart" and name in stage.programs:
+            self._launch(stage, name)
+        else:
+            getattr(stage, verb)(name)
 
     def _launch(self, stage: Stage, name: str) -> None:
         stage.launch(name, self._function, SESSION).give_job(LINES)
@@ -121,6 +148,6 @@ class Playground(LiveChart):
 
 
 def play_with(function: Callable[..., Any]) -> Playground:
-    """A chart with buttons, in which three clients run `function(zk, job)` again and again, for up to two minutes."""
+    """A lab with buttons, in which three clients run `function(zk, job)` again and again, for up to two minutes."""
     say_if_standin(shared=False)
     return Playground(function)

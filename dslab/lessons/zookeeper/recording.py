@@ -1,4 +1,4 @@
-"""Turns observations into a trace, in the format of simulated runs. `dslab.lessons.zookeeper.figure` draws it.
+"""Turns observations into a trace, in the format of simulated runs. `dslab.lessons.zookeeper.replay` reads it.
 
 Beside the members, its servers are "znodes", with the field `nodes`, and "file", with the field `lines`.
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from dslab.lessons.zookeeper.figure.moments import FILE, ZNODES
+from dslab.lessons.zookeeper.replay.moments import FILE, ZNODES
 from dslab.sim import Trace
 
 from .monitor import MOST_NODES
@@ -16,7 +16,7 @@ from .observations import Observation
 
 _NEW_CLIENT = {"server": "", "session": "", "timeout_ms": 0, "heard_us": 0, "watches": [], "working": False}
 _SETS: dict[str, dict[str, Any]] = {  # what these kinds change in a client
-    "work": {"working": True}, "return": {"working": False}, "raise": {"working": False},
+    "work": {"working": True}, "return": {"working": False}, "raise": {"working": False}, "done": {"working": False},
 }
 
 
@@ -95,13 +95,16 @@ class _Run:
         self._faults[node] = ""
         if node not in self.clients:
             self.clients.append(node)
-        self._event(kind, node, {}, **_NEW_CLIENT)
+        self._event(kind, node, {}, **_NEW_CLIENT, state="")
 
     def on_connect(self, kind: str, node: str, detail: dict[str, Any]) -> None:
         again = "same" if detail["session"] in self._owners else "new" if node in self._owners.values() else ""
         self._owners[detail["session"]] = node
         self._event(kind, node, {"again": again}, server=detail["server"], timeout_ms=detail["timeout_ms"],
                     session="open")
+
+    def on_state(self, kind: str, node: str, detail: dict[str, Any]) -> None:
+        self._event(kind, node, detail, **detail)
 
     def on_disconnect(self, kind: str, node: str, detail: dict[str, Any]) -> None:
         self._event(kind, node, {}, server="", watches=[], **self._heard(detail))

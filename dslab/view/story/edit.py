@@ -53,7 +53,7 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if number not in own:
             del turns[number]
     if reader.is_predicting:
-        return {"turns": _for_the_browser(_without_hints(turns, says)), "situations": []}
+        return {"turns": for_the_browser(_without_hints(turns, says)), "situations": []}
 
     def cause(number: int) -> Said:
         turn = turns.get(number) or drafted.get(number)
@@ -78,10 +78,11 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if all(events[number].time_us != events[verdict.event].time_us for number in turns):
             turns[verdict.event] = tell_goal(verdict, cause(verdict.event)[0])
     situations = _situations(draft, chapters.beginnings, _unseen_faults(draft, opening))
-    return {"turns": _for_the_browser(turns), "situations": list(situations)}
+    return {"turns": for_the_browser(turns), "situations": list(situations)}
 
 
-def _for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
+def for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
+    """Returns turning points as static/time/story.js reads them."""
     return [
         {"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
         for number, turn in sorted(turns.items())

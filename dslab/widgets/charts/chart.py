@@ -50,7 +50,7 @@ class Chart(OnPage):
     """
 
     chart = traitlets.Dict().tag(sync=True)
-    wish = traitlets.Dict().tag(sync=True)  # from the page: `values`, `width`, `press`, and an `id` to answer with
+    wish = traitlets.Dict().tag(sync=True)  # from the page: `values`, `width`, and an `id` to answer with
     prediction = traitlets.Dict().tag(sync=True)
     # A page cannot tell its width while a cell runs, so a live chart takes the last one that any chart was told.
     _page_width = USUAL
@@ -63,8 +63,6 @@ class Chart(OnPage):
         self._specs = [{**vars(one), "kind": type(one).__name__, "value": self.values[one.name]} for one in controls]
         self._width = USUAL if saved is None else Chart._page_width
         self._live, self._lock = False, threading.RLock()
-        self.buttons: list[str] = []
-        self._on_press: Callable[[str], None] = lambda _: None
         with held_back():
             self._compute()
         self._run_in_page(program(MODULES, ENTRY), STYLE)
@@ -90,12 +88,6 @@ class Chart(OnPage):
             self.data, self.problem, self._live = data, "", live
             self._show()
 
-    def offer(self, buttons: Sequence[str], on_press: Callable[[str], None]) -> None:
-        """Puts buttons into the foot, for a live run. `on_press` gets the words of the one that is pressed."""
-        with self._lock:
-            self.buttons, self._on_press = list(buttons), on_press
-            self.chart = {**self.chart, "buttons": self.buttons}
-
     def export_html(self, path: str | os.PathLike[str] | None = None) -> str:
         """One HTML page that plays this run without a kernel or a network; also written to `path`, if given.
 
@@ -104,7 +96,7 @@ class Chart(OnPage):
         with self._lock:
             drawn = {width: _read_only(self._drawn(self.data, width)) for width in EXPORTED_WIDTHS}
             drawings = [{**_plain(drawing), "width": width} for width, drawing in drawn.items()]
-            chart = {**self.chart, **drawings[-1], "svg": "", "granted": None, "live": False, "buttons": []}
+            chart = {**self.chart, **drawings[-1], "svg": "", "granted": None, "live": False}
         state, usual = {"chart": chart, "drawings": drawings, "prediction": self.prediction}, drawn[USUAL]
         return written(widget_page(Player(MODULES, "renderChart", STYLE), state, "A recorded run",
                                    chart_picture(usual), chart_words(usual)), path)
@@ -124,8 +116,6 @@ class Chart(OnPage):
         try:
             self._width = Chart._page_width = max(NARROWEST, min(WIDEST, round(self.wish.get("width", self._width))))
             self.set(**({} if self.asking else self.wish.get("values", {})))
-            if self.wish.get("press") in self.buttons:
-                self._on_press(self.wish["press"])
         finally:  # the page sends its next wish only after an answer
             with self._lock:
                 self.chart = {**self.chart, "granted": self.wish.get("id")}
@@ -147,7 +137,7 @@ class Chart(OnPage):
     def _for_page(self) -> dict[str, Any]:
         self.drawing = self._drawn(self.data, self._width)
         chart = {**_plain(self.drawing), "width": self._width, "controls": self._specs, "values": self.values,
-                 "granted": self.wish.get("id"), "live": self._live, "asking": self.asking, "buttons": self.buttons}
+                 "granted": self.wish.get("id"), "live": self._live, "asking": self.asking}
         if self._predict:
             chart["predict"] = self._predict.spec()
             if not self.asking:

@@ -12,11 +12,10 @@ import pytest
 from dslab import DslabError, KafkaLab, Prediction, Trace, show_recording
 from dslab.lessons.clusters import lab as cluster_lab
 from dslab.lessons.kafka import current, experiment, lessons, questions
-from dslab.lessons.kafka.figure import draw_cluster, read_recording
 from dslab.lessons.kafka.lessons import send, ship_all
-from dslab.view.charts.drawing import still
 from tests.lessons.kafka import record
 from tests.lessons.kafka.applications import SOURCE
+from tests.lessons.replays import broken, headlines, last_state, said, sent_to_page
 
 pytestmark = pytest.mark.slow
 
@@ -38,7 +37,7 @@ def trace_of(title):
 
 
 def told(trace):
-    return [one.headline for one in draw_cluster(read_recording(trace), 846, False).captions]
+    return headlines(show_recording(trace))
 
 
 def in_order(wanted, found):
@@ -67,9 +66,9 @@ def test_a_key_goes_where_its_checksum_says_also_after_the_topic_has_grown(capsy
 def test_the_six_orders_come_as_the_text_says_and_the_question_hides_it(shown):
     lessons.show_six_orders(Prediction(**questions.OVERTAKEN))
     (chart,) = shown
-    assert chart.asking and "c1" not in json.dumps({**chart.chart, "predict": None})
+    assert "ann 4" in sent_to_page(chart) and "c1 " not in sent_to_page(chart)
     chart.prediction = {"choice": "all"}
-    assert chart.drawing.captions[-1].reason.replace("`", "").endswith("lea 3, lea 6, ida 2, ida 5, ann 1, ann 4.")
+    assert said(chart)[-1][1].replace("`", "").endswith("lea 3, lea 6, ida 2, ida 5, ann 1, ann 4.")
 
 
 def test_an_order_that_is_shipped_twice_or_never_is_told(capsys, tmp_path):
@@ -87,12 +86,10 @@ def test_an_order_that_is_shipped_twice_or_never_is_told(capsys, tmp_path):
         lab.print_shipped()
     assert capsys.readouterr().out.endswith("Shipped: 2 2\n")
     lab.save(tmp_path / "run.json")
-    captions = show_recording(tmp_path / "run.json").drawing.captions
+    chart = show_recording(tmp_path / "run.json")
     assert in_order(["c1 commits offset 1", "c1 crashes", "c2 will get 1 message again", "Order `2` is shipped again"],
-                    [one.headline for one in captions])
-    assert [(chip.words, chip.holds) for chip in captions[-1].chips] == [("Each order once", False),
-                                                                         ("No order lost", False)]
-    assert all(chip.holds for one in captions if one.headline == "c1 commits offset 1" for chip in one.chips)
+                    headlines(chart))
+    assert broken(chart) == {"Each order once": "Order `2` is shipped again", "No order lost": "c1 crashes"}
 
 
 @pytest.mark.parametrize("skipped", ["1", "3", None])
@@ -109,9 +106,9 @@ def test_an_order_that_a_running_consumer_skips_is_lost(skipped, tmp_path):
             if order != skipped:
                 lab.ship(message)
     lab.save(tmp_path / "run.json")
-    captions = show_recording(tmp_path / "run.json").drawing.captions
-    assert all(chip.holds for caption in captions for chip in caption.chips) == (skipped is None)
-    assert captions[-1].headline == (f"`{skipped}` was never shipped" if skipped else "The run is over")
+    chart = show_recording(tmp_path / "run.json")
+    assert list(broken(chart)) == (["No order lost"] if skipped else [])
+    assert headlines(chart)[-1] == (f"`{skipped}` was never shipped" if skipped else "The run is over")
 
 
 def run_cell(name, edit=lambda text: text):
@@ -141,8 +138,7 @@ def test_compressed_bytes_come_back_as_they_were_and_are_drawn(codec):
         p1.flush()
         lab.ship(message := lab.consumer("c1", "shop.orders").poll())
     assert (message.key(), message.value(), message.headers()) == (key, value, [("a", b"\xff")])
-    drawing = draw_cluster(read_recording(lab.trace), 846, False)
-    assert "\\x00\\xc8<" in "".join(ElementTree.fromstring(still(drawing, drawing.until)).itertext())
+    assert last_state(show_recording(lab.trace))["b1"]["logs"]["shop.orders 0"][0][1] == "\\x00\\xc8<"
     assert [one.split()[1] for one in told(lab.trace) if "\\xc8" in one and one[0] in "pc"] == [
         "sends", "gets", "fetches"]
 
@@ -203,7 +199,7 @@ def test_each_cell_that_needs_three_brokers_has_its_recordings():
     assert all(one["trace"]["system"].startswith("Kafka 4.") for one in RECORDINGS.values())
 
 
-@pytest.mark.parametrize(("title", "printed", "headlines"), [
+@pytest.mark.parametrize(("title", "printed", "wanted"), [
     ("lonely_leader", "", ["p1 gets the acknowledgement of `4`", "b1 crashes", "`4` is gone", "b1 is in sync again"]),
     ("crash_the_leader acks=all", "Stored: 1 2 3 4 5 6\nLost: nothing\n", ["b1 crashes", "The run is over"]),
     ("crash_the_leader acks=1", "Lost: 4 5 6\n", ["b1 crashes", "`4`, `5` and `6` are gone"]),
@@ -215,23 +211,23 @@ def test_each_cell_that_needs_three_brokers_has_its_recordings():
     ("slow_reply idempotence=True", "Stored: 1 2 3\nLost: nothing\n", ["b3 is paused", "b3 goes on"]),
     ("crash_in_a_transaction", "gets 1 2 3 4\n", ["p1 crashes", "p2 aborts the unfinished transaction"]),
 ])
-def test_a_recording_shows_what_the_text_says(title, printed, headlines):
-    assert RECORDINGS[title]["printed"].endswith(printed) and in_order(headlines, told(trace_of(title)))
+def test_a_recording_shows_what_the_text_says(title, printed, wanted):
+    assert RECORDINGS[title]["printed"].endswith(printed) and in_order(wanted, told(trace_of(title)))
 
 
 def test_a_recording_says_that_it_is_one(shown, capsys):
     steps = record.steps_of_the_notebook()["crash_the_leader"]
     experiment.show_on_brokers(steps, acks=1)
     assert re.fullmatch(r"This is a recording of three real brokers.*Lost: 4 5 6\n", capsys.readouterr().out, re.DOTALL)
-    assert shown[0].drawing.captions[-1].headline.endswith("are lost")
+    assert headlines(shown[0])[-1].endswith("are lost")
     experiment.show_on_brokers(steps, acks=0)
     assert "these recordings: crash_the_leader acks=1; crash_the_leader acks=all." in capsys.readouterr().out
 
 
 def test_an_open_question_shows_nothing_of_the_loss(shown):
     experiment.show_on_brokers(lessons.lonely_leader, predict=Prediction(**questions.LONELY_LEADER))
-    page = json.dumps({**shown[0].chart, "predict": None})
-    assert "Only b1 has it" in page and not re.search("lost|gone|crash", page)
+    page = sent_to_page(shown[0])
+    assert "Only b1 has it" in page and not re.search("is lost|gone|crash|violated", page)
 
 
 def test_the_lag_is_what_can_be_read_after_the_committed_offset():
@@ -239,10 +235,27 @@ def test_the_lag_is_what_can_be_read_after_the_committed_offset():
         lab.create_topic("orders")
         send(lab.producer("p1"), 1, 2)
         ship_all(lab, lab.consumer("c1", "orders"))
-    recording = read_recording(lab.trace)
-    drawing = draw_cluster(recording, 846, False)
-    assert [re.findall(r">(lag \d|\d waiting)", still(drawing, now.at)) for now in recording.moments
-            if now.kind in ("assign", "save")] == [["2 waiting"], ["lag 1"], ["lag 0"]]
+    chart = show_recording(lab.trace)
+    brokers = [last_state(chart, f"c1 commits offset {offset}")["b1"] for offset in (1, 2)]
+    assert [b1["high_water"]["orders 0"] - offsets["orders 0"]
+            for b1 in brokers for offsets in b1["committed"].values()] == [1, 0]
+
+
+@pytest.mark.parametrize(("groups", "reason"), [
+    ("ab", "Several groups have read it, and each group has its own offsets."),
+    ("a", "Kafka has delivered it only once."),
+])
+def test_no_crash_is_blamed_for_a_second_shipment_without_one(groups, reason):
+    with KafkaLab(chart=False) as lab:
+        lab.create_topic("orders")
+        send(lab.producer("p1"), 1)
+        for number, group in enumerate(groups, 1):
+            consumer = lab.consumer(f"c{number}", "orders", {"group.id": group})
+            message = consumer.poll(30)
+            for _ in range(2 // len(groups)):
+                lab.ship(message)
+            consumer.commit(message, asynchronous=False)
+    assert said(show_recording(lab.trace))[-1] == ("`1` was shipped twice", reason)
 
 
 def test_an_edited_recording_is_drawn_as_text_or_refused():
@@ -251,11 +264,9 @@ def test_an_edited_recording_is_drawn_as_text_or_refused():
     for one in rng.sample(values, 150):
         other = rng.choice(['"<script>&"', "-1", "1e999", "null", "[]", "99999999999999999999", '"b7"'])
         try:
-            recording = read_recording(Trace.from_json(text[:one.start()] + other + text[one.end():]))
+            chart = show_recording(Trace.from_json(text[:one.start()] + other + text[one.end():]))
         except DslabError:
             continue
-        for width in 320, 846:
-            picture = ElementTree.fromstring(still(drawing := draw_cluster(recording, width, False), drawing.until))
-            assert not list(picture.iter("script"))
+        assert not ElementTree.fromstring(chart.export_svg()).findall(".//{*}script")
         drawn += 1
     assert drawn > 20

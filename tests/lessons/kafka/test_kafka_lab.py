@@ -12,14 +12,15 @@ from dslab import CheckFailed
 from dslab.grading.student_process.session import Session
 from dslab.lessons.clusters.wrong import WrongError
 from dslab.lessons.kafka import keys, orders, waiting, words
-from dslab.lessons.kafka.figure import read_recording
 from dslab.lessons.kafka.life import Crash
+from dslab.lessons.kafka.replay.moments import read_recording
 from dslab.lessons.kafka.stage import Stage
 from dslab.lessons.kafka.trial import Trial
 from dslab.sandbox import confinement
 from dslab.services.confined import MachineError
 from dslab.services.kafka import standin
 from tests.lessons.kafka.applications import FAILS, SOURCE, answers
+from tests.lessons.replays import headlines
 from tests.places import INPUTS
 from tests.thorough import only_thorough
 
@@ -190,6 +191,7 @@ def test_the_run_of_a_failed_check_has_its_reads_sends_and_commits_and_no_proces
         words.crash(trial)
     kinds = {one.kind for one in read_recording(stage.trace()).moments}
     assert kinds >= {"read", "begin", "send", "confirm", "commit", "save", "crash", "restart"}
+    assert any(headline.endswith("starts again") for headline in headlines(dslab.show_recording(stage.trace())))
     assert psutil.Process().children() == before
 
 

@@ -19,12 +19,12 @@ from dslab.lessons.clusters import lab as cluster_lab
 from dslab.lessons.zookeeper import herd, lessons, observations, questions, recipes
 from dslab.lessons.zookeeper import lab as lab_module
 from dslab.lessons.zookeeper.client_process import Job
-from dslab.lessons.zookeeper.figure import draw_ensemble, read_recording
 from dslab.lessons.zookeeper.playground import play_with
 from dslab.lessons.zookeeper.recording import trace_of
+from dslab.lessons.zookeeper.replay.moments import read_recording
 from dslab.sandbox import confinement
 from dslab.services.confined import MachineError
-from dslab.view.charts.drawing import still
+from tests.lessons import replays
 
 pytestmark = pytest.mark.slow
 
@@ -75,14 +75,12 @@ def test_the_chart_tells_what_the_file_holds(paused):
     assert lines == ["c1: line 1", "c2: line 1", "c1: line 2", "c2: line 2"]
     recording = read_recording(lab.trace)
     assert [f"{one.client}: {one.text}" for one in recording.lines] == lines
-    drawing = draw_ensemble(recording, 846, False)
+    chart = show_recording(lab.trace)
     assert in_order(["c1 creates `/lock`", "c2 watches `/lock`", "c1 is paused", "c1's session ends",
                      "c2 is told that `/lock` is gone", "c2 creates `/lock`", "c1 wakes up", "The run has ended"],
-                    [one.headline for one in drawing.captions])
-    assert in_order([[True, True], [False, True], [False, False]],
-                    [[chip.holds for chip in one.chips] for one in drawing.captions])
-    assert [chip.holds for chip in drawing.captions[-1].chips] == [False, False], "what is broken stays broken"
-    assert "Stand-in, not ZooKeeper" in still(drawing, 0)
+                    replays.headlines(chart))
+    assert replays.broken(chart) == {"One client at work": "c2 begins its job", "Jobs do not mix": "c1 writes `line 2`"}
+    assert chart.spec["system"] == "Stand-in, not ZooKeeper"
 
 
 def test_every_dashed_box_belongs_to_an_open_session(paused):
@@ -97,7 +95,7 @@ def test_a_tree_that_was_read_too_early_does_not_bring_a_node_back():
     seen = [("join", "c1", {}), ("connect", "c1", {"server": "z1", "session": 7, "timeout_ms": 1000}),
             ("create", "c1", node), ("expire", "c1", {"session": 7}), ("tree", "", {"nodes": [node]})]
     trace = trace_of("", ["z1"], [observations.Observation(at, *one) for at, one in enumerate(seen)], 0, 9)
-    assert [len(one.znodes) for one in read_recording(trace).moments][-3:] == [1, 1, 0]
+    assert [len(one.znodes) for one in read_recording(trace).moments][-2:] == [1, 0]
 
 
 def test_a_saved_run_plays_again(paused, tmp_path):
@@ -105,7 +103,7 @@ def test_a_saved_run_plays_again(paused, tmp_path):
     lab.save(file)
     lab.save(file)
     assert Trace.from_json(file.read_text("utf-8")).digest() == lab.trace.digest()
-    assert show_recording(file).drawing == show_recording(lab.trace).drawing
+    assert show_recording(file).chunks == show_recording(lab.trace).chunks
     file.write_text("my notes")
     with pytest.raises(DslabError, match="choose another name"):
         lab.save(file)
@@ -126,17 +124,15 @@ def test_another_file_is_refused_in_a_sentence(text, words, tmp_path):
 def test_an_edited_recording_is_drawn_as_text_or_refused(paused):
     text = paused[0].trace.to_json()
     edited = Trace.from_json(text.replace("/lock", "/<b>&").replace('"c2"', '"<i>"'))
-    drawing = draw_ensemble(read_recording(edited), 846, False)
-    assert not list(ElementTree.fromstring(still(drawing, drawing.until)).iter("i"))
-    assert "&lt;b&gt;" in drawing.marks[-1]
+    picture = show_recording(edited).export_svg()
+    assert not ElementTree.fromstring(picture).findall(".//{*}i") and "&lt;b&gt;" in picture
     data = json.loads(text)
     for event in data["event_list"][::3]:
         for change in event[6]:
             for value in (None, "x", [[]], 1e30):
                 change[-1], kept = value, change[-1]
                 try:
-                    read = read_recording(Trace.from_json(json.dumps(data)))
-                    assert draw_ensemble(read, 320, False).captions
+                    assert replays.said(show_recording(Trace.from_json(json.dumps(data))))
                 except DslabError as refused:
                     assert "recording" in str(refused)
                 change[-1] = kept
@@ -145,17 +141,18 @@ def test_an_edited_recording_is_drawn_as_text_or_refused(paused):
 def test_an_open_question_shows_nothing_of_what_follows(shown):
     lessons.show_two_servers(Prediction(**questions.TWO_SERVERS))
     (chart,) = shown
-    assert "“10”" in chart.chart["svg"] and "“12”" not in chart.chart["svg"] and "behind" not in chart.chart["svg"]
-    assert "reads" not in json.dumps([chart.chart[key] for key in ("captions", "words", "table")])
+    page = replays.sent_to_page(chart)
+    assert '"10"' in page and '"12"' not in page and "reads" not in page
     chart.prediction = {"choice": "new"}
-    assert chart.drawing.captions[-1][:2] == ("c2 reads `10` from `/price`",
-                                              "z1 answers from its own replica. The newest value is `12`.")
-    assert "1 behind" in chart.chart["svg"] and "Stand-in" not in repr(chart)
+    assert replays.said(chart)[-1] == ("c2 reads `10` from `/price`",
+                                       "z1 answers from its own replica. The newest value is `12`.")
+    assert replays.last_state(chart, "c2 reads `10` from `/price`")["z1"]["behind"] == 1
+    assert "Stand-in" not in repr(chart)
 
 
 def test_five_clients_are_woken_ten_times(shown):
     lessons.show_five_clients()
-    assert shown[0].drawing.captions[-1].reason.endswith("caused 10 wake-ups.")
+    assert replays.said(shown[0])[-1][1].endswith("caused 10 wake-ups.")
 
 
 def test_the_herd_is_counted_as_the_formula_says(capsys):
@@ -170,7 +167,7 @@ def test_a_recording_that_is_full_says_so(monkeypatch, shown):
         zk = lab.connect("c1")
         for _ in range(50):
             zk.create("/n-", sequence=True)
-    assert len(lab.trace) < 30 and shown[0].drawing.captions[-1].headline == "The recording is full"
+    assert len(lab.trace) < 30 and replays.headlines(shown[0])[-1] == "The recording is full"
 
 
 def test_a_mistake_in_a_lab_is_told_in_a_sentence():
@@ -200,7 +197,7 @@ def test_the_buttons_of_the_playground_bring_their_faults():
 
     def told(words):
         end = time.monotonic() + SECONDS
-        while not any(words in one.headline for one in chart.drawing.captions):
+        while not any(words in headline for headline in replays.headlines(chart)):
             assert time.monotonic() < end, words
             time.sleep(0.02)  # the chart is pushed by another thread
 
@@ -209,9 +206,14 @@ def test_the_buttons_of_the_playground_bring_their_faults():
                               ("Restart z2", "z2 starts again")]:
             chart.press(button)
             told(words)
+        for verb, args, words in [("pause", {"node": "c3"}, "c3 is paused"), ("crash", {"node": "c3"}, "c3 crashes"),
+                                  ("resume", {"node": "z1"}, ""), ("restart", {"node": "c3"}, "c3 starts again"),
+                                  ("partition", {"groups": [["z1", "c1"]]}, "splits"), ("heal", {}, "heals")]:
+            chart._receive(chart, {"do": "steer", "verb": verb, "args": args}, [])  # as a node's menu does
+            told(words)
     finally:
         chart.stop()
-    assert chart.buttons == ["Start"] and not chart.chart["live"] and chart.trace.events[-1].kind == "end"
+    assert chart.buttons == ["Start"] and not chart.spec["live"]["growing"] and chart.trace.events[-1].kind == "end"
 
 
 # ---- checks

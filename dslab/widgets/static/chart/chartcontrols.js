@@ -62,19 +62,3 @@ export function chartSettings(doc, { controls, values }) {
     h(doc, "p", {}, `${control.label}: `, h(doc, "b", {}, words[control.kind](control, values[control.name]))));
   return { el: h(doc, "div", { class: "ds-chart-controls ds-chart-settings", hidden: !shown.length }, shown), buttons: [], update() {} };
 }
-
-/** The buttons of a live run. One that changes its words keeps the focus. */
-export function createChartButtons(doc, wishes) {
-  const el = h(doc, "fieldset", { class: "ds-chart-controls ds-chart-buttons", "aria-label": "Actions" });
-  const make = () => h(doc, "button", { type: "button", class: "ds-btn ds-out", onclick: ({ target }) => wishes.press(target.textContent) });
-  return {
-    el,
-    update(labels) {
-      const focused = el.contains(doc.activeElement);
-      while (el.children.length > labels.length) el.lastElementChild.remove();
-      labels.forEach((label, i) => setText(el.children[i] ?? el.appendChild(make()), label));
-      el.hidden = !labels.length;
-      if (focused && !el.contains(doc.activeElement)) el.lastElementChild?.focus({ preventScroll: true });
-    },
-  };
-}

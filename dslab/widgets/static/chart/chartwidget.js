@@ -9,7 +9,7 @@ import { createSpeaker, keyAction, keyIsTaken } from "../lab/shortcuts.js";
 import { createPresenter } from "../shared/presenter.js";
 import { BASIC_PLAY_CONTROLS } from "../time/playbuttons.js";
 import { CHART_ARROWS, createChartClock } from "./chartclock.js";
-import { chartSettings, controlsUntouched, createChartButtons, createChartControls } from "./chartcontrols.js";
+import { chartSettings, controlsUntouched, createChartControls } from "./chartcontrols.js";
 import { createChartFigure } from "./chartfigure.js";
 import { createChartPanels, followMarks, leafThrough } from "./chartpanels.js";
 import { createChartRow } from "./chartrow.js";
@@ -84,7 +84,6 @@ export function renderChart({ model, el, presenting = false }) {
   const figure = createChartFigure(doc, wishes, clock.seek);
   const turns = createChartTurns(doc, clock.seek);
   const controls = drawings ? chartSettings(doc, chart) : createChartControls(doc, chart.controls, wishes);
-  const buttons = createChartButtons(doc, wishes);
   const question = questionInTrait(doc, model, speaker.say, () => early);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
   const busy = createChartBusy(doc, speaker.say);
@@ -92,7 +91,7 @@ export function renderChart({ model, el, presenting = false }) {
   const body = h(doc, "div", { class: "ds-chart-figure", role: "group", "aria-label": "Figure", tabindex: 0 }, figure.el, table, busy.el, help.el);
   const menuItems = () => chartMenuItems(doc, chart, { asTable, toggleTable, panels, help });
   const row = createChartRow(root, { clock, fill, items: menuItems, buttons: controls.buttons });
-  root.append(over, body, turns.el, head.el, head.chips, buttons.el, controls.el, row, question.el, live);
+  root.append(over, body, turns.el, head.el, head.chips, controls.el, row, question.el, live);
   el.append(root);
   if (drawings) for (const each of question.el.querySelectorAll("input, button")) each.disabled = true;
 
@@ -159,7 +158,6 @@ export function renderChart({ model, el, presenting = false }) {
     root.classList.toggle("is-asking", chart.asking);
     body.hidden = !chart.height;
     root.classList.toggle("is-timeless", chart.asking || (!chart.until && !chart.live));
-    buttons.update(chart.buttons ?? []);
     panels.offer({ settings: !chart.asking && !controls.el.hidden, question: chart.predict });
     if (answering && !chart.asking) panels.show("question", false);
     figure.draw(chart);
@@ -192,7 +190,7 @@ export function renderChart({ model, el, presenting = false }) {
   const python = reachPython(model, (sentence) => {
     over.replaceChildren(h(doc, "b", {}, sentence), runButton(root) ?? "");
     over.hidden = false;
-    for (const each of [controls.el, ...controls.buttons, buttons.el, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
+    for (const each of [controls.el, ...controls.buttons, ...question.el.querySelectorAll("input, button")]) each.disabled = true;
     speaker.say(sentence);
     wishes.forget();
     clock.draw({ ...chart, live: false });

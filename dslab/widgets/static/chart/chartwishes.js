@@ -23,10 +23,6 @@ export function createChartWishes(model, changed) {
       send();
       changed();
     },
-    press(label) {
-      next = { ...next, press: label };
-      send();
-    },
     resize(width) {
       next = { ...next, width };
       send();

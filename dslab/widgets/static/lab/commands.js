@@ -35,11 +35,13 @@ export function createCommands({ session, narration, refresh, shownFrame, playba
   /** Why nothing can be changed, or null. */
   function noKernel() {
     if (narration.ended()) return "that needs the kernel";
-    return spec.recorded ?? (session.live ? null : NO_KERNEL);
+    if (spec.recorded && !spec.live) return spec.recorded;
+    return session.live ? null : NO_KERNEL;
   }
 
   /** Why `verb` cannot be used now, on `target` if given; null if it can. */
   function reason(verb, target) {
+    if (spec.live && !spec.live.steered) return spec.recorded;
     if (spec.verbs && !spec.verbs.includes(verb)) return "this exercise does not use it";
     if (noKernel()) return noKernel();
     if (lockReason(store)) return lockReason(store);
@@ -78,6 +80,7 @@ export function createCommands({ session, narration, refresh, shownFrame, playba
       notice(`You cannot do that now: ${why}.`);
       return { ok: false, error: why };
     }
+    if (spec.live) return steer(verb, args);
     pause();
     const before = where();
     const playConsequence = playback.expectConsequence();
@@ -87,6 +90,14 @@ export function createCommands({ session, narration, refresh, shownFrame, playba
     showPending(null);
     settle(reply, before, atUs);
     if (reply.ok && atUs === undefined && before.choices === choices) session.forwards(playConsequence);
+    return reply;
+  }
+
+  /** A verb on a running system happens now, so play goes to the present. */
+  async function steer(verb, args) {
+    const reply = await closeAfter(() => session.command("steer", { verb, args }));
+    if (reply.ok) playback.play(1);
+    else notice(reply.error);
     return reply;
   }
 

@@ -49,6 +49,7 @@ export function createControls(ctx, { playback, commands, headline, compare }) {
   function controlReason(control) {
     if (store.locked && (RUNS_ON.has(control) || (STEPS_ON.has(control) && store.cursor.event === store.trace.n - 1))) return lockReason(store);
     if (ctx.noKernel && CHANGES.has(control)) return ctx.noKernel;
+    if (ctx.spec.live && CHANGES.has(control)) return control === "heal" ? commands.reason(control) : ctx.spec.recorded;
     if (store.asking && (CHANGES.has(control) || control === "over")) return lockReason(store);
     if (control === "undo" && !acted() && !store.branches.some((branch) => branch.actions?.length)) return "nothing to undo yet";
     if (control === "redo" && !acted()) return "nothing to redo yet";

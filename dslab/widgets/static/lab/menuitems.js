@@ -26,7 +26,7 @@ const VIEW_KEYS = { spacetime: "S", links: "X", events: "L", code: "E", properti
  */
 export function addLabMenu(ctx, root, needs) {
   const { transport } = needs.controls;
-  const groups = () => [timeItems(ctx, needs), showItems(ctx, needs), labItems(root, needs)];
+  const groups = () => [timeItems(ctx, needs), showItems(ctx, needs), labItems(ctx, root, needs)];
   const menu = createMenu(root, groups, ctx.notice);
   const forward = (ctx.spec.controls ?? []).map((label) => createForwardButton(ctx, label, groups));
   transport.end.prepend(...forward.map(({ el }) => el));
@@ -138,11 +138,12 @@ function showItems({ spec, store, showTab }, { arrangement: { tabs, question, sh
 }
 
 /**
+ * @param {Context} ctx
  * @param {HTMLElement} root
  * @param {MenuNeeds} needs
  * @returns {MenuGroup}
  */
-function labItems(root, { arrangement, panels, fill, save }) {
+function labItems({ spec }, root, { arrangement, panels, fill, save }) {
   const { toggleTable, showsTable } = arrangement;
   return {
     title: "This lab",
@@ -150,7 +151,7 @@ function labItems(root, { arrangement, panels, fill, save }) {
       { name: "help", label: "Help and legend", icon: "unknown", key: "?", run: () => panels.toggleHelp(true) },
       { name: "table", label: "Table view", icon: "table", key: "T", checked: showsTable(), run: toggleTable },
       { name: "describe", label: "Describe", icon: "words", run: () => panels.open("description") },
-      { name: "script", label: "Script", icon: "code", run: () => panels.open("script") },
+      !spec.live && { name: "script", label: "Script", icon: "code", run: () => panels.open("script") },
       save && { name: "save", label: "Save as a page", icon: "download", run: save },
       ...panels.chips.tools(),
       ...windowItems(fill),

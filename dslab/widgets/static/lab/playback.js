@@ -14,6 +14,7 @@ import { createConsequence } from "./consequence.js";
 /** @import { Progress } from "./progress.js" */
 
 const LONGEST_WAY_MS = 5000;     // from one main moment to the next
+const CATCH_UP_US = 300_000;     // how far a lab that follows the present stays behind it
 const GUIDED_HASTE = 0.5;        // a beginner also has a sentence to read
 
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
@@ -44,7 +45,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
   const player = createPlayer(win, {
     advance, stepOnce: stepPlaying, reduced: () => settings.reducedMotion,
     stepMs: () => (showsStory(store) ? stepReadingMs(store) : 0),
-    speed: (ms) => consequence.speedFor(ms, waitsForStory() ? storyPace.speedFor(ms) : plainSpeed(session, goal, ms)),
+    speed: (ms) => frameSpeed(session, consequence.speedFor(ms, waitsForStory() ? storyPace.speedFor(ms) : plainSpeed(session, goal, ms))),
     visible: () => visible?.seen() ?? true, paced, leastFrameMs: () => settings.leastFrameMs ?? 0,
   });
   const only = onePlays(root, pause);
@@ -113,7 +114,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     const from = store.cursor;
     if (!hasArrived) {
       session.placeCursor({ us: Math.min(from.time_us + us, goal?.us ?? Infinity) });
-      const isHeld = waitsForStory() && holdBefore(session, storyPace.earlyEvent(), from);
+      const isHeld = waitsForStory() && !spec.live?.steered && holdBefore(session, storyPace.earlyEvent(), from);
       hasArrived = stopOnTheWay(from) || (!isHeld && runsOut(session, from, us));
     }
     const hasTold = waitsForStory() && storyPace.tell(ms);
@@ -163,8 +164,16 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     refresh(other ? "branch" : "seek");
   }
 
+  /** An observed run plays by itself while it grows. A lab that is drawn anew for it goes on where the `earlier` stood. */
+  function takeOver(earlier) {
+    if (!spec.live) return;
+    const goesOn = earlier?.store.branch.until_us > 0 && earlier.spec.live.round === spec.live.round && earlier.spec.start_us === spec.start_us;
+    if (goesOn) seek({ us: earlier.store.cursor.time_us });
+    if (goesOn ? earlier.store.playing > 0 : spec.live.growing && !spec.predict) play(1, -1);
+  }
+
   return {
-    seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
+    takeOver, seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
     replay, expectConsequence: consequence.expect, atEnd: () => !store.playing && isRunOver(session),
     start() {
       visible = watchVisible(root, () => player.wake());
@@ -175,6 +184,11 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       only.destroy();
     },
   };
+}
+
+/** Play keeps up with a system that the reader steers, and its story follows at reading pace. */
+function frameSpeed({ store, spec }, usual) {
+  return spec.live?.steered && store.playing > 0 ? (store.branch.until_us - store.cursor.time_us) / CATCH_UP_US : usual;
 }
 
 /** The speed of a frame that does not wait for a story. */
@@ -241,11 +255,12 @@ function createJumps({ store, spec }, { seek, play, say, stepped }) {
 /** Where play had to stop between `from` and the cursor: a prediction is decided, a property breaks, a step is done, or all has come to rest. */
 function stopSince(from, store, spec, progress) {
   const { cursor, trace, feedback, autoSpeed: auto } = store;
+  if (spec.live?.steered) return null;
   const reveal = spec.predict && decisiveUs(spec, feedback);
   if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
   const stops = [...failureStops(from, store, progress), progress?.stop()].filter(Boolean);
   if (stops.length) return stops.sort((a, b) => a.us - b.us)[0];
-  if (!auto || cursor.event < trace.n - 1) return null;
+  if (!auto || cursor.event < trace.n - 1 || spec.live?.growing) return null;
   const { flying, nodes } = trace.frameAt(cursor.event);
   const due = flying.some((k) => trace.messages.dueUs(k) > cursor.time_us) || [...nodes.values()].some(({ timers }) => Object.keys(timers).length);
   return !due && { us: Math.max(from.time_us, trace.endUs) };

@@ -86,6 +86,9 @@ function networkVerb(spec, frame, id) {
 function clientVerbs(spec, frame, id) {
   /** @type {MenuVerb[]} */
   const verbs = [];
+  if (spec.shown_as?.[id]?.includes("session")) {
+    verbs.push(...serverVerbs(spec, frame, id).filter(({ intents }) => intents[0]?.[1].node === id));
+  }
   if (!isCutOff(frame, spec, id)) {
     const groups = addCut(frame, [spec.servers, [id]], [id]);
     const does = `Cuts the links between ${id} and the servers. Other cuts stay.`;

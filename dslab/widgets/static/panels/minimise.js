@@ -19,7 +19,7 @@ export function createMinimiser(ctx, bar, draw) {
 
   /** @returns {import("../lab/menu.js").MenuItem} */
   function item(name) {
-    const disabled = ctx.noKernel ?? (job?.running ? "it is running" : null);
+    const disabled = ctx.noKernel ?? ctx.spec.recorded ?? (job?.running ? "it is running" : null);
     return { name: "minimise", label: "Minimise", disabled, run: () => minimise(name) };
   }
 

@@ -142,7 +142,7 @@ function createExtension(model, store, requests, on) {
     return longer;
   }
 
-  return { lookAhead, extend, mayExtend, extending: () => extending > 0 };
+  return { lookAhead, extend, mayExtend, extending: () => extending > 0 || Boolean(model.get("spec").live?.growing) };
 }
 
 /** Digests take as long as a run, so Python is asked for them once the rest is drawn; never for those of long runs. */
@@ -161,8 +161,14 @@ function createDigests(model, win, store, requests, on) {
   return { read, stop };
 }
 
-/** Whether a run has come that uses a service which is not drawn. */
-const isOutgrown = (spec, model) => model.get("spec").servers.length > spec.servers.length;
+/** What a lab of an observed run is drawn for. */
+const castOf = ({ system, shown_as, start_us, live }) => JSON.stringify([system, shown_as, start_us, live.round]);
+
+/** Whether a run has come that uses a service which is not drawn, or an observed one with another cast. */
+function isOutgrown(spec, model) {
+  const next = model.get("spec");
+  return spec.live ? castOf(next) !== castOf(spec) : next.servers.length > spec.servers.length;
+}
 
 /** @returns {Store} */
 function firstStore(model, spec) {
@@ -214,7 +220,7 @@ export function createSession(model, win, on) {
   function openBranch(id) {
     const start = spec.start_us ?? 0;
     news.read();
-    spec.properties = model.get("spec").properties;      // all else is known from the beginning
+    for (const name of ["properties", "live"]) spec[name] = model.get("spec")[name];      // all else is known from the beginning
     store.locked = Boolean(spec.predict) && !model.get("prediction")?.choice;
     store.branches = (foresight.get("branches") ?? []).map((item) => (store.locked ? branchUntil(item, start) : item));
     const branch = store.branches.find((item) => item.id === id) ?? store.branches[0];
@@ -327,7 +333,7 @@ export function createSession(model, win, on) {
 
   return {
     store, spec, live: requests.live(), isLive: requests.live, command, act, openBranch, placeCursor, forgetMove: seen.takeBack, shareCursor, share, flush, whereItStands,
-    foresee: (intents) => destroyed || foresight.prepare(() => intents().map(([verb, args]) => actionAt(verb, args))),
+    foresee: (intents) => destroyed || spec.live || foresight.prepare(() => intents().map(([verb, args]) => actionAt(verb, args))),
     startOver: () => startSessionOver(model, requests, firstCursor, { store, seen, openBranch, placeCursor, shareCursor }),
     readDigests: digests.read, traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),
     answer: () => model.get("prediction") ?? {},

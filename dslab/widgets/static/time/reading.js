@@ -51,6 +51,7 @@ export function createReading(store, readEvent = store.cursor.event) {
   /** @param {number} index */
   const turnUs = (index) => store.trace.time(story().turns[index].event);
   const happened = () => turnsUntil(story(), store.cursor.event);
+  const isObserved = Boolean(store.trace.spec?.live);
   const headlinesReadAt = new Map();
   const situationsRead = new Set();
   let { told, showsSituation } = sightAt(store);
@@ -59,7 +60,7 @@ export function createReading(store, readEvent = store.cursor.event) {
   let caughtUpAt = 0; // when no turn was waiting
   let actTold = null; // an act's first effect comes at once, so its heading does not hold up the next
   if (turnsUntil(story(), readEvent) < told) {
-    actTold = told;
+    actTold = isObserved ? null : told;
     show(told - 1);
   }
   if (story().situations[situation]?.[0] > readEvent) situation = -1;
@@ -120,9 +121,10 @@ export function createReading(store, readEvent = store.cursor.event) {
     return outdates || isFailure(store.branch, event);
   }
 
-  /** The first turn's event that has come too early, since it outdates an unread heading. */
+  /** The first turn's event that has come too early, since it outdates an unread heading. Observed ones all wait. */
   function earlyEvent() {
     for (let index = told, count = happened(); index < count; index++) {
+      if (isObserved && waitMs(index) > 0) return store.trace.eventAt(turnUs(index) - 1) + 1;
       if (index !== actTold && waitMs(index) > 0 && outdatesHeading(index)) return story().turns[index].event;
     }
     return undefined;

@@ -89,6 +89,7 @@ export function createTimeline(ctx, handlers) {
 
   function firstWindow() {
     const end = endUs();
+    if (spec.live) return { from: 0, to: end };
     const told = spec.predict && Math.max(spec.predict.reveal_us, store.cursor.time_us);      // from the beginning to the outcome
     if (told) return { from: 0, to: end <= 4 * told ? end : 2 * told };
     if (size.presenting) {
@@ -116,7 +117,7 @@ export function createTimeline(ctx, handlers) {
     if (!store.trace) return;
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
     const isOutgrown = view && view === fitted && Math.max(store.trace.endUs, store.cursor.time_us) > view.to;
-    if (!view || isOutgrown || size.span || growing || (scale.whole && endUs() > view.to)) view = firstWindow();
+    if (!view || isOutgrown || size.span || growing || spec.live || (scale.whole && endUs() > view.to)) view = firstWindow();
     growing = store.asking;
     view = growing ? growingWindow(spec.start_us, store.knownUs) : followWindow(view, store.cursor.time_us, endUs());
     scale = timelineScale(store, size, view, endUs());

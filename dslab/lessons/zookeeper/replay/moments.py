@@ -1,10 +1,11 @@
-"""Reads the trace of an ensemble into what the chart draws. It may be a student's file, so each value is checked."""
+"""Reads the trace of an ensemble moment by moment. It may be a student's file, so each value is checked."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from dslab.lessons.clusters.moments import Groups, groups_after, majority_of
 from dslab.sim import Trace
 from dslab.sim.errors import TraceError
 
@@ -43,6 +44,7 @@ class Client(NamedTuple):
     heard_ms: float
     watches: tuple[str, ...]
     working: bool
+    state: str  # what kazoo has told it, if that was recorded
 
     @property
     def is_silent(self) -> bool:
@@ -70,6 +72,12 @@ class Moment(NamedTuple):
     clients: tuple[Client, ...]
     znodes: tuple[Znode, ...]
     written: int
+    groups: Groups = ()
+
+    @property
+    def majority(self) -> list[str]:
+        """The running servers that reach a majority."""
+        return majority_of({server.name: server.status for server in self.servers}, self.groups)
 
     @property
     def leader(self) -> Server | None:
@@ -104,8 +112,10 @@ def read_recording(trace: Trace) -> Recording:
     """
     try:
         if len(trace) > MOST_EVENTS or len(trace.servers) + len(trace.clients) > MOST_PARTIES:
-            raise TraceError(f"this trace is too large for the chart, which shows {MOST_EVENTS:,} events of "
-                             f"{MOST_PARTIES} servers and clients; record a shorter run")
+            raise TraceError(
+                f"this trace is too large for a lab, which shows {MOST_EVENTS:,} events of "
+                f"{MOST_PARTIES} servers and clients; record a shorter run"
+            )
         return _read(trace)
     except (AttributeError, KeyError, TypeError, ValueError, IndexError, OverflowError):
         raise TraceError("this is no recording of a ZooKeeper lab; open a file that `save` has written") from None
@@ -116,38 +126,64 @@ def _read(trace: Trace) -> Recording:
     clients: dict[str, Client] = {}
     znodes: tuple[Znode, ...] = ()
     moments: list[Moment] = []
+    groups: Groups = ()
     written, at = [], -_GAP
     for event, world in zip(trace.events, trace.states()):
         state: Any = world.nodes.get(event.node or "")
         name = _text(event.node or "")
         if name == ZNODES:
-            znodes = tuple(Znode(_text(path, 200), _text(data), int(version), _text(owner))
-                           for path, data, version, owner in state.nodes[:MOST_NODES])
+            znodes = tuple(
+                Znode(_text(path, 200), _text(data), int(version), _text(owner))
+                for path, data, version, owner in state.nodes[:MOST_NODES]
+            )
         elif name == FILE:
             written = state.lines
         elif name in trace.clients:
-            watches = tuple(_text(one, 200) for one in state.watches[:MOST_NODES])
-            clients[name] = Client(name, state.status, _text(state.server), _text(state.session),
-                                   _ms(1000 * int(state.timeout_ms)), _ms(state.heard_us), watches, bool(state.working))
+            clients[name] = _client(name, state)
         elif name:
             delay_ms = _ms(1000 * int(state.delay_ms))
             if state.role == "leader" and name in servers and servers[name].role != "leader":  # timeouts start anew
                 clients = {key: one._replace(heard_ms=_ms(event.time_us)) for key, one in clients.items()}
             servers[name] = Server(name, state.status, _text(state.role), int(state.zxid), delay_ms)
-        at = max(_ms(event.time_us), at + _GAP * (event.kind not in ("start", "vanish")), 0)
-        at = moments[-1].at if event.kind == "vanish" else at
-        detail = {key: _text(value, 200) for key, value in (event.detail or {}).items() if isinstance(value, str)}
-        detail |= {key: [_text(one) for one in value[:3]] if isinstance(value, list) else value
-                   for key, value in (event.detail or {}).items() if isinstance(value, list | bool)}
-        moments.append(Moment(at, _text(event.kind), name, detail, tuple(servers.values()), tuple(clients.values()),
-                              znodes, len(written)))
+        if event.kind == "vanish":  # part of the end of a session
+            moments[-1] = moments[-1]._replace(znodes=znodes)
+            continue
+        at = 0 if event.kind == "start" and at <= 0 else max(_ms(event.time_us), at + _GAP)
+        groups = groups_after(event, groups, [*servers, *clients])
+        detail = _detail(event.detail or {})
+        moments.append(
+            Moment(
+                at,
+                _text(event.kind),
+                name,
+                detail,
+                tuple(servers.values()),
+                tuple(clients.values()),
+                znodes,
+                len(written),
+                groups,
+            )
+        )
     is_whole = len(moments) > 1 and all(one.written <= len(written) for one in moments)
     if not (is_whole and {ZNODES, FILE} < set(trace.servers)):
         raise ValueError(trace.system)
-    lines = tuple(Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
-                  for client, text, ticket, stored in written)
+    lines = tuple(
+        Line(_text(client), _text(text), None if ticket is None else int(ticket), bool(stored))
+        for client, text, ticket, stored in written
+    )
     until = at if moments[-1].kind == "end" else max(at, _ms(trace.until_us))  # else a step back would stay at the end
     return Recording(_text(trace.system), tuple(moments), lines, until)
+
+
+def _client(name: str, state: Any) -> Client:
+    watches = tuple(_text(path, 200) for path in state.watches[:MOST_NODES])
+    session = _text(state.server), _text(state.session), _ms(1000 * int(state.timeout_ms)), _ms(state.heard_us)
+    return Client(name, state.status, *session, watches, bool(state.working), _text(getattr(state, "state", "")))
+
+
+def _detail(given: Mapping[str, Any]) -> dict[str, Any]:
+    texts = {key: _text(value, 200) for key, value in given.items() if isinstance(value, str)}
+    return texts | {"ephemeral": bool(given.get("ephemeral")), "gone": list(map(_text, given.get("gone", ())[:3]))}
 
 
 def _text(value: object, longest: int = 80) -> str:

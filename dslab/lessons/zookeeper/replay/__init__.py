@@ -1,0 +1,1 @@
+"""Prepares a recorded ensemble for a lab: moments.py reads it, sentences.py tells it, and nodes.py shows it."""
