@@ -104,13 +104,14 @@ class KafkaLab(ClusterLab[Stage]):
         """For a `Producer` or `Consumer` of confluent-kafka: a "bootstrap.servers" of its own, and a quiet log.
 
         The chart shows the client under this name. The lab closes it at its crash, or at the end.
+        With the name of a crashed client, it starts that one again.
         """
         from .client import Client
 
         if not isinstance(name, str) or not re.fullmatch(r"(?!b\d)[a-z]\w{0,2}", name, re.ASCII) or (
-                name in self._clients):
+                name in self._running_clients()):
             raise LabError(f'a client needs a new name of up to three letters or digits, such as "c1", not {name!r}')
-        if len(self._clients) == MOST_CLIENTS:
+        if len({*self._clients, name}) > MOST_CLIENTS:
             raise LabError(f"a lab has room for {MOST_CLIENTS} clients; leave one out")
         self._clients[name] = client = Client(self.stage, self._ledger, name)
         self.stage.closing.callback(client.close)
@@ -214,8 +215,7 @@ class KafkaLab(ClusterLab[Stage]):
 
     def heal(self) -> None:
         """Ends all cuts."""
-        if self.stage.brokers and self.stage.brokers.wires.groups:
-            self.stage.split([])
+        self.stage.heal()
 
     def wait(self, seconds: float) -> None:
         """Lets time pass."""

@@ -40,6 +40,7 @@ class Stage:
         views: what each broker has last said, be it outdated.
         controllers: whom each broker takes for the active controller.
         asks_all: whether every broker's view is asked for and recorded. Without a cut, one broker can speak for all.
+        placement: the order in which the brokers get the replicas of a new topic.
         unfinished: the ids of the transactions whose end the record still lacks.
         lock: held while the partitions or the record change.
         closing: what ends with the run.
@@ -55,6 +56,7 @@ class Stage:
         self.views: dict[str, Metadata] = {}
         self.controllers: dict[str, str | None] = {}
         self.asks_all = False
+        self.placement = self.members[:]
         self.unfinished: set[str] = set()
         self.listed = self.members[:]  # the brokers that the cluster counts on
         self.record, self.closing = Recorder(cluster.title, self.members), ExitStack()
@@ -69,6 +71,8 @@ class Stage:
             self.read_logs()
             self.record.add("end", "")
             self._final = self.trace()
+            if self.brokers:
+                self.brokers.heal()
 
     def trace(self) -> Trace:
         """What has happened so far."""
@@ -160,7 +164,8 @@ class Stage:
             new.flush(PATIENCE)
 
     def _new_partition(self, topic: str, number: int, copies: int, needs: int) -> Partition:
-        return Partition(topic, number, [self.members[(number + k) % len(self.members)] for k in range(copies)], needs)
+        replicas = [self.placement[(number + k) % len(self.placement)] for k in range(copies)]
+        return Partition(topic, number, replicas, needs)
 
     def _check_room(self, more: object) -> None:
         if self.absent:
@@ -180,6 +185,7 @@ class Stage:
                 for other in one.in_sync if other not in self.faults and self.reaches(other, one.leader or other)))
         self.look()
         if kind == "restart":
+            self.views.pop(broker, None)
             self.record.add("boot", broker)
             self.show(at_once=True)
         with self._asking:  # what follows from a fault must not come before it in the record
@@ -195,18 +201,23 @@ class Stage:
                 self.record.add(kind, broker)
         self.show(at_once=True)
 
-    def split(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
-        """Partition the network among the brokers and these clients. Without groups, heal it."""
+    def split(self, groups: Sequence[Sequence[str]], clients: Sequence[str]) -> None:
+        """Partition the network among the brokers and these clients."""
         assert self.brokers
         self.look()
         with self._asking, self.lock:
             self.brokers.partition(groups, clients)
             self._witnesses.sort(key=lambda broker: broker in self.absent)
-            if groups:
-                self.record.add("partition", "", {"groups": self.brokers.wires.groups})
-            else:
-                self.record.add("heal", "")
+            self.record.add("partition", "", {"groups": self.brokers.wires.groups})
         self.show(at_once=True)
+
+    def heal(self) -> None:
+        """End the partition, if there is one."""
+        if self.brokers and self.brokers.wires.groups:
+            self.look()
+            self.record.add("heal", "")
+            self.brokers.heal()
+            self.show(at_once=True)
 
     def let_pauses_begin(self) -> None:
         """Waits until a paused follower has no open question, whose answer would still bring it the next message."""

@@ -51,13 +51,18 @@ class Brokers(Cluster):
 
     def __init__(self, processes: Processes, version: str) -> None:
         super().__init__(f"Kafka {version}", processes)
-        self.version, self._folder = version, processes.folder
+        self.version, self._folder, self._has_relays = version, processes.folder, processes.has_relays
         self._wait_until_ready()
 
     @property
     def bootstrap(self) -> str:
         """The addresses of all brokers, for a client's setting "bootstrap.servers"."""
         return ",".join(map(self.address, self.members))
+
+    def partition(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
+        if not self._has_relays:
+            raise ServiceError("brokers that were started for grading can't be cut off; crash or pause one instead")
+        super().partition(groups, clients)
 
     def create_topic(self, topic: str, partitions: int | Sequence[Sequence[str]] = 1,
                      settings: Mapping[str, str] | None = None) -> None:
