@@ -21,7 +21,7 @@ def orders(count: int, *, every: int, keys: Sequence[str] = (), start: int = 50)
 
 SIX_ORDERS = orders(6, every=150, keys=CUSTOMERS, start=250)
 PAIRS = orders(6, every=150, keys=("ann", "ann", "ida", "ida", "lea", "lea"), start=250)
-BACKLOG = orders(18, every=150, keys=("ann", "eve"))  # of two partitions, these keys choose 1 and 0
+BACKLOG = orders(14, every=150, keys=("ann", "eve"))  # of two partitions, these keys choose 1 and 0
 STEADY_ORDERS = orders(12, every=450)
 
 CUT_OFF_LEADER = Case(

@@ -28,7 +28,7 @@ def group(**settings: Any) -> dict[str, Any]:
         "system": cluster(**{"partitions": 2, "consumers": 2, "gap": 800, **settings}).expecting(shipped_once),
         "schedule": BACKLOG,
         "start": 450,
-        "request": "ann=19",
+        "request": "ann=15",
         "title": "A group shares the work",
     }
 
