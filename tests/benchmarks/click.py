@@ -4,6 +4,8 @@ Each lab has a few requests. A click crashes a server, through the handler of th
 The two checkouts take turns click by click, so a busy machine slows both alike. A ratio should be at most 1.2.
 With `--against Cluster`, a lab on lanes takes turns with the same lab on the cluster. Since a picture costs time on
 both sides, the action is then made in Chromium, and counts until it is drawn. That ratio should be at most 1.3.
+With `--against Raft`, the labs of ZooKeeper, Kafka and the load balancer take turns with Raft's in the same way.
+Those ratios should be at most 2.
 Reported, not asserted.
 
 Run: python tests/benchmarks/click.py [PROTOCOL ...] [--against COMMIT]
@@ -37,6 +39,7 @@ COMMANDS = {
     "two_phase_commit": None,
 }
 ON_LANES = ("paxos", "quorum", "two_phase_commit", "raft")
+SCENES = ("balancing", "zookeeper.holder", "zookeeper.herd", "kafka.keys", "kafka.group", "kafka.leader")
 CLICKS_IN_BROWSER = 12
 CRASH = """name => {
   const node = document.querySelector(`.dslab-node[data-node=${name}]`);
@@ -110,18 +113,36 @@ def click_in_browser(page, lab, ms):
     meter, replies = page.context.new_cdp_session(page), []
     meter.send("Performance.enable")
     lab.send = replies.append
+    *_, server = (node for node in lab.spec["servers"] if node not in lab.spec.get("services", ()))
     before = page_seconds()
-    command = page.evaluate(CRASH, lab.spec["servers"][-1])
+    command = page.evaluate(CRASH, server)
     assert command["at_us"] == 1000 * ms  # a new time, since a lab keeps its runs
     python, text = timed(serve_click)
     page.evaluate(f"text => {{ hear(JSON.parse(text)); return ({DRAWN})(); }}", text)
     drawing = page_seconds() - before
-    assert replies[-1]["ok"] and page.locator(".dslab-node[data-status=crashed]").count() == 1, replies
+    assert replies[-1]["ok"] and page.locator(f".dslab-node[data-node={server}][data-status=crashed]").count(), replies
     lab.undo()
     return python, drawing
 
 
-def compare_pictures(protocols):
+def lanes_and_cluster(protocol):
+    return [open_lab(protocol, picture=picture, start=1_000) for picture in ("Lanes", "Cluster")]
+
+
+def scene_and_raft(name):
+    """Opens a scene such as "zookeeper.herd" as its lesson does, and Raft's lab."""
+    from dslab import Lab
+    from dslab.protocols import balancing
+
+    if name == "balancing":
+        scene = {"system": balancing.website.cluster()}
+    else:
+        protocol, function = name.split(".")
+        scene = getattr(import_module(f"dslab.protocols.{protocol}.scenes"), function)()
+    return [Lab(**scene | {"start": 1_000}), open_lab("raft", start=1_000)]
+
+
+def compare_in_browser(protocols, open_pair):
     sys.path.insert(0, str(ROOT))
     from playwright.sync_api import sync_playwright
 
@@ -131,16 +152,16 @@ def compare_pictures(protocols):
     with sync_playwright() as playwright, playwright.chromium.launch(executable_path=CHROMIUM, args=FLAGS) as browser:
         pages = [browser.new_page(viewport={"width": 934, "height": 650}) for _ in range(2)]
         for protocol in protocols:
-            labs = [open_lab(protocol, picture=picture, start=1_000) for picture in ("Lanes", "Cluster")]
+            labs = open_pair(protocol)
             for page, lab in zip(pages, labs):
                 show(page, lab)
             pairs = [
                 [click_in_browser(page, lab, 500 + k) for page, lab in zip(pages, labs)]
                 for k in range(CLICKS_IN_BROWSER)
             ]
-            ms = 1000 * median(sum(lanes) for lanes, _ in pairs)
-            ratio = median(sum(lanes) / sum(cluster) for lanes, cluster in pairs)
-            in_python = median(lanes[0] / cluster[0] for lanes, cluster in pairs)
+            ms = 1000 * median(sum(ours) for ours, _ in pairs)
+            ratio = median(sum(ours) / sum(peer) for ours, peer in pairs)
+            in_python = median(ours[0] / peer[0] for ours, peer in pairs)
             print(f"{protocol}: {ms:.1f} ms, ratio {ratio:.2f} (Python alone: {in_python:.2f})", flush=True)
 
 
@@ -156,7 +177,10 @@ def main():
     if hasattr(os, "sched_setaffinity"):  # cores differ in speed
         os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
     if options.against == "Cluster":
-        compare_pictures(options.protocols or ON_LANES)
+        compare_in_browser(options.protocols or ON_LANES, lanes_and_cluster)
+        return
+    if options.against == "Raft":
+        compare_in_browser(options.protocols or SCENES, scene_and_raft)
         return
     with tempfile.TemporaryDirectory() as folder:
         earlier = unpack(options.against, folder)

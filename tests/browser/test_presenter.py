@@ -16,6 +16,7 @@ from .acts import act
 from .assertions import expect
 from .back_row import SCREENS, unreadable
 from .course_labs import course_labs
+from .service_labs import crashed_consumer, ten_in_line
 from .tabs import choose_item
 
 # Between them they have every view, and every shape of the stage but those for many servers.
@@ -96,6 +97,7 @@ def faults_of_panels(page: Page, until: str) -> Iterator[str]:
 def test_every_view_can_be_read_from_the_back_row(page: Page, show, screen):
     page.set_viewport_size(screen)
     labs = dict(course_labs(*VIEWS)) | {f"{n} servers": Lab(raft.cluster(n), until=220) for n in (14, 30)}
+    labs |= {"tree": ten_in_line(), "partitions": crashed_consumer()}
     assert {part for lab in labs.values() for part in lab._parts} == set(PARTS)
     page.emulate_media(reduced_motion="reduce")
     found = []

@@ -109,11 +109,13 @@ function treePanel(ctx, remark, root, sessions) {
 
 /** @type {(ctx: Context, nodes: Znode[], sessions: ClientSession[]) => HTMLElement} */
 function znodeList(ctx, nodes, sessions) {
+  const isLong = nodes.length > ZNODES_IN_A_COLUMN;
   const items = nodes.map((node) => {
+    const name = isLong ? node.name.replace(/0{6}(?=\d{4}$)/, "…") : node.name;
     const children = node.children.length > 0 && znodeList(ctx, node.children, sessions);
-    return h(ctx.doc, "li", {}, znodeRow(ctx, node, sessions), children);
+    return h(ctx.doc, "li", {}, znodeRow(ctx, { ...node, name }, sessions), children);
   });
-  return h(ctx.doc, "ul", { class: nodes.length > ZNODES_IN_A_COLUMN && "is-long" }, items);
+  return h(ctx.doc, "ul", { class: isLong && "is-long" }, items);
 }
 
 /** @type {(ctx: Context, node: Znode, sessions: ClientSession[]) => HTMLElement} */

@@ -39,7 +39,7 @@ export function partitionTable(ctx, partition, look) {
         type: "button",
         class: "ds-pager",
         "data-slot": `${word}-${encodeURIComponent(name)}`,
-        "aria-label": `${word} offsets of ${title}`,
+        "aria-label": `${sign}. ${word} offsets of ${title}`,
         onclick: () => look.turn(step),
       },
       sign,

@@ -1,0 +1,22 @@
+"""The saved pictures of ZooKeeper and Kafka show what the run came to."""
+
+from dslab import Lab
+from dslab.protocols import kafka
+from dslab.protocols.zookeeper import scenes
+from dslab.view.scene import read, scene_at
+from dslab.view.still.services import service_rows
+from tests.browser.service_labs import cut_off_leader
+
+
+def last_rows(trace, asking=False):
+    return dict(service_rows(scene_at(read(trace), len(trace) - 1), asking))
+
+
+def test_lost_orders_have_a_row_unless_a_question_is_open():
+    trace = cut_off_leader().trace()
+    assert [text for text, _, _ in last_rows(trace)["lost"]] == list(kafka.outcome(trace).lost)
+    assert "lost" not in last_rows(trace, asking=True)
+
+
+def test_the_tree_names_the_owner_of_the_lock():
+    assert "/lock (c2)" in last_rows(Lab(**scenes.crashed_holder()).trace())
