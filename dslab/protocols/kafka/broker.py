@@ -6,6 +6,7 @@ Sources: Kafka's Partition and AbstractFetcherThread. G1 to G3 are the guarantee
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import Any, ClassVar
 
 from dslab.sim.staging import Staging
 
@@ -39,10 +40,12 @@ class Leadership:
 
 
 def last_epoch(log: list[Record]) -> int:
+    """Returns the epoch of the last record, or -1 for an empty log."""
     return log[-1].epoch if log else -1
 
 
 def up_to_epoch(log: list[Record], epoch: int) -> list[Record]:
+    """Returns the log without the records of later epochs."""
     return [record for record in log if record.epoch <= epoch]
 
 
@@ -70,7 +73,7 @@ class Broker(Controller):
         "committed",
     )
     shown_as = ("broker", "kafka")
-    caption = (
+    caption: ClassVar[Any] = (
         "{epochs.1?}{is_controller?}[crown] leads {leads}, controller",
         "{epochs.1?}[crown] leads {leads}",
         "{leads?}{is_controller?}[crown] leader, controller",
