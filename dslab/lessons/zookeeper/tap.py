@@ -52,7 +52,7 @@ class Tap:
     """
 
     def __init__(self, name: str, ports: dict[str, int], seen: Observations, limited: bool, wires: Wires) -> None:
-        self._wires = wires
+        self._wires, self._back_off = wires, 0.0
         self.name, self._ports, self._seen, self._limited = name, ports, seen, limited
         self.session, self.member = Hello(0, 0, b""), ""
         self.sessions: set[int] = set()
@@ -101,10 +101,12 @@ class Tap:
                     return
             finally:
                 self._disconnected(to_server)
+            if self._back_off:
+                await asyncio.sleep(self._back_off)
 
-    def route(self, ports: dict[str, int]) -> None:
-        """Replace the members that later connections try."""
-        self._ports = ports
+    def route(self, ports: dict[str, int], back_off: float) -> None:
+        """Set the members that later connections try, and the seconds to wait after one has refused."""
+        self._ports, self._back_off = ports, back_off
 
     def close(self) -> None:
         """In the loop: ends the connection, and refuses later ones."""

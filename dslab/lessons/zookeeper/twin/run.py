@@ -12,6 +12,7 @@ from typing import Any, cast
 
 from dslab.lessons.clusters.lab import MOST_CLIENTS, LabError
 from dslab.lessons.clusters.twin import Outcome, Step, Twin
+from dslab.protocols.zookeeper.client import BACK_OFF
 from dslab.protocols.zookeeper.properties import serves
 from dslab.protocols.zookeeper.protocol import MS_PER_SECOND
 from dslab.protocols.zookeeper.shared_file import FILE
@@ -199,12 +200,13 @@ class ZooKeeperTwin(Twin):
             self._real[names[leaders[0]]], self._real[wanted[0]] = self._real[wanted[0]], leaders[0]
 
     def _route(self, moment: Moment) -> None:
-        """Let each client try first the server that it has in the model."""
+        """Let each client try first the server that it has in the model, and back off as it does there."""
         for name, client in self._clients.items():
             first = self._real.get(moment.clients[name].server)
             order = sorted(self._ensemble.members, key=lambda member: member != first)
             awake = [*self._ensemble.running, *self._ensemble.crashed]  # a paused one would use up the session
-            client.tap.route({member: self._ensemble.ports[member] for member in order if member in awake})
+            ports = {member: self._ensemble.ports[member] for member in order if member in awake}
+            client.tap.route(ports, BACK_OFF / MS_PER_SECOND)
 
     def _move(self, client: PacedClient, server: str) -> None:
         """Reconnect a client whose server has not the role that it has in the model, if both servers are well."""
