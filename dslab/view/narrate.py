@@ -132,6 +132,7 @@ class Narrator:
     def _start(self) -> Said:
         absent = {event.node for event in self.reading.events if event.kind == "absent"}
         servers = [self.scene.nodes[n] for n in self.scene.servers if n not in absent]
+        servers = [node for node in servers if {"shared_file", "consumer"}.isdisjoint(node.shown_as)] or servers
         count = number_word(len(servers)).capitalize()
         what = f"{count} servers start" if len(servers) != 1 else "One server starts"
         random = [

@@ -101,7 +101,8 @@ CLAIMS = {
     r"No other server is running": lambda t: t.running() == [t.event.node],
     r"^(?!The)(\w+) servers start":
         lambda t, count: (int(count) if count.isdigit() else NUMBERS.index(count.lower()))
-        == sum(event.kind == "start" and event.node in t.servers for event in t.trace.events),
+        == sum(event.kind == "start" and event.node in t.members and "consumer" not in t.trace.shown_as[event.node]
+               for event in t.trace.events),
     r"(\d+) of (\d+) (?:servers still run|running)":
         lambda t, up, total: int(total) < len(t.servers) or int(up) == len(t.running()),
     r"and they are a majority": lambda t: any(True in majority(t, name) for name in t.servers),
