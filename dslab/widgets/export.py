@@ -151,6 +151,8 @@ def page(
     """
     state = {**state, "spec": {**state["spec"], "definitions": ""}}     # they may be the solution of an exercise
     player = Player(modules_of(parts), "render", css(), THREADS_NOTE if "strip" in parts else NOTE)
+    if "live" in state["spec"]:  # it has no messages to look at
+        player = player._replace(note=CHART_NOTE)
     return widget_page(player, state, title, board.svg, board.text, chunks)
 
 

@@ -188,10 +188,14 @@ class LiveLab(Lab):
         raise NotImplementedError
 
     def _decisive_us(self) -> int:
-        """A real run has no fixed length, so its end decides at the latest."""
+        """A real run has no fixed length. Its end decides, or a failure, which an open question would hide."""
         assert self._predict
-        reveal_us, end_us = to_us(self._predict.reveal), self._run(MAIN).reading.events[-1].time_us
-        return reveal_us if self._is_growing or not end_us else min(reveal_us, end_us)
+        run = self._run(MAIN)
+        times = [run.reading.events[event].time_us for event, _ in run.violations]
+        times = [time_us for time_us in times if time_us > self.spec["start_us"]]
+        if not self._is_growing and run.trace.until_us:
+            times.append(run.reading.events[-1].time_us)
+        return int(min([to_us(self._predict.reveal), *times]))
 
     def _page(self, **view: Any) -> str:
         return super()._page(**view, live=self._liveness() | {"growing": False, "steered": False, "buttons": []})

@@ -22,6 +22,7 @@ from dslab.grading.reading.program_cells import program_cell
 from dslab.programs.build import build
 from dslab.programs.cells import read_cell
 from dslab.widgets.charts.chart import Chart
+from dslab.widgets.live import LiveLab
 from tests.sections import shipped_sources
 
 MAKES_A_LAB = re.compile(r"\bLab\(")
@@ -89,7 +90,7 @@ class _WouldMeasure(BaseException):
 
 
 def _run_until_it_measures(cell: SourceCell, names: dict[str, Any]) -> Any:
-    """A chart of real processes is made before they start, so its cell can end there."""
+    """A chart or lab of real processes is made before they start, so its cell can end there."""
     make = Chart.__init__
 
     def make_and_stop(chart: Chart, *arguments: Any, **named: Any) -> None:
@@ -97,8 +98,11 @@ def _run_until_it_measures(cell: SourceCell, names: dict[str, Any]) -> Any:
         if named.get("saved") is not None:
             raise _WouldMeasure(chart)
 
+    def stop(lab: LiveLab, *arguments: Any, **named: Any) -> None:
+        raise _WouldMeasure(lab)
+
     try:
-        with mock.patch.object(Chart, "__init__", make_and_stop):
+        with mock.patch.object(Chart, "__init__", make_and_stop), mock.patch.object(LiveLab, "_show", stop):
             return _run(cell, names)
     except _WouldMeasure as stopped:
         return stopped.args[0]

@@ -14,7 +14,6 @@ from playwright.sync_api import Page
 
 from dslab import Lab
 from dslab.lessons.sockets import stream
-from dslab.view.narrate import narrate
 from dslab.view.words import plain_text
 from dslab.widgets import bundle
 from dslab.widgets.charts import chart
@@ -65,7 +64,7 @@ def captions_of(widget) -> dict[int, tuple[str, str]]:
         return {}
     if strip := widget.branches[0].get("strip"):
         return {now["event"]: now["says"] for now in strip["moments"]}
-    return {event: said for event, said in narrate(widget._run(None).reading).items()
+    return {event: said for event, said in widget._run(None).says.items()
             if event <= widget.cursor["event"]}
 
 
@@ -96,7 +95,8 @@ def leaks(student: Student, widget, visited: set[str]) -> list[str]:
     found = student.look(widget, earlier)
     assert found["question"] == plain_text(question.question).replace("*", "")
     if isinstance(widget, Lab) and not widget.branches[0].get("strip"):
-        assert {"tab Space-time", "a chosen server", "Script", *(f"event {e}" for e in earlier)} <= set(found["places"])
+        assert {"tab Space-time", "a chosen server", *(f"event {e}" for e in earlier)} <= set(found["places"])
+        assert "Script" in found["places"] or "live" in widget.spec  # a real run has none
     facts = {plain_text(fact): f"the caption of event {event}" for event, (fact, _) in captions.items()}
     secrets = [plain_text(reason) for _, reason in captions.values()] + [plain_text(o[2]) for o in question.options]
     secrets += later_captions(widget) if isinstance(widget, chart.Chart) else []
@@ -127,7 +127,7 @@ def test_no_open_prediction_of_any_notebook_leaks(page: Page):
     student, visited, widgets = Student(page), set(), list(course_questions())
     assert len(widgets) == sum(python_of(source).count("Prediction(") for source in shipped_sources()) > 0
     found = [f"{name}, {leak}" for name, widget in widgets for leak in leaks(student, widget, visited)]
-    one_of_each_kind = {(widget._parts, widget.spec["picture"]): (name, widget)
+    one_of_each_kind = {(type(widget), widget._parts, widget.spec["picture"]): (name, widget)
                         for name, widget in widgets if isinstance(widget, Lab)}
     found += [f"{name}, answered, {leak}" for name, lab in one_of_each_kind.values()
               for leak in news_after_answering(student, lab)]

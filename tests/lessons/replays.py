@@ -1,4 +1,4 @@
-"""Reads what the lab of a real run tells. tests/inputs/recordings has files that an earlier release has saved."""
+"""Reads what the lab of a real run tells. tests/inputs/recordings has saved runs, most from an earlier release."""
 
 import json
 from pathlib import Path

@@ -19,6 +19,11 @@ from tests.lessons.replays import FILES, broken, headlines, last_state, recordin
 BROKERS = ["b1", "b2", "b3"]
 
 
+def play(runs):
+    command = ["node", Path(__file__).with_name("play_replays.js")]
+    return json.loads(subprocess.check_output(command, input=json.dumps(runs), text=True, timeout=120))
+
+
 def growing_states(name):
     """What a page gets from the moment at which all clients are known."""
     whole = recording(name)
@@ -35,13 +40,24 @@ def growing_states(name):
 def test_no_turning_point_passes_unread(grows):
     """A reader needs a second for three words, and at least a second and a half."""
     runs = [growing_states(name) if grows else [model_state(show_recording(recording(name)))] for name in FILES]
-    command = ["node", Path(__file__).with_name("play_replays.js")]
-    played = json.loads(subprocess.check_output(command, input=json.dumps(runs), text=True, timeout=120))
-    for name, states, times in zip(FILES, runs, played, strict=True):
+    for name, states, times in zip(FILES, runs, play(runs), strict=True):
         for turn in states[-1]["branches"][0]["story"]["turns"]:
             place = "heading" if turn["major"] or turn["reason"] else "sight"
             words = f"{turn['headline']} {turn['reason']}".split()
             assert times[place].get(str(turn["event"]), 0) >= max(1500, 1000 * len(words) / 3), (name, turn)
+
+
+@pytest.mark.slow
+@pytest.mark.needs("node")
+@pytest.mark.parametrize(("name", "view"), [("lonely_leader", KAFKA), ("five_clients", ZOOKEEPER)])
+def test_the_headlines_after_a_prediction_are_read_too(name, view):
+    lab = LiveChart(view, Prediction(**LONELY_LEADER))
+    lab.push(recording(name), live=False)
+    lab.answer("lost")
+    (times,) = play([[model_state(lab) | {"prediction": lab.prediction, "feedback": lab.feedback}]])
+    later = [turn for turn in lab.branches[0]["story"]["turns"] if turn["event"] > lab.cursor["event"]]
+    assert later and all(times["sight"][str(turn["event"])] >= 1500 for turn in later)
+    assert all(verdict.time_us in (None, lab.feedback["at_us"]) for verdict in lab.verdicts())
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -61,7 +77,7 @@ def test_the_picture_in_a_notebook_is_the_same_whatever_has_run():
     assert lab._repr_mimebundle_(exclude=["image/png"]) == before and "b1 crashes" in lab.export_svg()
 
 
-def test_an_early_answer_gets_its_outcome_only_at_the_end_of_the_run():
+def test_an_early_answer_gets_its_outcome_only_when_the_run_shows_it():
     lab = LiveChart(KAFKA, Prediction(**LONELY_LEADER))
     lab.push(recording("lonely_leader", 8))
     lab.answer("lost")

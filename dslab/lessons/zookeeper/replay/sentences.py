@@ -165,6 +165,6 @@ def _of_job(now: Moment, lines: Sequence[Line]) -> Said | None:
     line = lines[now.written - 1]
     token = "" if line.ticket is None else f"Its token is {line.ticket}."
     if line.stored:
-        return minor("write", f"{line.client} writes {_code(line.text)}", token)
+        return minor(f"write {line.client}", f"{line.client} writes {_code(line.text)}", token, times=2)
     reason = f"{token} The file has seen a higher one." if token else "It has no token."
     return major("refused", f"The file refuses {line.client}'s line", reason)

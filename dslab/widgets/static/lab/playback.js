@@ -164,16 +164,9 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     refresh(other ? "branch" : "seek");
   }
 
-  /** An observed run plays by itself while it grows. A lab that is drawn anew for it goes on where the `earlier` stood. */
-  function takeOver(earlier) {
-    if (!spec.live) return;
-    const goesOn = earlier?.store.branch.until_us > 0 && earlier.spec.live.round === spec.live.round && earlier.spec.start_us === spec.start_us;
-    if (goesOn) seek({ us: earlier.store.cursor.time_us });
-    if (goesOn ? earlier.store.playing > 0 : spec.live.growing && !spec.predict) play(1, -1);
-  }
-
   return {
-    takeOver, seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
+    takeOver: (earlier) => takeOver(spec, earlier, { seek, play }),
+    seek, step, toEnd, forwards: session.forwards, play, playTo, pause, interesting, followCursor, runUntil: search.runUntil,
     replay, expectConsequence: consequence.expect, atEnd: () => !store.playing && isRunOver(session),
     start() {
       visible = watchVisible(root, () => player.wake());
@@ -184,6 +177,14 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
       only.destroy();
     },
   };
+}
+
+/** An observed run plays by itself while it grows. A lab that is drawn anew for it goes on where the `earlier` stood. */
+function takeOver(spec, earlier, { seek, play }) {
+  if (!spec.live) return;
+  const goesOn = earlier?.store.branch.until_us > 0 && earlier.spec.live.round === spec.live.round && earlier.spec.start_us === spec.start_us;
+  if (goesOn) seek({ us: earlier.store.cursor.time_us });
+  if (goesOn ? earlier.store.playing > 0 : spec.live.growing && !spec.predict) play(1, -1);
 }
 
 /** Play keeps up with a system that the reader steers, and its story follows at reading pace. */
