@@ -3,7 +3,7 @@
 A server is built up in election.py, zab.py and server.py, and keeps the state of tree.py. A client is built up in
 client.py and locks.py, and writes to shared_file.py. The timeouts are a tenth of those of the course's real ensemble.
 
-Sources: Apache ZooKeeper's classes FastLeaderElection, Leader, Learner and LearnerHandler; kazoo's connection.py.
+Sources: Apache ZooKeeper's classes FastLeaderElection, Leader, Learner and LearnerHandler; kazoo's ConnectionHandler.
 Left out: snapshots, observers, reconfiguration, `sync`, `multi`, conditional writes, access lists, watches on children,
 and a client's several requests at once. The model also differs in these ways:
 
