@@ -3,7 +3,8 @@
     python -m tests.faults.twin_zookeeper SEED [DRAW ...]
 
 A schedule has two faults, which overlap in a third of the draws. Each lasts well under a session's timeout, or well
-over all timeouts, because in between two real runs differ too. No draw is left out for how it ends.
+over all timeouts, because in between two real runs differ too.
+Few such schedules mix the file, so every fourth is drawn again until it does so in the model. No real run is left out.
 """
 
 import random
@@ -31,8 +32,16 @@ def fault(rng, verb, start, end, home):
 
 
 def draw(seed, number):
-    """Return the twin of one random run."""
+    """Return the twin of the run with this number."""
     rng = random.Random(f"{seed}/{number}")
+    twin = random_twin(rng, number)
+    while number % 4 == 1 and twin.model_outcome()[MIXED] == "no":
+        twin = random_twin(rng, number)
+    return twin
+
+
+def random_twin(rng, number):
+    """Simulate one random schedule."""
     system = zookeeper.cluster(fencing=rng.random() < 0.25, lines=None)
     home = rng.choice(SERVERS)
     schedule = [
