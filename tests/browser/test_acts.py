@@ -41,6 +41,14 @@ def test_a_second_cut_adds_to_the_first_as_its_preview_says(page: Page) -> None:
     expect(lab).to_have_attribute("data-playing", "true")
 
 
+def test_the_partition_tool_covers_no_server(page: Page) -> None:
+    lab = opened(page, Lab(raft.cluster(3), until=400, start=300, picture="Cluster"))
+    lab.get_by_role("button", name="Partition").click()
+    expect(lab.locator(".ds-stage.is-sliding")).to_have_count(0)
+    bar = lab.get_by_role("group", name="Partition tool").bounding_box()
+    assert lab.locator(".dslab-node[data-node=n1]").bounding_box()["y"] >= bar["y"] + bar["height"]
+
+
 def test_play_stays_at_the_end_and_replay_goes_back(page: Page) -> None:
     python = Lab(System(echo.Server, nodes=2, clients=1), until=500, start=400, speed=0.001)
     lab = opened(page, python)
