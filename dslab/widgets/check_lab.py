@@ -21,7 +21,7 @@ from .hints import add_hint
 from .lab import Lab
 from .note import WIDGET, Note
 from .onpage import InCell
-from .progress.verdicts import retry_card
+from .progress.verdicts import main_fact, retry_card
 
 MORE_SEEDS = 6      # for a steered scenario that passes, since other timing alone can hide a mistake
 NO_FULL_CHECK = "This is not the full check, and gives no tick."
@@ -69,7 +69,8 @@ class CheckLab(CounterexampleLab):
                 self.spec = {**self.spec, "definitions": COPY_NOTE}
             if failed:
                 broken = failed.verdict.title if failed.verdict else None
-                self.spec = {**self.spec, "failure": {"title": broken, "actions": self._branch_actions()}}
+                text = main_fact(str(failed), case.shows)
+                self.spec = {**self.spec, "failure": {"title": broken, "text": text, "actions": self._branch_actions()}}
             if failed and (hint := failed.hint):
                 with suppress(Exception):       # the lab is of use without it
                     self._show_hint(" ".join(hint.observations), hint.suspects)

@@ -19,6 +19,7 @@ _DASH = _SIGN.format("dc-dash", "M10 16h12")
 _ROW = re.compile(r" +([A-Za-z][\w ]{0,23}): +(\S.*)")
 _ACTIONS = re.compile(r"(The (shortest )?|Its )schedule ")
 _PLACE = re.compile(r" +\S+, lines? \d")      # a function of a hint or of a stack
+_COMPARED = ("Expected", "A right ", "Your ")      # how the labels of such rows begin
 _ORDINALS = ("a second", "a third")
 
 
@@ -38,6 +39,11 @@ def open_card(head: str, advice: str, hints: Sequence[str] = (), stops: bool = F
     """For a check that has judged nothing; `stops` says that an exception follows."""
     return _result(f'<div class="dc-line{" dc-stops" * stops}">{_DASH}{words(head, advice)}</div>'
                    + _hints(hints, ("a", "another")))
+
+
+def stopped_card(head: str, advice: str) -> str:
+    """For a cell that is no check, and could not run. An exception follows."""
+    return card("Advice", f'<div class="dc-line dc-stops">{_DASH}{words(head, advice)}</div>')
 
 
 def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "") -> str:
@@ -70,6 +76,22 @@ def retry_card(head: str, advice: str, text: str) -> str:
     facts = "".join(_fold("Show the actions of this run", _facts(block)) if _ACTIONS.match(block[0]) else _facts(block)
                     for block in _blocks(text))
     return card("Result of trying again", f'<div class="dc-line">{_DASH}{words(head, advice)}</div>{facts}')
+
+
+def main_fact(text: str, setting: str) -> str:
+    """Returns what went wrong, from the text of a failure. Its first line may only tell the `setting` of its case."""
+    story, *facts = _blocks(text)[0]
+    rows = {row[1]: row[2] for row in map(_ROW.fullmatch, facts) if row}
+    if "What happens" in rows:
+        return rows["What happens"]
+    story = story.partition(": ")[2] or story
+    if story[:1].islower() and story.split() != setting.split():     # such as "your 4 actions break no property."
+        return story
+    sentences = [line.strip() for line in facts if line.endswith(".")]
+    compared = [f"{label}: {value.rstrip('.')}." for label, value in rows.items() if label.startswith(_COMPARED)]
+    if sentences and len(compared) < 2:
+        return sentences[0]
+    return " ".join(compared) or story
 
 
 def _blocks(text: str) -> list[list[str]]:

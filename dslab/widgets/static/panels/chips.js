@@ -5,7 +5,7 @@ import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
 
 /** A violation's text is written to follow a colon. Its first word may be a name, such as n1, which keeps its case. */
-export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both|page|delivery) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
+export const asSentence = (text) => text.replace(/^(?:the|an?|no|one|two|both|page|delivery|your|line) /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[.!?]?$/, ".");
 
 const CHIP_SENTENCES = {
   held: "This holds so far", unknown: "This cannot be judged", waiting: "This has not happened yet",
@@ -41,9 +41,9 @@ function failsOnlyCheck({ spec, store }, items) {
     && !items.some(({ verdict }) => verdict?.status === "violated");
 }
 
-function failureChip(doc, { title }) {
-  return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "The check's message says why." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
-    h(doc, "span", { class: "ds-chip-words" }, h(doc, "b", {}, "Fails the check"), title && h(doc, "span", { class: "ds-long" }, ` “${title}”`)));
+function failureChip(doc, { title, text }) {
+  return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "The check's message says more." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
+    h(doc, "span", { class: "ds-failure" }, title ? `The check “${title}” fails. ` : "The check fails. ", text && markup(doc, asSentence(text))));
 }
 
 /** The lab of a stall opens where progress ended, long before the verdict. */

@@ -1,0 +1,35 @@
+"""The lab of a failed check says what went wrong, also if none of its properties breaks."""
+
+import pytest
+
+from dslab import CheckFailed, failed_lab, judge_decisions
+from dslab.check.exercises.feedback import wrong_answer
+from dslab.protocols import shop
+from dslab.widgets.progress.verdicts import main_fact
+
+SETTING = "c1 sends a request, and its reply is lost. " * 3
+
+
+@pytest.mark.parametrize(
+    ("story", "facts", "said"),
+    [
+        (SETTING, [("Seen", "3"), ("Expected", "15"), ("Your server", "20.")], "Expected: 15. Your server: 20."),
+        (SETTING, [("Your stub", "raises KeyError"), "  on_reply, line 3"], "Your stub: raises KeyError."),
+        ("Six servers form a ring.", [("Your function", "[]"), "  That splits nothing."], "That splits nothing."),
+        ("your action breaks no property.", ["  The run has seed 1."], "your action breaks no property."),
+        ("the property is broken.", [("It says", "All reply."), ("What happens", "c1 waits.")], "c1 waits."),
+        (SETTING, ["  At 100 ms: n1 sends twice."], "At 100 ms: n1 sends twice."),
+        ("Nobody has the news.", [], "Nobody has the news."),
+    ],
+)
+def test_it_is_the_finding_and_not_the_setting(story, facts, said):
+    assert main_fact(str(wrong_answer("task", story, *facts, question="Why?")), SETTING) == said
+
+
+def test_the_lab_of_a_shop_names_the_refused_request():
+    def decide(client, action, seat, owners, waited):
+        return "refuse" if waited else "ask"
+
+    with pytest.raises(CheckFailed):
+        judge_decisions("shop", decide, shop.steps)
+    assert failed_lab().spec["failure"]["text"].startswith('c3 sent "list" and got "refuse"')
