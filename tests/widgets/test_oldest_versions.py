@@ -115,6 +115,14 @@ def test_each_of_the_three_has_a_bound():
     assert len(OLDEST) == 3
 
 
+def test_a_lab_asks_for_its_answer_before_and_after_the_first_check(kernel):
+    kernel.host = "JupyterLab"
+    for before in ("import dslab", RIGHT + CHECK):
+        kernel.run(before)
+        assert "First run your answer" in kernel.text("print(decide)", "shop-own-lab")
+        assert kernel.text("print(decide)") == "name 'decide' is not defined"
+
+
 def test_a_verdict_is_about_the_answer_that_ran_last(kernel):
     for code in (MARKER + RIGHT, MARKER + EDITS[0][0], "1 / 0", "pass"):  # before dslab is imported
         kernel.run(code)

@@ -18,6 +18,7 @@ from dslab.check.exercises.feedback import CheckFailed, wrong_answer
 from dslab.commands.course.files import names_below
 from dslab.contents import Exercise, read_outline
 from dslab.sim.feedback import Verbatim
+from dslab.widgets import error_cards
 from dslab.widgets.progress import show
 from dslab.widgets.progress.cards import Cards
 from dslab.widgets.progress.record import FILE, Record
@@ -171,8 +172,9 @@ def test_a_wrong_answer_gets_its_card_beside_an_earlier_handler_such_as_colabs(m
     shell = SimpleNamespace()
     shell.set_custom_exc = partial(InteractiveShell.set_custom_exc, shell)
     shell.set_custom_exc((ImportError,), lambda _, kind, *rest, tb_offset: heard.append(("earlier", kind)))
-    monkeypatch.setattr(show, "_on_exception", lambda _, kind, *rest: heard.append(("card", kind)))
-    show._handle_exceptions(shell)
+    monkeypatch.setattr(error_cards, "_on_exception", lambda _, kind, *rest: heard.append(("card", kind)))
+    error_cards._handle_exceptions(shell, (NameError,))
+    error_cards._handle_exceptions(shell, (CheckFailed, NameError))
     for kind in (ModuleNotFoundError, CheckFailed):
         assert issubclass(kind, shell.custom_exceptions)
         shell.CustomTB(kind, kind("no"), None)

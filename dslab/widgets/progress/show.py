@@ -30,6 +30,7 @@ from dslab.sim import DslabError
 from dslab.sim.feedback import ADVICE
 from dslab.terminal import command_line
 
+from ..error_cards import explain_errors
 from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
 from .answers import Run, digest, is_model_answer, last_run, normalized, saved_answer
 from .cards import Cards
@@ -298,34 +299,6 @@ def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType
     return f"{check.name}: not right yet."
 
 
-def _on_exception(shell: Any, kind: type[BaseException], error: BaseException, trace: TracebackType | None,
-                  tb_offset: int | None = None) -> None:
-    """The cell still fails, so that *Run all* stops there."""
-    if (request := request_of_person()) and (line := _explain(error, request, trace)):
-        original = getattr(error, "_render_traceback_", list)
-
-        def render() -> list[str]:
-            original()      # which leads `%debug` into the answer
-            return [line]
-
-        error._render_traceback_ = render  # type: ignore[attr-defined]
-    shell.showtraceback((kind, error, trace), tb_offset=tb_offset, running_compiled_code=True)
-
-
-def _handle_exceptions(shell: Any) -> None:
-    """IPython has room for one handler. An earlier one, such as Colab's for imports, keeps its exceptions."""
-    kinds, earlier = shell.custom_exceptions, shell.CustomTB
-
-    def handle(shell: Any, kind: type[BaseException], error: BaseException, trace: TracebackType | None,
-               tb_offset: int | None = None) -> Any:
-        if issubclass(kind, kinds):
-            return earlier(kind, error, trace, tb_offset=tb_offset)
-        return _on_exception(shell, kind, error, trace, tb_offset)
-
-    shell.set_custom_exc((*kinds, CheckFailed, NameError), handle)
-
-
 # Every check imports this module before its cell looks up the answer's name.
-if hasattr(_shell := notebook_shell(), "custom_exceptions"):
-    _handle_exceptions(_shell)
-    watch_cells()       # if dslab was imported before the kernel had started
+explain_errors((CheckFailed, NameError), _explain)
+watch_cells()       # if dslab was imported before the kernel had started

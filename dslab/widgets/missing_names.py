@@ -1,0 +1,64 @@
+"""Says which cell to run first, when a lesson's cell lacks a name."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import TracebackType
+from typing import Any
+
+from dslab.contents import CELLS, course_folder, read_data, read_outline
+from dslab.host import cell_id
+
+from .error_cards import explain_errors
+from .needed import Cell
+
+
+def explain_missing_names() -> None:
+    """From now on, show that advice in place of a NameError's traceback."""
+    explain_errors((NameError,), _show_advice)
+
+
+def _show_advice(error: BaseException, request: dict[str, Any], trace: TracebackType | None) -> str:
+    in_a_call = trace and trace.tb_next and trace.tb_next.tb_next  # the first frame is IPython's
+    if not isinstance(error, NameError) or not error.name or in_a_call:
+        return ""
+    advice = advice_for(error.name, cell_id(request), request["content"].get("code", ""))
+    if not advice:
+        return ""
+    from IPython.display import display
+
+    from .progress.verdicts import stopped_card
+
+    head = f"This cell needs `{error.name}`."
+    display({"text/plain": f"{head} {advice}", "text/html": stopped_card(head, advice)}, raw=True)
+    return f"NameError: {error}"
+
+
+def advice_for(name: str, running_id: str, code: str) -> str:
+    """Say which cell gives the running one this name; "" unless both are the course's."""
+    for cell in reversed(_cells_above(running_id, code)):
+        if name in Cell(cell["source"]).names()[0]:
+            return f"First run {_describe(cell)}. Then run this cell again."
+    return ""
+
+
+def _cells_above(running_id: str, code: str) -> list[dict[str, Any]]:
+    """Return the code above a cell of the course. Not every host tells a cell's id, so its text is the second clue."""
+    notebooks = [[cell for cell in cells if "source" in cell] for cells in read_data(Path.cwd(), CELLS).values()]
+    places = [(cells, index) for cells in notebooks for index in range(len(cells))]
+    for key, value in (("id", running_id), ("source", code.strip())):
+        found = [cells[:index] for cells, index in places if cells[index][key] == value]
+        if len(found) == 1:
+            return found[0]
+    return []
+
+
+def _describe(cell: dict[str, Any]) -> str:
+    about = cell["metadata"].get("dslab", {})
+    if about.get("role") == "answer":
+        course = read_outline(course_folder(Path.cwd()))
+        titles = {exercise.id: exercise.title for notebook in course for exercise in notebook.exercises}
+        return f"your answer to the exercise “{titles.get(about['exercise'], about['exercise'])}”, which must define it"
+    if "fold" in about:
+        return f"the cell “{about['fold']}” above"
+    return f"the cell above that begins with `{cell['source'].splitlines()[0]}`"
