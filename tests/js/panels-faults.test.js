@@ -197,18 +197,24 @@ test("a violation ahead stays unknown until it has been seen", () => {
   assert.equal(chipStatus({ kind: "after faults" }, waiting, 9e9), "waiting");
 });
 
-test("a violated chip opens the bar, which goes to the event and marks the culprits", () => {
+test("a red sentence tells the failure, and a click goes to its event and explains it", () => {
   const ctx = fakeContext(document, { store: { cursor: { branch: "A", time_us: 2_310_000, event: 28 } } });
   const chips = createChips(ctx);
   chips.update(frameAt(ctx, 28));
   assert.equal(chips.el.querySelector("[data-property=log_matching]").dataset.status, "violated");
-  assert.match(chips.bar.textContent, /n5 and n3 disagree at index 6\. Expected y=2 of term 4, found x=8 of term 3 on n5\./);
+  assert.match(chips.el.textContent, /n5 and n3 disagree at index 6\./);
+  assert.equal(chips.bar.hidden, true);
   ctx.store.cursor = { branch: "A", time_us: 100, event: 3 };
   chips.update(frameAt(ctx, 3));
   assert.equal(chips.el.querySelector("[data-property=log_matching]").dataset.status, "violated", "what was seen stays known");
-  click(chips.bar, "button");
+  click(chips.el, "button");
   assert.deepEqual(ctx.calls.filter(([name]) => name !== "say"), [["select", { kind: "property", id: "log_matching" }], ["seek", { event: 28 }]]);
-  chips.bar.querySelectorAll("button")[1].click();
+  ctx.store.selection = { kind: "property", id: "log_matching" };
+  chips.update(frameAt(ctx, 28));
+  assert.match(chips.bar.textContent, /Expected y=2 of term 4, found x=8 of term 3 on n5\./);
+  ctx.showTab = (name) => ctx.calls.push(["showTab", name]);
+  chips.tools().find(({ name }) => name === "causal").run();
+  assert.deepEqual(ctx.calls.at(-1), ["showTab", "spacetime"]);
   assert.equal(ctx.store.causalOnly, true);
 });
 
