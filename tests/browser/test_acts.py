@@ -44,9 +44,10 @@ def test_a_second_cut_adds_to_the_first_as_its_preview_says(page: Page) -> None:
 def test_the_partition_tool_covers_no_server(page: Page) -> None:
     lab = opened(page, Lab(raft.cluster(3), until=400, start=300, picture="Cluster"))
     lab.get_by_role("button", name="Partition").click()
-    expect(lab.locator(".ds-stage.is-sliding")).to_have_count(0)
-    bar = lab.get_by_role("group", name="Partition tool").bounding_box()
-    assert lab.locator(".dslab-node[data-node=n1]").bounding_box()["y"] >= bar["y"] + bar["height"]
+    parts = [".ds-act-words", ".dslab-node[data-node=n1]", ".ds-act-buttons:visible"]
+    words, top_server, buttons = (lab.locator(part).bounding_box() for part in parts)
+    assert words["x"] + words["width"] <= top_server["x"] <= buttons["x"] - top_server["width"]
+    expect(lab.get_by_role("group", name="Partition tool")).to_have_css("pointer-events", "none")
 
 
 def test_play_stays_at_the_end_and_replay_goes_back(page: Page) -> None:

@@ -24,8 +24,7 @@ const FEW_SERVERS = 12;
  * The layout of a system whose network has these sides; by default it is whole.
  * Servers with fixed links stay where they are, and all others move to an island for each side.
  * @param {Record<string, any>} spec
- * @param {Partial<StageSize> & {beside?: boolean, drafting?: boolean}} size with `beside`, a chosen field needs room
- *   under every server; while `drafting`, the partition tool's bar takes the whole top row
+ * @param {Partial<StageSize> & {beside?: boolean}} size with `beside`, a chosen field needs room under every server
  * @param {Side[]} [sides]
  * @returns {Layout}
  */
@@ -35,13 +34,12 @@ export function stageLayout(spec, size, sides) {
   const whole = layoutWith(spec, size, wholeSides, null);
   if (!sides || sides.length < 2) return { ...whole, fixed };
   if (fixed) return { ...whole, fixed, sides };
-  const home = size.drafting ? layoutWith(spec, { ...size, drafting: false }, wholeSides, null) : whole;
-  return { ...layoutWith(spec, size, sides, home.places), fixed };
+  return { ...layoutWith(spec, size, sides, whole.places), fixed };
 }
 
 /**
  * @param {Record<string, any>} spec
- * @param {Partial<StageSize> & {beside?: boolean, drafting?: boolean}} size
+ * @param {Partial<StageSize> & {beside?: boolean}} size
  * @param {Side[]} sides
  * @param {Map<string, Point> | null} home the places in the whole network, if this one is cut
  */
@@ -51,8 +49,7 @@ function layoutWith(spec, size, sides, home) {
   const everyone = [...spec.servers, ...(spec.clients ?? [])];
   const offshore = [...(spec.clients ?? []), ...spec.servers].filter((id) => !ashore.has(id));
   const isTopFree = size.guided || (!home && (size.bare || leavesCornersFree(spec, size)));
-  const belowPills = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
-  const top = size.drafting ? TOOL_ROW : belowPills;
+  const top = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
   const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: stage.height - top - STAGE_EDGE };
   const clients = offshore.filter((id) => spec.shown_as?.[id]?.includes("session"));
   const others = offshore.filter((id) => !clients.includes(id));
@@ -86,6 +83,7 @@ function layoutWith(spec, size, sides, home) {
     ...stage,
     footprint,
     scale: footprint.scale,
+    isBetweenTools: !home && leavesCornersFree(spec, size),
     many: spec.servers.length > FEW_SERVERS,
     order: spec.servers,
     places,

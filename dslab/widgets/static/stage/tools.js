@@ -109,7 +109,7 @@ function createDraftBar({ doc, spec }, go) {
   const sides = h(doc, "span", {});
   const cut = h(doc, "button", { type: "button", class: "ds-btn ds-solid", onclick: () => go.cutDraft() }, "Cut");
   const words = h(doc, "div", { class: "ds-act-words" }, h(doc, "b", {}, `Click one side’s servers${spec.clients?.length ? " and clients" : ""}`), sides);
-  const el = h(doc, "div", { class: "ds-act-bar", hidden: true, role: "group", "aria-label": "Partition tool" }, words, barButtons(doc, () => go.stopDraft(), cut));
+  const el = h(doc, "div", { class: "ds-act-bar ds-draft-bar", hidden: true, role: "group", "aria-label": "Partition tool" }, words, barButtons(doc, () => go.stopDraft(), cut));
 
   // A client has a link to every server, and none to another client.
   function isLink(a, b) {

@@ -158,6 +158,8 @@ export interface Layout {
   fixed: boolean;
   /** So many servers that only the messages of which the sentence speaks have words. */
   many: boolean;
+  /** The first server stands in the row of the tools. */
+  isBetweenTools?: boolean;
   order: string[];
   nodes: Map<string, Place>;
   /** Servers and clients. */
