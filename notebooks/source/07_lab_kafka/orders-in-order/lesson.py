@@ -50,12 +50,12 @@ with KafkaLab() as lab:
         print("offset", message.offset(), "holds", message.value().decode())
 
 # %% [markdown] name="order-predict-task" tags=["predict"]
-# The chart shows the log as a row of cells. Three brokers keep a replica of it. One of them, the leader, takes new
-# messages. It is at the left, with a ring. Each follower has a row of dots, and a filled dot means that it has copied
-# that message. A dashed cell can't be read yet, because a follower still lacks it.
+# The tab *Partitions* shows the log as a row of entries. Three brokers keep a replica of it. The leader, which has a
+# crown, takes new messages, and its followers copy them. A dashed entry can't be read yet. A tick marks an
+# acknowledged message.
 #
-# Consumers are at the right, and a hollow triangle marks the offset that one will fetch next. The client fetches
-# messages in advance, so this triangle can be ahead of `poll`.
+# A consumer's name stands under the offset that it will fetch next. The client fetches messages in advance, so the
+# name can be ahead of `poll`.
 #
 # ### Three logs for one topic
 #
@@ -75,7 +75,7 @@ with KafkaLab() as lab:
 #
 # Answer the question.
 
-# %% name="order-predict" tags=["predict"] fold="Chart: Six orders"
+# %% name="order-predict" tags=["predict"] fold="Lab: Six orders"
 lessons.show_six_orders(predict=Prediction(**questions.OVERTAKEN))
 
 # %% [markdown] name="order-predict-answer" tags=["predict"]
@@ -239,7 +239,7 @@ dslab.judge_key("choose-a-key", key_of, seed=7)
 # To keep a run of a `KafkaLab`, call `lab.save("run.json")` after its `with` block. To play it again, import `dslab`
 # and call `dslab.show_recording("run.json")`.
 
-# %% name="order-own" tags=["play"] fold="Chart: Your keys"
+# %% name="order-own" tags=["play"] fold="Lab: Your keys"
 lessons.show_keys(key_of)
 
 # %% [markdown] name="order-summary" tags=["reflect"]
@@ -357,7 +357,7 @@ lessons.show_keys(key_of)
 
 # %% [markdown] name="order-without-task" tags=["notes"]
 # Below, p1's first request is held up in the network, and its connection breaks. p1 sends "placed" again, and then
-# "cancelled". Only then does the first request arrive, and the chart shows it only from that moment. Run the cell. Then
+# "cancelled". Only then does the first request arrive, and the lab shows it only from that moment. Run the cell. Then
 # write `idempotence=True` in the last line, to see the same fault do no harm.
 
 # %% name="order-without" tags=["notes"]

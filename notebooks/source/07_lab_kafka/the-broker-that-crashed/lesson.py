@@ -24,16 +24,18 @@ from dslab.lessons.kafka.lessons import send
 #
 # ![](system.svg)
 #
-# In the chart, a filled dot means that a follower has a message. Run the cell and answer the question.
+# In *Partitions*, a tick marks an acknowledged message. Run the cell and answer the question.
 
-# %% name="broker-predict" tags=["predict"] fold="Chart: A leader and its followers"
+# %% name="broker-predict" tags=["predict"] fold="Lab: A leader and its followers"
 show_on_brokers(lessons.lonely_leader, predict=Prediction(**questions.LONELY_LEADER))
 
 # %% [markdown] name="broker-break-task" tags=["play"]
 # ### Break it
 #
-# A replica that keeps up is an *in-sync replica* (ISR), and the leader counts as one. A follower that falls behind
-# drops out, here after three seconds (by default 30).
+# A replica that keeps up is an *in-sync replica* (ISR), and the leader counts as one. Kafka's controllers agree by
+# consensus on who is in sync, and choose each new leader. Here each broker is also a controller. A follower that falls
+# behind drops out, here after three seconds (by default 30), but only if the controllers have a majority. With two
+# brokers paused, nobody drops out.
 #
 # The *high-water mark* is the offset below which all in-sync replicas have every message. Consumers read only below it.
 # With `acks="all"`, the leader acknowledges a message only when the mark has passed it. Suppose that fewer
@@ -42,7 +44,7 @@ show_on_brokers(lessons.lonely_leader, predict=Prediction(**questions.LONELY_LEA
 #
 # ![](mark.svg)
 #
-# 1. Run the cell. Are acknowledged orders lost? Any appear in red.
+# 1. Run the cell. Are acknowledged orders lost? Look for a row "lost".
 # 2. Write `acks=1` in the last line, and run the cell again. What changes?
 
 # %% name="broker-break" tags=["play"]
@@ -107,7 +109,7 @@ show_on_brokers(outdated_copy, unclean=True)
 #
 # A producer can send several messages in one transaction. They count only if it commits the transaction. Below, p1
 # sends 1 and 2, and crashes. Its successor p2 has the same `"transactional.id"`, so Kafka aborts p1's transaction, and
-# the chart strikes out its messages.
+# the lab strikes out its messages.
 #
 # A consumer with `read_committed`, the default in confluent-kafka, skips aborted messages and waits at an open
 # transaction. A transaction can also commit a consumer group's offsets. This allows exactly-once processing from topic

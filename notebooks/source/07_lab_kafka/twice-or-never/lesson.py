@@ -81,12 +81,12 @@ with KafkaLab() as lab:
 # By default, this client commits whatever `poll` has returned, finished or not, every five seconds. `SHOP` turns this
 # off, so we call `commit` ourselves.
 #
-# In the chart, a filled triangle marks the committed offset. The hollow one shows how far the client has fetched, which
+# In *Partitions*, a triangle marks the committed offset. A consumer's name shows how far it has fetched, which
 # may be ahead of `poll`. The row "Shipped" shows the finished work.
 #
 # Below, c1 ships each order and then commits. It has done both for order 1. Run the cell and answer the question.
 
-# %% name="twice-predict" tags=["predict"] fold="Chart: A consumer crashes"
+# %% name="twice-predict" tags=["predict"] fold="Lab: A consumer crashes"
 lessons.show_crashed_reader(predict=Prediction(**questions.CRASHED_READER))
 
 # %% [markdown] name="twice-break-task" tags=["play"]
@@ -152,8 +152,7 @@ with KafkaLab(chart=False) as lab:
 # ### How far behind is the group?
 #
 # Below, orders arrive faster than c1 handles them. The end offset follows the partition's last readable message. The
-# group's *lag* is this offset minus the committed offset. Charts show "lag 2", or count unfetched messages before the
-# first commit: "2 waiting".
+# group's *lag* is this offset minus the committed offset. It includes messages that were read but not committed.
 #
 # ![](lag.svg)
 
