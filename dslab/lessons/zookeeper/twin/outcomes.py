@@ -38,7 +38,7 @@ def simulated_outcome(trace: Trace) -> Outcome:
             epochs.add(vars(world.changed)["epoch"])
     results: dict[str, list[Any]] = {}
     for event in trace.events:
-        if event.kind == "complete":
+        if event.kind == "complete" and event.node:
             results.setdefault(event.node, []).append(event.detail["result"])
     return {
         HOLDERS: _names(found.holders),
