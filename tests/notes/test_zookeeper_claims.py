@@ -102,10 +102,18 @@ def test_a_waiting_client_deletes_only_its_other_nodes(names, own, unique_name, 
 
 
 @pytest.mark.thorough
-def test_the_lock_outlasts_two_leaders(run):
-    restart = "lab.restart(first)"
-    look = '\n    print(c1.retry(c1.exists, "/lock").ephemeralOwner == c1.client_id[0])'
-    assert run("ensemble-break", (restart, restart + look)) == ["True"] and TWO_CRASHES["right"] == "kept"
+def test_the_lock_outlasts_two_leaders():
+    with ZooKeeperLab(chart=False) as lab:
+        c1 = lab.connect("c1", session=4)
+        c1.create("/lock", ephemeral=True)
+        first = lab.leader()
+        lab.crash(first)
+        second = lab.leader()
+        c1.retry(c1.exists, "/lock")
+        lab.crash(second)
+        lab.wait(seconds=5)
+        lab.restart(first)
+        assert c1.retry(c1.exists, "/lock").ephemeralOwner == c1.client_id[0] and TWO_CRASHES["right"] == "kept"
 
 
 def test_only_the_czxid_grows_when_a_parent_is_created_again():

@@ -30,6 +30,8 @@ PEERS = "chat.ByServer => chat.Peer"
 CUT = "400 partition n1 n2"
 WRITES = "900 request x=1 c1 n4, 1000 request x=2 c2 n1"
 PUT = "start request song=1 c1 n1"
+ASKS_AGAIN = "640 restart c1, 700 request lock c1 z3"
+FENCED_AT_Z1 = '"z3", fencing=False => "z1", fencing=True'
 FORGETS = "stepped drop n1 c1, stepped crash n1"
 DELAYS_QUESTION = Step(
     "start delay Ada Cem 200",
@@ -250,6 +252,24 @@ CASES: dict[str, list[Step | None]] = {
             f"{LEAVES_S2_ALONE}, 5500 crash s2, stop heal, 7000 resume s1",
             f"{LEAVES_S2_ALONE}, 5500 resume s1, 7000 heal",
             misses=[f"{LEAVES_S2_ALONE}, 5500 heal", f"{LEAVES_S2_ALONE}, 5500 resume s1"],
+        ),
+    ],
+    "frees-predict": [
+        Step(ASKS_AGAIN, misses=["640 restart c1"]),
+        Step(f"{ASKS_AGAIN}, stop pause c2", misses=[f"{ASKS_AGAIN}, 800 pause c2, 850 resume c2"]),
+        Step(f"{ASKS_AGAIN}, 800 pause c2, stop resume c2", misses=[f"{ASKS_AGAIN}, 800 pause c2, 850 resume c2"]),
+    ],
+    "line-predict": [
+        Step("start crash c1", misses=["start crash c2", "1200 crash c1"]),
+        Step("start pause c3", misses=["start pause c2", "1200 pause c3"]),
+    ],
+    "ensemble-follower": [Step("700 heal", "1400 heal", misses=["350 heal"])],
+    "ensemble-cut": [
+        Step("start partition z3 c1", misses=["start partition z3", "start partition c1", "start partition z1 c1"]),
+        Step("start crash z3, 400 crash z2", misses=["start crash z3"]),
+        Step(
+            f"{FENCED_AT_Z1}, start partition z1 c1",
+            misses=['"z3" => "z1", start partition z1 c1', "False => True, start partition z3 c1"],
         ),
     ],
     "lease-play": [

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -35,7 +36,8 @@ def arguments_of(lab: Lab, us: int, verb: str, words: list[str]) -> dict[str, An
         case "skew", [node, offset]:
             return {"node": node, "offset": int(offset)}
         case "partition", side:
-            return {"groups": [[server for server in lab.spec["servers"] if server not in side], side]}
+            others = [server for server in lab.spec["servers"] if server not in (*side, "file")]  # it reaches all
+            return {"groups": [others, side]}
         case "request", [text, client, server]:
             return {"command": text, "client": client, "to": server}
     return {"node": words[0]} if words else {}
@@ -75,7 +77,7 @@ def judge() -> Iterator[Judge]:
 
 def is_ticked(judge: Judge, name: str, lab: Lab, conditions: list[str], attempt: str) -> bool:
     """Whether the attempt ticks the last of the conditions."""
-    gestures = [] if attempt in (PLAY, LEAVES_EARLY) else attempt.split(", ")
+    gestures = [] if attempt in (PLAY, LEAVES_EARLY) else re.split(r", (?!\w+=)", attempt)
     if " => " in attempt:
         lab = edited_lab(name, *gestures.pop(0).split(" => "))
     if lab.spec["predict"]:

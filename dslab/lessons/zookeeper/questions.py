@@ -60,3 +60,35 @@ TWO_CRASHES = {
     "right": "kept",
     "reveal": _AT_THE_END, "shuffle": True,
 }
+
+# ---- for the scenes of the model
+
+SESSION_RUNS_OUT = {
+    "question": "c1 holds the lock, and c2 is waiting. Now c1 crashes. When does c2 get the lock?",
+    "options": [
+        ("at-once", "At once, because c1's connection is gone.",
+         "c1 might connect again, so ZooKeeper keeps its session and its node.", "L3"),
+        ("session", "After a while, because c1 stays silent.",
+         "ZooKeeper can't tell a crash from a broken connection. So it ends the session only after a timeout."),
+        ("never", "Never, because c1 can't delete its node now.",
+         "That is true of an ordinary node. But this one is ephemeral, so ZooKeeper deletes it with c1's session."),
+    ],
+    "right": "session",
+    "reveal": 640, "shuffle": True,
+}
+
+HERD_WAKES = {**WAKE_UPS, "reveal": 1_200}
+
+CUT_OFF_FOLLOWER = {
+    "question": "c1 holds the lock, and c2 waits. Now c1 and its server, the follower z1, are cut off. What happens?",
+    "options": [
+        ("keeps", "c1 keeps the lock, and c2 goes on waiting.",
+         "The leader no longer hears of c1's pings, so it ends c1's session."),
+        ("stops", "c1 stops, and then c2 gets the lock.",
+         "z1 still answers c1's pings, so c1 is not yet SUSPENDED when its session ends.", "L3"),
+        ("both", "c2 gets the lock while c1 still works.",
+         "The leader ends c1's session while z1 still answers c1's pings."),
+    ],
+    "right": "both",
+    "reveal": 700, "shuffle": True,
+}

@@ -6,7 +6,8 @@
 #
 # <!-- parts -->
 #
-# The first cell that uses ZooKeeper starts three real servers on your computer. The very first time, it also downloads
+# Each part opens with a model, which needs no Java. The other cells and the exercises use the real ZooKeeper.
+# The first of them starts three servers on your computer. The very first time, it also downloads
 # 4 MB. If you will have no network in the lecture, run `python3 -m dslab fetch zookeeper` beforehand.
 #
 # If ZooKeeper can't run on your computer, a stand-in takes its place. This is a small program that answers the same

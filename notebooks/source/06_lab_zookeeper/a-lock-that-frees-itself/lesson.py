@@ -12,20 +12,54 @@
 import time
 from queue import Queue
 
+from dslab import Lab, Prediction
+from dslab.lessons.zookeeper import questions
+from dslab.protocols.zookeeper import scenes
+
+# Only real ZooKeeper needs the rest.
 from kazoo.client import KazooState
 from kazoo.exceptions import NodeExistsError
 
-from dslab import Prediction, ZooKeeperLab
-from dslab.lessons.zookeeper import lessons, questions, recipes
+from dslab import ZooKeeperLab
+
+# %% [markdown] name="frees-predict-task" tags=["predict"]
+# ### The holder crashes
+#
+# ZooKeeper stores a tree of nodes, also called *znodes*. Like a file, a node has a path, such as `/leader`, and holds
+# some bytes.
+#
+# When a client connects, ZooKeeper opens a *session* for it. An *ephemeral node* is deleted when its creator's session
+# ends.
+#
+# The client that creates the ephemeral node `/lock` is the *lock holder*. It does its job, which is to write lines into
+# a shared file, and then deletes the node.
+#
+# This lab is a model of three ZooKeeper servers, without TCP and with shorter timeouts. Its jobs are endless. A padlock
+# marks a client that believes that it holds the lock.
+#
+# 1. Click c1 and choose *Restart*. Press *Request* and *Send*, so that c1 asks for the lock again.
+# 2. Click c2 and choose *Pause*. Follow the bar of its session in *Tree*. Who gets the lock?
+# 3. Click c2 and choose *Resume*. What happens to the file?
+
+# %% name="frees-predict" tags=["predict"] done=["did('restart', 'c1') then c1.job == 'waiting' and c1.state == 'CONNECTED'", "did('pause', 'c2') then c1.holding and c2.holding and c1.written >= 1", "did('resume', 'c2') then violated()"] fold=true
+Lab(**scenes.crashed_holder(), predict=Prediction(**questions.SESSION_RUNS_OUT))
+
+# %% [markdown] name="frees-predict-answer" tags=["predict"]
+# <details><summary>What happened?</summary>
+#
+# The session of the paused c2 ends, and c1 takes the lock. c2 has noticed none of this, so it wakes up and writes
+# another line. The two jobs are now mixed.
+#
+# </details>
+#
+# A client sends heartbeats, which ZooKeeper calls pings. If none arrives for a certain time, here 0.3 seconds,
+# ZooKeeper ends the session. This is *session expiry*.
 
 # %% [markdown] name="frees-nodes-task" tags=["explain"]
 # ### An election by hand
 #
-# ZooKeeper stores a tree of nodes, also called *znodes*. Like a file, a node has a path, such as `/leader`, and holds
-# some bytes. Python programs use the library kazoo, and `lab.connect` gives you an ordinary kazoo client.
-#
-# When a client connects, ZooKeeper opens a *session* for it. A node that is created with `ephemeral=True` is an
-# *ephemeral node*: ZooKeeper deletes it when its creator's session ends.
+# From here on, ZooKeeper is real. Python programs use the library kazoo, and `lab.connect` gives you an ordinary kazoo
+# client.
 #
 # Two nodes can't have the same path. So the first client that creates `/leader` can be the leader.
 #
@@ -42,55 +76,6 @@ with ZooKeeperLab(chart=False) as lab:
     c1.stop()  # closes c1's session
     c2.create("/leader", b"c2", ephemeral=True)
     print("The leader is now", c2.get("/leader")[0].decode())  # get returns (bytes, facts about the node)
-
-# %% [markdown] name="frees-predict-task" tags=["predict"]
-# ### The holder crashes
-#
-# A lock works in the same way. The client that creates the ephemeral node `/lock` is the *lock holder*. It does its
-# job, which is to write some lines into a shared file, and then deletes the node.
-#
-# The chart shows the tree at the left, and the file as a row of cells. A dashed box is an ephemeral node, with its
-# creator's name. An eye marks a node that a client is waiting for. The clients and ZooKeeper's three servers are at the
-# right. The servers have a leader of their own, which is marked with a ring.
-#
-# Run the cell and answer the question. Afterwards, the step buttons take you back through the run.
-
-# %% name="frees-predict" tags=["predict"] fold="Chart: The lock's owner crashes"
-lessons.show_crashed_owner(predict=Prediction(**questions.CRASHED_OWNER))
-
-# %% [markdown] name="frees-predict-answer" tags=["predict"]
-# <details><summary>How does ZooKeeper decide?</summary>
-#
-# kazoo sends heartbeats to ZooKeeper. If none arrives for a certain time, here four seconds, ZooKeeper ends the
-# session. This is *session expiry*. The timer around each client shows how much of this timeout is left.
-#
-# </details>
-
-# %% [markdown] name="frees-break-task" tags=["play"]
-# ### Break it
-#
-# This time c1 is only paused after its first line. The argument `session` is a timeout in seconds.
-#
-# Run the cell. Increase `seconds` and run it again, until the lines of the two clients are mixed in the file.
-
-# %% name="frees-break" tags=["play"]
-with ZooKeeperLab() as lab:
-    lab.start("c1", recipes.simple_lock, session=4)  # a ready-made lock on /lock
-    lab.start("c2", recipes.simple_lock, session=4)
-    lab.write("c1")  # lets c1 write one line
-    lab.pause("c1")
-    lab.wait(seconds=0.5)
-    lab.resume("c1")
-    lab.finish()  # lets both write the rest
-    lab.print_file()
-
-# %% [markdown] name="frees-break-answer" tags=["play"]
-# <details><summary>What happened?</summary>
-#
-# A pause of about five seconds is enough. ZooKeeper hears nothing from c1, ends its session and deletes `/lock`. Then
-# c2 takes the lock. c1 has noticed none of this, so it wakes up and goes on writing.
-#
-# </details>
 
 # %% [markdown] name="frees-election-task" tags=["explain"]
 # ### Does a library do better?
@@ -120,8 +105,8 @@ def lead(zk, job):
 # %% name="frees-election-run" tags=["explain"]
 for with_tokens in False, True:
     with ZooKeeperLab(chart=with_tokens) as lab:
-        lab.start("c1", lead, lines=2, session=2)
-        lab.write("c1")
+        lab.start("c1", lead, lines=2, session=2)  # a timeout of two seconds
+        lab.write("c1")  # lets c1 write one line
         lab.pause("c1")
         lab.start("c2", lead, lines=2)
         lab.write("c2")  # waits until c2 leads
@@ -410,14 +395,14 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 # %% [markdown] name="frees-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
-# The row for A3 changes the cell under "Break it". The others change the one under "An election by hand", where
-# `/leader` plays the role of `/lock`.
+# The row for A3 uses the lab under "The holder crashes". The others change the cell under "An election by hand",
+# where `/leader` plays the role of `/lock`.
 #
 # | without | what to change | what happens | first false line |
 # |---|---|---|---|
 # | A1 | Replace c2's first `create` with `c2.set("/leader", b"c2")`. | c2 gets no error, so both lead. | step 1 |
 # | A2 | Replace `c1.stop()` with `c2.delete("/leader")`. | c2 leads while c1's session lives. | step 2 |
-# | A3 | Write `seconds=6`. | c1's session expires during its job, and the lines of both clients mix. | step 4 |
+# | A3 | Follow the three steps. | The paused holder's session expires, and the lines of two jobs mix. | step 4 |
 # | A4 | Remove `ephemeral=True` from c1's `create`. | The node stays, so c2 gets `NodeExistsError` twice. | step 5 |
 #
 # #### What the claims do not say
@@ -496,8 +481,9 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 # - A holder that is cut off from ZooKeeper may learn of the expiry only when it connects again. Meanwhile it works
 #   beside its successor. **(1)**
 # - So the job must already stop on `SUSPENDED`. **(1)**
-# - Even then, a longer pause or a delayed write can pass the timeout. Only fencing at the storage excludes harm from
-#   these. **(1)**
+# - Even then, a longer pause or a delayed write can pass the timeout. And a server that is cut off with the holder may
+#   answer its heartbeats, so that `SUSPENDED` comes too late (part 6.3). Either case shows that the storage needs
+#   fencing. **(1)**
 # - The long timeout also has a price: after a crash, everybody waits for up to about 40 s. **(1)**
 #
 # </details>

@@ -6,29 +6,77 @@
 # will build a lock that survives such crashes.
 
 # %% name="ensemble-setup"
+from dslab import Lab, Prediction, repeat_for_real
+from dslab.lessons.zookeeper import questions
+from dslab.protocols.zookeeper import scenes
+
+# Only real ZooKeeper needs the rest.
 from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
 
-from dslab import Prediction, ZooKeeperLab
-from dslab.lessons.zookeeper import lessons, questions
+from dslab import ZooKeeperLab
 from dslab.lessons.zookeeper.playground import play_with
 from dslab.lessons.zookeeper.recipes import wait_for_turn
 
-# %% [markdown] name="ensemble-predict-task" tags=["play"]
-# ### One slow follower
+# %% [markdown] name="ensemble-follower-task" tags=["predict"]
+# ### A follower is cut off
 #
 # ZooKeeper's servers together are called an *ensemble*. Its leader orders all changes with the protocol *ZAB*, and each
-# client talks to one of the servers. Below, one follower gets the leader's messages two seconds late. c1 changes a
-# price from 10 to 12, and ZooKeeper confirms it. Then c2 reads at the slow follower. What does it get?
+# client talks to one of the servers.
 #
-# ![](ensemble.svg)
+# In our model, a session expires after 0.3 seconds of silence. Servers give each other up after 0.5 seconds, their
+# `syncLimit`. A holder stops working when it is `SUSPENDED`.
+#
+# 1. Press *Heal*, so that c1 can learn that its session is `LOST`.
 
-# %% name="ensemble-predict" tags=["play"] fold="Chart: Clients at two servers"
-lessons.show_two_servers()
+# %% name="ensemble-follower" tags=["predict"] done=["did('heal') then c1.job == 'idle' and c1.state == 'CONNECTED'"] fold=true
+Lab(**scenes.cut_off_follower(), predict=Prediction(**questions.CUT_OFF_FOLLOWER))
+
+# %% [markdown] name="ensemble-cut-task" tags=["play"]
+# ### Break it
+#
+# Now c1 talks to the leader z3.
+#
+# 1. Press *Partition*, click z3 and c1, and press *Cut 4 links*. Are there ever two padlocks?
+# 2. Press *Start over*. Click z3 and choose *Crash*, and then z2 too. Does c1's session expire?
+# 3. Write `at="z1", fencing=True`, and run the cell. Repeat step 1 with z1 in place of z3. What do the tokens change?
+
+# %% name="ensemble-cut" tags=["play"] done=["did('partition') then z3.role == 'looking' then c2.holding and c1.state == 'SUSPENDED'", "had('crash', 'z3') and had('crash', 'z2') then wait 700", "did('partition') then c1.holding and c2.holding and c2.token == 1 then c1.job == 'leaving'"]
+model = Lab(**scenes.holder(at="z3", fencing=False))
+model
+
+# %% [markdown] name="ensemble-cut-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# 1. No, c1 stops before c2 begins.
+# 2. No, ending a session is a write, which needs a quorum.
+# 3. Two padlocks still appear. But once c2 has written, the file refuses c1's lower token, and c1 gives up.
+#
+# </details>
+#
+# A follower that is cut off answers pings until `syncLimit` has passed. If the session's timeout is shorter, the leader
+# ends the session first. Two clients then believe that they hold the lock, so the file needs fencing tokens.
+#
+# A leader that is cut off drops its clients after `syncLimit`, too. But the others wait about as long before they elect
+# a new leader, which starts every session's timeout afresh. So the holder stops in time, unless it or its server is
+# paused.
+#
+# ### Repeat it for real
+#
+# The next cell repeats the faults of your last lab on three real servers, and compares the outcomes. Their timeouts are
+# ten times as long. Try faults of your own, too.
+
+# %% name="ensemble-real" tags=["play"]
+repeat_for_real(model)
 
 # %% [markdown] name="ensemble-sync-task" tags=["explain"]
-# The next cell adds `sync`.
+# ### One slow follower
 #
-# <details><summary>What does it change?</summary>
+# Below, one follower gets the leader's messages two seconds late. c1 changes a price from 10 to 12, and ZooKeeper
+# confirms it. Then c2 reads at the slow follower.
+#
+# ![](ensemble.svg)
+#
+# <details><summary>What does c2 read before and after it calls sync?</summary>
 #
 # Each server answers reads from its own replica, so c2 first reads 10. But c2's server catches up with the leader
 # before it answers `sync`. Then c2 reads 12.
@@ -50,48 +98,11 @@ with ZooKeeperLab(chart=False) as lab:
     c2.sync("/price")
     print("c2 reads", c2.get("/price")[0].decode())
 
-# %% [markdown] name="ensemble-break-task" tags=["predict"]
-# ### Break it
-#
-# c1 holds the lock, and its session has a timeout of four seconds. The cell kills the leader, and then the next leader
-# too. Five seconds later, it restarts one of them.
-#
-# kazoo's `state` is `SUSPENDED` while the connection is gone, and `LOST` when kazoo learns that the session has ended.
-# The method `c1.retry(function, *arguments)` repeats a call until it gets an answer. Without it, a call can raise
-# `ConnectionLoss` or `SessionExpiredError`.
-
-# %% name="ensemble-break" tags=["predict"]
-with ZooKeeperLab(predict=Prediction(**questions.TWO_CRASHES)) as lab:
-    c1 = lab.connect("c1", session=4)
-    c1.create("/lock", ephemeral=True)
-    first = lab.leader()
-    lab.ask()
-    lab.crash(first)
-    second = lab.leader()  # waits for the election
-    c1.retry(c1.exists, "/lock")
-    lab.crash(second)
-    lab.wait(seconds=5)
-    lab.restart(first)
-    c1.retry(c1.exists, "/lock")
-
-# %% [markdown] name="ensemble-break-answer" tags=["predict"]
-# <details><summary>Answer</summary>
-#
-# c1 keeps the lock if it reconnects in time. After the first crash, two servers are a quorum and elect a new leader.
-# After the second, there is no leader, and only a leader ends sessions. So c1 is `SUSPENDED` and never `LOST`, although
-# its timeout has passed. The next leader starts that timeout afresh.
-#
-# </details>
-#
-# Now suppose that the servers are fine, but c1's network fails. c1 is `SUSPENDED`, its session may end, and another
-# client may take the lock. So a client without a connection can't know whether it still has the lock. It must stop
-# until it knows more.
-#
-# After `LOST`, kazoo opens a new session by itself, without the old nodes. Being connected therefore does not prove
-# that you still have the lock.
-
 # %% [markdown] name="ensemble-lost-task" tags=["explain"]
 # ### A lost reply
+#
+# A call can raise `ConnectionLoss` or `SessionExpiredError`, and `retry` repeats it until it gets an answer. After
+# `LOST`, kazoo opens a new session by itself, so being connected does not prove that you still have the lock.
 #
 # c1 creates a sequential node. The reply gets lost, so `retry` sends the request again.
 

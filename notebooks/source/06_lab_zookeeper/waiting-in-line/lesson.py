@@ -11,19 +11,38 @@
 # %% name="line-setup"
 import threading
 
+from dslab import Lab, Prediction
+from dslab.lessons.zookeeper import questions
+from dslab.protocols.zookeeper import scenes
+
+# Only real ZooKeeper needs the rest.
 from kazoo.exceptions import BadVersionError
 
-from dslab import Prediction, ZooKeeperLab
-from dslab.lessons.zookeeper import herd, lessons, questions
+from dslab import ZooKeeperLab
+from dslab.lessons.zookeeper import herd
+
+# %% [markdown] name="line-predict-task" tags=["predict"]
+# ### A lock with a watch
+#
+# When a client reads a node, it can ask ZooKeeper to tell it of a change. This is called a *watch*.
+#
+# Now a client that can't create `/lock` sets a watch on it and sleeps. When the watch wakes it, the client tries again.
+#
+# In this model, an eye marks a watch.
+#
+# 1. Press *Start over*. Click c1 and choose *Crash*. The others sleep until its session expires.
+# 2. Press *Start over*. Click c3 and choose *Pause*. The others overtake it.
+
+# %% name="line-predict" tags=["predict"] done=["did('crash', 'c1' where state.holding) then c2.wakeups >= 1 and c3.wakeups >= 1 and c4.wakeups >= 1 and c5.wakeups >= 1", "did('pause', 'c3') then c3.job == 'waiting' and c4.written >= 1 and c5.written >= 1"] fold=true
+Lab(**scenes.herd(), predict=Prediction(**questions.HERD_WAKES))
 
 # %% [markdown] name="line-break-task" tags=["play"]
 # ### Tell me when it changes
 #
-# When a client reads a node, it can ask ZooKeeper to tell it of a change. This is called a *watch*. The client passes a
-# function as `watch=`, and kazoo calls this function when the message arrives.
+# With the real ZooKeeper, kazoo calls the function that you pass as `watch=`.
 #
-# Below, c2 watches `/price`, and c1 changes it. (You can ignore `sync` here.) Run the cell. Then add more
-# prices to the list, and run it again. How many changes does c2 miss?
+# Below, c2 watches `/price`, and c1 changes it. (Ignore `sync` here.) Add more prices to the list. How many changes
+# does c2 miss?
 
 # %% name="line-break" tags=["play"]
 with ZooKeeperLab(chart=False) as lab:
@@ -47,20 +66,8 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # </details>
 
-# %% [markdown] name="line-predict-task" tags=["predict"]
-# ### A lock with a watch
-#
-# Now a client that can't create `/lock` sets a watch on it and sleeps. When the watch wakes it, the client starts again
-# from the beginning. In the chart, an eye marks a watch.
-#
-# Run the cell and answer the question.
-
-# %% name="line-predict" tags=["predict"] fold="Chart: Five clients and one lock"
-lessons.show_five_clients(predict=Prediction(**questions.WAKE_UPS))
-
 # %% [markdown] name="line-count-task" tags=["experiment"]
-# The next cell counts the wake-ups for 100 clients. It does so first for this lock, and then for one whose clients
-# stand in a line. Estimate both numbers before you run it.
+# Estimate the wake-ups of 100 real clients, first if all watch `/lock`, and then if they stand in a line.
 
 # %% name="line-count" tags=["predict"]
 herd.count_wake_ups(clients=100)
