@@ -3,9 +3,9 @@
 from playwright.sync_api import Page
 
 from dslab import Lab, Node, System
-from dslab.protocols import kafka
 from dslab.protocols.zookeeper import scenes
 from dslab.sim.shown_as import attributes_of
+from tests.protocols.kafka_outcomes import outcome_of
 
 from .accessibility import axe_violations
 from .assertions import expect
@@ -47,7 +47,7 @@ def test_a_session_runs_out_while_a_cut_off_follower_keeps_its_node(page: Page, 
 
 def test_acknowledged_orders_are_marked_and_then_struck_out(page: Page):
     lab = cut_off_leader()
-    lost = list(kafka.outcome(lab.trace()).lost)
+    lost = list(outcome_of(lab.trace()).lost)
     assert lost
     show_at(page, lab, 1_990)
     expect(page.locator(".ds-partition .ds-crown")).to_have_count(2)
@@ -60,7 +60,7 @@ def test_acknowledged_orders_are_marked_and_then_struck_out(page: Page):
 
 def test_repeated_work_is_marked_and_a_long_log_can_be_paged(page: Page, axe):
     lab = crashed_consumer()
-    [repeated] = kafka.outcome(lab.trace()).repeated
+    [repeated] = outcome_of(lab.trace()).repeated
     show_at(page, lab, 4_000)
     expect(page.locator(".is-repeated")).to_have_text(f"{repeated} again")
     shipped = [patch[-1][-1][-1] for e in lab.trace().events for patch in e.patch if patch[0] == "done" and patch[-1]]

@@ -12,6 +12,7 @@ from dslab.protocols.kafka import cases
 from dslab.protocols.kafka.metadata import Group, Partition, Topic
 from dslab.view.sentences.brokers import Brokers
 from tests.faults.sweep import judge
+from tests.protocols.kafka_outcomes import outcome_of
 
 TWO_REPLICAS = {"replication_factor": 2, "min_in_sync": 1}
 SHOP = {"partitions": 2, "consumers": 2, "gap": 800}
@@ -22,7 +23,7 @@ def play(orders, *actions, after=3000, **settings):
     """Returns the outcome, and the names of the broken properties."""
     until = max(action["at"] for action in [*orders, *actions]) + after
     trace = simulate(kafka.cluster(**settings), seed=1, schedule=[*orders, *actions], until=until)
-    return kafka.outcome(trace), {verdict.name for verdict in check_trace(trace) if verdict.status == "violated"}
+    return outcome_of(trace), {verdict.name for verdict in check_trace(trace) if verdict.status == "violated"}
 
 
 def test_keys_go_where_the_lesson_sees_them_on_real_brokers():
@@ -108,6 +109,13 @@ class TestScenes:
     def test_only_idempotence_recognises_a_retry(self, idempotence, stored):
         lost_reply = at(0, "drop_next", source="b1", target="p1")
         assert play(cases.orders(1, every=1), lost_reply, idempotence=idempotence)[0].logs[0] == stored
+
+
+@pytest.mark.slow
+def test_followers_stay_in_sync_although_the_log_grows_between_any_two_fetches():
+    orders = [at(0, "request", command=str(number), client=f"p{number % 3 + 1}") for number in range(120)]
+    trace = simulate(kafka.cluster(acks=1, clients=3), seed=1, schedule=orders, until=1000)
+    assert "AlterPartition" not in {m.type for m in trace.messages}
 
 
 class WaitsForNobody(kafka.Broker):

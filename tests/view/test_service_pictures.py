@@ -1,11 +1,11 @@
 """The saved pictures of ZooKeeper and Kafka show what the run came to."""
 
 from dslab import Lab
-from dslab.protocols import kafka
 from dslab.protocols.zookeeper import scenes
 from dslab.view.scene import read, scene_at
 from dslab.view.still.services import service_rows
 from tests.browser.service_labs import cut_off_leader
+from tests.protocols.kafka_outcomes import outcome_of
 
 
 def last_rows(trace, asking=False):
@@ -14,7 +14,7 @@ def last_rows(trace, asking=False):
 
 def test_lost_orders_have_a_row_unless_a_question_is_open():
     trace = cut_off_leader().trace()
-    assert [text for text, _, _ in last_rows(trace)["lost"]] == list(kafka.outcome(trace).lost)
+    assert [text for text, _, _ in last_rows(trace)["lost"]] == list(outcome_of(trace).lost)
     assert "lost" not in last_rows(trace, asking=True)
 
 

@@ -1,6 +1,6 @@
 """A broker: it leads some partitions, and copies others from their leaders.
 
-Sources: Kafka's Partition and AbstractFetcherThread. G1 to G3 are the guarantees in the notes on Kafka's replication.
+Sources: Kafka's Partition, Replica and AbstractFetcherThread. G1 to G3 are the guarantees in the course's notes.
 """
 
 from __future__ import annotations
@@ -32,11 +32,19 @@ class Leadership:
     """What the leader of a partition remembers during one epoch."""
 
     start: int  # the end of its log at its election
-    caught_up_at: dict[str, float]  # when each follower last had the whole log
+    caught_up_at: dict[str, float]  # each follower has all that the log held at this time
+    last_fetch: dict[str, tuple[float, int]] = field(default_factory=dict)  # its time, and the log's end then
     ends: dict[str, int] = field(default_factory=dict)  # of the followers' logs
     fetches: dict[str, Fetch | ConsumerFetch] = field(default_factory=dict)  # held until there is something new
     replies: dict[str, Produced] = field(default_factory=dict)  # held until the high-water mark has passed
     proposal: AlterPartition | None = None  # which the controllers may or may not have granted
+
+    def note_fetch(self, follower: str, offset: int, log_end: int, now: float) -> None:
+        """Under load, a follower never has the whole log. It is enough to have all that was there at its last fetch."""
+        then, end_then = self.last_fetch.get(follower, (now, log_end))
+        if offset >= end_then:
+            self.caught_up_at[follower] = now if offset == log_end else then
+        self.ends[follower], self.last_fetch[follower] = offset, (now, log_end)
 
 
 def last_epoch(log: list[Record]) -> int:
@@ -192,9 +200,8 @@ class Broker(Controller):
         if last_epoch(shared) < m.last_epoch or len(shared) < m.offset:
             self.send(sender, Diverged(m, last_epoch(shared), len(shared)))
         elif m.offset >= lead.ends.get(sender, 0):
-            lead.ends[sender], lead.fetches[sender] = m.offset, m
-            if m.offset == len(log):
-                lead.caught_up_at[sender] = self.now
+            lead.note_fetch(sender, m.offset, len(log), self.now)
+            lead.fetches[sender] = m
             self.serve(m.partition)
 
     def replicated(self, partition: int) -> int:
@@ -208,7 +215,7 @@ class Broker(Controller):
         return min(ends.get(name, 0) for name in in_sync)
 
     def serve(self, partition: int) -> None:
-        """Advances the high-water mark, and answers all who need wait no longer."""
+        """Advances the high-water mark, and answers the held requests that can now be answered."""
         log, lead = self.logs[partition], self.leading[partition]
         mark = self.high_water[partition] = max(self.high_water[partition], self.replicated(partition))
         for producer, reply in list(lead.replies.items()):

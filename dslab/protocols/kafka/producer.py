@@ -27,7 +27,7 @@ class Producer(Client):
     shown_as = ("producer", "kafka")
     caption = "{#acked} acked"
     staging = Staging(role="producer")
-    chooses_server = True  # so a search names none in its requests
+    chooses_server = True  # so generated requests name no server
     acks: int | str = "all"
     partitions, partitioner = 1, "key"
 

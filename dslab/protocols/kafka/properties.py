@@ -6,7 +6,15 @@ from typing import Any
 
 from dslab.sim import Violation, World, title, violation
 
-from .outcomes import newest_view, showing
+
+def showing(world: World, attribute: str) -> list[Any]:
+    """Returns the brokers ("logs"), producers ("acked") or consumers ("done") that have started."""
+    return [node for node in world.nodes.values() if attribute in vars(node)]
+
+
+def newest_view(brokers: list[Any], partition: int) -> Any:
+    """Returns a broker that knows the partition's newest epoch: its leader, if that one knows."""
+    return max(brokers, key=lambda broker: (broker.epochs[partition], partition in broker.leads, broker.registered))
 
 
 def _has_changed(world: World, *attributes: str) -> bool:

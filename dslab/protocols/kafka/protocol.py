@@ -10,7 +10,8 @@ Left out: transactions, retention, compaction, batches, acks=0, new partitions, 
 that lose the end of a log, and a consumer's reset when its partition has become shorter.
 Different: the controllers run our Raft in place of KRaft. The active one also coordinates the group, whose offsets
 Kafka keeps in a topic. A restarted node need not wait for its old session to end. Sessions last a fifth as long as
-on the course's real brokers.
+on the course's real brokers. If no replica is eligible, the last leader leads again, as in Kafka. But Kafka reports
+that election as unclean, because a real disk may have lost orders.
 """
 
 from __future__ import annotations

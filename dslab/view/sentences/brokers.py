@@ -15,7 +15,7 @@ from .teller import SILENT, Facts, Teller, turning
 State = dict[str, Any]
 ELECTED_AS = {
     "in sync": "{} was in sync, so the controller chose it.",
-    "eligible": "No replica was in sync, but {} has all below the high-water mark.",
+    "eligible": "No replica was in sync, but {} has the log up to the high-water mark.",
     "unclean": "The election is unclean: {} was not in sync.",
 }
 

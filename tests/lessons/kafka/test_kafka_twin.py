@@ -9,6 +9,7 @@ from dslab.lessons.kafka.partition import Partition
 from dslab.protocols import kafka
 from dslab.services.kafka import Entry
 from tests.faults.twin_kafka import draw, twin_of
+from tests.protocols.kafka_outcomes import outcome_of
 
 real = pytest.mark.needs("kafka")
 LOST = "Which of them are lost?"
@@ -47,7 +48,7 @@ def test_it_says_why_it_does_not_start(settings, action, words, monkeypatch, cap
 @pytest.mark.parametrize("number", range(5))
 def test_the_table_says_of_the_model_what_the_model_says(number):
     made = twin_of(*draw(0, number))
-    assert made.model_outcome()[LOST] == (", ".join(kafka.outcome(made.model).lost) or "none")
+    assert made.model_outcome()[LOST] == (", ".join(outcome_of(made.model).lost) or "none")
 
 
 @pytest.mark.parametrize(

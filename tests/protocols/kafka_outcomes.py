@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from itertools import islice
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from dslab.sim import Trace, World
+from dslab.protocols.kafka.properties import newest_view, showing
+from dslab.sim import Trace
 
 
 class Outcome(NamedTuple):
@@ -29,19 +29,9 @@ class Outcome(NamedTuple):
     repeated: list[str]
 
 
-def showing(world: World, attribute: str) -> list[Any]:
-    """Returns the brokers ("logs"), producers ("acked") or consumers ("done") that have started."""
-    return [node for node in world.nodes.values() if attribute in vars(node)]
-
-
-def newest_view(brokers: list[Any], partition: int) -> Any:
-    """Returns a broker that knows the partition's newest epoch: its leader, if that one knows."""
-    return max(brokers, key=lambda broker: (broker.epochs[partition], partition in broker.leads, broker.registered))
-
-
-def outcome(trace: Trace, event: int | None = None) -> Outcome:
-    """Tells how a run stands after an event, by default the last."""
-    *_, world = islice(trace.states(), None if event is None else event + 1)
+def outcome_of(trace: Trace) -> Outcome:
+    """Tells how a run has ended."""
+    *_, world = trace.states()
     brokers = showing(world, "logs")
     leaders, logs, agree = {}, {}, True
     for partition in brokers[0].epochs:
