@@ -39,7 +39,8 @@ def load(setup: Setup, start: float, end: float) -> list[Action]:
     for number in range(max(1, ceil(start / LOAD_EVERY_MS)), ceil(end / LOAD_EVERY_MS)):
         turn, client = divmod(number - 1, len(clients))
         command = requests[(turn + client) % len(requests)].command(number)
-        to = None if turn else servers[-client % len(servers)]
+        chooses_server = getattr(setup.system.classes[clients[client]], "chooses_server", False)
+        to = None if turn or chooses_server else servers[-client % len(servers)]
         actions.append(at(number * LOAD_EVERY_MS, "request", command=command, to=to, client=clients[client]))
     return check_schedule(actions)
 

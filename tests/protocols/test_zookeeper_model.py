@@ -154,6 +154,7 @@ def test_the_search_finds_the_mixed_file_without_fencing():
         cluster(clients=3), 50, kinds=["request", "partition", "heal"], workload=["lock"], shorten=False
     )
     assert found.verdict.name == "jobs_are_not_mixed"
+    assert not any("to" in action for action in found.case.schedule)  # a client stays with its session's server
 
 
 class CommitsAlone(Server):

@@ -1,6 +1,6 @@
 """Fast leader election: each server passes on the best vote that it has heard, until a majority agrees.
 
-Unlike in Raft, a server changes its vote, and to be elected gives no rights yet. Safety comes from zab.py.
+Unlike in Raft, a server may change its vote, and the winner may not propose yet. Safety comes from zab.py.
 """
 
 from __future__ import annotations

@@ -83,7 +83,7 @@ class Ack:
 
 @message
 class Commit:
-    """{source} tells {target} that all up to {committed} is committed."""
+    """{source} tells {target} that all proposals up to {committed} are committed."""
 
     epoch: int
     committed: Zxid
