@@ -112,7 +112,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
         if item["do"] == "turn_traitor" and (wrong := needs(item["behaviour"], item)):
             raise ScheduleError(f"{where}: {wrong}")
         if item["do"] == "request" and system is not None:
-            if system.clients and not system.clients[0].startswith("c"):    # such as Kafka's producers
+            if system.clients and "c1" not in system.clients:    # the default is the first client, whatever its name
                 item = {"client": system.clients[0], **item}
             wanted = _client(item.get("client", "c1"), system)
             if wanted:

@@ -87,7 +87,6 @@ WORDS = {
     "shared_file": Word("it stores or refuses `lines` [client, text, token, stored], as in `zookeeper`", "lines"),
     "broker": Word("it keeps `logs` of entries [epoch, key, value] by partition, as in `kafka`",
                    "role epoch logs leaders epochs in_sync high_water min_in_sync committed lost", "partitions"),
-    "controller": Word("it chooses the `leaders` of partitions, as in `kafka`", "leaders epochs in_sync committed"),
     "producer": Word("it lists what brokers have `acked` as [partition, offset, key, value], as in `kafka`", "acked"),
     "consumer": Word("it reads the partitions that its `group` has `assigned` to it, as in `kafka`",
                      "group assigned positions done database"),

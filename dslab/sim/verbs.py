@@ -266,7 +266,7 @@ VERB_TABLE = {
         "released {message}",
         {"message": (REQUIRED, _message)}),
     "delay": Verb(
-        "Makes a message arrive later, by so many ms.",
+        "Makes a message arrive later, by a number of ms.",
         "delayed {message}",
         {"message": (REQUIRED, _message), "by": (REQUIRED, _number(0, 86_400_000, "ms"))},
         positional=1),

@@ -46,7 +46,7 @@ class Actions:
     def release(self, message: int, *, at: float | None = None) -> None:
         """Lets a held message fly on."""
     def delay(self, message: int, by: float, *, at: float | None = None) -> None:
-        """Makes a message arrive later, by so many ms."""
+        """Makes a message arrive later, by a number of ms."""
     def duplicate(self, message: int, *, at: float | None = None) -> None:
         """Makes a message arrive twice."""
     def deliver(self, message: int, *, at: float | None = None) -> None:

@@ -86,8 +86,8 @@ compare_rules()
 # ### Health checks in HAProxy
 #
 # Unlike our model, HAProxy opens connections. If a server's process has crashed, its operating system refuses them. If
-# it is paused, they are accepted, but no reply comes. After an error, or two seconds without a reply, our clients ask
-# once more.
+# the process is paused, connecting works, but no reply comes. After an error, or two seconds without a reply, our
+# clients ask once more.
 #
 # ![](health.svg)
 #

@@ -6,7 +6,7 @@ import { fieldCount, fieldItems, fieldNames, nodesShownAs, fieldPairs, fieldRows
 
 /**
  * @typedef {{epoch: number, key: string, value: string, state: string}} KafkaEntry
- * @typedef {Record<"brokers" | "controllers" | "producers" | "consumers", FrameNode[]>} KafkaNodes
+ * @typedef {Record<"brokers" | "producers" | "consumers", FrameNode[]>} KafkaNodes
  * @typedef {ReturnType<typeof kafkaPartition>} KafkaPartition
  * @typedef {KafkaPartition["replicas"][number]} KafkaReplica
  * @typedef {KafkaPartition["groups"][number]} KafkaGroup
@@ -32,12 +32,12 @@ export const isSameOrder = (a, b) => a.key === b?.key && a.value === b.value;
  * @param {Map<string, number[]>} [events] see `workEvents`
  */
 export function topicsAt(frame, spec, events = new Map()) {
-  const [brokers, controllers, producers, consumers] = ["broker", "controller", "producer", "consumer"].map((word) =>
+  const [brokers, producers, consumers] = ["broker", "producer", "consumer"].map((word) =>
     nodesShownAs(frame, spec, word),
   );
   const names = [...new Set(brokers.flatMap(({ fields }) => fieldNames(fields.logs)))];
   names.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  const partitions = names.map((name) => kafkaPartition(name, { brokers, controllers, producers, consumers }));
+  const partitions = names.map((name) => kafkaPartition(name, { brokers, producers, consumers }));
   const database = Object.fromEntries(consumers.flatMap(({ fields }) => fieldPairs(fields.database)));
   return { partitions, work: consumersWork(consumers, partitions, events), database: Object.entries(database) };
 }
@@ -48,14 +48,14 @@ export function topicsAt(frame, spec, events = new Map()) {
  * @param {KafkaNodes} nodes
  */
 function kafkaPartition(name, nodes) {
-  const { brokers, controllers, producers } = nodes;
+  const { brokers, producers } = nodes;
   /** @type {(node: FrameNode) => boolean} */
   const leads = ({ id, status, fields }) => status !== "crashed" && fields.leaders?.[name] === id;
   /** @type {(node: FrameNode) => number} */
   const epochAt = ({ fields }) => fieldCount(fields.epochs?.[name]) ?? -1;
   /** @type {(node: FrameNode) => number} */
   const standing = (node) => Number(leads(node)) + Number(node.status === "up");
-  const [witness] = [...controllers, ...brokers].sort((a, b) => epochAt(b) - epochAt(a) || standing(b) - standing(a));
+  const [witness] = [...brokers].sort((a, b) => epochAt(b) - epochAt(a) || standing(b) - standing(a));
   const { leaders, in_sync: inSync, min_in_sync: needs } = witness.fields;
   const replicas = brokers
     .filter(({ fields }) => fields.logs?.[name])
@@ -99,13 +99,13 @@ const placedOrder = ([offset, key, value]) => ({ ...kafkaEntry([0, key, value]),
  * @param {string} name
  * @param {KafkaNodes} nodes
  */
-function readingGroups(name, { brokers, controllers, consumers }) {
+function readingGroups(name, { brokers, consumers }) {
   const members = consumers.filter(
     ({ status, fields }) => status !== "crashed" && fieldNames(fields.assigned).includes(name),
   );
   /** @type {Map<string, number | null>} */
   const offsets = new Map(members.map(({ fields }) => [fields.group ?? "", null]));
-  for (const { fields } of [...controllers, ...brokers]) {
+  for (const { fields } of brokers) {
     const isOfOneGroup = fieldCount(fields.committed?.[name]) !== null;
     const groups = isOfOneGroup ? { [consumers[0]?.fields.group ?? ""]: fields.committed } : fields.committed;
     for (const [group, own] of fieldPairs(groups)) {
