@@ -83,6 +83,9 @@ GESTURES: dict[str, list[str | None]] = {
     "dead-play": ["click n1; Crash", SPLIT_BRAIN],
     "dead-own": ["click n1; Crash", SPLIT_BRAIN],
     "lease-play": ["click n3; Pause", "click n3; Resume"],
+    "order-predict": ["click b1; Crash", "click b1; Restart"],
+    "twice-predict": ["click c2; Restart", "click c1; Pause"],
+    "broker-predict": ["Heal", "click b2; Crash; click b3; Crash", "click b3; Restart"],
     "balance-play": [
         "click s2; Restart",
         "click s1; Pause",

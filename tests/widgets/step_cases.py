@@ -243,6 +243,19 @@ CASES: dict[str, list[Step | None]] = {
         Step("start crash n1", "1500 crash n1", misses=["start crash n2", "start pause n1, 2700 crash n1"]),
         SPLITS_BRAIN,
     ],
+    "order-predict": [
+        Step("2200 crash b1", misses=["2200 crash b2"]),
+        Step("2200 crash b1, stop restart b1", misses=["2200 crash b1"]),
+    ],
+    "twice-predict": [
+        Step("2500 restart c2", misses=["2500 pause c1"]),
+        Step("2500 restart c2, stop pause c1", misses=["2500 pause c1", "2500 restart c2, stop crash c1"]),
+    ],
+    "broker-predict": [
+        Step("1900 heal", misses=["1900 crash b1"]),
+        Step("1900 heal, 3000 crash b2, 3100 crash b3", misses=["1900 heal, 3000 crash b2"]),
+        Step("1900 heal, 3000 crash b2, 3100 crash b3, stop restart b3", misses=["1900 heal, 3000 crash b2"]),
+    ],
     "balance-play": [
         Step("1650 restart s2", misses=["1650 restart s2, 2200 crash s2"]),
         Step("1650 restart s2, stop pause s1", misses=["2600 pause s3", "2600 pause s1, 3200 resume s1"]),

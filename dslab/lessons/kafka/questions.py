@@ -64,3 +64,31 @@ OVERTAKEN = SIX_ORDERS | {
         ("none", "Yes, if order 1 is slower on its way to c1.", "Both share a partition, which c1 reads in order."),
     ],
 }
+
+KEYS_IN_MODEL = OVERTAKEN | {"reveal": 2_200}
+
+GROUP_IN_MODEL = {
+    "question": "c2 has shipped order 1, and crashes before it commits. What happens to order 1?",
+    "options": [
+        ("once", "Nothing, because it has been read already.",
+         "Reading a message does not move the group's committed offset.", "L7"),
+        ("twice", "c1 takes over, and ships it again.",
+         "c1 begins at the committed offset. Kafka does not know that c2 has shipped the order."),
+        ("waits", "It waits until c2 is back.", "Kafka gives the partitions of a silent member to the others."),
+    ],
+    "right": "twice",
+    "reveal": 2_500, "shuffle": True,
+}
+
+LEADER_IN_MODEL = {
+    "question": "b1 is cut off from b2 and b3, but p1 still reaches it. With acks=1, what happens to the next order?",
+    "options": [
+        ("refused", "b1 refuses it, for lack of a majority.", "With acks=1, the leader waits for no other broker."),
+        ("kept", "b1 acknowledges it, and b2 copies it after the cut.",
+         "b2 becomes the leader without this order. After the cut, b1 must copy from b2.", "L9"),
+        ("lost", "b1 acknowledges it, but it will be lost.",
+         "The controllers on b2 and b3 choose a new leader, which lacks the order."),
+    ],
+    "right": "lost",
+    "reveal": 1_900, "shuffle": True,
+}

@@ -7,6 +7,8 @@
 #
 # <!-- parts -->
 #
+# Each part opens with a model of Kafka, which needs no Java.
+#
 # The first cell that uses Kafka starts three real brokers on your computer. This takes about 15 seconds and 0.5 GB of
 # memory. The very first time, it also downloads 42 MB. If you will have no network in the lecture, run
 # `python3 -m dslab fetch kafka` beforehand.

@@ -27,7 +27,8 @@ CHOICES = {
 
 
 def steps_of_the_notebook():
-    found, names = {}, {"lessons": lessons, "send": lessons.send, "Prediction": dict}
+    found = {"lonely_leader": lessons.lonely_leader}  # released notebooks show it
+    names = {"lessons": lessons, "send": lessons.send, "Prediction": dict}
     for cell in SOURCE.cells:
         if cell.kind == "code" and not cell.tags:
             exec(cell.text, names)

@@ -8,16 +8,21 @@
 # In this part, you will see when Kafka keeps messages in order, and ensure this for the shop.
 
 # %% name="order-setup"
+from dslab import Lab, Prediction, at
+from dslab.lessons.kafka import questions
+from dslab.protocols.kafka import scenes
+
+# Only real Kafka needs the rest.
 from confluent_kafka import Consumer, Producer
 
-from dslab import KafkaLab, Prediction
-from dslab.lessons.kafka import lessons, questions
+from dslab import KafkaLab
+from dslab.lessons.kafka import lessons
 from dslab.lessons.kafka.experiment import show_on_brokers
 
 READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 
-# %% [markdown] name="order-first-task" tags=["explain"]
-# ### Write and read
+# %% [markdown] name="order-predict-task" tags=["predict"]
+# ### Three logs for one topic
 #
 # A server of Kafka is called a *broker*. The brokers keep messages in logs, and such a log with a name is a *topic*. A
 # *producer* appends messages to a topic, and a *consumer* reads them. Each message gets a position in the log, its
@@ -25,10 +30,41 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 #
 # ![](system.svg)
 #
+# Kafka can split a topic into several logs, each with its own offsets. Such a shard is called a *partition*. It has
+# nothing to do with a network partition. Its leader takes new messages, and followers copy them.
+#
+# A message can have a *partition key*, or key for short. The producer's *partitioner* takes a hash of the key, modulo
+# the number of partitions. Here p1 sends six orders for c1, with the customer as the key.
+#
+# ![](keys.svg)
+#
+# This lab is a model, whose producer sends one order at a time.
+#
+# 1. Click b1 and choose *Crash*. Do Ann's orders change their partition?
+# 2. Click b1 and choose *Restart*. Does it lead again?
+
+# %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true
+scene = scenes.keys()
+scene["schedule"] = [*scene["schedule"], at(1200, "resume", node="c1")]
+Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))
+
+# %% [markdown] name="order-predict-answer" tags=["predict"]
+# <details><summary>What happened?</summary>
+#
+# c1 read 3, 6, 2, 5, 1, 4, so each customer's orders stayed in order. Elsewhere, partitions may arrive in any order.
+#
+# Ann's orders stay in partition 0, which b2 now leads. b1 returns as a follower.
+#
+# </details>
+
+# %% [markdown] name="order-first-task" tags=["explain"]
+# ### Write and read
+#
 # Reading does not remove a message. Kafka keeps it for the topic's *retention* time, by default seven days. After that,
 # Kafka may delete it, even if nobody has read it.
 #
-# Below, p1 sends three orders, and c1 reads them. Messages hold bytes, which `.decode()` turns into text.
+# On real Kafka, p1 now sends three orders, and c1 reads them.
+# Messages hold bytes, which `.decode()` turns into text.
 # `lab.settings` gives a client its name and the brokers' addresses, and `|` adds further settings. With `READER`, c1
 # begins at the oldest message instead of waiting for new ones. Part 7.2 explains its other two settings.
 #
@@ -48,45 +84,6 @@ with KafkaLab() as lab:
         while (message := c1.poll(1.0)) is None:
             pass  # nothing has arrived within a second
         print("offset", message.offset(), "holds", message.value().decode())
-
-# %% [markdown] name="order-predict-task" tags=["predict"]
-# The tab *Partitions* shows the log as a row of entries. Three brokers keep a replica of it. The leader, which has a
-# crown, takes new messages, and its followers copy them. A dashed entry can't be read yet. A tick marks an
-# acknowledged message.
-#
-# A consumer's name stands under the offset that it will fetch next. The client fetches messages in advance, so the
-# name can be ahead of `poll`.
-#
-# ### Three logs for one topic
-#
-# One leader can handle only so many messages. So Kafka can split a topic into several logs, each with its own leader
-# and offsets. Such a shard is called a *partition*. It has nothing to do with a network partition.
-#
-# A message can have a *partition key*, or key for short. The producer's *partitioner* takes a hash of the key, modulo
-# the number of partitions. Here the producer p1 sends six orders in turn, for the consumer c1. The key is the customer:
-#
-# | key | orders | partition |
-# |---|---|---|
-# | ann | 1 and 4 | 0 |
-# | ida | 2 and 5 | 1 |
-# | lea | 3 and 6 | 2 |
-#
-# ![](keys.svg)
-#
-# Answer the question.
-
-# %% name="order-predict" tags=["predict"] fold="Lab: Six orders"
-lessons.show_six_orders(predict=Prediction(**questions.OVERTAKEN))
-
-# %% [markdown] name="order-predict-answer" tags=["predict"]
-# <details><summary>In which order did c1 read?</summary>
-#
-# It read 3, 6, 2, 5, 1, 4, so the orders of each customer stayed in order.
-#
-# The lab lets the last partition arrive first, so that every run is the same. Elsewhere, partitions may arrive in any
-# order.
-#
-# </details>
 
 # %% [markdown] name="order-break-task" tags=["play"]
 # ### Break it

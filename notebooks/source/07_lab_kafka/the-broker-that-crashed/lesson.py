@@ -8,10 +8,13 @@
 # In this part, you will see why. Then you will write an application that survives the crash of a broker.
 
 # %% name="broker-setup"
+from dslab import Lab, Prediction, at, repeat_for_real
+from dslab.lessons.kafka import questions
+from dslab.protocols.kafka import scenes
+
+# Only real Kafka needs the rest.
 from confluent_kafka import Consumer, KafkaException, Producer
 
-from dslab import Prediction
-from dslab.lessons.kafka import lessons, questions
 from dslab.lessons.kafka.experiment import show_on_brokers
 from dslab.lessons.kafka.lessons import send
 
@@ -24,16 +27,23 @@ from dslab.lessons.kafka.lessons import send
 #
 # ![](system.svg)
 #
-# In *Partitions*, a tick marks an acknowledged message. Run the cell and answer the question.
+# Kafka's controllers choose each new leader by consensus. Here each broker is also a controller. This lab is a model
+# with short timeouts, and without batches or transactions.
+#
+# 1. Press *Heal*. Watch b1 delete acknowledged orders.
+# 2. Click b2 and choose *Crash*. Crash b3 too. Without a majority, nobody makes b1 the leader.
+# 3. Click b3 and choose *Restart*. Now the controllers can choose.
 
-# %% name="broker-predict" tags=["predict"] fold="Lab: A leader and its followers"
-show_on_brokers(lessons.lonely_leader, predict=Prediction(**questions.LONELY_LEADER))
+# %% name="broker-predict" tags=["predict"] done=["did('heal') then b1.leads == [] then wait 500", "had('heal') and had('crash', 'b2') and had('crash', 'b3') and b1.leads == [] then wait 1000", "had('crash', 'b2') and did('restart', 'b3') and b1.leads == [] then b1.leads == [0]"]
+scene = scenes.leader(acks=1)
+scene["schedule"] = [*scene["schedule"], at(800, "partition", groups=[["b1"]])]
+model = Lab(**scene, predict=Prediction(**questions.LEADER_IN_MODEL))
+model
 
 # %% [markdown] name="broker-break-task" tags=["play"]
 # ### Break it
 #
-# A replica that keeps up is an *in-sync replica* (ISR), and the leader counts as one. Kafka's controllers agree by
-# consensus on who is in sync, and choose each new leader. Here each broker is also a controller. A follower that falls
+# A replica that keeps up is an *in-sync replica* (ISR), and the leader counts as one. A follower that falls
 # behind drops out, here after three seconds (by default 30), but only if the controllers have a majority. With two
 # brokers paused, nobody drops out.
 #
@@ -534,6 +544,15 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 #     producer.flush()
 #     producer.close()
 # ```
+
+# %% [markdown] name="broker-real-task" tags=["play"]
+# ### Your faults on real brokers
+#
+# This cell repeats your faults from the first lab on real Kafka, and compares the outcomes. It needs Java and about a
+# minute. Then write `acks="all"` in that lab, and try both again.
+
+# %% name="broker-real" tags=["play"]
+repeat_for_real(model)
 
 # %% [markdown] name="broker-summary" tags=["reflect"]
 # ### In short

@@ -10,10 +10,14 @@
 # moment.
 
 # %% name="twice-setup"
+from dslab import Lab, Prediction, at
+from dslab.lessons.kafka import questions
+from dslab.protocols.kafka import scenes
+
+# Only real Kafka needs the rest.
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
-from dslab import KafkaLab, Prediction
-from dslab.lessons.kafka import lessons, questions
+from dslab import KafkaLab
 from dslab.lessons.kafka.experiment import show_on_brokers
 from dslab.lessons.kafka.lessons import send, ship_all
 
@@ -29,17 +33,34 @@ def next_message(consumer):
         raise KafkaException(message.error())
     return message
 
-# %% [markdown] name="twice-group-task" tags=["explain"]
-# ### Consumers share the work
+# %% [markdown] name="twice-predict-task" tags=["predict"]
+# ### Where does the next consumer begin?
 #
 # A topic consists of logs, its partitions. Consumers with the same `"group.id"` form a *consumer group*, and Kafka
 # assigns each partition to one member.
 #
 # ![](group.svg)
 #
+# For each partition, Kafka stores the group's *committed offset*, shown as a triangle. It is the offset of the next
+# message to read. This model has no batches: a consumer ships one order, and then commits.
+#
+# 1. Click c2 and choose *Restart*. It gets a partition again.
+# 2. Click c1 and choose *Pause*. Watch c2 take over, as after a crash.
+
+# %% name="twice-predict" tags=["predict"] done=["did('restart', 'c2') and c2.assigned == [] then c2.assigned == [1]", "did('pause', 'c1') then c2.assigned == [0, 1]"] fold=true
+scene = scenes.group()
+scene["schedule"] = [*scene["schedule"], at(450, "crash", node="c2")]
+Lab(**scene, predict=Prediction(**questions.GROUP_IN_MODEL))
+
+# %% [markdown] name="twice-group-task" tags=["explain"]
+# ### Consumers share the work
+#
 # When a member joins, leaves or crashes, the partitions are assigned anew. During this *rebalance*, `poll` calls your
 # functions `on_revoke` and `on_assign`. With the settings in `SHOP`, a member counts as crashed after three seconds
 # without a heartbeat (by default 45).
+#
+# By default, the real client commits whatever `poll` has returned, finished or not, every five seconds. `SHOP` turns
+# this off. Without a committed offset, `SHOP` begins at the oldest message.
 
 # %% name="twice-group" tags=["explain"]
 def join(lab, name):
@@ -71,23 +92,6 @@ with KafkaLab() as lab:
     print("c2 crashes.")
     lab.crash("c2")
     poll_until(c1, partitions=2)
-
-# %% [markdown] name="twice-predict-task" tags=["predict"]
-# ### Where does the next consumer begin?
-#
-# c1 has taken over c2's partition. It begins at the group's *committed offset*, which Kafka stores for each partition.
-# This is the offset of the next message to read. If there is none, `SHOP` makes it begin at the oldest message.
-#
-# By default, this client commits whatever `poll` has returned, finished or not, every five seconds. `SHOP` turns this
-# off, so we call `commit` ourselves.
-#
-# In *Partitions*, a triangle marks the committed offset. A consumer's name shows how far it has fetched, which
-# may be ahead of `poll`. The row "Shipped" shows the finished work.
-#
-# Below, c1 ships each order and then commits. It has done both for order 1. Run the cell and answer the question.
-
-# %% name="twice-predict" tags=["predict"] fold="Lab: A consumer crashes"
-lessons.show_crashed_reader(predict=Prediction(**questions.CRASHED_READER))
 
 # %% [markdown] name="twice-break-task" tags=["play"]
 # ### Break it
