@@ -109,7 +109,9 @@ class KafkaTwin(Twin):
         return read_moves(self.model)
 
     def _make(self, move: Move) -> None:
-        if move.kind != "order":
+        if move is next(other for other in self._moves if other.kind != "order"):
+            self._begin_faults(move)
+        elif move.kind != "order":
             self._let_timers_run_out(move)
         if move.kind == "order":
             self._producers[move.node].send(move.detail["partition"], move.detail["key"], move.detail["value"])
@@ -128,6 +130,13 @@ class KafkaTwin(Twin):
             self._stalled_since = None
         elif not self._stalled_since:
             self._stalled_since = move.time_us, time.monotonic()
+
+    def _begin_faults(self, move: Move) -> None:
+        """On a busy machine, a broker may have dropped out or lost the lead without any fault."""
+        assert self._stage.brokers
+        self._stage.brokers.wait_until_in_sync()
+        self._stage.look(ask=True)
+        self._recast(move.before, self._observe(), old=None)
 
     def _observe(self) -> Snapshot:
         """Take the producers' acknowledgements, the brokers' disks, and what each broker says."""
@@ -159,7 +168,7 @@ class KafkaTwin(Twin):
         """Wait until each change that preceded a move in the model has been seen. At the deadline, say which not."""
         missing, left_over = set(move.gained), set(move.dropped)
         for real in self._watch(_TIMERS_SECONDS if self._has_departed else DEADLINE):
-            if self._recast(move.before, real):
+            if self._recast(move.before, real, old=self._last.before.newest(0).leader):
                 continue
             facts = real.facts()
             missing, left_over = missing - facts, left_over & facts
@@ -171,9 +180,9 @@ class KafkaTwin(Twin):
             return f"Before {words}, {listed(sorted(missing)[-2:])} in the model, but not on the real brokers."
         return f"Before {words}, {listed(sorted(left_over)[-2:])} on the real brokers, but no longer in the model."
 
-    def _recast(self, model: Snapshot, real: Snapshot) -> bool:
+    def _recast(self, model: Snapshot, real: Snapshot, old: str | None) -> bool:
         """Swap two roles if an election had another winner, and no fault tells the two apart. Return whether it did."""
-        old, wanted, winner = (snapshot.newest(0).leader for snapshot in (self._last.before, model, real))
+        wanted, winner = model.newest(0).leader, real.newest(0).leader
         if len(model.logs) > 1 or not wanted or not winner or len({old, wanted, winner}) < 3:
             return False
         if {self._cast[wanted], self._cast[winner]} & set(self._stage.absent):

@@ -29,6 +29,9 @@ _SETTINGS = {
     "auto.create.topics.enable": "false",
     "broker.heartbeat.interval.ms": 500,
     "broker.session.timeout.ms": SILENCE_MS,
+    # A controller without a majority resigns after about 1.5 times this. That should be before a session ends, or else
+    # it may fence the silent brokers, which takes effect when they are back.
+    "controller.quorum.fetch.timeout.ms": SILENCE_MS // 2,
     "initial.broker.registration.timeout.ms": 1000 * START_SECONDS,  # else a broker gives up after a minute
     "replica.lag.time.max.ms": SILENCE_MS,
     "group.initial.rebalance.delay.ms": 0,
