@@ -125,7 +125,7 @@ class Server(Node):
 class Balancer(Node):
     """Counts its own unfinished requests at each server, and offers the servers to its policy in a random order."""
 
-    shows = ("unfinished",)
+    shows: tuple[str, ...] = ("unfinished",)
     servers: tuple[str, ...] = ()
     policy = staticmethod(first)
 
