@@ -1,6 +1,6 @@
 // Lists what the menu of a node offers at a moment.
 
-import { addCut, isCutOff, reconnection } from "../shared/cuts.js";
+import { addCut, isCutOff, reconnection, sidedNodes } from "../shared/cuts.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Intent } from "../shared/cuts.js" */
 /** @import { MenuEntry } from "./servermenu.js" */
@@ -71,7 +71,7 @@ function networkVerb(spec, frame, id) {
     const does = `Lets ${id} talk to the largest side again. Other cuts stay.`;
     return { id: "reconnect", name: "Reconnect", icon: "heal", does, intents: reconnection(frame, spec, id) };
   }
-  const groups = addCut(frame, [spec.servers.filter((other) => other !== id), [id]]);
+  const groups = addCut(frame, [sidedNodes(spec).filter((other) => other !== id), [id]]);
   const does = `Cuts the links between ${id} and the other servers. Other cuts stay.`;
   return { id: "partition", name: "Cut off", icon: "partition", does, intents: [["partition", { groups }]] };
 }
@@ -90,7 +90,7 @@ function clientVerbs(spec, frame, id) {
     verbs.push(...serverVerbs(spec, frame, id).filter(({ intents }) => intents[0]?.[1].node === id));
   }
   if (!isCutOff(frame, spec, id)) {
-    const groups = addCut(frame, [spec.servers, [id]], [id]);
+    const groups = addCut(frame, [sidedNodes(spec), [id]], [id]);
     const does = `Cuts the links between ${id} and the servers. Other cuts stay.`;
     verbs.push({ id: "partition", name: "Cut off", icon: "partition", does, intents: [["partition", { groups }]] });
   }

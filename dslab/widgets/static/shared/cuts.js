@@ -7,6 +7,15 @@ import { cutBetween } from "./trace.js";
 /** @typedef {[verb: string, args: Record<string, any>]} Intent */
 
 /**
+ * Those of `ids` that a gesture puts on a side even if they are not chosen. A lock's shared file stays in reach of all.
+ * @param {Record<string, any>} spec
+ * @param {string[]} [ids]
+ */
+export function sidedNodes(spec, ids = spec.servers) {
+  return ids.filter((id) => !spec.shown_as?.[id]?.includes("shared_file"));
+}
+
+/**
  * The partition that keeps the frame's own, and also separates `sides`.
  * Nodes that no side names, such as clients, stay with the first part of their group.
  * @param {Wiring} frame

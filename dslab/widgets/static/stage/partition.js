@@ -1,6 +1,6 @@
 // The partition tool: press and drag a line, or give nodes to groups one by one. What is cut already stays cut.
 
-import { addCut } from "../shared/cuts.js";
+import { addCut, sidedNodes } from "../shared/cuts.js";
 import { s } from "../shared/format.js";
 import { fix, groupsByLine } from "./geometry.js";
 import { pointerPlace } from "./svg.js";
@@ -17,7 +17,7 @@ export function createPartitionTool(ctx, handlers, changed) {
   const clients = spec.clients ?? [];
   const el = s(doc, "g", { class: "ds-draft", "aria-hidden": "true" });
   const withPresentCuts = (sides) => addCut(store.trace.frameAt(store.cursor.event), sides, clients);
-  const members = () => [...spec.servers, ...clients.filter((id) => draft.has(id))];
+  const members = () => [...spec.servers, ...clients].filter((id) => draft.has(id) || sidedNodes(spec).includes(id));
   /** @type {Map<string, number> | null} each node's group; without one, a server is in 1, and a client stays as it is */
   let draft = null;
   let named = false;             // its groups are named by key: Enter then cuts, it does not choose
@@ -56,7 +56,7 @@ export function createPartitionTool(ctx, handlers, changed) {
 
   /** A node's view in the draft: with a tick if it is chosen, or with the die of the digit that was typed. */
   function withDraft(view) {
-    if (!draft || (view.kind !== "server" && !draft.has(view.id))) return view;
+    if (!draft || !members().includes(view.id)) return view;
     const digit = draft.get(view.id) ?? 1;
     const dice = named || Math.max(...draft.values()) > 2;
     const picked = !dice && digit === 2;
@@ -67,7 +67,7 @@ export function createPartitionTool(ctx, handlers, changed) {
   function sidesOfLine(line, layout, divide) {
     const nodes = new Map([...layout.places, ...layout.nodes]);
     const among = (ids) => divide(line, { ...layout, nodes, order: ids.filter((id) => nodes.has(id)) });
-    return among(members()) ?? among([...spec.servers, ...clients]);
+    return among(members()) ?? among(sidedNodes(spec, [...spec.servers, ...clients]));
   }
 
   /**
