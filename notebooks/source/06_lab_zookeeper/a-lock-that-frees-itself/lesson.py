@@ -34,8 +34,8 @@ from dslab import ZooKeeperLab
 # The client that creates the ephemeral node `/lock` is the *lock holder*. It does its job, which is to write lines into
 # a shared file, and then deletes the node.
 #
-# This lab is a model of three ZooKeeper servers, without TCP and with shorter timeouts. Its jobs are endless. A padlock
-# marks a client that believes that it holds the lock.
+# This lab is a model of three ZooKeeper servers, without TCP and with shorter timeouts. Here a job never ends. A
+# padlock marks a client that believes that it holds the lock.
 #
 # 1. Click c1 and choose *Restart*. Press *Request* and *Send*, so that c1 asks for the lock again.
 # 2. Click c2 and choose *Pause*. Follow the bar of its session in *Tree*. Who gets the lock?

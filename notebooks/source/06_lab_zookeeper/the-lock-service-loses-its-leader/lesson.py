@@ -23,7 +23,7 @@ from dslab.lessons.zookeeper.recipes import wait_for_turn
 # ZooKeeper's servers together are called an *ensemble*. Its leader orders all changes with the protocol *ZAB*, and each
 # client talks to one of the servers.
 #
-# In our model, a session expires after 0.3 seconds of silence. Servers give each other up after 0.5 seconds, their
+# In our model, a session expires after 0.3 seconds of silence. Servers give up on each other after 0.5 seconds, their
 # `syncLimit`. A holder stops working when it is `SUSPENDED`.
 #
 # 1. Press *Heal*, so that c1 can learn that its session is `LOST`.
@@ -54,11 +54,11 @@ model
 # </details>
 #
 # A follower that is cut off answers pings until `syncLimit` has passed. If the session's timeout is shorter, the leader
-# ends the session first. Two clients then believe that they hold the lock, so the file needs fencing tokens.
+# can end the session first. Two clients then believe that they hold the lock, so the file needs fencing tokens.
 #
 # A leader that is cut off drops its clients after `syncLimit`, too. But the others wait about as long before they elect
-# a new leader, which starts every session's timeout afresh. So the holder stops in time, unless it or its server is
-# paused.
+# a new leader, which starts every session's timeout afresh. So here the holder stops in time. A pause or an earlier
+# election can still give two holders.
 #
 # ### Repeat it for real
 #
@@ -101,8 +101,9 @@ with ZooKeeperLab(chart=False) as lab:
 # %% [markdown] name="ensemble-lost-task" tags=["explain"]
 # ### A lost reply
 #
-# A call can raise `ConnectionLoss` or `SessionExpiredError`, and `retry` repeats it until it gets an answer. After
-# `LOST`, kazoo opens a new session by itself, so being connected does not prove that you still have the lock.
+# A call can raise `ConnectionLoss` or `SessionExpiredError`, and `c1.retry(function, *arguments)` repeats it until it
+# gets an answer. After `LOST`, kazoo opens a new session by itself, so being connected does not prove that you still
+# have the lock.
 #
 # c1 creates a sequential node. The reply gets lost, so `retry` sends the request again.
 
