@@ -78,11 +78,12 @@ def confirm(setting: Setting) -> list[int]:
                 logs[broker].append(Entry(0, producer, "order", ""))
             partition.compare(logs)
             for offset, entry in enumerate(partition.entries):
-                if entry.key == setting.hasty or offset < partition.readable:
-                    partition.confirmed[offset] = (entry.key, entry.value)
-    found = {"confirmed": sum(key == setting.careful for key, _ in partition.confirmed.values()),
+                is_due = entry.key == setting.hasty or offset < partition.readable
+                if is_due and (offset, entry) not in partition.acknowledged:
+                    partition.acknowledge("b1", offset, [(entry.key, entry.value)])
+    found = {"confirmed": sum(entry.key == setting.careful for _, entry in partition.acknowledged),
              "copied": sum(sum(len(log) > at for log in logs.values()) == 2 for at in range(len(logs["b1"])))}
-    partition.leader = setting.second
+    partition.leader, partition.epoch = setting.second, 1
     partition.compare(logs)
     found["lost"] = sum(key == setting.hasty for _, key, _ in partition.lost)
     return [found[what] for what in setting.asked]

@@ -34,8 +34,8 @@ class Member:
         clients: {connection: its session}.
     """
 
-    def __init__(self, name: str) -> None:
-        self.name, self.cut_off = name, False
+    def __init__(self) -> None:
+        self.cut_off = False
         self.role, self.paused, self.delay = "down", False, 0.0
         self.tree = Tree()
         self.clients: dict[Writer, int] = {}

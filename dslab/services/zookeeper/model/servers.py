@@ -29,7 +29,7 @@ class StandIn:
 
     def __init__(self, background: Background, names: list[str]) -> None:
         self._background, self._now = background, background.loop.time
-        self._members = {name: Member(name) for name in names}
+        self._members = {name: Member() for name in names}
         self.wires = Wires(background, names)
         self._committed = Tree()
         self._sessions: dict[int, Hello] = {}
@@ -103,7 +103,8 @@ class StandIn:
             self._election_ends, serving = self._now() + _ELECTION, []
         looking = [one for one in members if one.role == "looking" and one.in_touch]
         if not serving:
-            sides = [[member for member in looking if member.name in group] for group in self.wires.groups]
+            groups = [list(map(self._members.get, group)) for group in self.wires.groups]
+            sides = [[member for member in looking if member in group] for group in groups]
             looking = max(sides, key=len, default=looking)
             if not self._is_majority(looking) or self._now() < self._election_ends:
                 return
