@@ -29,6 +29,7 @@ class RetryingProducer:
         self._settings = _SETTINGS | {"acks": options["acks"], "enable.idempotence": options["idempotence"]}
         self._acknowledged: list[tuple[int, str]] = []
         self._waiting: list[tuple[int, str, str]] = []
+        self._is_sending = False
         self.restart()
 
     def crash(self) -> None:

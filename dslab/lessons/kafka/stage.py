@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 
 from dslab.lessons.clusters.lab import LabError
 from dslab.services.kafka import Brokers, Mock, ServiceError
-from dslab.services.kafka.brokers import Metadata
+from dslab.services.kafka.brokers import View
 from dslab.sim import Trace
 
 from .partition import Belief, Partition, as_rows
@@ -53,7 +53,7 @@ class Stage:
         self.prefix = f"lab{secrets.token_hex(4)}."
         self.topics: dict[str, list[Partition]] = {}
         self.faults: dict[str, str] = {}
-        self.views: dict[str, Metadata] = {}
+        self.views: dict[str, View] = {}
         self.controllers: dict[str, str | None] = {}
         self.asks_all = False
         self.placement = self.members[:]
@@ -186,6 +186,8 @@ class Stage:
         self.look()
         if kind == "restart":
             self.views.pop(broker, None)
+            self.controllers.pop(broker, None)
+            self.read_logs()  # so that its next view is news, even if it says the same as before
             self.record.add("boot", broker)
             self.show(at_once=True)
         with self._asking:  # what follows from a fault must not come before it in the record
@@ -271,7 +273,7 @@ class Stage:
         with self._asking:
             witnesses, partitions = [one for one in self._witnesses if one not in self.faults], self.partitions
             for broker in witnesses if self.asks_all else witnesses[:1]:
-                if not (said := brokers.known_to(broker)):
+                if not (said := brokers.view_of(broker)):
                     continue
                 self.views[broker], self.controllers[broker] = said, brokers.controller(broker)
                 if broker == witnesses[0]:

@@ -35,7 +35,14 @@ class Partition(NamedTuple):
 
 
 class Metadata(NamedTuple):
-    """The brokers that take clients, the partitions of each topic, and their leader epochs."""
+    """The brokers that take clients, and the partitions of each topic."""
+
+    brokers: list[str]
+    topics: dict[str, list[Partition]]
+
+
+class View(NamedTuple):
+    """`Metadata` with the leader epoch of each partition."""
 
     brokers: list[str]
     topics: dict[str, list[Partition]]
@@ -109,9 +116,14 @@ class Brokers(Cluster):
 
     def known_to(self, member: str) -> Metadata | None:
         """What one broker says now, be it outdated; None if it does not answer within a second."""
+        view = self.view_of(member)
+        return Metadata(view.brokers, view.topics) if view else None
+
+    def view_of(self, member: str) -> View | None:
+        """As `known_to`, with the leader epochs."""
         if (said := self._ask(member)) is None:
             return None
-        view = Metadata(sorted(f"b{broker.node_id}" for broker in said.brokers), {}, {})
+        view = View(sorted(f"b{broker.node_id}" for broker in said.brokers), {}, {})
         for topic in said.topics:
             partitions = sorted(topic.partitions, key=lambda partition: partition.partition_index)
             view.topics[topic.name] = [_partition(partition) for partition in partitions]
