@@ -42,7 +42,7 @@ def storyboard(
     reading: Reading, title: str | None = None, also: Sequence[int] = (), note: str = "", asking: bool = False,
     beside: str | None = None, broken: Sequence[str] = (),
     facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
-    picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (),
+    picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (), is_observed: bool = False,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -58,6 +58,7 @@ def storyboard(
         system: the one that ran, whose classes declare what stands under a server.
         picture: "Lanes" draws lanes that end at the first violation, unless the run is too long for them.
         violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
+        is_observed: the run has neither a seed nor a schedule.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -78,7 +79,7 @@ def storyboard(
     captions = [_caption(facts, says, event, scene) for event, scene in zip(frames, scenes, strict=True)]
     if asking:
         captions = [(fact, "") for fact, _ in captions]
-    paragraph = _paragraph(reading, frames, captions, "" if asking else _ending(last, facts), note)
+    paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
     declared, title = wording(reading.trace, system), title or f"{reading.trace.system}, seed {reading.trace.seed}"
     heading = text(PAD + 4, 30, title, 15, INK, 650)
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
@@ -168,12 +169,15 @@ def _leads(leader: NodeScene) -> str:
     return f"{leader.id} leads term {{term:{leader.term}}}" if leader.term else f"{leader.id} leads"
 
 
-def _paragraph(reading: Reading, frames: list[int], captions: list[Said], *more: str) -> str:
+def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions: list[Said], *more: str) -> str:
     trace = reading.trace
     clients = f" and {_count(len(trace.clients), 'client')}" if trace.clients else ""
     kind = "computer" if "chat" in trace.shown_as[trace.servers[0]] else "server"
-    what = f"{trace.system}, {_count(len(reading.servers), kind)}{clients}, seed {trace.seed}"
-    sentences = [f"{what}, {trace.until_us / 1e6:g} s, {_count(len(trace.schedule), 'action')}."]
+    what = f"{trace.system}, {_count(len(reading.servers), kind)}{clients}"
+    run = f"{trace.until_us / 1e6:g} s"
+    if not is_observed:
+        run = f"seed {trace.seed}, {run}, {_count(len(trace.schedule), 'action')}"
+    sentences = [f"{what}, {run}."]
     sentences += [f"{reading.events[event].time_us / 1e6:.3f} s: {plain_text(headline)}."
                   for event, (headline, _) in zip(frames, captions, strict=True)]
     return " ".join([*sentences, *filter(None, more)])

@@ -216,6 +216,7 @@ class LiveLab(Lab):
             facts=run.survey | {"stations": []},  # else it would count commits, which nobody has observed
             says=run.says,
             system=runs.system,
+            is_observed=True,
         )
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Bundle:

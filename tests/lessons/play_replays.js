@@ -10,6 +10,7 @@ function play([first, ...later]) {
   const { model, playback, watch, idle, shown } = openPlayer(first, { frameMs: FRAME_MS });
   const times = { heading: {}, sight: {} };
   function count({ heading, list }, ms = FRAME_MS) {
+    if (!heading) return;
     times.heading[heading.event] = (times.heading[heading.event] ?? 0) + ms;
     for (const { event } of [...list, heading]) times.sight[event] = (times.sight[event] ?? 0) + ms;
   }

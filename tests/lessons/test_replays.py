@@ -24,10 +24,11 @@ def play(runs):
     return json.loads(subprocess.check_output(command, input=json.dumps(runs), text=True, timeout=120))
 
 
-def growing_states(name):
+def growing_states(name, verbs=()):
     """What a page gets from the moment at which all clients are known."""
     whole = recording(name)
     lab, states = LiveChart(KAFKA if "b1" in whole.servers else ZOOKEEPER), []
+    lab.verbs = verbs
     for events in [*range(8, len(whole), 6), None]:
         lab.push(recording(name, events), live=events is not None)
         states.append(model_state(lab))
@@ -36,10 +37,10 @@ def growing_states(name):
 
 @pytest.mark.slow
 @pytest.mark.needs("node")
-@pytest.mark.parametrize("grows", [False, True])
-def test_no_turning_point_passes_unread(grows):
+@pytest.mark.parametrize(("grows", "verbs"), [(False, ()), (True, ()), (True, ("crash",))])
+def test_no_turning_point_passes_unread(grows, verbs):
     """A reader needs a second for three words, and at least a second and a half."""
-    runs = [growing_states(name) if grows else [model_state(show_recording(recording(name)))] for name in FILES]
+    runs = [growing_states(name, verbs) if grows else [model_state(show_recording(recording(name)))] for name in FILES]
     for name, states, times in zip(FILES, runs, play(runs), strict=True):
         for turn in states[-1]["branches"][0]["story"]["turns"]:
             place = "heading" if turn["major"] or turn["reason"] else "sight"
@@ -152,3 +153,31 @@ def test_a_crash_during_a_cut_leaves_two_running_servers_without_a_majority():
     lab = show_recording(trace_of("ZooKeeper", ["z1", "z2", "z3"], observations, 0, 9))
     assert [reason for _, reason in said(lab)[-2:]] == ["z2 and z3 are a majority.", ""]
     assert "still acts as a follower" in situations(lab)[0] and "lack a majority" in situations(lab)[1]
+
+
+def test_a_holder_that_has_heard_suspended_no_longer_believes_in_its_lock():
+    """This is why a cut-off leader gives a lock no second holder."""
+    seen = [("join", "c1", {}), ("join", "c2", {}), ("work", "c1", {}), ("state", "c1", {"state": "SUSPENDED"})]
+    observations = [Observation(at, *observed) for at, observed in enumerate([*seen, ("work", "c2", {})])]
+    lab = show_recording(trace_of("ZooKeeper", ["z1", "z2", "z3"], observations, 0, 9))
+    assert not broken(lab) and [last_state(lab)[client]["holding"] for client in ("c1", "c2")] == [False, True]
+
+
+def test_a_restarted_broker_has_no_crown_until_it_says_so():
+    record = three_brokers()
+    record.update("view", "b1", leaders=[["orders 0", "b1", BROKERS, 0]], logs=[], controller="b1")
+    record.add("crash", "b1")
+    record.add("restart", "b1")
+    b1 = last_state(show_recording(record.trace()))["b1"]
+    assert not b1["leads"] and not b1["is_controller"]
+
+
+def test_without_its_view_a_restarted_broker_shows_only_what_it_shares_with_the_leader():
+    lab = show_recording(recording("outdated_copy-unclean-true"))
+    logs = [last_state(lab, headline)["b1"]["logs"]["orders 0"] for headline in ("b1 is starting", "b1 runs again")]
+    assert list(map(len, logs)) == [6, 3]
+
+
+def test_an_exported_run_claims_no_seed_and_no_schedule():
+    picture = show_recording(recording("lonely_leader")).export_svg()
+    assert "seed" not in picture and "0 actions" not in picture

@@ -193,6 +193,8 @@ def _read(trace: Trace) -> Recording:
         elif name:
             now = now._replace(brokers={**now.brokers, name: state.status})
         now = now._replace(groups=groups_after(event, now.groups, [*now.brokers, *now.clients]))
+        if kind == "restart" and name in now.brokers:
+            now = _with_restart(now)
         if kind in ("read", "fetch"):
             now = now._replace(read=(*now.read, *((detail["partition"], one) for one in detail["offsets"])))
         if kind == "ship":
@@ -240,6 +242,14 @@ def _with_partition(now: Moment, partition: Partition) -> Moment:
         if not is_kept or has >= len(logs.get(replica, ())):
             logs[replica] = partition.entries[:has]
     return now._replace(partitions={**now.partitions, partition.name: partition}, logs=logs)
+
+
+def _with_restart(now: Moment) -> Moment:
+    """What a broker said before its crash no longer counts, and it may have shortened its logs."""
+    for partition in now.partitions.values():
+        now = _with_partition(now, partition)
+    forgotten = {replica: Belief("", ()) for replica in now.beliefs if replica[0] == now.node}
+    return now._replace(beliefs={**now.beliefs, **forgotten}, controllers={**now.controllers, now.node: ""})
 
 
 def _with_view(now: Moment, state: Any) -> Moment:

@@ -103,5 +103,5 @@ def _client(now: Moment, client: Client, wakeups: int) -> dict[str, Any]:
         "expires_us": 1000 * (client.heard_ms + client.timeout_ms) if runs_out else None,
         "watches": list(client.watches),
         "wakeups": wakeups,
-        "holding": client.working,
+        "holding": client.working and client.state not in ("SUSPENDED", "LOST"),
     }

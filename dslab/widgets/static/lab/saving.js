@@ -29,7 +29,8 @@ export function createSaver(doc, session, { pause, notice, view = () => ({}) }) 
     notice("The page is being written…");
     const reply = await session.command("page", { view: JSON.stringify(view()) });      // as text: for Pyodide, null is not None
     saving = false;
-    const words = `${(spec.title ?? spec.system).slice(0, 60)} seed ${spec.seed}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);
+    const run = spec.live ? "recorded" : `seed ${spec.seed}`;
+    const words = `${(spec.title ?? spec.system).slice(0, 60)} ${run}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);
     const name = `${words.join("-")}.html`;
     if (reply.ok) downloadBlob(doc, name, new Blob([reply.html], { type: "text/html" }));
     notice(reply.ok ? `Your browser downloads ${name}. It plays offline, from this moment.` : `The page was not saved. ${reply.error}`);

@@ -25,7 +25,7 @@ import {
 export const CRAWL_SPEED = 1 / 1500;
 const LATEST_HEADING_US = 10_000; // how far the picture may run ahead of a turn that waits to be shown
 const MINOR_DELAY_MS = 1000; // how late a minor turn may be told, to save a wait or a heading that only flashes up
-const LONGEST_BACKLOG = 8; // of more turns than this, the oldest are left unread
+const LONGEST_BACKLOG = 8; // of more turns than this, a simulated run leaves the oldest unread
 const SPARE_MS = 50; // a sentence appears and goes only with a frame
 const LASTING_SHARE = 0.4; // play waits for a situation that lasts this share of its reading time anyway
 
@@ -105,7 +105,7 @@ export function createReading(store, readEvent = store.cursor.event) {
 
   function moveTurns() {
     const count = happened();
-    told = Math.max(told, count - LONGEST_BACKLOG);
+    if (!isObserved) told = Math.max(told, count - LONGEST_BACKLOG);
     while (told < count && (told === actTold || (waitMs(told) <= 0 && !awaitsHeading()))) show(told);
     if (told === count) caughtUpAt = now;
   }
