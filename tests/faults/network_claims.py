@@ -105,9 +105,9 @@ CLAIMS = {
                for event in t.trace.events),
     r"(\d+) of (\d+) (?:servers still run|running)":
         lambda t, up, total: int(total) < len(t.servers) or int(up) == len(t.running()),
-    r"and they are a majority": lambda t: any(True in majority(t, name) for name in t.servers),
+    r"and they are a majority": lambda t: any(True in majority(t, name) for name in t.members),
     r"No side has a majority|(?:No server|none of them) reaches a majority":
-        lambda t: all(False in majority(t, name) for name in t.servers),
+        lambda t: all(False in majority(t, name) for name in t.members),
     rf"Only the side of {NAMES} has": lambda t, names: any(True in majority(t, name) for name in named(t, names)),
     r"(\w+) leads, and it can still reach a majority": lambda t, name: leads(t, name) and True in majority(t, name),
     r"(\w+) (?:still|believes that it) leads, but it can(?:not| no longer) reach a majority":

@@ -164,5 +164,5 @@ def test_the_oracle_notices_a_teller_that_takes_an_acknowledgement_for_a_copy(mo
             return list(judge("test/kafka", lab, lab._tree[lab.branch]))
 
     assert false_sentences() == []
-    monkeypatch.setattr(Brokers, "_value_at", lambda self, broker, partition, offset: str(offset + 1))
+    monkeypatch.setattr(Brokers, "_order_at", lambda self, broker, partition, offset: ("p1", offset + 1))
     assert false_sentences()

@@ -151,7 +151,8 @@ class Brokers(Teller):
             return turning(said, "refused", me, major=True, why=True)
         if "acked" in changed:
             partition, offset, _, value = new["acked"][-1]
-            holders = [name for name in self._brokers if self._value_at(name, partition, offset) == value]
+            order = me, m.fields["number"]  # two orders may have the same value
+            holders = [name for name in self._brokers if self._order_at(name, partition, offset) == order]
             reason = f"In partition {partition}, it is stored on {listed(holders) if holders else 'no broker'}."
             is_alone = len(holders) == 1
             said = say(
@@ -167,9 +168,9 @@ class Brokers(Teller):
             )
         return None
 
-    def _value_at(self, broker: str, partition: int, offset: int) -> str | None:
+    def _order_at(self, broker: str, partition: int, offset: int) -> tuple[str, int] | None:
         log = self._brokers[broker]["logs"].get(str(partition), [])
-        return log[offset]["value"] if offset < len(log) else None
+        return (log[offset]["producer"], log[offset]["number"]) if offset < len(log) else None
 
     def _consumer(self, me: str, old: State, new: State) -> Said | None:
         if len(new["done"]) > len(old["done"]):
