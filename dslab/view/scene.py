@@ -273,6 +273,8 @@ class Scene:
 
     def reaches_majority(self, node: str) -> bool:
         """Whether a server runs and can talk with a majority: of the old voters too, while they are being changed."""
+        if node in self.services:  # it reaches all sides, but joins none of them
+            return False
         reached, now = set(self.reach(node)), self._configuration_of(node)
         electorates = [now["voters"], now["outgoing"]] if now else [self._members]
         return self.is_up(node) and all(2 * len(reached & {*voters}) > len(voters) for voters in electorates if voters)
