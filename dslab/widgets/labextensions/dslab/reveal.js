@@ -5,7 +5,8 @@ import { isCheck } from "./exercises.js";
 const AIR_PX = 6;
 const GROWTH_PX = 100;           // a lab becomes higher with a branch, a remark or another tab
 const SETTLE_MS = 2000;          // so long after an output has grown, a busy JupyterLab may still scroll to the next cell
-const NOTE = ".widget-html-content > [role=status]";       // of widgets/note.py: it may say that a stand-in ran
+// Of widgets/note.py: a line may say that a stand-in ran, and a table is the result of the run below it.
+const NOTE = ".widget-html-content > [role=status], .widget-html-content table";
 const MODIFIERS = ["Shift", "Control", "Meta", "Alt"];
 
 /** The box from the lab's foot up through the earlier outputs that fit with it. A note just above it counts even if they do not. */
