@@ -166,7 +166,8 @@ def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Sc
 
 
 def _leads(leader: NodeScene) -> str:
-    return f"{leader.id} leads term {{term:{leader.term}}}" if leader.term else f"{leader.id} leads"
+    word = "epoch" if "epoch" in leader.fields else "term"
+    return f"{leader.id} leads {word} {{term:{leader.term}}}" if leader.term else f"{leader.id} leads"
 
 
 def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions: list[Said], *more: str) -> str:

@@ -48,7 +48,7 @@ def jobs_are_not_mixed(world: World) -> Violation | None:
     jobs = [(line.client, line.job) for line in world.changed.lines if line.stored]
     if len(jobs) > 2 and jobs[-1] != jobs[-2] and jobs[-1] in jobs[:-2]:
         (between, _), (late, _) = jobs[-2:]
-        return violation(f"{between} has written in the middle of {late}'s job", nodes=[late, between])
+        return violation(f"{late} still writes after {between} has begun", nodes=[late, between])
     return None
 
 

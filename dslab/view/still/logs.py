@@ -20,7 +20,7 @@ def has_logs(scene: Scene) -> bool:
 
 def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], asking: bool) -> None:
     """Draws the newest entries, each row on its island's tint. While `asking`, none says whether it is committed."""
-    nodes = [scene.nodes[server] for server in scene.servers]
+    nodes = [scene.nodes[server] for server in scene.servers if "shared_file" not in scene.nodes[server].shown_as]
     longest = max(node.last_index for node in nodes)
     first, pitch = max(0, longest - CELLS), min(20, (box.height - 36) / len(nodes))
     left, top = box.left + NAME_WIDTH, box.y - pitch * len(nodes) / 2 - 6
