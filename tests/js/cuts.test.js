@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { nodeEntries } from "../../dslab/widgets/static/lab/serververbs.js";
 import { addCut, isCutOff, newlyCutPairs, reconnection } from "../../dslab/widgets/static/shared/cuts.js";
 import { cutBetween } from "../../dslab/widgets/static/shared/trace.js";
+import { createPartitionTool } from "../../dslab/widgets/static/stage/partition.js";
 
 const spec = { servers: ["n1", "n2", "n3", "n4"] };
 const groupsOf = (text) => text.split(" | ").map((group) => group.split(" "));
@@ -48,4 +50,31 @@ test("a reconnected client reaches every side", () => {
   assert.deepEqual(reconnection(wiring("n1 c1 | n2 n3 n4"), spec, "c1"), [
     ["partition", { groups: groupsOf("n1 | n2 n3 n4") }],
   ]);
+});
+
+const WITH_FILE = {
+  servers: ["z1", "z2", "file"],
+  clients: ["c1"],
+  shown_as: { file: ["shared_file"] },
+  verbs: ["partition"],
+  verb_table: {},
+};
+
+test("Cut off leaves a lock's shared file in reach of both sides", () => {
+  const frame = { ...wiring(null), nodes: new Map(["z1", "c1"].map((id) => [id, { status: "up", fields: {} }])) };
+  const intentsFor = (id) => nodeEntries({ spec: WITH_FILE, reason: () => null }, frame, id)[0].intents;
+  assert.deepEqual(intentsFor("z1"), [["partition", { groups: groupsOf("z2 | z1") }]]);
+  assert.deepEqual(intentsFor("c1"), [["partition", { groups: groupsOf("z1 z2 | c1") }]]);
+});
+
+test("Partition gives a lock's shared file a side only if it is clicked", () => {
+  const doc = { createElementNS: () => ({ setAttribute() {}, append() {} }) };
+  const store = { cursor: { event: 0 }, trace: { frameAt: () => wiring(null) } };
+  const tool = createPartitionTool({ doc, store, spec: WITH_FILE }, { drafted() {} }, () => {});
+  tool.start();
+  tool.assign("z1");
+  tool.assign("c1");
+  assert.deepEqual(tool.groups(), groupsOf("z2 | z1 c1"));
+  tool.assign("file");
+  assert.deepEqual(tool.groups(), groupsOf("z2 | z1 file c1"));
 });

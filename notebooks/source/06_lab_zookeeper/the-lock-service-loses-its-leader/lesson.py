@@ -10,10 +10,10 @@ from dslab import Lab, Prediction, repeat_for_real
 from dslab.lessons.zookeeper import questions
 from dslab.protocols.zookeeper import scenes
 
-# Only real ZooKeeper needs the rest.
 from kazoo.exceptions import ConnectionLoss, NoNodeError, SessionExpiredError
 
 from dslab import ZooKeeperLab
+from dslab.lessons.zookeeper import lessons
 from dslab.lessons.zookeeper.playground import play_with
 from dslab.lessons.zookeeper.recipes import wait_for_turn
 
@@ -26,7 +26,7 @@ from dslab.lessons.zookeeper.recipes import wait_for_turn
 # In our model, a session expires after 0.3 seconds of silence. Servers give up on each other after 0.5 seconds, their
 # `syncLimit`. A holder stops working when it is `SUSPENDED`.
 #
-# 1. Press *Heal*, so that c1 can learn that its session is `LOST`.
+# 1. Press *Heal*. What does c1 learn?
 
 # %% name="ensemble-follower" tags=["predict"] done=["did('heal') then c1.job == 'idle' and c1.state == 'CONNECTED'"] fold=true
 Lab(**scenes.cut_off_follower(), predict=Prediction(**questions.CUT_OFF_FOLLOWER))
@@ -62,8 +62,8 @@ model
 #
 # ### Repeat it for real
 #
-# The next cell repeats the faults of your last lab on three real servers, and compares the outcomes. Their timeouts are
-# ten times as long. Try faults of your own, too.
+# The next cell repeats any faults of your last lab on three real servers, whose timeouts are ten times as long.
+# Compare the outcomes in the table, and then press *Play*.
 
 # %% name="ensemble-real" tags=["play"]
 repeat_for_real(model)
@@ -82,9 +82,6 @@ repeat_for_real(model)
 # before it answers `sync`. Then c2 reads 12.
 #
 # </details>
-#
-# Even after `sync`, a read can be stale in rare cases. `sync` asks no quorum, so a leader that has just been replaced
-# may still answer it.
 
 # %% name="ensemble-sync" tags=["play"]
 with ZooKeeperLab(chart=False) as lab:
@@ -413,36 +410,17 @@ dslab.judge_lock_service("zk-lock-service", lock_service, "pause", clients=4)
 # ### Your lock service at work
 #
 # Three clients run your function for up to two minutes. The lines of two jobs must never mix.
-# *Restart* brings a process back, and *Stop* ends the run.
+# *Restart* revives a process, and *Stop* ends the run.
 #
 # 1. Press *Start*, and then *Pause the holder*. Soon "One client at work" is broken, even with a correct lock: a paused
 #    holder can't notice that its session ends.
 # 2. Press *Resume*. Does the old holder write again?
 # 3. Try *Crash the holder* and *Crash the leader*. A new leader begins a new epoch, and counts its changes from zero.
 #    Epoch and count form a change's *zxid*.
-#
-# Afterwards, `chart.save("my-run.json")` writes the run to a file that you can hand in. Other labs have `lab.save`.
-# `dslab.show_recording("my-run.json")` plays the run again, after `import dslab`.
 
 # %% name="ensemble-own" tags=["play"]
 chart = play_with(lock_service)
 chart
-
-# %% [markdown] name="ensemble-programs" tags=["explain"]
-# ### An ensemble for your own programs
-#
-# Three servers run until the `with` block ends:
-#
-# ```python
-# from kazoo.client import KazooClient
-# from dslab.services.zookeeper import zookeeper
-#
-# with zookeeper(3) as ensemble:
-#     zk = KazooClient(ensemble.hosts)
-#     zk.start()
-#     print(zk.get_children("/"))
-#     zk.stop()
-# ```
 
 # %% [markdown] name="ensemble-summary" tags=["reflect"]
 # ### In short
@@ -577,8 +555,7 @@ chart
 # confirms that this leader still leads. A leader that has been replaced, and has not noticed yet, can answer the
 # `sync`. The next read then misses the writes of the new leader. This is unlikely, but possible.
 #
-# In Claim 6.3.3, the read is only as fresh as the client's own write. The read may miss what others have written since
-# then.
+# In Claim 6.3.3, the read is only as fresh as the client's own write.
 #
 # If the reply to a write is lost, the program's next operations count as those of a new client. These operations need
 # not come after that write, so a later read need not show whether the write takes effect.

@@ -19,7 +19,7 @@ from dslab.protocols.zookeeper import scenes
 from kazoo.exceptions import BadVersionError
 
 from dslab import ZooKeeperLab
-from dslab.lessons.zookeeper import herd
+from dslab.lessons.zookeeper import herd, lessons
 
 # %% [markdown] name="line-predict-task" tags=["predict"]
 # ### A lock with a watch
@@ -267,7 +267,7 @@ dslab.judge_queue("zk-queue", in_line, "crash", clients=5)
 # You can build other tools from the same calls. A barrier makes clients wait for a common start: they watch a node
 # until it is deleted. A queue keeps tasks in order, with one sequential node for each task.
 #
-# Below, c1 puts two tasks into a queue and then opens the barrier. c2 waits for that, and then takes the tasks.
+# Below, c2 takes two tasks once c1 opens the barrier.
 
 # %% name="line-by-hand" tags=["explain"]
 with ZooKeeperLab(chart=False) as lab:
