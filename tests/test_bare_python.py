@@ -83,3 +83,12 @@ def test_the_introduction_loads_without_the_modules_that_windows_lacks():
     setup = [cell.text for cell in cells if cell.kind == "code" and not cell.tags]
     done = run([*setup, "from dslab import judge_server"], NOTEBOOKS, ["fcntl", "resource", "termios", "pwd", "grp"])
     assert done.returncode == 0, done.stderr
+
+
+@pytest.mark.notebook("07-lab-kafka")
+def test_the_models_of_kafka_open_without_its_client():
+    cells = [cell for cell in shipped(section("07-lab-kafka")).cells if cell.kind == "code"]
+    texts = [cell.text for cell in cells if not cell.tags or "scenes." in cell.text]
+    done = run(texts, NOTEBOOKS, ["confluent_kafka", "cramjam", "fcntl", "resource", "termios", "pwd", "grp"])
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.stdout.count("Only the model can run here.") == 3

@@ -85,7 +85,8 @@ GESTURES: dict[str, list[str | None]] = {
     "lease-play": ["click n3; Pause", "click n3; Resume"],
     "order-predict": ["click b1; Crash", "click b1; Restart"],
     "twice-predict": ["click c2; Restart", "click c1; Pause"],
-    "broker-predict": ["Heal", "click b2; Crash; click b3; Crash", "click b3; Restart"],
+    "broker-predict": ["Heal"],
+    "broker-cut": ["click b1; Cut off", "Heal", 'edit "all" => 1; click b1; Cut off'],
     "balance-play": [
         "click s2; Restart",
         "click s1; Pause",

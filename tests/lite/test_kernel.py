@@ -5,13 +5,14 @@ import io
 
 import pytest
 
+from tests.browser import predictions
 from tests.browser.assertions import expect
 from tests.browser.test_code import CELL, follow_a_value_and_its_message
 from tests.lite.every_notebook import reason_of
 from tests.lite.visit import RUN, opened, run, served, text_of, wait_for_python
 
 pytestmark = [pytest.mark.needs("chromium"), pytest.mark.timeout(900),
-              pytest.mark.notebook("02-consensus", "05-security")]
+              pytest.mark.notebook("02-consensus", "05-security", "06-lab-zookeeper", "07-lab-kafka")]
 SCRATCH = "election-play"       # a cell whose code the tests replace
 ACTIVE = ".jp-NotebookPanel:not(.lm-mod-hidden) .jp-Cell.jp-mod-active"
 SAME = {
@@ -160,3 +161,23 @@ def test_a_recorded_run_waits_for_its_prediction(page):
     began = recording.get_attribute("data-time-us")
     recording.locator("[data-control=play]").click()
     expect(recording).not_to_have_attribute("data-time-us", began)
+
+
+@pytest.mark.parametrize(("notebook", "parts"), [
+    ("06-lab-zookeeper", ["frees-predict", "line-predict", "ensemble-follower"]),
+    ("07-lab-kafka", ["order-predict", "twice-predict", "broker-predict"]),
+])
+def test_the_models_run_without_their_real_systems(page, notebook, parts):
+    show(page, f"{notebook}.ipynb")
+    cells = page.evaluate("""() => [...window.jupyterapp.shell.currentWidget.content.model.cells]
+      .filter(({ type }) => type === "code").map(({ id }) => id)""")
+    for cell in parts:
+        run(page, cells[cells.index(cell) - 1])
+        assert not reason_of(run(page, cell))
+        lab = page.locator(f"{ACTIVE} .dslab-lab")
+        predictions.answer(lab, lab.locator(".ds-predict form input").first.get_attribute("value"))
+        predictions.see_outcome(lab)
+    last_part = parts[-1].partition("-")[0]
+    assert not reason_of(run(page, f"{last_part}-cut"))
+    run(page, f"{last_part}-real")
+    expect(page.locator(ACTIVE)).to_contain_text("Real servers need Java")

@@ -251,10 +251,11 @@ CASES: dict[str, list[Step | None]] = {
         Step("2500 restart c2", misses=["2500 pause c1"]),
         Step("2500 restart c2, stop pause c1", misses=["2500 pause c1", "2500 restart c2, stop crash c1"]),
     ],
-    "broker-predict": [
-        Step("1900 heal", misses=["1900 crash b1"]),
-        Step("1900 heal, 3000 crash b2, 3100 crash b3", misses=["1900 heal, 3000 crash b2"]),
-        Step("1900 heal, 3000 crash b2, 3100 crash b3, stop restart b3", misses=["1900 heal, 3000 crash b2"]),
+    "broker-predict": [Step("1900 heal", misses=["1900 crash b1"])],
+    "broker-cut": [
+        Step("start partition b1", '"all" => 1, start partition b1', misses=["start partition b2", "start crash b1"]),
+        Step("start partition b1, stop heal", misses=["start partition b1, 900 heal"]),
+        Step('"all" => 1, start partition b1', misses=["start partition b1", '"all" => 1, start crash b1']),
     ],
     "balance-play": [
         Step("1650 restart s2", misses=["1650 restart s2, 2200 crash s2"]),

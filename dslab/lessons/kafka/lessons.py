@@ -85,6 +85,21 @@ def lonely_leader(lab: KafkaLab) -> None:
     lab.stage.wait_for("b1", lambda: "b1" in lab.stage.topic("orders")[0].in_sync)
 
 
+def crash_the_leader(lab: KafkaLab, acks: int | str) -> None:
+    """Send orders 4 to 6 while the followers are paused, and crash the leader."""
+    lab.create_topic("orders", replication_factor=3, settings={"min.insync.replicas": 2})
+    p1 = lab.producer("p1", {"acks": acks, "enable.idempotence": acks == "all"})
+    send(p1, 1, 2, 3)
+    lab.pause("b2")
+    lab.pause("b3")
+    send(p1, 4, 5, 6, timeout=2)
+    lab.crash("b1")
+    lab.resume("b2")
+    lab.resume("b3")
+    p1.flush()
+    lab.print_topic("orders")
+
+
 def show_keys(key_of: Callable[[Event], str]) -> None:
     """Sends the events of a few orders with a student's keys into three partitions."""
     keyed = [(event, call_answer(key_of, (event,))) for event in events(orders=6)]

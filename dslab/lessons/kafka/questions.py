@@ -84,8 +84,8 @@ LEADER_IN_MODEL = {
     "question": "b1 is cut off from b2 and b3, but p1 still reaches it. With acks=1, what happens to the next order?",
     "options": [
         ("refused", "b1 refuses it, for lack of a majority.", "With acks=1, the leader waits for no other broker."),
-        ("kept", "b1 acknowledges it, and b2 copies it after the cut.",
-         "b2 becomes the leader without this order. After the cut, b1 must copy from b2.", "L9"),
+        ("kept", "b1 acknowledges it, and b2 copies it later.",
+         "b2 becomes the leader without this order. Once the network heals, b1 must copy from b2.", "L9"),
         ("lost", "b1 acknowledges it, but it will be lost.",
          "The controllers on b2 and b3 choose a new leader, which lacks the order."),
     ],

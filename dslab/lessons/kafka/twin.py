@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from functools import cached_property, partial
 from typing import Any
 
+from dslab import extras
 from dslab.lessons.clusters.lab import MOST_CLIENTS
 from dslab.lessons.clusters.twin import Outcome, Step, Twin
 from dslab.protocols.kafka.controller import SESSION
@@ -60,7 +61,7 @@ class KafkaTwin(Twin):
         return ""
 
     def why_missing(self) -> str:
-        return brokers_here()[1]
+        return extras.provide("kafka-client") or brokers_here()[1]
 
     @contextmanager
     def running(self) -> Iterator[None]:

@@ -9,18 +9,18 @@
 #
 # Each part opens with a model of Kafka, which needs no Java.
 #
-# The first cell that uses Kafka starts three real brokers on your computer. This takes about 15 seconds and 0.5 GB of
+# The first cell that uses real Kafka starts three brokers on your computer. This takes about 15 seconds and 0.5 GB of
 # memory. The very first time, it also downloads 42 MB. If you will have no network in the lecture, run
 # `python3 -m dslab fetch kafka` beforehand.
 #
 # If your computer has little memory, you get only one broker. If Kafka can't run at all, a stand-in takes its place.
 # This is the mock broker of librdkafka, the C library inside our client. In both cases, a check in which a broker
-# crashes is cut short, and cells with `show_on_brokers` play a recording of three real brokers. In such a cell, only
+# crashes ends early, and cells with `show_on_brokers` play a recording of three real brokers. In such a cell, only
 # the choice in the last line has an effect. Every cell tells you if it uses one of these replacements. A check that
 # uses a broker gives points only with real Kafka.
 #
-# You will use confluent-kafka, a common client for Python. Its requests pass through the lab, which draws them and can
-# delay them or cut them off. The lab also silences the client's log. In your own programs, that log reports each broken
+# You will use confluent-kafka, a common client for Python. Its requests pass through the lab, which can
+# delay or drop them. The lab also silences the client's log. In your own programs, that log reports each broken
 # connection.
 
 # %% name="kafka-progress" tags=["explain"]

@@ -28,6 +28,7 @@ CHOICES = {
 
 def steps_of_the_notebook():
     found = {"lonely_leader": lessons.lonely_leader}  # released notebooks show it
+    found["crash_the_leader"] = lessons.crash_the_leader  # the slides show it
     names = {"lessons": lessons, "send": lessons.send, "Prediction": dict}
     for cell in SOURCE.cells:
         if cell.kind == "code" and not cell.tags:

@@ -12,12 +12,14 @@ from dslab import Lab, Prediction, at
 from dslab.lessons.kafka import questions
 from dslab.protocols.kafka import scenes
 
-# Only real Kafka needs the rest.
-from confluent_kafka import Consumer, Producer
+try:
+    from confluent_kafka import Consumer, Producer
 
-from dslab import KafkaLab
-from dslab.lessons.kafka import lessons
-from dslab.lessons.kafka.experiment import show_on_brokers
+    from dslab import KafkaLab
+    from dslab.lessons.kafka import lessons
+    from dslab.lessons.kafka.experiment import show_on_brokers
+except ImportError as missing:
+    print("Only the model can run here.", missing)
 
 READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 
@@ -30,28 +32,28 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 #
 # ![](system.svg)
 #
-# Kafka can split a topic into several logs, each with its own offsets. Such a shard is called a *partition*. It has
-# nothing to do with a network partition. Its leader takes new messages, and followers copy them.
+# Kafka spreads a topic's load over several logs, each with its own offsets. Such a shard is called a *partition*. It
+# has nothing to do with a network partition. A partition's leader takes new messages, and followers copy them.
 #
 # A message can have a *partition key*, or key for short. The producer's *partitioner* takes a hash of the key, modulo
-# the number of partitions. Here p1 sends six orders for c1, with the customer as the key.
+# the number of partitions. Here p1 sends six orders, with the customer as the key.
 #
 # ![](keys.svg)
 #
-# This lab is a model, whose producer sends one order at a time.
+# This lab is a model, whose producer sends one order at a time. c1 is paused until all six are stored.
 #
 # 1. Click b1 and choose *Crash*. Do Ann's orders change their partition?
 # 2. Click b1 and choose *Restart*. Does it lead again?
 
 # %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true
-scene = scenes.keys()
+scene = scenes.keys() | {"start": 1150}
 scene["schedule"] = [*scene["schedule"], at(1200, "resume", node="c1")]
 Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))
 
 # %% [markdown] name="order-predict-answer" tags=["predict"]
 # <details><summary>What happened?</summary>
 #
-# c1 read 3, 6, 2, 5, 1, 4, so each customer's orders stayed in order. Elsewhere, partitions may arrive in any order.
+# c1 read 3, 6, 2, 5, 1, 4, so each customer's orders stayed in order. Kafka guarantees no order across partitions.
 #
 # Ann's orders stay in partition 0, which b2 now leads. b1 returns as a follower.
 #
@@ -63,7 +65,7 @@ Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))
 # Reading does not remove a message. Kafka keeps it for the topic's *retention* time, by default seven days. After that,
 # Kafka may delete it, even if nobody has read it.
 #
-# On real Kafka, p1 now sends three orders, and c1 reads them.
+# On real Kafka, p1 now sends three orders, and c1 reads them. Press *Play* to watch the recorded run.
 # Messages hold bytes, which `.decode()` turns into text.
 # `lab.settings` gives a client its name and the brokers' addresses, and `|` adds further settings. With `READER`, c1
 # begins at the oldest message instead of waiting for new ones. Part 7.2 explains its other two settings.

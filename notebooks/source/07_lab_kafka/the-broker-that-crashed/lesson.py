@@ -2,94 +2,75 @@
 # ## Kafka's replication: the broker that crashed
 #
 # Before Kafka 3.0, its Java producer waited by default only until one broker had its message. Since [version
-# 3.0](https://kafka.apache.org/30/getting-started/upgrade), it waits for other replicas too. Our client,
-# confluent-kafka, changed its default earlier.
+# 3.0](https://kafka.apache.org/30/getting-started/upgrade), it waits for other replicas too, as ours does.
 #
-# In this part, you will see why. Then you will write an application that survives the crash of a broker.
+# In this part, you will see why. Then your application will survive a broker's crash.
 
 # %% name="broker-setup"
-from dslab import Lab, Prediction, at, repeat_for_real
+from dslab import Lab, Prediction, repeat_for_real
 from dslab.lessons.kafka import questions
 from dslab.protocols.kafka import scenes
 
-# Only real Kafka needs the rest.
-from confluent_kafka import Consumer, KafkaException, Producer
+try:
+    from confluent_kafka import Consumer, KafkaException, Producer
 
-from dslab.lessons.kafka.experiment import show_on_brokers
-from dslab.lessons.kafka.lessons import send
+    from dslab.lessons.kafka.experiment import show_on_brokers
+    from dslab.lessons.kafka.lessons import send
+except ImportError as missing:
+    print("Only the model can run here.", missing)
 
 # %% [markdown] name="broker-predict-task" tags=["predict"]
 # ### The leader acknowledges alone
 #
 # Each partition has a leader, and followers that copy from it. The number of these replicas is the topic's *replication
-# factor*, here 3. With the producer's setting `acks=1`, the leader acknowledges a message as soon as it has the message
-# itself.
+# factor*, here 3. With the producer's setting `acks=1`, the leader acknowledges a message as soon as it has it.
 #
 # ![](system.svg)
 #
-# Kafka's controllers choose each new leader by consensus. Here each broker is also a controller. This lab is a model
-# with short timeouts, and without batches or transactions.
+# Kafka's controllers choose each new leader by consensus. Here each broker is also a controller. This model has short
+# timeouts and no batches.
 #
-# 1. Press *Heal*. Watch b1 delete acknowledged orders.
-# 2. Click b2 and choose *Crash*. Crash b3 too. Without a majority, nobody makes b1 the leader.
-# 3. Click b3 and choose *Restart*. Now the controllers can choose.
+# 1. Press *Heal*. How does b1's log change?
 
-# %% name="broker-predict" tags=["predict"] done=["did('heal') then b1.leads == [] then wait 500", "had('heal') and had('crash', 'b2') and had('crash', 'b3') and b1.leads == [] then wait 1000", "had('crash', 'b2') and did('restart', 'b3') and b1.leads == [] then b1.leads == [0]"]
-scene = scenes.leader(acks=1)
-scene["schedule"] = [*scene["schedule"], at(800, "partition", groups=[["b1"]])]
-model = Lab(**scene, predict=Prediction(**questions.LEADER_IN_MODEL))
-model
+# %% name="broker-predict" tags=["predict"] done=["did('heal') then b1.leads == [] then wait 500"] fold=true
+Lab(**scenes.cut_off_leader(), predict=Prediction(**questions.LEADER_IN_MODEL))
 
 # %% [markdown] name="broker-break-task" tags=["play"]
 # ### Break it
 #
 # A replica that keeps up is an *in-sync replica* (ISR), and the leader counts as one. A follower that falls
-# behind drops out, here after three seconds (by default 30), but only if the controllers have a majority. With two
-# brokers paused, nobody drops out.
+# behind drops out, on our real brokers after three seconds (by default 30). This needs a majority of controllers.
 #
 # The *high-water mark* is the offset below which all in-sync replicas have every message. Consumers read only below it.
-# With `acks="all"`, the leader acknowledges a message only when the mark has passed it. Suppose that fewer
-# replicas are in sync than the topic's `"min.insync.replicas"`, by default 1. Then the mark stops, and the leader
-# refuses writes with `acks="all"`.
+# With `acks="all"`, the leader acknowledges a message only when the mark has passed it. With fewer in-sync
+# replicas than the topic's `"min.insync.replicas"` (by default 1), the mark stops. The leader then refuses writes with
+# `acks="all"`.
 #
 # ![](mark.svg)
 #
-# 1. Run the cell. Are acknowledged orders lost? Look for a row "lost".
-# 2. Write `acks=1` in the last line, and run the cell again. What changes?
+# 1. Click b1 and choose *Cut off*. Does it still acknowledge orders?
+# 2. Press *Heal*. Is an acknowledged order lost?
+# 3. Write `acks=1`, and run the cell. Repeat step 1, or lose an order by other faults.
 
-# %% name="broker-break" tags=["play"]
-def crash_the_leader(lab, acks):
-    lab.create_topic("orders", replication_factor=3, settings={"min.insync.replicas": 2})
-    p1 = Producer(lab.settings("p1") | {"acks": acks, "enable.idempotence": acks == "all"})
-    send(p1, 1, 2, 3)
-    lab.pause("b2")
-    lab.pause("b3")
-    send(p1, 4, 5, 6, timeout=2)  # waits at most two seconds for the acknowledgements
-    lab.crash("b1")
-    lab.resume("b2")
-    lab.resume("b3")
-    p1.flush()
-    lab.print_topic("orders")
-
-show_on_brokers(crash_the_leader, acks="all")
-
-# %% [markdown] name="broker-break-answer" tags=["play"]
-# <details><summary>Answer</summary>
-#
-# With `acks="all"`, none is lost. b1 never acknowledged 4, 5 and 6, so p1 sent them again to the new leader. With
-# `acks=1`, b1 acknowledged these three alone, and they are lost.
-#
-# </details>
+# %% name="broker-cut" tags=["play"] done=["did('partition') then b1.leads == [0] and b2.leads == [0] then wait 300", "did('heal') and b2.leads == [0] then b1.leads == [] then wait 400", "violated()"]
+model = Lab(**scenes.leader(acks="all"))
+model
 
 # %% [markdown] name="broker-unclean-task" tags=["explain"]
+# <details><summary>Answer</summary>
+#
+# With `acks="all"`, b1 waits for its followers in vain, and p1 tries again at b2. With `acks=1`, b1 acknowledges orders
+# that b2 lacks.
+#
+# </details>
+#
 # ### A leader with a stale replica
 #
 # Below, one in-sync replica is enough, and b2 drops out. b1 acknowledges orders 4 to 6 alone, and crashes. Normally,
 # only a replica known to have everything below the mark may lead. An *unclean election* also allows b2.
 #
 # 1. Run the cell. What happens to orders 4 to 6, in spite of `acks="all"`?
-# 2. Write `unclean=False` in the last line, rerun it, and step back through the run. What does this choice
-#    cost?
+# 2. Write `unclean=False` in the last line, and run the cell again. What does this cost?
 
 # %% name="broker-unclean" tags=["explain"]
 def outdated_copy(lab, unclean):
@@ -118,8 +99,7 @@ show_on_brokers(outdated_copy, unclean=True)
 # ### All messages or none
 #
 # A producer can send several messages in one transaction. They count only if it commits the transaction. Below, p1
-# sends 1 and 2, and crashes. Its successor p2 has the same `"transactional.id"`, so Kafka aborts p1's transaction, and
-# the lab strikes out its messages.
+# sends 1 and 2, and crashes. Its successor p2 has the same `"transactional.id"`, so Kafka aborts p1's transaction.
 #
 # A consumer with `read_committed`, the default in confluent-kafka, skips aborted messages and waits at an open
 # transaction. A transaction can also commit a consumer group's offsets. This allows exactly-once processing from topic
@@ -544,12 +524,10 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 #     producer.flush()
 #     producer.close()
 # ```
-
-# %% [markdown] name="broker-real-task" tags=["play"]
-# ### Your faults on real brokers
 #
-# This cell repeats your faults from the first lab on real Kafka, and compares the outcomes. It needs Java and about a
-# minute. Then write `acks="all"` in that lab, and try both again.
+# ### Repeat it for real
+#
+# This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works.
 
 # %% name="broker-real" tags=["play"]
 repeat_for_real(model)
@@ -669,13 +647,13 @@ repeat_for_real(model)
 # %% [markdown] name="broker-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
-# `crash_the_leader` stands under "Break it", and `outdated_copy` under "A leader with a stale replica". The second has
+# The model stands under "Break it", and `outdated_copy` under "A leader with a stale replica". The second has
 # $m = 1$, so it breaks A2 in both rows. Claim 7.3.2 does not need A2, so the last row ignores step 2. The run for A2
 # loses nothing in the end, so look at the time before b1 restarts.
 #
 # | without | what to run | what happens | first false line |
 # |---|---|---|---|
-# | A1 | `crash_the_leader` with `acks=1` | b1 acknowledges 4 to 6 before its followers have them. | step 1 |
+# | A1 | the model with `acks=1` | b1 acknowledges orders before its followers have them. | step 1 |
 # | A2 | `outdated_copy` with `unclean=False` | Only b1 has 4 to 6, and nobody leads while it is down. | step 2 |
 # | A3 | `outdated_copy` with `unclean=True` | b2 becomes the leader without 4 to 6, so they are lost. | step 6 |
 #

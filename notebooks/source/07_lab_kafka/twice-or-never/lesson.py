@@ -14,12 +14,14 @@ from dslab import Lab, Prediction, at
 from dslab.lessons.kafka import questions
 from dslab.protocols.kafka import scenes
 
-# Only real Kafka needs the rest.
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+try:
+    from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
-from dslab import KafkaLab
-from dslab.lessons.kafka.experiment import show_on_brokers
-from dslab.lessons.kafka.lessons import send, ship_all
+    from dslab import KafkaLab
+    from dslab.lessons.kafka.experiment import show_on_brokers
+    from dslab.lessons.kafka.lessons import send, ship_all
+except ImportError as missing:
+    print("Only the model can run here.", missing)
 
 SHOP = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.commit": False,
         "session.timeout.ms": 3000,  # outside this lab, brokers by default demand at least 6000
@@ -42,7 +44,7 @@ def next_message(consumer):
 # ![](group.svg)
 #
 # For each partition, Kafka stores the group's *committed offset*, shown as a triangle. It is the offset of the next
-# message to read. This model has no batches: a consumer ships one order, and then commits.
+# message to read. In this model, a consumer ships one order, and then commits.
 #
 # 1. Click c2 and choose *Restart*. It gets a partition again.
 # 2. Click c1 and choose *Pause*. Watch c2 take over, as after a crash.
