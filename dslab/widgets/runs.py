@@ -96,16 +96,6 @@ class Properties:
         known = ", ".join(prop.__name__ for kind, prop in self.listed() if kind == "always")
         raise DslabError(f"there is no safety property {name!r}; there are {known or 'none'}")
 
-    def judge(self, trace: Trace, name: str) -> Verdict:
-        """What becomes of one such property in a trace.
-
-        Raises:
-            DslabError: there is none of this name.
-        """
-        if self.named(name) in self.system.after_faults:
-            return check_trace(trace, after_faults=[self.named(name)])[0]
-        return check_trace(_apart(trace) if name in self.own else trace, (self.named(name),))[0]
-
     def listed(self) -> list[tuple[str, Callable[..., Any]]]:
         """(its `Verdict.kind`, function) for each, in the order of their chips."""
         own = list(self.own.values())

@@ -146,6 +146,17 @@ def test_minimise_returns_a_case_that_fails_on_the_given_system():
     assert broken(system, small.case) and small.system.network == system.network
     assert len(small.case.schedule) < len(schedule) / 2
     changed = minimise(system, case, "nothing_lost", change_system=True)
+    assert broken(changed.system, changed.case)
+
+
+def test_only_change_system_allows_a_case_that_the_given_system_passes():
+    def somebody_runs(world):
+        return None if any(server.status == "up" for server in world.servers) else "all servers are down"
+
+    system = System(Node, 2, always=[somebody_runs])
+    case = Case("both", "", [at(10, "crash", node="n1"), at(20, "crash", node="n2")], 100)
+    assert broken(system, minimise(system, case, "somebody_runs").case)
+    changed = minimise(system, case, "somebody_runs", change_system=True)
     assert broken(changed.system, changed.case) and not broken(system, changed.case)
 
 
