@@ -13,7 +13,7 @@ from typing import Any
 
 from dslab.sim import Message, MessageError
 from dslab.sim.message import freeze
-from dslab.sim.packing import class_named, packed, subclasses, unpacked
+from dslab.sim.packing import class_named, packed, reference_of, registered_class, subclasses, unpacked
 from dslab.sim.sets import SETS
 from dslab.sim.values import ALLOWED, IMMUTABLE_AS_IS
 
@@ -57,11 +57,11 @@ def encode(value: Any) -> Any:
 
 def full_name(message_class: type[Message]) -> str:
     """The name by which processes know a message class."""
-    return f"{message_class.__module__}:{message_class.__name__}"
+    return reference_of(message_class)
 
 
 class Codec:
-    """Turns JSON data back into values; knows the message classes of this process by their names."""
+    """Turns JSON data back into values; finds the classes that were shipped, and others by their names."""
 
     def __init__(self) -> None:
         self._classes: dict[str, type[Message]] = {}
@@ -94,7 +94,7 @@ class Codec:
 
     def _class(self, name: str) -> type[Message]:
         if name not in self._classes:
-            self._classes = {full_name(cls): cls for cls in subclasses(Message)}
+            self._classes = {full_name(cls): registered_class(full_name(cls)) or cls for cls in subclasses(Message)}
         try:
             return self._classes[name]
         except KeyError:

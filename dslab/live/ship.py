@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -12,7 +13,8 @@ from typing import Any
 
 import cloudpickle
 
-from dslab.sim import Node, NodeError, System
+from dslab.sim import Message, Node, NodeError, System
+from dslab.sim.packing import is_value_class, register
 
 BY_NAME = frozenset({"dslab", "__main__", "__mp_main__", *sys.builtin_module_names, *sys.stdlib_module_names})
 
@@ -22,11 +24,25 @@ def _importable(package: str) -> bool:
     return package in BY_NAME or PathFinder.find_spec(package) is not None
 
 
+class _Pickler(cloudpickle.Pickler):
+    """Registers the classes of messages and values that it meets."""
+
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file)
+        self.references: dict[type, str] = {}
+
+    def reducer_override(self, value: Any) -> Any:
+        if issubclass(type(value), type) and (issubclass(value, Message) or is_value_class(value)):
+            self.references[value] = register(value)
+        return super().reducer_override(value)
+
+
 def shipped(cls: type[Node], options: dict[str, Any], others: Sequence[type[Node]] = ()) -> str:
     """A class and the options of its system, in hex; the `others` bring the classes of what they send.
 
     Classes of this package travel by name. All others travel as code, with what they use, because a process that
     starts later may not be able to import them: a notebook's cells, a script, a file that was loaded by hand.
+    A second pickle follows the first. It pairs each class of messages or values with its reference.
 
     Raises:
         NodeError: something in the class cannot be copied into another process.
@@ -40,7 +56,11 @@ def shipped(cls: type[Node], options: dict[str, Any], others: Sequence[type[Node
                     and name not in cloudpickle.list_registry_pickle_by_value()):
                 stack.enter_context(_by_value(module))
         try:
-            return cloudpickle.dumps((cls, options, *others)).hex()
+            file = io.BytesIO()
+            pickler = _Pickler(file)
+            pickler.dump((cls, options, *others))
+            pickler.dump(list(pickler.references.items()))
+            return file.getvalue().hex()
         except Exception as error:
             for other in others:        # name the class that is at fault
                 shipped(other, options)

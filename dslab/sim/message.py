@@ -237,7 +237,7 @@ def message(cls: type[T]) -> type[T]:
     fields = tuple(declared)
     defaults: dict[str, Any] = {}
     for field in fields:
-        if field.startswith("_") or field in ("fields", "count", "index"):
+        if field.startswith("_") or field == "fields":
             raise MessageError(f"{cls.__name__} cannot have a field named {field!r}; choose another name")
         if field in given:
             defaults[field] = freeze(given[field], cls.__name__, field)

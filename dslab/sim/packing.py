@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, OrderedDict, defaultdict, deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Container, Iterator
 from enum import Enum
 from functools import partial
 from types import FunctionType
@@ -17,11 +17,49 @@ OF_A_CLASS: dict[str, Callable[[type], bool]] = {
 
 Packed = tuple[str, list[Any], list[Any]]   # kind, words, parts
 
+# A name does not identify a class: a cell may run twice, and Python builds a dataclass with slots twice.
+_CLASSES: dict[str, type] = {}
+_REFERENCES: dict[type, str] = {}
+
+
+def register(cls: type, reference: str | None = None) -> str:
+    """Returns a reference that stands for this class alone, such as "__main__:Ballot", and then "__main__:Ballot#2".
+
+    Processes agree on it if they register their classes in the same order, or if they are given the `reference`.
+    """
+    reference = reference or _REFERENCES.get(cls) or unused_reference(reference_of(cls), _CLASSES)
+    _CLASSES[reference], _REFERENCES[cls] = cls, reference
+    return reference
+
+
+def unused_reference(name: str, taken: Container[str]) -> str:
+    """Returns the name, with a number if it is taken."""
+    reference, number = name, 1
+    while reference in taken:
+        number += 1
+        reference = f"{name}#{number}"
+    return reference
+
+
+def reference_of(cls: type) -> str:
+    """Returns what other processes call a class. One that is not registered goes by its name."""
+    return _REFERENCES.get(cls) or f"{cls.__module__}:{cls.__qualname__}"
+
+
+def registered_class(reference: str) -> Any:
+    """Returns the class that was registered under a reference, or None."""
+    return _CLASSES.get(reference)
+
+
+def is_value_class(cls: type) -> bool:
+    """Whether `packed` refers to this class when it packs one of its objects."""
+    return any(is_of_kind(cls) for is_of_kind in OF_A_CLASS.values())
+
 
 def packed(value: Any) -> Packed | None:
-    """None for the kinds that every format has by itself, and for helpers. A class's words begin with its name."""
+    """None for the kinds that every format has by itself, and for helpers. A class's first word refers to it."""
     kind = type(value)
-    name = f"{kind.__module__}:{kind.__qualname__}"
+    name = reference_of(kind)
     if isinstance(value, Enum):
         mixed = next((base.__name__ for base in (int, str) if isinstance(value, base)), "")
         return "enum", [name, str(value.name), mixed], [value.value]
@@ -71,11 +109,13 @@ def unpacked(kind: str, words: list[Any], held: list[Any], find: Callable[[str, 
 
 
 def class_named(kind: str, name: str) -> Any:
-    """The newest class of this process with that name; one from a notebook's cell can't be imported. It is slow.
+    """The class that is registered under a name, or else the newest of that name, which is slow to find.
 
     Raises:
         MessageError: there is none.
     """
+    if name in _CLASSES:
+        return _CLASSES[name]
     module, _, inside = name.partition(":")
     found = [one for one in subclasses(object) if one.__qualname__ == inside and one.__module__ == module]
     if not (found := list(filter(OF_A_CLASS[kind], found))):

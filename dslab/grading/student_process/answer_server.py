@@ -44,7 +44,7 @@ from dslab.sim.errors import DslabError
 from dslab.sim.guard import constants_of, forbidden_calls
 from dslab.sim.message import Message
 from dslab.sim.node import Node, initialise
-from dslab.sim.packing import class_named, packed, unpacked
+from dslab.sim.packing import class_named, is_value_class, packed, register, unpacked, unused_reference
 from dslab.sim.threads.marks import Marked
 from dslab.sim.unshown import unshown_in
 from dslab.sim.values import own
@@ -72,6 +72,7 @@ class Student:
         self.names["__builtins__"] = builtins
         self.shared: dict[str, type] = {}  # classes that a set-up cell defines: the grader has them too
         self.messages: dict[str, type] = {}
+        self.message_references: dict[type, str] = {}
         self.handles: list[Any] = []
         self.known: dict[int, int] = {}  # id of an object -> its handle
         self.nodes: dict[str, Borrowed] = {}
@@ -171,6 +172,8 @@ class Student:
     def _class_reference(self, cls: type) -> str:
         if cls.__module__.startswith("dslab."):
             return f"{cls.__module__}:{cls.__name__}"
+        if cls in self.message_references:
+            return self.message_references[cls]
         reference = f"{cls.__module__}.{cls.__name__}" if cls.__module__ in self.own_modules else cls.__name__
         self.messages.setdefault(reference, cls)
         return reference
@@ -307,7 +310,7 @@ class Student:
             for name, value in self.names.items():
                 if isinstance(value, type) and value.__module__ == "__main__":
                     self.shared[name] = value
-        new = self._message_classes()
+        new = self._register_classes()
         messages = [[self._class_reference(cls), list(cls.fields), _name_and_text(cls)[1]] for cls in new]
         found, refusals = [], []
         for name in names:
@@ -338,13 +341,25 @@ class Student:
         importer.serve(Modules(*({path: text for path, text in texts.items() if is_free(top_level(path))}
                                  for texts in (files, problems))))
 
-    def _message_classes(self) -> list[type[Message]]:
-        """Returns those of the cells and of the student's modules, also from inside their classes."""
+    def _register_classes(self) -> list[type[Message]]:
+        """Registers the classes of the cells and the student's modules, also inner ones. Returns those of messages.
+
+        All processes run the same cells, so they give the same numbers to classes of one name.
+        """
         scopes = [self.names, *(vars(sys.modules[name]) for name in self.own_modules if name in sys.modules)]
         classes = [value for scope in scopes for value in scope.values() if isinstance(value, type)]
         classes += [value for cls in classes if cls.__module__ in ("__main__", *self.own_modules)
                     for value in vars(cls).values() if isinstance(value, type)]
-        return [*{cls: None for cls in classes if issubclass(cls, Message) and not cls.__module__.startswith("dslab.")}]
+        classes = [cls for cls in classes if not str(cls.__module__).startswith("dslab.")]
+        for cls in filter(is_value_class, classes):
+            register(cls)
+        messages = list(dict.fromkeys(cls for cls in classes if issubclass(cls, Message)))
+        for cls in messages:
+            reference = self._class_reference(cls)
+            if self.messages[reference] is not cls and reference not in self.shared:  # checks know those by name
+                reference = self.message_references[cls] = unused_reference(reference, self.messages)
+                self.messages[reference] = cls
+        return messages
 
     def _import_messages(self, text: str) -> None:
         """Loads the modules with messages that only a handler imports. The grader must know them before a run."""

@@ -47,6 +47,7 @@ class Twins:
                 raise wire_format.WireError("it has too many kinds of values")
             self._classes[key] = made = _class(kind, words, held)
             self._words[made] = words
+            made.__reference__ = words[0]
         made = self._classes[key]
         return made["member"] if kind == "enum" else unpacked(kind, words, held, lambda *_: made)
 
@@ -73,8 +74,12 @@ def _is_a_librarys(value: Any) -> bool:
     return isinstance(value, enum.Enum) and type(value).__module__ != "__main__"
 
 
+def _class_name(reference: str) -> str:
+    return reference.rpartition(":")[2].rpartition(".")[2].partition("#")[0]
+
+
 def _class(kind: str, words: list[str], held: list[Any]) -> Any:
-    name = identifier(words[0].rpartition(":")[2].rpartition(".")[2])
+    name = identifier(_class_name(words[0]))
     if kind == "enum":
         make: Any = {"int": enum.IntEnum, "str": enum.StrEnum, "": enum.Enum}[words[2]]
         made = make(name, {"member": held[0] if words[2] else 0})
@@ -90,13 +95,19 @@ def _class(kind: str, words: list[str], held: list[Any]) -> Any:
     return make_dataclass(name, fields, order=True, unsafe_hash=True, namespace={"__eq__": _same_record})
 
 
+def _same_class(twin: Any, other: Any) -> bool:
+    """Compares the classes of two twins by their references, and any other class by its name."""
+    key = "__reference__" if hasattr(type(other), "__reference__") else "__name__"
+    return bool(getattr(type(twin), key) == getattr(type(other), key))
+
+
 def _same_member(twin: Any, other: Any) -> bool:
-    return isinstance(other, enum.Enum) and (type(twin).__name__, twin.name) == (type(other).__name__, other.name)
+    return isinstance(other, enum.Enum) and _same_class(twin, other) and twin.name == other.name
 
 
 def _same_record(twin: Any, other: Any) -> bool:
     """Also with an object of the original, if a check has that class too."""
-    alike = is_record(type(other)) and type(other).__name__ == type(twin).__name__
+    alike = is_record(type(other)) and _same_class(twin, other)
     return alike and attributes(twin) == attributes(other)
 
 
@@ -108,7 +119,7 @@ def identifier(name: Any) -> str:
 
 def message_class(reference: Any, fields: Any, text: Any) -> type:
     """A message class like one of the student's. Its reference is "Vote" in a cell, and "raft.Vote" in a module."""
-    name = reference.rpartition(".")[2] if isinstance(reference, str) and len(reference) <= 300 else None
+    name = _class_name(reference) if isinstance(reference, str) and len(reference) <= 300 else None
     body = {"__annotations__": {identifier(field): object for field in fields}, "__module__": "__main__"}
     if isinstance(text, str) and text:
         body["__doc__"] = text

@@ -91,7 +91,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 # |---|---|
 # | `on_start(self)` | It runs at the start and after each restart. Only the attributes in `durable` have survived. |
 # | `durable = {"name": first_value}` | Each server has its own values of these attributes. They are saved after each handler, before its messages leave. That includes changes inside a list or dict. Do not reset them in `on_start`. |
-# | `@message` above a class or dataclass with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `index`, `count` or `fields`. |
+# | `@message` above a class or dataclass with annotated fields | It defines a message. `AskVote` arrives in `on_ask_vote(self, sender, m)`. No field may be called `fields`. |
 # | `self.send(to, m)`, `self.broadcast(m)` | They send to one node, or to all of `self.peers`, which are the other servers. Your own name is `self.id`. |
 # | `self.set_timer("beat", after=75)` | It calls `on_beat_timeout(self)` once, and replaces a running timer of that name. `between=(150, 300)` draws the time, and `self.cancel_timer("beat")` stops it. |
 # | `self.now`, `self.random` | They are your clock in ms and your random numbers. The modules `time` and `random` are refused. |
