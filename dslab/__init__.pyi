@@ -45,6 +45,7 @@ from dslab.protocols import hash_table as hash_table
 from dslab.protocols import highest_id as highest_id
 from dslab.protocols import identifiers as identifiers
 from dslab.protocols import kademlia as kademlia
+from dslab.protocols import kafka as kafka
 from dslab.protocols import kv_store as kv_store
 from dslab.protocols import leases as leases
 from dslab.protocols import local_reads as local_reads
@@ -75,6 +76,7 @@ from dslab.protocols import transfer as transfer
 from dslab.protocols import two_generals as two_generals
 from dslab.protocols import two_phase_commit as two_phase_commit
 from dslab.protocols import vector_clocks as vector_clocks
+from dslab.protocols import zookeeper as zookeeper
 from dslab.sim import Client as Client
 from dslab.sim import ClientReply as ClientReply
 from dslab.sim import ClientRequest as ClientRequest
