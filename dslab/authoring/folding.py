@@ -34,7 +34,7 @@ def fold_mistake(cell: SourceCell) -> str | None:
 def with_heading(label: str, code: str) -> str:
     """Put a comment above the code. It is all that Jupyter shows of a folded cell without our extension.
 
-    `HEADING` in labextensions/dslab/originals.js knows its form.
+    `HEADING` in labextensions/dslab/originals.js and `FOLD_HEADING` in grading/reading/regions.py know its form.
     """
     stop = "" if label.endswith((".", "?", "!")) else "."
     return f"# {label}{stop} Run this cell with Shift+Enter.\n{code}"

@@ -8,10 +8,13 @@ import nbformat
 import pytest
 
 from dslab.authoring.cells import BuildError
-from dslab.authoring.notebooks import student_notebook
+from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import parse_source
 from dslab.commands.course.cells import fingerprint, parse
 from dslab.commands.course.colab import with_colab
+from dslab.grading.reading.assignment import assignment_of
+from dslab.grading.reading.hand_in_file import hand_in_of
+from dslab.grading.running.merge import merge
 from dslab.lite.recorded import file_of
 from tests.sections import shipped_sources
 
@@ -128,3 +131,14 @@ def test_colab_gets_a_form_which_update_takes_for_the_same_cell():
     cell = parse(files["colab/a.ipynb"])["cells"][-1]
     assert cell["source"].startswith("# @title Lab: Who leads? Run") and cell["metadata"]["cellView"] == "form"
     assert fingerprint(cell) == fingerprint(notebook.cells[-1])
+
+
+@pytest.mark.slow
+def test_the_grader_takes_a_folded_cell_for_the_students_own_only_after_an_edit():
+    source = next(source for source in shipped_sources() if source.name == "02-consensus")
+    assignment = assignment_of(hand_in_of(instructor_notebook(source)), source.name)
+    handout = student_notebook(source)
+    released, edited, *_ = [cell for cell in handout.cells if "fold" in cell.metadata.get("dslab", {})]
+    released.source = released.source.partition("\n")[2]
+    edited.source += "\nlimit = 3"
+    assert merge(assignment, hand_in_of(handout)).own == (edited.source,)

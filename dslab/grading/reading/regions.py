@@ -31,6 +31,9 @@ DEFAULT_STUB = 'raise NotImplementedError("write your answer here")'
 HIDDEN_MARKS = "### BEGIN HIDDEN TESTS", "### END HIDDEN TESTS"
 SCHEME_MARKS = "=== BEGIN MARK SCHEME ===", "=== END MARK SCHEME ==="  # for those who mark
 
+# The handout has this line above a folded cell. The instructor's notebook and older handouts lack it.
+FOLD_HEADING = re.compile(r"\A# .* Run this cell with Shift\+Enter\.\n")
+
 # Words with another letter case, other blanks or another ending. "The back-end solution" is no mark.
 _ALIKE = re.compile(
     r"begin[ \t_-]*solution|(?:begin|end)[ \t_-]*(?:hidden[ \t_-]*test|mark(?:ing)?[ \t_-]*scheme)", re.IGNORECASE

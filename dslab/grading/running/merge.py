@@ -102,6 +102,12 @@ def _find(
     return chosen, flags
 
 
+def _is_among(cell: HandInCell, fingerprints: set[str]) -> bool:
+    """Whether a cell's code has one of these fingerprints, with or without the heading of a folded cell."""
+    code = regions.FOLD_HEADING.sub("", cell.source)
+    return regions.fingerprint(cell.source) in fingerprints or regions.fingerprint(code) in fingerprints
+
+
 def _typed_anew(assignment: Assignment, answer: Cell, cells: tuple[HandInCell, ...]) -> str:
     """The answer from cells that nothing marks as one: for each name that the checks need, the last that defines it.
 
@@ -111,7 +117,7 @@ def _typed_anew(assignment: Assignment, answer: Cell, cells: tuple[HandInCell, .
     defined = defined_names(assignment.solutions[answer.exercise])
     others = [matches for other in assignment.answers if other is not answer for _, matches in _ways(other)]
     given = set(assignment.given) - set(map(regions.fingerprint, assignment.solutions.values()))
-    new = [cell for cell in cells if cell.kind == "code" and regions.fingerprint(cell.source) not in given]
+    new = [cell for cell in cells if cell.kind == "code" and not _is_among(cell, given)]
     new.sort(key=lambda cell: not any(matches(cell) for matches in others))  # another answer's cell only if need be
     found = set()
     for name in needed.intersection(defined) or defined:
@@ -256,7 +262,7 @@ def _own(assignment: Assignment, cells: tuple[HandInCell, ...], answers: Mapping
     known = {*assignment.given, *assignment.stubs.values(), *map(regions.fingerprint, answers.values())}
     own, left = [], MAX_OWN
     for cell in cells:
-        if cell.kind == "code" and cell.source.strip() and regions.fingerprint(cell.source) not in known:
+        if cell.kind == "code" and cell.source.strip() and not _is_among(cell, known):
             left -= len(cell.source)
             own += [cell.source] if left >= 0 else []
     return tuple(own)
