@@ -113,7 +113,7 @@ function clientSession(client, leader, newest) {
     isOpen,
     server: isAlive ? valueText(fields.server || "") : "",
     state: status === "up" ? valueText(fields.state || "") : status,
-    watches: isAlive ? fieldNames(fields.watches) : [],
+    watches: isAlive && isOpen ? fieldNames(fields.watches) : [],
     holding: isAlive && Boolean(fields.holding),
     wakeups: fieldCount(fields.wakeups) ?? 0,
     expiry: isOpen && leader?.status === "up" ? sessionExpiry(client, leader) : null,
