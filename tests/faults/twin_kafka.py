@@ -68,7 +68,8 @@ def main(seed, *numbers):
         alike.append(not comparison.differences)
         print(f"  {'ALIKE' if alike[-1] else 'DIFFERENT'} after {time.monotonic() - start:.0f} s", flush=True)
     print(f"{sum(alike)} of {len(alike)} end alike.")
+    return int(alike.count(False) > 1)
 
 
 if __name__ == "__main__":
-    main(*map(int, sys.argv[1:] or ["1"]))
+    sys.exit(main(*map(int, sys.argv[1:] or ["1"])))
