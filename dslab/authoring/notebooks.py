@@ -142,6 +142,14 @@ def student_notebook(source: Source) -> NotebookNode:
     return _notebook(source, student_cells(source), "student")
 
 
+def _folded_cell(cell: SourceCell) -> NotebookNode:
+    """Return a cell whose code is hidden behind its heading."""
+    label, metadata = fold_label(cell), _metadata(cell)
+    metadata["dslab"]["fold"] = label
+    metadata["jupyter"] = {"source_hidden": True}
+    return _new_cell(cell, with_heading(label, cell.text), metadata)
+
+
 def student_cells(source: Source) -> list[NotebookNode]:
     """Return the cells of the handout, before drawings are embedded and boxes are framed."""
     cells = []
@@ -152,12 +160,9 @@ def student_cells(source: Source) -> list[NotebookNode]:
         if cell.is_code("exercise"):
             text = regions.with_marker(cell.exercise, regions.stub_of(text))
             metadata["dslab"]["stub"] = regions.fingerprint(text)
-        if label := fold_label(cell):
-            text = with_heading(label, text)
-            metadata["dslab"]["fold"] = label
-        if label or cell.is_code("check"):
+        if cell.is_code("check"):
             metadata["jupyter"] = {"source_hidden": True}
-        cells.append(_new_cell(cell, text, metadata))
+        cells.append(_folded_cell(cell) if fold_label(cell) else _new_cell(cell, text, metadata))
         cells += [_page(cell)] if "written" in cell.tags else []
     return cells
 
@@ -171,6 +176,6 @@ def instructor_notebook(source: Source) -> NotebookNode:
         text = regions.with_marker(cell.exercise, cell.text) if cell.is_code("exercise") else cell.text
         if "hidden" in cell.tags:  # nbgrader too must know what to cut
             text = "\n".join([regions.HIDDEN_MARKS[0], cell.text, regions.HIDDEN_MARKS[1]])
-        cells.append(_new_cell(cell, text, _metadata(cell)))
+        cells.append(_folded_cell(cell) if fold_label(cell) else _new_cell(cell, text, _metadata(cell)))
         cells += [_page(cell)] if "written" in cell.tags else []
     return _notebook(source, cells, "instructor")

@@ -209,6 +209,7 @@ def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignme
     expected = ours.get("checks")
     names = tuple(map(str, expected)) if isinstance(expected, list) else tuple(check.id for check in result.checks)
     code = [cell.source for cell in notebook.cells if cell.kind == "code"]
+    code += [regions.FOLD_HEADING.sub("", text) for text in code]
     given = dict.fromkeys(map(regions.fingerprint, [*code, *(check.handout for check in result.checks)]))
     return replace(result, total=total, expected=names, given=tuple(given),
                    prose=_prose(notebook) if any(check.page for check in result.checks) else ())

@@ -31,7 +31,7 @@ DEFAULT_STUB = 'raise NotImplementedError("write your answer here")'
 HIDDEN_MARKS = "### BEGIN HIDDEN TESTS", "### END HIDDEN TESTS"
 SCHEME_MARKS = "=== BEGIN MARK SCHEME ===", "=== END MARK SCHEME ==="  # for those who mark
 
-# The handout has this line above a folded cell. The instructor's notebook and older handouts lack it.
+# The first line of a folded cell. Notebooks of earlier editions have the same code without it.
 FOLD_HEADING = re.compile(r"\A# .* Run this cell with Shift\+Enter\.\n")
 
 # Words with another letter case, other blanks or another ending. "The back-end solution" is no mark.
