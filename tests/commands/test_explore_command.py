@@ -14,6 +14,7 @@ from dslab.commands.explore import main
 from dslab.commands.run import systems
 from dslab.sim import simulate
 from dslab.sim.schedule import check_schedule
+from tests.protocols.exhausted import READS_THE_CLOCK
 
 
 @pytest.mark.slow
@@ -54,8 +55,14 @@ def test_symmetry_search_and_requests(capsys):
     assert [r["command"] for r in json.loads(capsys.readouterr().out)["bounds"]["requests"]] == ["a", "b"]
 
 
+@pytest.mark.parametrize("name", sorted(READS_THE_CLOCK))
+def test_a_protocol_that_reads_the_clock_is_refused_with_the_reason(name, capsys):
+    assert main([name]) != 0
+    assert "the explorer has no clock" in capsys.readouterr().err
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("name", systems())
+@pytest.mark.parametrize("name", sorted(systems().keys() - READS_THE_CLOCK))
 def test_every_protocol_can_be_searched(name, capsys):
     """By its name alone: each ends in one of the three results, and the object agrees with the exit status."""
     status = main([name, "--states", "200", "--json"])

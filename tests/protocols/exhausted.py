@@ -56,7 +56,9 @@ from dslab.protocols import (
     two_generals,
     two_phase_commit,
     vector_clocks,
+    zookeeper,
 )
+from dslab.protocols.balancing import website
 from dslab.protocols.quorum import abd
 from dslab.protocols.raft.properties import commits, has_leader
 from dslab.sim import System
@@ -67,7 +69,13 @@ SECOND = {"client": "c2"}
 ELECTION = {"election": 1}
 CRASH = {"crashes": 1, "restarts": 1}
 HARD = {**CRASH, "losses": 1, "duplicates": 1}
+READS_THE_CLOCK = {"kafka"}  # for sessions and lag, so the explorer refuses it
 KITE = {"n0": ["n1", "n2"], "n1": ["n0", "n2"], "n2": ["n0", "n1", "n3"], "n3": ["n2"]}
+
+
+def a_leader_serves(world):
+    """ZAB's election, discovery and synchronisation are complete."""
+    return any(zookeeper.properties.serves(server) and server.role == "leader" for server in world.servers)
 
 
 class Checking(leases.Storage):
@@ -199,6 +207,8 @@ ROWS = {
     "failover, a takeover": Row(failover.cluster, {"timeouts": {"silence": 1}}, result="violated"),
     "swim": Row(lambda: swim.cluster(watches={"n1": "n2"}), {"timeouts": {"ping": 1}, "losses": 1}),
     "swim, a period ends": Row(lambda: swim.cluster(watches={"n1": "n2"}), {"timeouts": 1}, result="violated"),
+    "balancing.website": Row(website.cluster, {"timeouts": 2}),
+    "zookeeper": Row(lambda: zookeeper.cluster(2, clients=1), {"timeouts": 2}, goals=[a_leader_serves]),
     "echo": Row(echo.cluster, {"requests": [WRITE, READ], "losses": 1, "duplicates": 1}),
     "hash_table": Row(hash_table.cluster, {"requests": [{"command": f"{key}=1"} for key in "abcdefghi"]}),
     "consistent_hashing": Row(lambda: consistent_hashing.cluster(2), {"timeouts": 1, "requests": [WRITE, READ]}),

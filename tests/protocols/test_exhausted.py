@@ -9,9 +9,10 @@ from dslab.commands.run import systems
 
 sys.path.insert(0, str(Path(__file__).parent))
 
-from exhausted import ROWS, Row, as_stated, searched
+from exhausted import READS_THE_CLOCK, ROWS, Row, as_stated, searched
 
 QUICK = (
+    "balancing.website", "zookeeper",
     "failover", "failover, a takeover", "swim", "swim, a period ends",
     "needham_schroeder", "needham_schroeder, attacked", "leases", "leases.elected",
     "broadcast", "two_generals", "flooding", "chat", "chat, by number", "chat, by server", "vector_clocks",
@@ -25,7 +26,7 @@ QUICK = (
 
 def test_every_protocol_has_a_row():
     """Whatever `python -m dslab explore` takes is in the table."""
-    assert {name.replace(",", " ").split()[0] for name in ROWS} == set(systems())
+    assert {name.replace(",", " ").split()[0] for name in ROWS} == set(systems()) - READS_THE_CLOCK
 
 
 @pytest.mark.slow
