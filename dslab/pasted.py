@@ -10,8 +10,8 @@ from typing import Any
 
 # A comment, a string of one of the four kinds, or a character outside them that TOML does not allow there.
 _TOKEN = re.compile(
-    r'''\#[^\n]* | """(?:\\.|[^"]|"(?!""))*+"* | "(?:\\.|[^"\n])*+"?'''
-    r"""| '''(?:[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""",
+    r'''\#[^\n]* | """(?>\\.|[^"]|"(?!""))*+"* | "(?>\\.|[^"\n])*+"?'''
+    r"""| '''(?>[^']|'(?!''))*+'* | '[^'\n]*'? | ([^\t\n\r\x20-\x7e])""",
     re.VERBOSE | re.DOTALL,
 )
 

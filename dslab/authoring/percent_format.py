@@ -22,7 +22,7 @@ _FENCE = re.compile(r"\n#? *+(?:```|~~~).*")
 _CLOSED_FENCES = re.compile(r"(?:\n# ```\w*\n# ```)*")
 # A comment that jupytext may take for an escaped magic, request for help or command of the shell.
 _ESCAPED = re.compile(
-    r"\n[^\S\n]*+#(?:#|[^\S\n])*+"
+    r"\n[^\S\n]*+#(?>#|[^\S\n])*+"
     r"(?:[%!?+]|[\w$]++\s*+=\s*+[%!]|\S*\?[^\S\n]*+$|(?:cat|cd|cp|mv|rm|copy|echo|ls|ren|\w+dir)\b)",
     re.MULTILINE,
 )

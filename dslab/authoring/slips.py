@@ -24,7 +24,7 @@ _NEAR_HEADER = re.compile(
     | \[markdown\] \s*+ (?:name|tags) \s*=                                 # attributes without them
     | \bname=["'][\w-]++["'] \s++ (?:tags=\[|points=\d)
     | ^\#[#\s]*+ name="\w++-[\w-]++" \s*+ $
-    | ^(?:\s*+\#[#%\s]*+)? (?:\w++=(?:"[^"]*+"|[\d.]++)\s++)*+ tags= [^\]]*? {_SECRET_TAG}   # a header's second line
+    | ^(?:\s*+\#[#%\s]*+)? (?>\w++=(?:"[^"]*+"|[\d.]++)\s++)*+ tags= [^\]]*? {_SECRET_TAG}   # a header's second line
     | ^[#\s]*+ % .*? \btags\b [^\]]{{0,80}}? {_SECRET_TAG}
 """,
     re.VERBOSE | re.IGNORECASE,

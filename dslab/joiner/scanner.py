@@ -12,11 +12,11 @@ from typing import NamedTuple
 _LITERAL_START = re.compile(r"""["'`/]""")
 _LITERAL_START_OR_BRACE = re.compile(r"""["'`/{}]""")
 _COMMENT = re.compile(r"//.*|/\*(?s:.*?)\*/")
-_TEMPLATE_TEXT = re.compile(r".(?:[^`\\$]++|\\.|\$(?!\{))*+(?:`|\$\{)", re.DOTALL)
+_TEMPLATE_TEXT = re.compile(r".(?>[^`\\$]++|\\.|\$(?!\{))*+(?:`|\$\{)", re.DOTALL)
 _LITERALS = {
-    '"': re.compile(r'"(?:[^"\\\n]++|\\.)*+"', re.DOTALL),
-    "'": re.compile(r"'(?:[^'\\\n]++|\\.)*+'", re.DOTALL),
-    "/": re.compile(r"/(?:[^/\\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*+\])++/"),
+    '"': re.compile(r'"(?>[^"\\\n]++|\\.)*+"', re.DOTALL),
+    "'": re.compile(r"'(?>[^'\\\n]++|\\.)*+'", re.DOTALL),
+    "/": re.compile(r"/(?>[^/\\\[\n]|\\.|\[(?>[^\]\\\n]|\\.)*+\])++/"),
     "`": _TEMPLATE_TEXT,
     "}": _TEMPLATE_TEXT,
 }

@@ -22,7 +22,7 @@ MAX_DEPTH = NESTING
 
 # A string as a whole, or one bracket: brackets inside strings must not count.
 # One without its end is taken to the end of all: looking for it from each of its quotes would take for ever.
-_TOKEN = re.compile(rb'"(?:[^"\\]++|\\.)*+"?|[\[\]{}]', re.DOTALL)
+_TOKEN = re.compile(rb'"(?>[^"\\]++|\\.)*+"?|[\[\]{}]', re.DOTALL)
 
 # What is in a notebook and in no answer: the key, as it stands there, and the depth of brackets around it.
 _HEAVY = {b'"outputs"': 3, b'"attachments"': 3, b'"widgets"': 2}

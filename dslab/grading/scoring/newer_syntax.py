@@ -11,18 +11,18 @@ from dslab.check.exercises.modules import syntax_tree
 _QUOTES = ('"""', "'''", '"', "'")
 # A text without its end matches too: looking for the end from each quote would take quadratic time.
 _TEXT = "|".join(
-    rf"{quote}(?:\\.|(?!{quote}).)*+(?:{quote})?" if len(quote) == 3 else rf"{quote}(?:\\.|[^{quote}\n])*+{quote}?"
+    rf"{quote}(?>\\.|(?!{quote}).)*+(?:{quote})?" if len(quote) == 3 else rf"{quote}(?>\\.|[^{quote}\n])*+{quote}?"
     for quote in _QUOTES
 )
-_IN_FIELD = r"""\s\#[^\n]{0,200}|[^{}"']|"(?:\\.|[^"\n]){0,200}+"|'(?:\\.|[^'\n]){0,200}+'"""
-_FIELD = rf"\{{(?:{_IN_FIELD}|\{{(?:{_IN_FIELD}){{0,200}}+\}}){{1,500}}+\}}"
+_IN_FIELD = r"""\s\#[^\n]{0,200}|[^{}"']|"(?>\\.|[^"\n]){0,200}+"|'(?>\\.|[^'\n]){0,200}+'"""
+_FIELD = rf"\{{(?>{_IN_FIELD}|\{{(?>{_IN_FIELD}){{0,200}}+\}}){{1,500}}+\}}"
 _LITERAL = re.compile(
     rf"\b(?P<prefix>r?[ft]r?)(?P<quote>{'|'.join(_QUOTES)})"
-    rf"(?P<body>(?:\{{\{{|{_FIELD}|\\[^{{]|(?!(?P=quote))[^{{])*+)(?P<end>(?P=quote))?"
+    rf"(?P<body>(?>\{{\{{|{_FIELD}|\\[^{{]|(?!(?P=quote))[^{{])*+)(?P<end>(?P=quote))?"
     rf"|\#[^\n]*|{_TEXT}",
     re.DOTALL | re.IGNORECASE,
 )
-_PARAMETERS = r"\[(?:[^\[\]]|\[(?:[^\[\]]|\[[^\[\]]*+\])*+\])++\]"
+_PARAMETERS = r"\[(?>[^\[\]]|\[(?>[^\[\]]|\[[^\[\]]*+\])*+\])++\]"
 _RULES = (  # minor version, name, pattern, and what an older Python accepts in its place
     (13, "a default of a type parameter", rf"\b((?:def|class|type) +\w+)(?=\[[^\[\]=]*=){_PARAMETERS}", r"\1[T]"),
     (12, "a type parameter", rf"\b((?:def|class) +\w+) *{_PARAMETERS}", r"\1"),

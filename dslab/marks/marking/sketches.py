@@ -14,10 +14,10 @@ from dslab.marks.results import DESIGN, Result, Sketch, by_hand
 
 _PICTURE = re.compile(
     r"""```.*?``` | `[^`\n]*+`  # code stays as it is
-    | !\[ (?:[^\[\]]|\[[^\[\]]*+\])*+ \]  # the caption, which may have brackets
-      \(\s*+ (?: <([^<>]++)> | ((?:[^()"\s]++|\s(?!')|\([^()]*+\))++) ) \s*+ (?:"[^"\n]*+"|'[^'\n]*+')? \)
+    | !\[ (?>[^\[\]]|\[[^\[\]]*+\])*+ \]  # the caption, which may have brackets
+      \(\s*+ (?: <([^<>]++)> | ((?>[^()"\s]++|\s(?!')|\([^()]*+\))++) ) \s*+ (?:"[^"\n]*+"|'[^'\n]*+')? \)
     | <img(?=\s) (?>(?>"[^"<]*+"|[^<>])*? \ssrc\s*+=\s*+)
-      (?: "([^"<>]++)" | '([^'<>]++)' | ([^\s<>]++) ) (?:"[^"<]*+"|[^<>])*+ >
+      (?: "([^"<>]++)" | '([^'<>]++)' | ([^\s<>]++) ) (?>"[^"<]*+"|[^<>])*+ >
     | ^\[[^\[\]]++\]:\ *+<?((?:data:image/|attachment:)[^\s>]++)>?""",
     re.VERBOSE | re.DOTALL | re.MULTILINE | re.IGNORECASE,
 )

@@ -86,7 +86,7 @@ def _value(cell: str) -> str:
 
 
 def _records(text: str, delimiter: str) -> Iterator[Record]:
-    cell = re.compile(rf'( *"(?:[^"]++|"")*+"[^{delimiter}\r\n]*|[^{delimiter}\r\n]*)([{delimiter}]|\r\n|\n|\r|\Z)')
+    cell = re.compile(rf'( *"(?>[^"]++|"")*+"[^{delimiter}\r\n]*|[^{delimiter}\r\n]*)([{delimiter}]|\r\n|\n|\r|\Z)')
     cells: list[str] = []
     at = count = 0
     while at < len(text) or cells:

@@ -27,7 +27,7 @@ _NEEDS_MORE = re.compile(
     re.DOTALL,
 )
 _PIECE = re.compile(r"""'[^']*'|"(?:\\.|[^"\\])*"|(?:\\.?|[^ \t\r'"#\\])+""")
-_WORD = re.compile(rf"""(?:{_PIECE.pattern})++|#.*|['"]""")
+_WORD = re.compile(rf"""(?>{_PIECE.pattern})++|#.*|['"]""")
 _ESCAPE = re.compile(r"""\\([ #\\'"trn]|x[0-9a-fA-F]{2})""")
 
 
