@@ -24,6 +24,15 @@ TIMEOUT_SECONDS = 300
 ONLY_KAFKA = ("kafka", "not thorough and kafka", "not thorough and landing and kafka")
 MARKS_KAFKA = re.compile(rb'mark\.kafka|needs\([^)]*"kafka"|each_notebook\(')
 QUICK_BY_DEFAULT = pytest.StashKey[bool]()
+# Not in pyproject.toml, where the warning of a hub's older package would fail a student's nbval.
+WARNINGS = (  # an exception is added here by its message, with the reason
+    "error",
+    "ignore:(read|open)_text is deprecated:DeprecationWarning",  # kafka-python loads its schemas so; 3.13 allows it
+    # Hypothesis says so of its own generator: from Python 3.14 on, our gc.freeze() hides its holder.
+    "ignore:It looks like `register_random` was passed an object that could be garbage collected",
+    # Some tests fork beside the threads of xdist and of the watchdog. Before 3.15, Python dropped this error itself.
+    "ignore:This process .* is multi-threaded, use of fork:DeprecationWarning",
+)
 
 if MISSING:
     collect_ignore_glob = ["*"]
@@ -91,9 +100,11 @@ def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginMa
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
-    """Set the defaults: a time limit for each test, and the quick tests if the command chooses none."""
+    """Set the defaults: warnings as errors, a time limit, and the quick tests if the command chooses none."""
     if MISSING:
         return
+    for rule in WARNINGS:
+        config.addinivalue_line("filterwarnings", rule)
     if config.getoption("timeout", None) is None and "PYTEST_TIMEOUT" not in os.environ:
         config.option.timeout = TIMEOUT_SECONDS
     if hasattr(config, "workerinput"):
