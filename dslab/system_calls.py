@@ -8,11 +8,16 @@ from __future__ import annotations
 import errno
 import functools
 import platform
+import re
 import struct
 import sys
 
 _ABIS = {"x86_64": (0, 0xC000003E), "aarch64": (1, 0xC00000B7)}  # column of _CALLS, AUDIT_ARCH of seccomp
 ABI = _ABIS.get(platform.machine()) if sys.platform == "linux" and sys.maxsize > 2**32 else None
+
+# A Python has only the constants of the headers that it was built with, and older builds of conda lack these.
+O_PATH = 0o10000000
+F_SETPIPE_SZ = 1031
 
 # Allowed whatever their arguments: name, number on x86_64, number on aarch64 (empty: it has no such call).
 _CALLS = """
@@ -138,6 +143,15 @@ NUMBER_OF = {entry.split(":")[0]: int(entry.split(":")[1])
              for entry in [*(_CALLS + _ABSENT).split(), *_CALLS_WITH, *PROFILES["run"]]}
 TRACED = {handler: tuple(NUMBER_OF[name.partition(":")[0]] for name in names.split())
           for handler, names in _HANDLERS.items()}
+
+
+def why_python_lacks(problem: str) -> str:
+    """Says what to do if an error's text is about a name that this build of Python lacks; otherwise ""."""
+    lacking = re.search(r"module '_?(\w+)' has no attribute '(\w+)'", problem)
+    if not lacking or lacking[1] not in sys.stdlib_module_names:
+        return ""
+    return (f"this Python ({sys.base_prefix}) was built without {lacking[1]}.{lacking[2]}; "
+            "use another Python, and delete .venv if there is one")
 
 
 @functools.cache

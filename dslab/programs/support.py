@@ -9,6 +9,7 @@ from functools import cache
 from random import Random
 
 from dslab.sim import NodeError
+from dslab.system_calls import why_python_lacks
 
 from .pipes import Start
 
@@ -48,8 +49,8 @@ def _probe() -> str | None:
             due = process.step(0)
         finally:
             process.close()
-    except (OSError, NodeError) as error:
-        return f"{_REFUSED} ({error}); {_REMEDY}"
+    except (OSError, NodeError, AttributeError) as error:
+        return why_python_lacks(str(error)) or f"{_REFUSED} ({error}); {_REMEDY}"
     return None if due and due // 10**6 == 3600 else f"{_REFUSED}; {_REMEDY}"
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.sandbox.c_library import libc
+from dslab.system_calls import O_PATH
 
 # Landlock's rights to files, in the order of their bits.
 _RIGHTS = """
@@ -51,7 +52,7 @@ def restrict(scratch: Path, readable: Iterable[Path], program: Program) -> None:
     for port in program.ports if network else ():
         libc("syscall", 445, rules, 2, struct.pack("QQ", 2, port), 0)  # landlock_add_rule: connect
     for path, rights in grants.items():
-        beneath = os.open(path, os.O_PATH)
+        beneath = os.open(path, O_PATH)
         rights &= known if stat.S_ISDIR(os.fstat(beneath).st_mode) else known & of_files
         libc("syscall", 445, rules, 1, struct.pack("=Qi", rights, beneath), 0)  # landlock_add_rule
         os.close(beneath)

@@ -28,6 +28,7 @@ from dslab.children import die_with_parent
 from dslab.limits import COMPILER_MEMORY, MB, PROGRAM_MEMORY
 from dslab.sandbox import c_library, confinement, landlock, privileges
 from dslab.services.confined import MachineError
+from dslab.system_calls import O_PATH
 
 NAMESPACES = ("user", "pid", "net", "ipc", "mount")
 WORK = Path("/tmp/sandbox-disk")  # the memory disk: all that a program can write to
@@ -207,7 +208,7 @@ def _ward(job: Job, room: Room, tell: socket.socket) -> None:
 def _hide(folders: Sequence[Path]) -> None:
     """Takes the warden, which has the grader's command line, out of the program's /proc, and covers these folders."""
     c_library.libc("mount", None, b"/proc", None, 0x2E, b"hidepid=ptraceable")  # remount; nosuid, nodev, noexec
-    os.open("/proc/1", os.O_PATH)  # keeps the name in Linux's cache, on which the error for the program depends
+    os.open("/proc/1", O_PATH)  # keeps the name in Linux's cache, on which the error for the program depends
     for folder in folders:
         if os.access(folder, os.F_OK):
             c_library.libc("mount", b"tmpfs", bytes(folder), b"tmpfs", 0x0F, b"mode=555,size=4k")  # also read-only

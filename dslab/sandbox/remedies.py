@@ -7,6 +7,8 @@ import shlex
 from collections.abc import Iterable
 from pathlib import Path
 
+from dslab.system_calls import why_python_lacks
+
 MANUAL = "dslab/docs/preparing-a-grading-machine.md"
 DOCKER_OPTIONS = ("--cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined"
                   " --security-opt systempaths=unconfined")
@@ -37,6 +39,8 @@ def with_remedy(layer: str, problem: str, root: Path = Path("/")) -> str:
     """Adds to a layer's problem what may mend it on the machine whose files are below `root`."""
     if _CLOSED in problem:
         return problem
+    if lack := why_python_lacks(problem):
+        return lack
     if layer == "landlock":
         return f"{problem}; use Linux 5.13 or later with Landlock switched on (see {MANUAL})"
     steps = [f"run `sudo sysctl -w {name}={allowing}`" for name, (forbidding, allowing) in _SETTINGS.items()

@@ -32,3 +32,11 @@ def test_the_dev_container_and_the_manual_agree_with_the_messages():
     assert container["runArgs"] == remedies.DOCKER_OPTIONS.split()
     assert remedies.DOCKER_OPTIONS in manual and SYSCTL in manual
     assert re.search(r"apt-get install (.*)", manual)[1] in (ROOT / ".devcontainer/Dockerfile").read_text("utf-8")
+
+
+@pytest.mark.parametrize("layer", ["landlock", "mount"])
+def test_linux_is_not_blamed_for_what_python_lacks(layer, tmp_path):
+    problem = "The sandbox could not be built: module 'os' has no attribute 'setresuid'"
+    remedy = remedies.with_remedy(layer, problem, tmp_path)
+    assert "built without os.setresuid" in remedy
+    assert "Linux" not in remedy

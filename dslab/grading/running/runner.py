@@ -6,7 +6,6 @@ import atexit
 import gc
 import os
 import shutil
-import sys
 import tempfile
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cache
@@ -39,6 +38,7 @@ PROGRAM_EXTRA = 300.0  # a build bounds its own time, and may first wait until G
 
 _bench: Bench | None = None
 _placed = ""  # key of the files beside the assignment that lie in the bench's folder
+_CAN_PIN = hasattr(os, "sched_setaffinity")
 _processors: list[int] = []  # that this process had before the bench bound it to one
 _KEPT = "kept"  # folder of those that students do not have
 
@@ -74,7 +74,7 @@ def _ready(layers: tuple[str, ...]) -> Bench:
     if _bench is None:
         if not hasattr(os, "fork"):
             raise HandInError("grading needs Linux, macOS or WSL 2; the checks in the notebook itself run everywhere")
-        if sys.platform == "linux":  # the kernel and the student's process take turns: on one processor that is fastest
+        if _CAN_PIN:  # the kernel and the student's process take turns: on one processor that is fastest
             _processors[:] = sorted(os.sched_getaffinity(0))
             number = int(os.environ.get("DSLAB_GRADING_WORKER", os.getpid()))
             os.sched_setaffinity(0, {_processors[number % len(_processors)]})
@@ -94,7 +94,7 @@ def close() -> None:
         bench.kill()
         shutil.rmtree(bench.folder, ignore_errors=True)
         bench.lock.close()
-        if sys.platform == "linux":
+        if _CAN_PIN:
             os.sched_setaffinity(0, _processors)
 
 

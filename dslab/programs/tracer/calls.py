@@ -142,7 +142,7 @@ class Stepped(Storage):
         if Path(f"/proc/self/fd/{copy.fd}").readlink().name != "anon_inode:[eventfd]":
             return -errno.EINVAL
         if copy.readable.poll(0):
-            os.eventfd_read(copy.fd)
+            os.read(copy.fd, 8)                           # not every Python has os.eventfd_read
         return self._arm(thread, copy, new, old, partial(_count, copy), zero=0 if absolute & 1 else None)
 
     # ---- descriptors
@@ -196,7 +196,7 @@ def _count(copy: Descriptor) -> None:
     writable = select.poll()
     writable.register(copy.fd, select.POLLOUT)
     if writable.poll(0):
-        os.eventfd_write(copy.fd, 1)
+        os.write(copy.fd, struct.pack("Q", 1))
 
 
 Stepped.calls = {number: getattr(Stepped, name) for name, numbers in TRACED.items() for number in numbers}

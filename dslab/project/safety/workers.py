@@ -86,7 +86,7 @@ class SharedSearch:
             environment = {**os.environ, "PYTHONHASHSEED": "0", "PYTHONUTF8": "1"}
             with start_module(worker.__name__, env=environment, stdin=PIPE, stdout=PIPE, stderr=DEVNULL) as process:
                 assert process.stdin
-                if sys.platform == "linux":  # it takes turns with its servers, which is fastest on one processor
+                if hasattr(os, "sched_setaffinity"):  # it takes turns with its servers: on one processor, fastest
                     with suppress(OSError):  # a hub may forbid it
                         os.sched_setaffinity(process.pid, processors)
                 pickle.dump((self._team, self._seed, self._sandbox), process.stdin)
