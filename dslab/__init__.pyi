@@ -111,6 +111,7 @@ __all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "Dsl
            "happened_before", "judge_calls", "judge_runs", "judge_schedule", "judge_search", "judge_threads",
            "linearizable", "message", "minimise", "random_schedule", "show_counterexample", "show_finding",
            "show_printed", "show_source", "simulate", "start", "title", "verify", "violation"]
+__version__: str
 
 def failed_lab() -> None:
     """Returns the lab of the check that failed last, as for `failed_lab().debug(183)` or `failed_lab().try_again()`.

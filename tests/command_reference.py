@@ -23,6 +23,8 @@ INTRODUCTION = """\
 # Commands
 
 Each command begins with `python -m dslab`, and shows the same arguments with `--help`.
+Before the set-up, that help may be short, because it installs nothing.
+`python -m dslab --version` and `dslab.__version__` give the edition.
 [Files and limits](files-and-limits.md) says what a command replaces, and how large its input may be."""
 
 

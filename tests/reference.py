@@ -209,7 +209,7 @@ def package_stub() -> str:
     lines = [f"# {MADE}", "# ruff: noqa: E501", "from collections.abc import Callable, Iterable, Mapping, Sequence",
              "from dataclasses import dataclass", "from typing import Any", ""]
     lines += [*(f"from {module} import {name}" for module, name in sorted(imports)), ""]
-    lines += [_folded("__all__ = [", [f'"{name}"' for name in dir(dslab)], "]"), ""]
+    lines += [_folded("__all__ = [", [f'"{name}"' for name in dir(dslab)], "]"), "__version__: str", ""]
     for name in checks:
         check = getattr(dslab, name)
         lines += [_folded(f"def {name}(", _arguments(check, typed=True), ") -> None:"), _in_stub(check, 4), ""]

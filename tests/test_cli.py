@@ -11,7 +11,9 @@ import socket
 import subprocess
 import sys
 import time
+import tomllib
 import urllib.request
+from importlib import import_module
 from pathlib import Path
 
 import psutil
@@ -58,6 +60,24 @@ def one_line(done: subprocess.CompletedProcess, status: int = 2) -> str:
     assert done.stdout == ""
     assert re.fullmatch(r"[^\n]+\n", done.stderr), done.stderr
     return done.stderr
+
+
+def test_the_version_is_the_edition(here):
+    edition = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]["version"]
+    assert import_module("dslab").__version__ == edition
+    assert here("--version").stdout == f"dslab {edition}\n"
+
+
+@pytest.mark.parametrize("flag", ["--help", "-h", "--hel"])
+@pytest.mark.parametrize("command", command_line.HANDED_OVER)
+def test_no_help_starts_the_set_up(here, monkeypatch, command, flag):
+    monkeypatch.setattr(command_line, "importable", lambda _: False)
+    monkeypatch.setattr(command_line, "_runs_the_notebooks", lambda: False)
+    monkeypatch.setattr(command_line.Environment, "is_installed", lambda _: False)
+    monkeypatch.setattr(command_line.Environment, "ensure", lambda _: pytest.fail("it began to install"))
+    done = here(command, flag)
+    assert done.returncode == 0 or (command, flag) == ("maelstrom", "--hel")  # its parser takes no abbreviation
+    assert f"dslab {command}" in done.stdout + done.stderr
 
 
 def test_help_names_every_command():

@@ -20,6 +20,7 @@ from dslab.check.consistency.history import OK, UNKNOWN, check_history
 from dslab.check.consistency.objects import ILLEGAL, MODELS
 from dslab.commands.components import SHARED_DATA as DATA
 
+CORPORA = ("etcd-jepsen-register", "porcupine-kv", "knossos")
 PLAIN_STEPS = 20_000            # of the plain search, on one log
 
 
@@ -77,6 +78,10 @@ def plain(path):
 
 def main():
     data = Path(sys.argv[1]) if len(sys.argv) > 1 else DATA
+    if missing := [name for name in CORPORA if not (data / name / "verdicts.json").is_file()]:
+        sys.exit(f"This benchmark needs public histories that are not in the repository: {data} lacks "
+                 f"{', '.join(missing)}. Name their folder as the argument or in DSLAB_PUBLIC_DATA; "
+                 '"Inputs and public data" in dslab/docs/running-tests.md gives their sources.')
     result = {"wrong": []}
     etcd = published(data / "etcd-jepsen-register")
     took, managed, peer, mine = 0.0, 0, 0.0, 0.0
