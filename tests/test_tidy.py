@@ -28,6 +28,21 @@ def test_new_python_is_formatted():
     assert not findings, findings + ADVICE
 
 
+def test_new_source_keeps_the_limit_on_complexity():
+    findings = tidy.too_complex(tidy.new_files())
+    assert not findings, findings + "Split the function into steps with names."
+
+
+@pytest.mark.parametrize(("branches", "blamed"), [(11, []), (12, ["new.py"])])
+def test_only_new_source_is_held_to_the_limit_on_complexity(tmp_path, branches, blamed):
+    files = [tmp_path / name for name in ("dslab/old.py", "dslab/new.py", "tests/test_it.py")]
+    for file in files:
+        file.parent.mkdir(exist_ok=True)
+        file.write_text("def choose(x):  # noqa: C901\n" + "    if x:\n        x -= 1\n" * branches)
+    (tmp_path / "tests/complexity_exempt.ini").write_text("[folders]\ndslab = old.py\n")
+    assert re.findall(r"(\w+\.py):\d+:\d+: ", tidy.too_complex(files, tmp_path)) == blamed
+
+
 def test_new_javascript_is_formatted_and_typed(tools):
     files = tidy.new_files()
     findings = tidy.format_javascript(files) + tidy.untyped_parameters(files)

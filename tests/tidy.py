@@ -1,6 +1,7 @@
 """`python -m tests.tidy [PATH ...]` formats new files, lints all code, and type-checks the JavaScript.
 
-A file is new unless unformatted.ini lists it. Each check returns its findings as text, which is empty if all is well.
+A file is new unless unformatted.ini lists it. The package's new functions have a limit on their complexity, except in
+the files of complexity_exempt.ini. Each check returns its findings as text, which is empty if all is well.
 """
 
 import argparse
@@ -23,6 +24,7 @@ from tests.joined_scripts import joined_scripts
 ROOT = Path(__file__).resolve().parents[1]
 JS_TESTS = ROOT / "tests" / "js"
 DATA = (ROOT / "tests/inputs", ROOT / "tests/builds/quorum")  # users' files, and texts of cells
+MOST_COMPLEXITY = 12  # McCabe's measure: one more than a function's branches and loops
 TOOLS = {"oxlint": "oxlint/bin/oxlint", "tsc": "typescript/bin/tsc", "prettier": "prettier/bin/prettier.cjs"}
 UNTYPED_PARAMETER = re.compile(r"^(.+)\((\d+),(\d+)\): error TS(?:7006|7019|7031): [^']*'(.+?)'", re.MULTILINE)
 INSIDE_CALLBACK_PARAMETERS = re.compile(r"[(,:]\s*(?:async )?\([^()]*\Z")
@@ -30,15 +32,19 @@ INSIDE_CALLBACK_PARAMETERS = re.compile(r"[(,:]\s*(?:async )?\([^()]*\Z")
 
 def new_files(root: Path = ROOT) -> list[Path]:
     """Return the Python and JavaScript files that are held to a formatter."""
-    old = configparser.ConfigParser()
-    old.read_string((root / "tests/unformatted.ini").read_text("utf-8"))
+    old = _listed_files(root, "unformatted.ini")
     files = []
     for top in ("dslab", "tests", ".ci", ".github"):
         for folder, subfolders, names in os.walk(root / top):
             subfolders[:] = [name for name in subfolders if _holds_sources(Path(folder, name))]
-            listed = old["folders"].get(Path(folder).relative_to(root).as_posix(), "").split()
-            files += [Path(folder, name) for name in names if name not in listed]
-    return sorted(file for file in files if file.suffix in (".py", ".js", ".mjs", ".ts"))
+            files += [Path(folder, name) for name in names]
+    return sorted(file for file in files if file not in old and file.suffix in (".py", ".js", ".mjs", ".ts"))
+
+
+def _listed_files(root: Path, list_name: str) -> set[Path]:
+    listing = configparser.ConfigParser()
+    listing.read_string((root / "tests" / list_name).read_text("utf-8"))
+    return {root / folder / name for folder, names in listing["folders"].items() for name in names.split()}
 
 
 def _holds_sources(folder: Path) -> bool:
@@ -70,6 +76,16 @@ def format_python(files: list[Path], write: bool = False) -> str:
     files = [file for file in files if file.suffix == ".py"]
     options = [] if write else ["--check"]
     return _run(sys.executable, "-m", "ruff", "format", *options, *files) if files else ""
+
+
+def too_complex(files: list[Path], root: Path = ROOT) -> str:
+    """Find functions with too many branches in the package's Python files among these."""
+    exempt = _listed_files(root, "complexity_exempt.ini")
+    sources = [file for file in files if file.suffix == ".py" and file.is_relative_to(root / "dslab")]
+    sources = [file for file in sources if file not in exempt]
+    limit = f"lint.mccabe.max-complexity={MOST_COMPLEXITY}"
+    options = ["--isolated", "--select=C901", "--config", limit, "--ignore-noqa", "--output-format=concise"]
+    return _run(sys.executable, "-m", "ruff", "check", *options, *sources) if sources else ""
 
 
 def format_javascript(files: list[Path], write: bool = False) -> str:
@@ -161,6 +177,7 @@ def main() -> int:
     findings = [
         format_python(files, write=True),
         _run(sys.executable, "-m", "ruff", "check", "--output-format=concise"),
+        too_complex(files),
     ]
     if reason := why_no_tools(install=True):
         print(f"The JavaScript is left out: it {reason}.")
