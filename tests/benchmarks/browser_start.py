@@ -45,6 +45,8 @@ def downloaded(server):
 
 
 if __name__ == "__main__":
+    if len(sys.argv) != 2 or not Path(sys.argv[1], "index.html").is_file():
+        sys.exit("This benchmark needs a site's folder as its argument. dslab/docs/publishing.md says how to make one.")
     with served(Path(sys.argv[1]).resolve()) as server, sync_playwright() as playwright:
         visits = [visit(playwright, server) for _ in range(ROUNDS)]
     print(json.dumps({name: round(statistics.median(one[name] for one in visits), 1) for name in visits[0]}))

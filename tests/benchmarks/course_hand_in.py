@@ -66,6 +66,8 @@ def grade(folder: Path) -> None:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
     if sys.argv[1] == "write":
         write(Path(sys.argv[2]), sys.argv[3:] or EXERCISES)
     else:

@@ -52,4 +52,6 @@ def main(site):
 
 
 if __name__ == "__main__":
+    if len(sys.argv) != 2 or not Path(sys.argv[1], "index.html").is_file():
+        sys.exit("This benchmark needs a site's folder as its argument. dslab/docs/publishing.md says how to make one.")
     sys.exit(main(Path(sys.argv[1]).resolve()))

@@ -16,6 +16,7 @@ from typing import Any
 
 import nbformat
 from playwright.sync_api import Browser, Page
+from turns import unpack
 
 ROOT = Path(__file__).parents[2]
 WARM_UP, RUNS = 2, 50
@@ -126,9 +127,7 @@ def crash(page: Page, by_key: bool = False) -> float:
 def crashes(open_notebook: Open, commit: str, rounds: int, by_key: bool) -> dict[str, Any]:
     """Times the click in this tree and in a commit, in turns."""
     with tempfile.TemporaryDirectory() as old:
-        archive = subprocess.run(["git", "archive", commit, "dslab"], cwd=ROOT, check=True, stdout=subprocess.PIPE)
-        subprocess.run(["tar", "x"], cwd=old, input=archive.stdout, check=True)
-        pages = [open_notebook(ROOT), open_notebook(Path(old))]
+        pages = [open_notebook(ROOT), open_notebook(Path(unpack(commit, old)))]
         turns = [[crash(page, by_key) for page in pages] for _ in range(WARM_UP + rounds)]
     now, before = zip(*turns[WARM_UP:], strict=True)
     for page in pages:

@@ -30,7 +30,11 @@ def unpack(commit, folder):
     """Puts the package of a commit into a folder, and compiles it and ours. A checkout is used where it is."""
     if Path(commit, "dslab").is_dir():
         return Path(commit).resolve()
-    archive = subprocess.check_output(["git", "archive", "--format=zip", commit, "dslab"], cwd=ROOT)
+    try:
+        archive = subprocess.check_output(["git", "archive", "--format=zip", commit, "dslab"], cwd=ROOT)
+    except (OSError, subprocess.CalledProcessError):
+        sys.exit(f"This benchmark compares with the commit {commit}, so it needs git and a clone with that history. "
+                 "In place of the commit, you can name a folder that holds that version.")
     zipfile.ZipFile(io.BytesIO(archive)).extractall(folder)
     subprocess.run([sys.executable, "-m", "compileall", "-qq", folder, ROOT / "dslab"], check=False)
     return folder
