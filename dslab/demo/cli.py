@@ -4,50 +4,86 @@ from __future__ import annotations
 
 import shlex
 import webbrowser
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from dslab.arguments import Parser
 from dslab.authoring.cells import BuildError
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.commands.environment import say
 from dslab.commands.lab import browser_at_hand
-from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, REPORTS, SEMESTER, sample_files
+from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, INSTRUCTOR, REPORTS, SEMESTER, sample_files
 from dslab.disk_space import why_no_room
 from dslab.outputs import OutputError
 from dslab.sandbox import confinement
+from dslab.sandbox.remedies import MANUAL
 from dslab.terminal import command_line
 from dslab.week import cli as week
 from dslab.week.trust import lies_in
 
 
-def _write_sample(folder: Path) -> None:
-    """Write the sample. Raises OutputError if the folder holds anything, which could be somebody else's code."""
+def _write(files: Mapping[str, bytes], folder: Path) -> None:
+    for name, data in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        with (folder / name).open("xb") as file:
+            file.write(data)
+
+
+def _make_sample(folder: Path) -> dict[str, bytes]:
+    """Write the sample and return its files. Raises OutputError if the folder holds anything."""
     if lies_in(folder, NOTEBOOKS):
         raise OutputError(f"{folder} lies among the notebooks, which students get: give a folder elsewhere")
     if folder.exists() and any(path.name != ".DS_Store" for path in folder.iterdir()):
         page = folder / REPORTS / "index.html"
         earlier = f", or open its reports at {page.resolve().as_uri()}" if page.is_file() else ""
         raise OutputError(f"{folder} is not empty, and `demo` replaces nothing: give a new folder{earlier}")
-    for name, data in sample_files().items():
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        with (folder / name).open("xb") as file:
-            file.write(data)
+    files = sample_files()
+    _write(files, folder)
     print(f"Made a sample class in {folder}, with the first exercises of {ASSIGNMENT} and a written question.")
     print("Its answers are the course's own, right and wrong. One hand-in is late, one is empty, and one is broken.")
+    return files
 
 
-def _grade(folder: Path) -> int:
-    """Print the command that grades the sample, and run it. Return its exit status."""
+def _grade_private_copy(files: Mapping[str, bytes], folder: Path) -> int:
+    """Grade the sample with whatever isolation there is, and return the exit status of `week`.
+
+    Others may be able to change `folder` meanwhile, so all code comes from a copy that only this user can reach.
+    """
+    with TemporaryDirectory(prefix="dslab-demo-") as private:
+        _write(files, Path(private))
+        code = [str(Path(private, HAND_INS)), "--assignment", str(Path(private, INSTRUCTOR))]
+        return week.main([ASSIGNMENT, *code, "--semester", str(folder / SEMESTER)], is_own_sample=True)
+
+
+def _grade_without_isolation(files: Mapping[str, bytes], folder: Path) -> int:
+    """Grade on a machine where `week` refuses, so that no command can be offered. Return the exit status."""
+    print("\nGrading it without isolation, which is safe only because it holds nothing but the course's code.\n")
+    status = _grade_private_copy(files, folder)
+    if status:
+        say("The sample is not fully graded. To try again, run `demo` with a new folder.")
+    else:
+        print("\nThe sample was graded without isolation: this machine has neither a private file tree nor Landlock.")
+    print("`week` will refuse here, even for this sample and with --allow-reduced.")
+    print(f"To go on with the tutorial or to grade a real class, first read {MANUAL}.")
+    return status
+
+
+def _grade(files: Mapping[str, bytes], folder: Path) -> int:
+    """Grade the sample, and print the command that repeats this if there is one. Return the exit status of `week`."""
+    layers = confinement.probe()
+    if confinement.why_too_reduced([layer.name for layer in layers if layer.works]):
+        return _grade_without_isolation(files, folder)
     arguments = [ASSIGNMENT, str(folder / HAND_INS), "--semester", str(folder / SEMESTER)]
-    if why := confinement.why_reduced(confinement.probe()):
+    if why := confinement.why_reduced(layers):
         print(f"\nHand-ins cannot be isolated fully here: {why}.")
-        print("The sample holds only the course's code, so it is graded with --allow-reduced.")
-        print("Before you grade a real class, read dslab/docs/preparing-a-grading-machine.md.")
+        print("The sample holds only the course's code, so it is graded as with --allow-reduced.")
+        print(f"Before you grade a real class, read {MANUAL}.")
         arguments.append("--allow-reduced")
     command = command_line(shlex.join(["week", *arguments]))
     print(f"\nGrading it with the command for a real week:\n\n    {command}\n", flush=True)
-    if status := week.main(arguments):
+    status = _grade_private_copy(files, folder) if why else week.main(arguments)
+    if status:
         say(f"The sample is not fully graded. To go on, run:\n\n    {command}")
     return status
 
@@ -71,18 +107,15 @@ def main(argv: Sequence[str] | None = None) -> int:
     folder = options.folder
     if str(folder).startswith("-"):  # `week` would take it for an option
         folder = folder.absolute()
-    if why := confinement.why_too_reduced([layer.name for layer in confinement.probe() if layer.works]):
-        say(why)
-        return 2
     try:
-        _write_sample(folder)
+        files = _make_sample(folder)
+        status = _grade(files, folder)
     except (OutputError, BuildError) as error:
         say(str(error))
         return 2
     except OSError as error:
         say(why_no_room(error) or f"The sample cannot be made ({error.strerror}: {error.filename}): give a new folder")
         return 2
-    status = _grade(folder)
     if status == 0:
         _show((folder / REPORTS / "index.html").resolve(), browser=not options.no_browser)
     return status

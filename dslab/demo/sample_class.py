@@ -24,7 +24,7 @@ from dslab.grading.reading.regions import as_model_answer, with_marker
 SAMPLE = NOTEBOOKS / "source" / "demo"
 SECTION = NOTEBOOKS / "source" / "02_consensus"
 ASSIGNMENT, HAND_INS, SEMESTER = "02-consensus", "hand-ins.zip", "semester.toml"
-REPORTS = f"reports/{ASSIGNMENT}"
+INSTRUCTOR, REPORTS = f"instructor/{ASSIGNMENT}.ipynb", f"reports/{ASSIGNMENT}"
 _EXERCISES = 3
 
 
@@ -46,7 +46,7 @@ def sample_files(section: Path = SECTION) -> dict[str, bytes]:
     source = _assignment(section, sample["question"])
     return {
         **{f"instructor/{name}": data for name, data in files_beside(source).files},
-        f"instructor/{ASSIGNMENT}.ipynb": nbformat.writes(instructor_notebook(source)).encode(),
+        INSTRUCTOR: nbformat.writes(instructor_notebook(source)).encode(),
         "class.csv": _worksheet(students, source.points),
         HAND_INS: _download(students, source),
         SEMESTER: (SAMPLE / SEMESTER).read_bytes(),

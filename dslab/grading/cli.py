@@ -133,14 +133,16 @@ def _stoppable() -> Iterator[None]:
             signal.signal(number, handler)
 
 
-def _layers(machine: Machine, allow_reduced: bool) -> tuple[str, ...]:
-    """The layers of the sandbox that work.
+def _layers(machine: Machine, allow_reduced: bool, is_own_sample: bool) -> tuple[str, ...]:
+    """The layers of the sandbox that work. The sample of `demo` needs none.
 
     Raises:
         UsageError: not all of them do, and that was not allowed; or too few do.
     """
     layers = machine.layers()
     working = tuple(layer.name for layer in layers if layer.works)
+    if is_own_sample:
+        return working
     if why := confinement.why_too_reduced(working):
         raise UsageError(f"{why}. This machine has {confinement.why_reduced(layers)}")
     if not working and not allow_reduced:
@@ -194,7 +196,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
             provide_extras(assignment)
         with Cluster(options.scheduler) if options.scheduler else Here(options.workers or _workers()) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
-            layers = _layers(machine, options.allow_reduced)
+            layers = _layers(machine, options.allow_reduced, getattr(options, "is_own_sample", False))
             with _progress(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,
@@ -378,7 +380,7 @@ def run(options: argparse.Namespace) -> int:
 
     Messages quote their `arguments`, and name their `source` as the file to mend. With `export_follows`, the caller
     fills the gradebook and names the files. With a `download`, it also tells the results, and absent students
-    keep theirs.
+    keep theirs. With `is_own_sample`, it vouches for all the code, as `week.main` explains.
     """
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
         print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)

@@ -156,11 +156,17 @@ def _run(options: argparse.Namespace) -> int:
     return 0
 
 
-def main(argv: Sequence[str] | None = None) -> int:
-    """Grade a week. Return 0; 1 if the machine fails; 2 if a file cannot be used; 130 after Ctrl-C."""
+def main(argv: Sequence[str] | None = None, *, is_own_sample: bool = False) -> int:
+    """Grade a week. Return 0; 1 if the machine fails; 2 if a file cannot be used; 130 after Ctrl-C.
+
+    Args:
+        is_own_sample: the caller has just made the hand-ins and the assignment, so they need no isolation. No flag,
+            variable or file may set this, because it would then be used for a real class.
+    """
     arguments = list(sys.argv[1:] if argv is None else argv)
+    options = argparse.Namespace(arguments=["week", *arguments], is_own_sample=is_own_sample)
     try:
-        return _run(_parser().parse_args(arguments, argparse.Namespace(arguments=["week", *arguments])))
+        return _run(_parser().parse_args(arguments, options))
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
     except OSError as error:

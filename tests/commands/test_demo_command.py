@@ -1,4 +1,4 @@
-"""What `demo` does around the grading, which only tests/browser/test_demo.py really runs."""
+"""What `demo` does around the grading, which test_demo_unisolated.py and tests/browser/test_demo.py really run."""
 
 import os
 import re
@@ -59,19 +59,28 @@ def test_nothing_that_was_there_is_graded_or_replaced(name, week, capsys):
 
 
 @pytest.mark.parametrize(("platform", "layers"), [("linux", ["landlock"]), ("darwin", [])])
-def test_reduced_isolation_is_allowed_only_for_a_new_sample(platform, layers, week, monkeypatch):
+def test_reduced_isolation_is_allowed_only_for_a_new_sample(platform, layers, week, monkeypatch, capsys):
     have_layers(monkeypatch, layers)
     monkeypatch.setattr(sys, "platform", platform)
     assert [cli.main(["sample"]), cli.main(["sample"])] == [0, 2]
     week.assert_called_once()
-    assert "--allow-reduced" in week.call_args.args[0]
+    assert week.call_args.kwargs == {"is_own_sample": True}
+    assert "--allow-reduced" in printed_arguments(capsys.readouterr().out)
 
 
-@pytest.mark.parametrize("remedy", ["Landlock", "WSL 2", "elsewhere", "repository"])
+@pytest.mark.parametrize("status", [0, 1, 2, 130])
+def test_where_week_refuses_it_is_not_offered(status, week, monkeypatch, capsys):
+    have_layers(monkeypatch, ["seccomp"])
+    week.return_value = status
+    assert main(["demo", "sample"]) == status
+    said = "".join(capsys.readouterr())
+    assert "without isolation" in said and "`week` will refuse here" in said and "-m dslab week" not in said
+    assert ("not fully graded" in said) == bool(status)
+
+
+@pytest.mark.parametrize("remedy", ["WSL 2", "elsewhere", "repository"])
 def test_a_refusal_leaves_nothing_behind(remedy, tmp_path, monkeypatch, capsys):
-    if remedy == "Landlock":
-        have_layers(monkeypatch, ["seccomp"])
-    elif remedy == "WSL 2":
+    if remedy == "WSL 2":
         monkeypatch.delattr(os, "fork")
     elif remedy == "elsewhere":
         monkeypatch.setattr(cli, "NOTEBOOKS", tmp_path)
