@@ -111,7 +111,19 @@ REASONS = (
 def command_environment() -> dict[str, str]:
     """The variables that installers and re-executed commands run with."""
     variables = {name: value for name, value in os.environ.items() if name not in MISLEADING}
+    if _is_uvs_cache_read_only():  # pip goes on without its cache, but uv would stop
+        variables["UV_NO_CACHE"] = "1"
     return variables | {"PIP_USER": "0"}  # `user = true` in pip's file would fail in every environment
+
+
+def _is_uvs_cache_read_only() -> bool:
+    """Whether uv would keep its cache in the usual place and can't write there, as in a read-only home."""
+    if os.name == "nt" or "UV_CACHE_DIR" in os.environ:
+        return False
+    # pathlib's `expanduser` raises for a user without a home, whom containers often have
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "uv")  # noqa: PTH111
+    existing = [folder for folder in (cache, *cache.parents) if os.access(folder, os.F_OK)]
+    return not (existing and os.access(existing[0], os.W_OK | os.X_OK))
 
 
 def base_python() -> str:

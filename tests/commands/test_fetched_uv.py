@@ -113,6 +113,16 @@ def assert_uv_installs(course):
 
 
 @pytest.mark.needs("uv")
+def test_uv_installs_in_a_home_that_cannot_be_written(course, monkeypatch):
+    home = course.root / "home"
+    home.touch()  # not even root can make a folder in a file
+    monkeypatch.setenv("HOME", str(home))
+    for name in ("XDG_CACHE_HOME", "PIP_CACHE_DIR"):
+        monkeypatch.delenv(name, raising=False)
+    assert_uv_installs(course)
+
+
+@pytest.mark.needs("uv")
 def test_local_wheels_count_and_uvs_own_settings_do_not(course, index, monkeypatch):
     (course.root / "uv.toml").write_text('[pip]\ntarget = "elsewhere"')
     monkeypatch.chdir(course.root)
