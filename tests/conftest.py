@@ -10,11 +10,13 @@ import os
 import re
 import signal
 import sys
+import tempfile
 from collections.abc import Generator
 from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 from types import SimpleNamespace
+from typing import NoReturn
 from xml.etree import ElementTree
 
 import pytest
@@ -44,10 +46,13 @@ else:
     from dslab.authoring.course import read_course
     from dslab.authoring.folders import notebook_name
     from dslab.commands.components import why_missing
+    from dslab.commands.surroundings import cannot_write
     from dslab.commands.test import QUICK
     from dslab.grading.running import worker
     from dslab.grading.running.worker_pool import Processes
     from dslab.locks import take_lock
+    from dslab.sandbox import confinement
+    from dslab.sandbox.remedies import MANUAL
     from dslab.services.confined import after_hand_in
     from dslab.terminal import command_line
     from tests.changes import Changes
@@ -116,6 +121,21 @@ def pytest_configure(config: pytest.Config) -> None:
     if config.option.markexpr == QUICK:
         extras._install = _refuse_extra
     gc.set_threshold(200_000)  # most traces are garbage before one is looked through
+    _give_matplotlib_a_folder(config)
+
+
+def _give_matplotlib_a_folder(config: pytest.Config) -> None:
+    """Where matplotlib can't write to its usual folders, it would set MPLCONFIGDIR itself in the middle of a test."""
+    usual = [Path.home() / ".matplotlib"]
+    if sys.platform == "linux":
+        homes = {"XDG_CONFIG_HOME": ".config", "XDG_CACHE_HOME": ".cache"}
+        usual = [Path(os.environ.get(name) or Path.home() / home, "matplotlib") for name, home in homes.items()]
+    if chosen := os.environ.get("MPLCONFIGDIR"):
+        usual = [Path(chosen)]
+    if any(map(cannot_write, usual)):
+        folder = tempfile.TemporaryDirectory(prefix="dslab-matplotlib-")
+        config.add_cleanup(folder.cleanup)
+        os.environ["MPLCONFIGDIR"] = folder.name
 
 
 def _refuse_extra(name: str) -> str:
@@ -231,9 +251,20 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
             if name in notebooks:
                 pytest.skip(f"course.toml omits {name}")
     for reason in filter(None, map(why_missing, _arguments(item, "needs"))):
-        if os.environ.get("DSLAB_TEST_ALL"):
-            pytest.fail(reason, pytrace=False)
-        pytest.skip(reason)
+        _leave_out(reason)
+
+
+def _leave_out(reason: str) -> NoReturn:
+    if os.environ.get("DSLAB_TEST_ALL"):
+        pytest.fail(reason, pytrace=False)
+    pytest.skip(reason)
+
+
+@pytest.fixture(scope="session")
+def isolation() -> None:
+    """Leave a test out where the grader refuses even with --allow-reduced. Unlike `needs`, this keeps a test fast."""
+    if confinement.why_too_reduced([layer.name for layer in confinement.probe() if layer.works]):
+        _leave_out(f"needs isolation: this machine has neither a private file tree nor Landlock; see {MANUAL}")
 
 
 @pytest.fixture(autouse=True, scope="module")

@@ -98,6 +98,34 @@ def test_plain_pytest(sample, tmp_path, hidden, arguments, said):
     assert said in done.stdout + done.stderr
 
 
+ISOLATED_SAMPLE = """
+from dslab.sandbox import confinement
+confinement.probe = lambda: [confinement.Layer(name, name == {!r}, "") for name in confinement.LAYERS]
+
+def test_grades(isolation, request): assert not request.node.get_closest_marker("slow")
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("layer", "strict", "note"), [("landlock", True, "1 passed, 0 failed, 0 left out"),
+                                                       ("seccomp", False, "0 passed, 0 failed, 1 left out"),
+                                                       ("seccomp", True, "0 passed, 1 failed, 0 left out")])
+def test_isolation_is_needed_like_a_part_but_makes_no_test_slow(sample, tmp_path, capfd, layer, strict, note):
+    (tmp_path / "test_sample.py").write_text(ISOLATED_SAMPLE.format(layer), "utf-8")
+    assert command.pytest("pytest", sample, strict).note == note
+    assert ("needs isolation" in capfd.readouterr().out) == (layer == "seccomp")
+
+
+@pytest.mark.slow
+def test_a_test_may_draw_in_a_home_that_cannot_be_written(sample, tmp_path, monkeypatch):
+    (tmp_path / "test_sample.py").write_text("def test_draws(): import matplotlib.font_manager", "utf-8")
+    (tmp_path / "home").touch()  # not even root can make a folder in a file
+    monkeypatch.setenv("HOME", str(tmp_path / "home"))
+    for name in ("MPLCONFIGDIR", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"):
+        monkeypatch.delenv(name, raising=False)
+    assert command.pytest("pytest", sample, strict=True).status == "passed"
+
+
 PUBLIC_SAMPLE = """
 import pytest
 from tests.places import PUBLIC

@@ -240,7 +240,7 @@ class Class:
 
 
 @pytest.fixture
-def make(course):
+def make(course, isolation):
     """Makes classes; ends their processes."""
     if not hasattr(os, "fork"):
         pytest.skip("Windows cannot grade a class")

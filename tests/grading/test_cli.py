@@ -48,6 +48,7 @@ def hand_ins(course):
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
+@pytest.mark.usefixtures("isolation")
 def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
     course.write("anna/01-sums.ipynb", course.right)
     monkeypatch.setattr("dslab.grading.running.batch._Class.check_own", lambda *_: None)
@@ -60,6 +61,7 @@ def test_the_results_name_whom_grading_has_not_got_to(course, monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("isolation")
 def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, capsys):
     """No hand-in stops the others; each bad one is one clear line."""
     arguments = [hand_ins, "--assignment", course.assignment_path, "--allow-reduced"]
@@ -83,6 +85,7 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
 
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
+@pytest.mark.usefixtures("isolation")  # without it, a sentence warns of the grader's stricter limits
 def test_a_student_sees_where_the_notebook_stands(course, capsys):
     """Visible checks, points that can be seen, the first two sentences of a failure, what is not answered."""
     own = course.write("mine.ipynb", {"add": course.right["add"], "sub": "def sub(a, b):\n    return a + b"})
@@ -98,6 +101,7 @@ def test_a_student_sees_where_the_notebook_stands(course, capsys):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("isolation")
 def test_reduced_isolation_is_asked_for(course, monkeypatch, capsys):
     """One sentence says what is missing; with --allow-reduced the class is graded and the report says so."""
     course.write("anna.ipynb", course.right)
@@ -171,6 +175,7 @@ def test_a_killed_grading_process_leaves_nothing(make, wait_until, ended, killed
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("isolation")
 def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
     """As it comes from a learning platform."""
     with zipfile.ZipFile(course.folder / "all.zip", "w") as file:

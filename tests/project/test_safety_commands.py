@@ -46,6 +46,7 @@ def skeleton(folder, more=""):
     ("forms", "flag", "used"),
     [("332", None, 3), ("3?", None, 3), ("32", None, 2), ("1", None, 2), ("33", 2, 2), ("22", 3, 3)],
 )
+@pytest.mark.usefixtures("isolation")
 def test_a_class_keeps_marking_2_unless_most_forms_say_3(monkeypatch, capsys, forms, flag, used):
     for name, marking in enumerate(forms):
         Path(f"T/{name}").mkdir(parents=True)
@@ -59,6 +60,7 @@ def test_a_class_keeps_marking_2_unless_most_forms_say_3(monkeypatch, capsys, fo
 
 @in_sandbox
 @pytest.mark.slow
+@pytest.mark.usefixtures("isolation")
 def test_the_lecturer_runs_code_only_in_the_sandbox_and_the_report_replays(tmp_path, monkeypatch, capsys):
     witness = tmp_path / "outside"
     skeleton("T/a", f"\ntry: open({str(witness)!r}, 'w').close()\nexcept OSError: pass\n")
@@ -174,6 +176,7 @@ def test_a_search_that_a_flood_cuts_short_has_not_passed(capsys):
 
 @in_sandbox
 @pytest.mark.thorough
+@pytest.mark.usefixtures("isolation")
 def test_one_worker_and_three_write_the_same_report(monkeypatch):
     skeleton("T/a")
     for count in (1, 3):

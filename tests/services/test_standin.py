@@ -65,7 +65,7 @@ def opinion(text):
 
 
 @pytest.fixture(scope="module")
-def site():
+def site(isolation):
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("DSLAB_GRADING_LAYERS", ",".join(one.name for one in confinement.probe() if one.works))
         made = confined.Site()
