@@ -50,7 +50,10 @@ def _probe() -> str | None:
         finally:
             process.close()
     except (OSError, NodeError, AttributeError) as error:
-        return why_python_lacks(str(error)) or f"{_REFUSED} ({error}); {_REMEDY}"
+        lack = why_python_lacks(str(error))
+        if isinstance(error, AttributeError) and not lack:  # a fault of ours, not a refusal of the machine
+            raise
+        return lack or f"{_REFUSED} ({error}); {_REMEDY}"
     return None if due and due // 10**6 == 3600 else f"{_REFUSED}; {_REMEDY}"
 
 
