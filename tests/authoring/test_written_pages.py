@@ -136,6 +136,7 @@ def test_a_page_is_shown_as_markdown_that_loads_and_hides_nothing():
     assert words_in(page) == 6
 
 
+@pytest.mark.usefixtures("isolation")
 def test_a_page_that_is_only_a_large_sketch_reaches_marker_and_student(text, tmp_path, monkeypatch):
     source, uri = source_of(text), "data:image/png;base64,iVBORw0K" + "A" * 2_000_000
     monkeypatch.chdir(tmp_path)
