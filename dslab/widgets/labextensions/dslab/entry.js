@@ -20,10 +20,23 @@
     }
   };
 
+  const sayTooOld = async (app) => {
+    await app.restored; // an earlier notice would only be counted beside the bell
+    const { Notification } = await load("@jupyterlab/apputils");
+    const message = "The course's buttons need JupyterLab 4.2 or newer. " +
+      "To learn how to work without them, run: import dslab; dslab.ready()";
+    Notification.warning(message, { autoClose: false });
+  };
+
   const activate = async (app) => {
     const panels = new Set(), preparers = [];
     const [{ NotebookActions }, ...features] = await Promise.all([
       load("@jupyterlab/notebook"), ...FEATURES.map((name) => guarded(`load ${name}.js`, () => import(new URL(`${name}.js`, here).href)))]);
+    // JupyterLab 4.0 lacks this function. announce.js stays off too, so the kernel knows that there are no buttons.
+    if (!NotebookActions.runCells) {
+      guarded("say that this JupyterLab is too old", () => sayTooOld(app)); // awaiting it would block `restored`
+      return;
+    }
     const lab = {
       app, NotebookActions, load, panels, site,
       panelOf: (notebook) => [...panels].find(({ content }) => content === notebook),
