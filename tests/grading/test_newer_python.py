@@ -105,6 +105,7 @@ def test_a_student_is_warned_of_what_runs_only_in_a_newer_python(course, minor, 
 
 
 @pytest.mark.skipif(OURS >= 14, reason="this Python runs the answer")
+@pytest.mark.usefixtures("isolation")
 def test_the_mark_waits_until_the_lecturer_gives_it(course, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     course.write("anna.ipynb", course.right | {"add": ANNOTATION}, saved_with("3.14.8"))
