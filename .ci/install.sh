@@ -36,7 +36,8 @@ install_uv() {
     export PATH=$TOOLS/bin:$PATH:$HOME/.local/bin
     if uv --version >/dev/null 2>&1; then return; fi
     "$PYTHON" -m venv --clear "$TOOLS/uv"
-    "$TOOLS/uv/bin/pip" install --quiet --disable-pip-version-check uv
+    "$TOOLS/uv/bin/pip" install --quiet --disable-pip-version-check \
+        "uv==$("$PYTHON" -c 'from dslab.commands.fetched_uv import UV_VERSION; print(UV_VERSION)')"
     mkdir -p "$TOOLS/bin"
     ln -sf "$TOOLS/uv/bin/uv" "$TOOLS/bin/uv"
     hash -r
@@ -69,6 +70,21 @@ install_python() {
     fi && touch "$folder/installed"
 }
 
+# install_oldest_python FOLDER provides FOLDER/bin/python. uv has no build of that version. conda-forge's also lacks
+# constants of Linux, as students' Pythons from conda do. Its pip fetches the set-up's uv, so it is pinned too.
+install_oldest_python() {
+    if [ -e "$1/installed" ] && [ -x "$1/bin/python" ]; then return; fi
+    if ! has micromamba; then
+        echo "This stage needs Python $OLDEST_PYTHON from conda-forge. Install micromamba, which fetches it." >&2
+        return 1
+    fi
+    echo "Installing Python $OLDEST_PYTHON"
+    rm -rf "$1"
+    micromamba create --quiet --yes --prefix "$1" --override-channels --channel conda-forge \
+        "python==$OLDEST_PYTHON" pip==26.2.1
+    touch "$1/installed"
+}
+
 # Debian has no package of Firefox's driver.
 install_geckodriver() {
     local folder=$TOOLS/geckodriver
@@ -97,7 +113,7 @@ install_optimised_environment() {
 
 # The tests start many short processes. With Python's defaults, each spends up to a third of its time searching
 # its modules for garbage, while it imports them and when it ends. The last search stays if a file is still open or
-# warnings are asked for, since it flushes that file and warns. The stages newcomer and newest-python keep the defaults.
+# warnings are asked for, since it flushes that file and warns. Stages with their own environment keep the defaults.
 spare_garbage_collections() {
     local is_needed='sys.warnoptions or any(map(os.path.isfile, range(3, 256)))'  # the numbers are descriptors
     cat >"$1/dslab_ci.pth" <<END
@@ -106,14 +122,24 @@ import atexit, gc, os, sys; atexit.register(lambda gc, os, sys: $is_needed or gc
 END
 }
 
+# No test of a landing needs these, whose dependencies are not pinned.
+install_peers() {
+    install_uv
+    install_command nbgrader 0.9.6  # our grader must agree with it, and it pins other versions
+    install_command sslyze 6.3.1    # scans our TLS server; it is under the AGPL, and is only called as a command
+}
+
+# install_environment [tests=True] provides .venv, with the packages of all tests if asked.
+install_environment() {
+    "$PYTHON" -c "from dslab.commands.environment import Environment; Environment(${1-}).ensure()"
+}
+
 install_test_programs() {
     local version
     install_debian_packages
     if has npm; then "$PYTHON" -c 'from dslab.commands.test import install_packages; install_packages()'; fi
     install_geckodriver
     install_uv
-    install_command nbgrader 0.9.6  # our grader must agree with it, and it pins other versions
-    install_command sslyze 6.3.1    # scans our TLS server; it is under the AGPL, and is only called as a command
     for version in 3.12 3.13; do    # a run has one digest on every Python
         "$PYTHON" -c "from dslab.commands.components import pythons; raise SystemExit('$version' not in pythons())" ||
             uv python install "$version" || true

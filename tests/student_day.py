@@ -174,6 +174,14 @@ def try_icloud(student):
     return "the first cell and nbval run although .venv is hidden"
 
 
+def play_steps(terminal, steps):
+    """Take the steps in turn, and print the result and the seconds of each."""
+    for step in steps:
+        began = time.monotonic()
+        result = step(terminal)
+        print(f"{step.__name__.removeprefix('try_')}: {result} ({time.monotonic() - began:.0f} s)", flush=True)
+
+
 def play_day():
     steps = [try_lab, try_editor, try_nbval, try_grade, try_update, try_doctor]
     if sys.platform == "darwin":
@@ -188,10 +196,7 @@ def play_day():
         student = Terminal(home / "my course", sys._base_executable, variables)
         Terminal(ROOT, student.python, variables).dslab("release", "--course", home / PUBLISHED)
         shutil.copytree(home / PUBLISHED, student.folder)
-        for step in steps:
-            began = time.monotonic()
-            result = step(student)
-            print(f"{step.__name__.removeprefix('try_')}: {result} ({time.monotonic() - began:.0f} s)", flush=True)
+        play_steps(student, steps)
 
 
 if __name__ == "__main__":

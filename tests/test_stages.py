@@ -13,6 +13,7 @@ from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_work
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
+OTHER_ENVIRONMENTS = ("newcomer", "newest-python", "container", "old-hub", "newest-packages")
 needs_linux = pytest.mark.skipif(sys.platform != "linux", reason=".ci/run is for Linux")
 
 
@@ -43,7 +44,12 @@ def ci(tmp_path):
         python3() { call "$@"; }
         install_test_programs() { call install; }
         install_optimised_environment() { call optimised; }
-        install_uv() { call newest-python; exit; }
+        # A stage with a Python of its own ends at its first installation, and is named by the variable of its caller.
+        install_uv() { call "$stage"; exit; }
+        install_oldest_python() { call "$stage"; exit; }
+        install_debian_packages() { call packages; }
+        install_peers() { call peers; }
+        TOOLS=tools
     """)
 
     def run(*stages, failing="nothing"):
@@ -58,10 +64,10 @@ def results_of(done):
 
 
 @needs_linux
-@pytest.mark.parametrize("failing", ["nothing", "newcomer", "browser", "notebooks", "newest-python", "checks"])
+@pytest.mark.parametrize("failing", ["nothing", "browser", "notebooks", "checks", *OTHER_ENVIRONMENTS])
 def test_all_stages_run_and_any_failure_fails_the_whole(ci, failing):
     done = ci("full", failing=failing)
-    stages = {"newcomer", "quick", "newest-python", *STAGES} - {LANDING}
+    stages = {"quick", *OTHER_ENVIRONMENTS, *STAGES} - {LANDING}
     assert results_of(done) == {stage: "FAILED" if stage == failing else "passed" for stage in stages}
     assert done.returncode == (failing != "nothing")
     assert "call -m dslab test\n" in done.stdout
@@ -76,6 +82,12 @@ def test_a_landing_runs_its_selection_and_any_failure_fails_it(ci, failing):
     stages = ("newcomer", "quick", "checks", "landing")
     assert results_of(done) == {stage: "FAILED" if stage == failing else "passed" for stage in stages}
     assert done.returncode == (failing != "nothing")
+
+
+@needs_linux
+def test_only_other_stages_than_a_landings_install_the_unpinned_peers(ci):
+    assert "call peers" not in ci().stdout
+    assert "call peers" in ci("grading").stdout
 
 
 def test_the_hosted_workflow_has_a_scheduled_full_run():

@@ -32,12 +32,17 @@ jobs:
       # dslab/docs/preparing-a-grading-machine.md explains this setting and the container's options.
       - name: Allow the grader's sandbox
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/micromamba
+          init-shell: none
       # Ubuntu's Chromium is a snap, which the sandbox can't run. This image is Debian 12 with a recent Node.js.
-      # Debian has no geckodriver, so the runner lends its own.
+      # Debian has no geckodriver, so the runner lends its own, and micromamba for the oldest Python.
       - name: Run the stages
         run: |
           docker run --rm --init --shm-size 2g --env CI --env SIZE --volume "$PWD":/checkout:ro \
             --volume "$GECKOWEBDRIVER/geckodriver":/usr/local/bin/geckodriver:ro \
+            --volume "$RUNNER_TEMP/micromamba":/usr/local/bin/micromamba:ro \
             --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
             --security-opt systempaths=unconfined node:22-bookworm bash -ec '
               apt-get update -qq
