@@ -43,7 +43,8 @@ ONLY_PARSED = {
     "publish": ("dslab.publishing.cli.publish", "It takes minutes; publishing/test_publish.py builds two parts."),
 }
 OF_OTHER_PROGRAMS = {"--delete", "--nthreads", "--nbval", "--nbval-lax", "--from", "--cap-add",
-                     "--security-opt", "--collect-only", "--markers", "--checkout", "--whole-package"}
+                     "--security-opt", "--collect-only", "--markers", "--checkout", "--whole-package", "--no-deps",
+                     "--constraint"}
 WORKSHOP = '# %% [markdown] name="topic-title"\n# # My topic\n\n# %% name="topic-sum" tags=["explain"]\n1 + 1\n'
 
 needs_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
