@@ -154,6 +154,7 @@ def test_a_saved_failure_is_replayed_before_and_after_the_repair():
 @pytest.mark.slow
 def test_the_commands_without_a_notebook(capsys):
     dslab("--help")
+    dslab("--version")
     dslab("doctor")
     dslab("run raft --nodes 5 --seed 7 --until 10000 --digest")
     dslab("experiment pbs --trace LNKD-DISK --r 1 --w 1 --json")
