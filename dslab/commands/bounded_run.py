@@ -38,8 +38,10 @@ def simulated(system: Any, seed: int, schedule: list[Any], until: int) -> Any:
         TooLargeError: it would be too large or too long.
     """
     from dslab.sim import BudgetError, Simulation
+    from dslab.sim.commands import warn_of_commands
 
     run = Simulation(system, seed, schedule)
+    warn_of_commands(run.schedule, system)
     size, settled = _Size(run.recorder), max((action["at"] for action in run.schedule), default=0) + SETTLED_MS
 
     def go_on(to: float) -> int:

@@ -7,6 +7,9 @@ from typing import Any
 from dslab.project.briefs import READ, Brief
 from dslab.protocols.raft import protocol as raft
 from dslab.sim import ClientReply, ClientRequest, Node
+from dslab.sim.commands import ANY_TEXT
+
+COMMANDS = ANY_TEXT
 
 
 class Reference(raft.Server):

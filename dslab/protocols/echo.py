@@ -8,6 +8,9 @@ from __future__ import annotations
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Node, System, title, violation
 from dslab.sim.case import Case
+from dslab.sim.commands import ANY_TEXT
+
+COMMANDS = ANY_TEXT
 
 
 class Server(Node):

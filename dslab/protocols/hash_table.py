@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, title, violation
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .identifiers import identifier
 
@@ -18,6 +19,7 @@ BUCKETS = 4             # at first
 FULL = 2                # entries per bucket, on average, at which the number of buckets doubles
 BITS = 32               # of a hash
 BOUNDS = {"requests": [f"{key}=1" for key in "abcdefghi"]}     # of an exploration, unless told otherwise
+COMMANDS = Commands(*WRITE_AND_READ, "-<key x>")
 
 
 class Server(Node):

@@ -15,6 +15,7 @@ from dslab.check.exercises.printed import captured
 from dslab.check.exercises.retry import Attempt, Retry
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
+from dslab.sim.commands import as_task, declared, misread
 
 from .counterexample import CounterexampleLab
 from .hints import add_hint
@@ -62,6 +63,9 @@ class CheckLab(CounterexampleLab):
 
     def __init__(self, system: System, case: Case, title: str, start: float, failed: CheckFailed | None = None,
                  picture: str | None = None) -> None:
+        task = as_task(system, declared(system))
+        if not misread(case.schedule, task):  # else the exercise has commands of its own
+            system = task
         with captured():  # the check has shown what this run prints
             super().__init__(system, seed=case.seed, schedule=case.schedule, until=case.until, start=start,
                              title=f"{case.name}: {title}", picture=picture)

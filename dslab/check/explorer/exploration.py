@@ -73,6 +73,7 @@ class Exploration:
         self.roots_real: dict[int, int] = {}
         self.after_faults = [Goal(space, index) for index in range(len(space.system.after_faults))]
         self.deeds: list[Deed] = []     # of the counterexample
+        self._misread: str | None = None    # what is wrong with a command among the requests
 
     def __bool__(self) -> bool:
         return warn_if_failed(not self.passed, "explore", "passed")
@@ -140,7 +141,8 @@ class Exploration:
     @property
     def summary(self) -> str:
         """`text` without the steps; `repr` is the short form with all figures."""
-        return "\n".join([*self._outcome(), *self.caveats()])
+        misread = [f"A request was not understood: {self._misread}"] if self._misread else []
+        return "\n".join([*self._outcome(), *self.caveats(), *misread])
 
     def caveats(self) -> list[str]:
         """Sentences that say what the result rests on."""

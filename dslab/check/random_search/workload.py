@@ -12,6 +12,7 @@ from dslab.sim import ScheduleError
 Commands = Callable[[Random, int], Any]
 Workload = Commands | Sequence[Any]
 WRITES_AND_READS = ("x={n}", "x")
+MOST_NOTED = 10_000  # requests of a function; it has shown all its forms by then
 
 
 def read_workload(workload: Workload) -> Commands:
@@ -38,6 +39,25 @@ def read_workload(workload: Workload) -> Commands:
         return request
 
     return choose
+
+
+def noting(workload: Workload) -> tuple[Commands, list[dict[str, Any]]]:
+    """Returns the workload as a function, and its requests.
+
+    A function may count its calls, so it is not asked ahead: the list grows as the search asks.
+    """
+    commands = read_workload(workload)
+    if not callable(workload):
+        return commands, [read_workload([item])(Random(0), 1) for item in workload]
+    requests: list[dict[str, Any]] = []
+
+    def noted(random: Random, number: int) -> Any:
+        given = commands(random, number)
+        if len(requests) < MOST_NOTED:
+            requests.append(dict(given) if isinstance(given, Mapping) else {"command": given})
+        return given
+
+    return noted, requests
 
 
 def as_request(item: Any) -> dict[str, Any]:

@@ -12,15 +12,15 @@ from dslab.programs.bodies import as_body, as_message
 from dslab.programs.build import Built
 from dslab.programs.workloads.commands import NO_ANSWER, NOT_DONE, comparable, is_whole, result_of, shortly
 from dslab.sim import Client, ClientReply, ClientRequest, Network, Node, NodeError, ScheduleError, System
+from dslab.sim.commands import Commands, as_task
 
 LATENCY_MS, CLIENT_MS, PATIENCE_MS, CLIENTS = 10, 1, 1_000, 5
 _COMMAND = re.compile(r"k(\d+)(?:=(\d+))?")
+COMMANDS = Commands("k<number 1>=<number 7>", "k<number 1>")
 
 
 class Caller(Client):
     """Asks once. It gives a request up after a second, or when it gets its next command."""
-
-    example = "k1=7"
 
     def invoke(self, command: Any, to: str | None) -> None:
         if not (isinstance(command, str) and _COMMAND.fullmatch(command)):
@@ -122,4 +122,4 @@ def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS, torn_writes: 
                     network=Network(latency=LATENCY_MS), always=[linearizable()], name=name,
                     code=f"cluster({code or 'Store'}, {nodes}, {options})", imports="\n".join(imports).strip())
     system.client_network = Network(latency=CLIENT_MS)
-    return system
+    return as_task(system, COMMANDS)

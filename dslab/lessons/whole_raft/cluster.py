@@ -9,8 +9,9 @@ from functools import lru_cache
 from textwrap import shorten
 from typing import Any
 
-from dslab.protocols.kv_store import parse
+from dslab.protocols.kv_store import COMMANDS, parse
 from dslab.sim import Network, Node, NodeError, System, message
+from dslab.sim.commands import as_task
 from dslab.sim.message import plain
 from dslab.sim.shown_as import attributes_of
 from dslab.sim.snapshot import keep
@@ -54,10 +55,11 @@ def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS, vote_
     options = f"clients={clients}" if vote_rules else f"clients={clients}, vote_rules=False"
     checked: Any = server
     adapted = _with_own_values(checked) if own_values and set(checked.shows) - set(NAMED) else _adapted(checked)
-    return System(adapted, nodes, clients=clients, network=Network(latency=LATENCY, fifo=True),
-                  always=ALWAYS if vote_rules else WITHOUT_VOTE_RULES,
-                  code=f"cluster({server.__name__}, {nodes}, {options})",
-                  imports=f"from {__name__} import cluster")
+    system = System(adapted, nodes, clients=clients, network=Network(latency=LATENCY, fifo=True),
+                    always=ALWAYS if vote_rules else WITHOUT_VOTE_RULES,
+                    code=f"cluster({server.__name__}, {nodes}, {options})",
+                    imports=f"from {__name__} import cluster")
+    return as_task(system, COMMANDS)
 
 
 @lru_cache(maxsize=8)

@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.message import plain
 
 from ..crdt import LocalClient
@@ -24,6 +25,7 @@ CYCLE = (80, 120)                # ms between two exchanges that a site begins
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
 DEPTH = 4                        # levels of a hash tree below its root
 PATIENCE = 3                     # cycles without an answer after which an exchange is given up
+COMMANDS = Commands(*WRITE_AND_READ, "delete <key x>")
 
 
 @message

@@ -9,11 +9,13 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
+from dslab.sim.commands import ANY_TEXT
 
 LATENCY = (5, 15)    # ms one way
 BEGIN = 10           # ms until a server says what it prefers, so that a schedule can come first
 
 BOUNDS = {"timeouts": None}      # of an exploration, unless told otherwise: `last` bounds the rounds
+COMMANDS = ANY_TEXT
 
 
 @message

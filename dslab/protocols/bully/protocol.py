@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import ANY_TEXT
 
 from ..election_properties import all_agree, nobody_follows_lower, number
 
@@ -18,6 +19,7 @@ COORDINATOR = 150    # ms to wait for the one that answered to make itself known
 
 ALWAYS = (nobody_follows_lower,)
 EVENTUALLY = (all_agree,)
+COMMANDS = ANY_TEXT
 
 
 @message

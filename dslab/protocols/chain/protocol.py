@@ -12,12 +12,14 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .master import DEAD, PING, AmITail, Configuration, Master, Ping, YouAre  # noqa: F401
 from .membership import Behind, History, Member  # noqa: F401
 from .properties import ALWAYS, EVENTUALLY
 
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 @message

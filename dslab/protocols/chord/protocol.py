@@ -21,6 +21,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from ..identifiers import identifier, owned  # noqa: F401
 from ..overlay import place_servers
@@ -33,6 +34,7 @@ LATENCY = (5, 15)       # ms one way
 JUDGED = 64             # servers; larger rings run without properties
 
 ALWAYS = (successors_in_order, lookups_find_the_owner, *mends_within(ROUNDS * PERIOD))
+COMMANDS = Commands(*WRITE_AND_READ, "#<number 54>")
 
 
 class Server(Storage):

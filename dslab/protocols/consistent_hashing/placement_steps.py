@@ -16,6 +16,7 @@ from typing import Any
 
 from dslab.protocols.returned import small_inputs
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
+from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.feedback import Condition
 
 BITS = 8                         # positions are 0 to 255, so that one can count
@@ -37,6 +38,7 @@ HOSTS = {                        # two or three nodes share a host, and some nei
     7: ("a", "a", "b", "c", "b", "c", "c"),
     8: ("a", "a", "b", "b", "c", "c", "d", "d"),
 }
+COMMANDS = Commands(*WRITE_AND_READ, "#<number 5>=<value a>", "#<number 5>")
 
 
 @message

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import FrozenDict, FrozenList, Network, NodeError, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from ..identifiers import identifier
 from . import placement
@@ -22,6 +23,7 @@ from .properties import ALWAYS, EVENTUALLY
 from .store import BITS, Keep, Keeper, Kept  # noqa: F401
 
 LATENCY = (5, 15)       # ms one way
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 class Server(Keeper):

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import ANY_TEXT
 
 from ..election_properties import all_agree, nobody_follows_lower, number, one_leader
 
@@ -17,6 +18,7 @@ TIMEOUT = 40         # ms; twice the longest latency, for a call and what it set
 
 ALWAYS = (one_leader, nobody_follows_lower)
 EVENTUALLY = (all_agree,)
+COMMANDS = ANY_TEXT
 
 
 @message

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from ..identifiers import identifier  # noqa: F401
 from ..overlay import place_servers
@@ -26,6 +27,7 @@ LATENCY = (5, 15)       # ms one way
 PATIENCE = 60           # ms after which an answer is overdue; at the second time the server counts as gone
 JUDGED = 64             # servers; larger networks run without properties
 BOUNDS = {"timeouts": {"patience": 1}}     # of an exploration, which cannot follow all that a refresh draws
+COMMANDS = Commands(*WRITE_AND_READ, "#<number 54>")
 
 
 class Server(Tasks):

@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
+from dslab.sim.commands import ANY_TEXT
 from dslab.sim.staging import Staging
 
 from .controller import HEARTBEAT, AlterPartition, Controller, Register
@@ -25,6 +26,7 @@ from .messages import (
 )
 
 LONGEST_LAG = 600  # ms for which a follower may stay behind: "replica.lag.time.max.ms"
+COMMANDS = ANY_TEXT
 
 
 @dataclass

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, ClientRequest, Network, System
+from dslab.sim.commands import Commands
 
 from ..raft import protocol as raft
 from ..raft.properties import ALWAYS
@@ -103,3 +104,7 @@ def one_group(nodes: int = 3, *, server: type[Service] = Server, clients: int = 
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=DISK, always=ALWAYS,
                   name="key-value service")
+
+
+COMMANDS = Commands("<word x>=<value 1>", "<word x>", "<word x>+=<value a>", "<word x>:<expected 1>><value 2>",
+                    stubs=[Service])

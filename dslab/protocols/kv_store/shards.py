@@ -15,9 +15,11 @@ from typing import Any
 from dslab.protocols.as_code import copyable
 from dslab.sim import Client, ClientReply, ClientRequest, Network, System, message
 from dslab.sim.client import RETRY_MS
+from dslab.sim.commands import Commands
 
 from ..raft.protocol import Entry
 from ..raft.steps import Restarted
+from .protocol import COMMANDS as KEY_COMMANDS
 from .protocol import DISK, LATENCY, ReadyService, parse
 
 WRONG_GROUP = "wrong group"
@@ -163,3 +165,6 @@ def two_groups(nodes: int = 3, *, server: type[ShardService] = ShardServer, clie
     groups = [[f"{group}{i}" for i in range(1, nodes + 1)] for group in "ab"]
     return System(server, topology={name: members for members in groups for name in members}, clients=clients,
                   client=ShardClient, network=Network(latency=latency), disk=DISK, name="two groups")
+
+
+COMMANDS = Commands(*KEY_COMMANDS.forms, "give <word x>", "take <word x>", stubs=[ShardService])

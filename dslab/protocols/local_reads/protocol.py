@@ -13,11 +13,13 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Client, ClientReply, Network, Node, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.staging import Staging
 
 LATENCY = (5, 15)                # ms, one way
 PULL = 100                       # ms between two questions of a follower: what has it missed?
 LEADER = "n1"
+COMMANDS = Commands(*WRITE_AND_READ, "<word x>:<expected 1>><value 2>")
 
 
 @message

@@ -11,6 +11,7 @@ import re
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Client, Network, Node, System, message, title, violation
+from dslab.sim.commands import Commands
 from dslab.sim.properties import Violation, World
 from dslab.sim.staging import Staging
 
@@ -119,3 +120,6 @@ def cluster(nodes: int = 1, *, server: type[Node] = Server, client: type[Client]
     """
     return System(server, nodes, clients=clients, client=client, network=Network(latency=LATENCY),
                   always=(not_too_high,), name="counter")
+
+
+COMMANDS = Commands("add <number 5>", stubs=[Server])

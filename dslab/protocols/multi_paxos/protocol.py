@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .properties import ALWAYS, EVENTUALLY
 
@@ -16,6 +17,7 @@ ELECTION_TIMEOUT = (150, 300)    # ms; random, so that two do not hinder each ot
 HEARTBEAT = 75                   # ms; also until an unanswered Accept is sent again
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
 BOUNDS = {"timeouts": {"election": 2}}       # of an exploration, unless told otherwise
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 @message

@@ -12,12 +12,14 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .properties import ALWAYS, EVENTUALLY
 
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
 PING = 50                        # ms between two pings; also until what was not acknowledged is sent again
 DEAD = 4                         # pings missed until a server counts as dead
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 @message

@@ -7,12 +7,14 @@ of a new leader (section 8), which such reads need. Indexes start at 1.
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .properties import ALWAYS, EVENTUALLY
 
 ELECTION_TIMEOUT = (150, 300)    # ms, section 9.3; must be well above the broadcast time, section 5.6
 HEARTBEAT = 75                   # ms, half the shortest election timeout, as in the experiments of section 9.3
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 @message

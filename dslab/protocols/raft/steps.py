@@ -18,6 +18,7 @@ from typing import Any
 from dslab.protocols.as_code import keywords
 from dslab.sim import Client, ClientReply, Network, Node, System
 from dslab.sim.assumptions import CRASH_STOP, assumes
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from ..returned import is_whole, yes_or_no
 from . import protocol as raft
@@ -41,6 +42,8 @@ from .steps_properties import (
     who_votes_waits,
 )
 from .steps_votes import notes_what_it_gives, votes_for_the_up_to_date, watched, withholds_no_vote
+
+COMMANDS = Commands(*WRITE_AND_READ, "log <numbers 1 1 2>")
 
 
 def deduplication_table(former_name: str) -> Any:

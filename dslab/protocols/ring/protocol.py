@@ -10,6 +10,7 @@ from __future__ import annotations
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
 from dslab.sim.assumptions import CRASH_STOP, ONCE, assumes
+from dslab.sim.commands import ANY_TEXT
 
 from ..election_properties import all_agree, highest_leads, nobody_follows_lower, one_leader
 
@@ -17,6 +18,7 @@ LATENCY = (5, 15)    # ms one way
 
 ALWAYS = (one_leader, highest_leads, nobody_follows_lower)
 EVENTUALLY = (all_agree,)
+COMMANDS = ANY_TEXT
 
 
 @message

@@ -14,6 +14,7 @@ import re
 from dslab.protocols.as_code import copyable
 from dslab.protocols.lost_requests.protocol import LATENCY, TIMEOUT, Request
 from dslab.sim import Client, Network, Node, System, message, title, violation
+from dslab.sim.commands import Commands
 from dslab.sim.properties import Violation, World
 from dslab.sim.staging import Staging
 
@@ -232,3 +233,6 @@ def cluster(clients: int = 1, *, stub: type[Node] = ReadyStub, server: type[Node
     """
     return System({STUB: stub, SERVER: server, PRINTER: Printer}, clients=min(clients, 1), client=Caller,
                   network=Network(latency=LATENCY), always=(at_most_once,), name="print service")
+
+
+COMMANDS = Commands(r"print <\w+ B>", r"print <\w+ B> within <number 400>", stubs=[Stub])

@@ -15,6 +15,7 @@ from typing import Any
 from dslab.protocols.as_code import copyable
 from dslab.protocols.raft import protocol as raft
 from dslab.sim import Client, ClientReply, ClientRequest, Network, System, message, title, violation
+from dslab.sim.commands import Commands
 from dslab.sim.properties import Violation, World
 
 SEATS = ("A1", "A2", "A3", "A4")
@@ -26,6 +27,7 @@ RETRY = 1_000                # ms until a client asks again; a running server ha
 BOUNDS = {"requests": ["buy A1"], "timeouts": {"election": 1}}      # of an exploration, unless told otherwise
 
 Decide = Callable[[str, str, str | None, dict[str, str | None], bool], Any]
+COMMANDS = Commands(f"buy <{'|'.join(SEATS)} A1>", f"who <{'|'.join(SEATS)} A1>", "list")
 
 
 @message

@@ -10,8 +10,10 @@ from typing import Any
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, ClientRequest, Network, Node, System, Violation, World, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, FIFO, ONCE, RELIABLE, assumes
+from dslab.sim.commands import ANY_TEXT
 
 Entry = list[Any]   # [stamp, sender, text]
+COMMANDS = ANY_TEXT
 
 
 @message

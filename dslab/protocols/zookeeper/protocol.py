@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, Node, ScheduleError, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
 
 from .client import SESSION_TIMEOUT
 from .locks import LINE_TIME, LINES, LOCKS, LockClient
@@ -28,6 +29,7 @@ from .zab import SYNC_LIMIT
 
 MS_PER_SECOND = 100  # so many simulated ms stand for a second of the real ensemble
 LATENCY = (3, 6)  # ms one way
+COMMANDS = Commands(*WRITE_AND_READ, "lock", "unlock")
 
 
 @copyable()

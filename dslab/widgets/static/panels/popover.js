@@ -1,7 +1,7 @@
 // What a node or a message is and why, and what can be done to a node besides the verbs of its menu.
 import { intending } from "../shared/foresight.js";
 import { clockText, countText, durationText, h, lineName, markup, s } from "../shared/format.js";
-import { freeClient, fromClient, operationText, operationsAt } from "../shared/operations.js";
+import { commandsHint, freeClient, fromClient, operationText, operationsAt } from "../shared/operations.js";
 import { nodeView, ownMessageName } from "../stage/glyphs.js";
 import { eventWords, fieldName, messageWords } from "./events.js";
 import { causeChain, effectChain, effectWords, fieldHistory, fieldText, isMap, itemText, messageDiff, sparkPath } from "./causes.js";
@@ -261,8 +261,15 @@ export function createNodePopover(ctx) {
 
     function askRequest() {
       const to = node.kind === "client" ? {} : { to: node.id };
-      form(`Ask ${node.kind === "client" ? "the cluster" : node.id}`, [["command", "Command", { value: spec.request ?? `x=${frame.event % 90 + 10}` }]],
-        sending(ctx, ({ command }) => ["request", { command, ...to, ...fromClient(node.kind === "client" ? node.id : freeClient(spec, frame)) }]));
+      const intent = ({ command }) => ["request", { command, ...to, ...fromClient(node.kind === "client" ? node.id : freeClient(spec, frame)) }];
+      const value = spec.request ?? `x=${frame.event % 90 + 10}`;
+      form(`Ask ${node.kind === "client" ? "the cluster" : node.id}`, [["command", "Command", { value, title: commandsHint(spec) }]], Object.assign(request, { intent }));
+
+      // Sending closes this popover, so a refused command goes to the form on the stage.
+      async function request({ command }) {
+        const reply = await ctx.send(...intent({ command }));
+        if (!reply.ok && !ctx.reason("request")) ctx.openRequest({ command, ...(node.kind === "client" ? { from: node.id } : to) });
+      }
     }
 
     function askSkew() {

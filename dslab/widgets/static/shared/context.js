@@ -26,7 +26,7 @@
  * @property {(id: string) => void} removePanel
  * @property {(id: string) => void} openNode opens the menu at a node
  * @property {(id: string, rules?: import("../lab/servermenu.js").MenuRules) => void} openMenu the same, narrowed by a guide
- * @property {(about: {to?: string, from?: string}) => void} openRequest opens the form for a client request
+ * @property {(about: {to?: string, from?: string, command?: string}) => void} openRequest opens the form for a client request
  * @property {(k: number, click?: MouseEvent) => void} openMessage opens the menu of a message
  * @property {() => void} close closes that panel
  * @property {(text: string) => void} say tells a screen reader

@@ -73,3 +73,6 @@ export function freeClient({ clients = [] }, frame) {
 
 /** The argument of a request that names its client; the default is left out. */
 export const fromClient = (client) => (client && client !== "c1" ? { client } : {});
+
+/** The tooltip of a field for commands, if the protocol declares them. */
+export const commandsHint = (spec) => (spec.commands ? `For example:\n${spec.commands.join("\n")}` : null);

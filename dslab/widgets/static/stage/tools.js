@@ -4,7 +4,7 @@
 import { changesNetwork, newlyCutPairs } from "../shared/cuts.js";
 import { intending } from "../shared/foresight.js";
 import { countText, h, icon, setAttrs, setText, valueText } from "../shared/format.js";
-import { awaitedOperation, freeClient, fromClient } from "../shared/operations.js";
+import { awaitedOperation, commandsHint, freeClient, fromClient } from "../shared/operations.js";
 import { hasLink } from "./geometry.js";
 
 /** `go`: request({command, to}), heal(), startDraft(), stopDraft(), draftGroups(), cutDraft(). */
@@ -28,13 +28,15 @@ export function createTools(ctx, go) {
     return !why;
   }
 
-  function send(args) {
+  // The form closes at once, since Python may take a while. A refusal brings it back as it was.
+  async function send(args, about) {
     go.focusNode();      // not to the button that opened the form: the key that sent it would press that
     openForm(false);
-    go.request(args);
+    const reply = await go.request(args);
+    if (reply?.ok === false && !ctx.reason("request")) openForm(true, { ...about, command: args.command });
   }
 
-  /** Asks for a client request, `about` a server (`to`) or a client (`from`); afterwards the focus goes back to where it came from. */
+  /** Asks for a client request, `about` a server (`to`), a client (`from`) or a refused `command`; afterwards the focus goes back to where it came from. */
   function openForm(open, about = {}) {
     if (open && !isPossible(request)) return;
     if (open && go.drafting()) go.stopDraft();
@@ -69,7 +71,7 @@ function barButtons(doc, cancel, confirm) {
 }
 
 function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
-  const command = h(doc, "input", { type: "text", "aria-label": "Command", value: spec.request ?? "x=1", size: 6, spellcheck: "false", autocapitalize: "off" });
+  const command = h(doc, "input", { type: "text", "aria-label": "Command", value: spec.request ?? "x=1", title: commandsHint(spec), size: 6, spellcheck: "false", autocapitalize: "off" });
   const to = h(doc, "select", { "aria-label": "To" });
   const from = h(doc, "select", { "aria-label": "From", hidden: !(spec.clients?.length > 1), onchange: () => update(shownFrame()) },
     (spec.clients ?? []).map((id) => h(doc, "option", { value: id }, `from ${id}`)));
@@ -81,7 +83,7 @@ function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
 
   function submit(event) {
     event.preventDefault();
-    send(typed());
+    send(typed(), { to: to.value, from: from.value });
   }
 
   function begin(about) {
@@ -90,9 +92,10 @@ function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
     to.replaceChildren(h(doc, "option", { value: "" }, "to any server"),
       ...spec.servers.map((id) => h(doc, "option", { value: id, selected: id === target }, `to ${id}`)));
     from.value = about.from ?? freeClient(spec, frame);
+    command.value = about.command ?? command.value;
     update(frame);
     command.focus();
-    command.select();
+    if (about.command === undefined) command.select();
   }
 
   function update(frame) {

@@ -22,7 +22,7 @@ const entryServer = ({ store, spec }, { members }) => [store.entry, ...spec.serv
 export async function askRing(ctx, frame, health, command) {
   const [to, client] = [entryServer(ctx, health), freeClient(ctx.spec, frame)];
   if (!to) return ctx.notice("No server of the ring is running.");
-  const reply = await ctx.send("request", { command, to, ...fromClient(client) });
+  const reply = await ctx.send("request", { command, to, exact: true, ...fromClient(client) });
   if (!reply.ok) return undefined;
   ctx.store.lookup = null;
   ctx.select(null);
