@@ -68,16 +68,17 @@ def test_all_shapes_say_the_same(shape):
     assert check_history(operations, initial=0).verdict == "violation"
 
 
-def test_knossos_failures_and_nil_reads_say_nothing():
+def test_knossos_failures_say_nothing_and_a_read_of_nil_finds_nothing():
     text = """[{:process 0 :type :invoke :f :cas :value [1 2]} {:process 0 :type :fail :f :cas :value [1 2]}
  {:process 1 :type :invoke :f :read :value nil} {:process 1 :type :ok :f :read :value nil}
  {:process 2 :type :invoke :f :write :value 5} {:process 2 :type :info :f :write :value :timed-out}
  {:process 3 :type :invoke :f :read :value nil} {:process 3 :type :ok :f :read :value 5}
  {:process 4 :type :invoke :f :write :value 7}]"""
     operations = read_history(text, "knossos")
-    assert [o.status for o in operations] == ["failed", "unknown", "ok", "unknown"]
-    assert operations[1].argument == 5
-    assert check_history(operations, initial=0).verdict == "ok"
+    assert [o.status for o in operations] == ["failed", "ok", "unknown", "ok", "unknown"]
+    assert operations[2].argument == 5
+    assert check_history(operations).verdict == "ok"
+    assert check_history(operations, initial=0).verdict == "violation"
 
 
 @pytest.mark.parametrize(("wrote", "told", "verdict"), [
@@ -103,7 +104,7 @@ def test_multi_register():
 {:process 1 :type :invoke :f :txn :value [[:read :x nil] [:read :y nil]]}
 {:process 1 :type :ok :f :txn :value [[:read :x 1] [:read :y %s]]}"""
     initial = FORMATS["knossos"].initial["multi-register"]
-    for seen, verdict in ((1, "ok"), (0, "violation"), ("nil", "ok")):
+    for seen, verdict in ((1, "ok"), (0, "violation"), ("nil", "violation")):
         operations = read_history(text % seen, "knossos")
         assert check_history(operations, "multi-register", initial=initial).verdict == verdict
 

@@ -19,7 +19,7 @@ RIGHT = [
     ("01-independent-keys-ok.edn", "cas-register", "knossos", "ok"),
     ("02-session-order-lost.edn", "strong-session-serializable", "elle-register", "violation"),
     ("03-nothing-was-answered.edn", "strict-serializable", "elle-register", "unknown"),
-    ("04-acknowledged-write-lost.edn", "register", "knossos", "ok"),
+    ("04-acknowledged-write-lost.edn", "register", "knossos", "violation"),
     ("05-history.txt", "register", "knossos", "ok"),
     ("05-history.txt", "register", "jepsen-etcd", "ok"),
     ("06-jepsen.log", "register", "jepsen-etcd", "ok"),
@@ -191,7 +191,7 @@ def test_what_was_left_out_is_counted(tmp_path, capsys):
     text = lines([*events(3), {"process": "membership", "type": "info", "f": "join", "value": "n3"},
                   {"process": "c", "type": "invoke", "f": "read"}, {"process": "c", "type": "ok", "f": "read"}])
     assert verdict(capsys, "register", write(tmp_path, text))["notes"] == [
-        "1 event of nemesis left out", "1 event of membership left out", "1 read that answered nil passed over"]
+        "1 event of nemesis left out", "1 event of membership left out"]
 
 
 def test_numbers_that_came_back_as_text_are_pointed_out(tmp_path, capsys):
@@ -203,8 +203,7 @@ def test_numbers_that_came_back_as_text_are_pointed_out(tmp_path, capsys):
 
 @pytest.mark.parametrize("text", [
     "[]", '{"process":"nemesis","type":"info","f":"cut"}',
-    '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"info","f":"write","value":1}',
-    '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}'])
+    '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"info","f":"write","value":1}'])
 def test_nothing_to_judge_is_unknown(text, tmp_path, capsys):
     assert verdict(capsys, "register", write(tmp_path, text))["verdict"] == "unknown"
 

@@ -9,8 +9,6 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import Any, NamedTuple
 
-from dslab.sim.wording import count
-
 from .edn import LONGEST
 from .events import Pair, paired
 from .history import ANSWERS, FAILED, OK, UNKNOWN, HistoryError, Operation, hashable
@@ -22,7 +20,8 @@ class Format(NamedTuple):
 
     Attributes:
         module, function: (text) -> list of Operation.
-        initial: {model: what an object holds at the start, where it is not what the model says}.
+        initial: {model: what an object holds at the start, where it is not what the model says}; `...` leaves that
+            open, as if `check_history` were given no `initial`.
         judges: what `transactional.judged` is told that it holds; None: operations on single objects.
     """
 
@@ -33,10 +32,10 @@ class Format(NamedTuple):
 
 
 FORMATS: dict[str, Format] = {
-    "jepsen-etcd": Format("dslab.check.consistency.formats", "jepsen_etcd"),
+    "jepsen-etcd": Format("dslab.check.consistency.formats", "jepsen_etcd", {"register": None, "cas-register": None}),
     "porcupine-kv": Format("dslab.check.consistency.formats", "porcupine_kv"),
     "knossos": Format("dslab.check.consistency.formats", "knossos", {
-        "register": 0, "cas-register": 0, "multi-register": (("x", 0), ("y", 0))}),
+        "register": ..., "cas-register": ..., "multi-register": ...}),
     "dslab": Format("dslab.check.consistency.formats", "own"),
     "elle-append": Format("dslab.check.consistency.transactional_formats", "elle_append", judges="list-append"),
     "elle-register": Format("dslab.check.consistency.transactional_formats", "elle_register", judges="rw-register"),
@@ -111,23 +110,20 @@ def _text(value: Any) -> str:
 
 
 def knossos(text: str | Recording) -> list[Operation]:
-    """Events of single objects: what failed did not happen and says nothing; nor does a read that answers nil.
+    """Events of single objects: what failed did not happen and says nothing. A read of nil found nothing there.
 
     Objects are told apart by the field "key", or by values that are pairs [key value].
     """
     read = recording(text)
     found = [operation(pair, key=pair.question.key) for pair in paired(by_key(read))]
-    kept = [o for o in found if not (o.do == "read" and o.status == OK and o.result is None)]
-    if len(kept) < len(found):
-        read.notes.append(f"{count(len(found) - len(kept), 'read')} that answered nil passed over")
-    wrote = {o.argument for o in kept if o.do == "write"}
-    for o in kept:
+    wrote = {o.argument for o in found if o.do == "write"}
+    for o in found:
         other = _other_kind(o.result) if o.do == "read" and o.result not in wrote else None
         if other is not None and other in wrote:
             read.notes.append(f"the read of line {o.line} shows {o.result!r} where {other!r} was written: text and "
                               f"numbers are never equal, so write both in one way")
             break
-    return kept
+    return found
 
 
 def _other_kind(value: Any) -> Any:

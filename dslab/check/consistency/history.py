@@ -7,7 +7,7 @@ section 2: a history is a sequence of invocations and responses; one that is ope
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, NamedTuple
@@ -45,6 +45,7 @@ CONSISTENCY: dict[str, tuple[str, str]] = {
     "unique-ids": ("dslab.check.consistency.elements", "unique_ids"),
     "set-full": ("dslab.check.consistency.elements", "set_full"),
 }
+_JUDGES_OF_REGISTERS = (".linearizable", ".sequential", ".causal", ".eventual")
 
 
 class HistoryError(DslabError):
@@ -114,7 +115,7 @@ class HistoryVerdict(NamedTuple):
         witness: for "ok": indices of operations in an order that the model allows; those left out never took effect.
         stuck: for "violation": the index of an operation that cannot be placed; all that ended before it can.
         smallest: for "violation": indices of a smallest failing part, in order of invocation.
-        why: one sentence.
+        why: one sentence. For registers from a file, further ones say what was assumed.
         tried: what was looked at, such as {"steps": 120, "keys": 3}.
         details: what a judge has to add, such as {"views": {"c1": [0, 2]}} or {"anomalies": ["G-single"]}.
     """
@@ -143,7 +144,8 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
             "acquire x" and "release x" use the mutex x. Any other text reads the key of that name.
         model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
         consistency: such as "linearizable", "sequential", "causal", "read your writes", "eventual" or "serializable".
-        options: as the judge of this consistency takes them.
+        options: as the judge of this consistency takes them. `initial` is what each object holds at first. Without
+            it a register begins empty; one that was read from a file may also begin at 0.
 
     Raises:
         HistoryError: there is no such model or consistency, or the history is malformed.
@@ -158,9 +160,17 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
     if consistency not in CONSISTENCY:
         raise HistoryError(f"there is no consistency {consistency!r}; choose from {', '.join(CONSISTENCY)}")
     module, function = CONSISTENCY[consistency]
+    judge: Callable[..., HistoryVerdict] = getattr(import_module(module), function)
     with uncollected():
-        verdict: HistoryVerdict = getattr(import_module(module), function)(operations(history), model, **options)
-    return verdict
+        found = operations(history)
+        is_from_file = bool(found) and all(operation.line is not None for operation in found)
+        if is_from_file and module.endswith(_JUDGES_OF_REGISTERS) and model.endswith("register"):
+            from .beginnings import judge_registers  # it imports this module
+
+            initial = options.pop("initial", ...)
+            return judge_registers(found, model, initial,
+                                   lambda renamed, first: judge(renamed, model, initial=first, **options))
+        return judge(found, model, **options)
 
 
 def operations(history: Any) -> list[Operation]:

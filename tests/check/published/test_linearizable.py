@@ -39,7 +39,9 @@ def test_verdict_is_the_published_one(path, form, legal, model):
     found = check_history(operations, model, initial=initial)
     assert found.verdict == ("ok" if legal else "violation"), found
     if legal:
-        follows(operations, found.witness, MODELS[model]._replace(initial=initial))
+        open_beginnings = [(("x", 0), ("y", 0))] if model == "multi-register" else [None, 0]
+        beginnings = open_beginnings if initial is ... else [initial]
+        assert any(follows(operations, found.witness, MODELS[model]._replace(initial=first)) for first in beginnings)
     else:
         assert found.stuck in found.smallest
         part = [operations[i] for i in found.smallest]
@@ -47,7 +49,7 @@ def test_verdict_is_the_published_one(path, form, legal, model):
 
 
 def follows(operations, witness, model):
-    """The order gives every answer, keeps to real time and leaves out nothing that was answered."""
+    """Whether the order gives every answer. It must keep to real time, and leave out nothing that was answered."""
     states = {}
     latest = 0
     for i in witness:
@@ -55,9 +57,11 @@ def follows(operations, witness, model):
         assert operation.completed is None or latest <= operation.completed
         latest = max(latest, operation.invoked)
         states[operation.key] = model.step(states.get(operation.key, model.initial), operation)
-        assert states[operation.key] is not ILLEGAL
+        if states[operation.key] is ILLEGAL:
+            return False
     assert len(set(witness)) == len(witness)
     assert set(witness) >= {i for i, o in enumerate(operations) if o.status == "ok"}
+    return True
 
 
 @pytest.mark.slow
