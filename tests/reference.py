@@ -201,15 +201,16 @@ def _item(text: str) -> str:
 
 def package_stub() -> str:
     """The text of dslab/__init__.pyi. It writes out the checks, because Jedi cannot see through `reporting`."""
-    checks = [name for name in dir(dslab) if dslab._HOME[name] == "dslab.widgets.report"]
-    imports = [(dslab._HOME[name], f"{name} as {name}") for name in dir(dslab) if name not in [*checks, *MISREAD]]
+    library = [name for name in dir(dslab) if name in dslab.__all__]
+    checks = [name for name in library if dslab._HOME[name] == "dslab.widgets.report"]
+    imports = [(dslab._HOME[name], f"{name} as {name}") for name in library if name not in [*checks, *MISREAD]]
     imports += [("dslab.protocols", f"{one.name} as {one.name}")
                 for one in pkgutil.iter_modules(dslab.protocols.__path__)]
     imports += [("dslab.check.exercises.runs", "Exercise"), ("dslab.sim.network", "Latency")]
     lines = [f"# {MADE}", "# ruff: noqa: E501", "from collections.abc import Callable, Iterable, Mapping, Sequence",
              "from dataclasses import dataclass", "from typing import Any", ""]
     lines += [*(f"from {module} import {name}" for module, name in sorted(imports)), ""]
-    lines += [_folded("__all__ = [", [f'"{name}"' for name in dir(dslab)], "]"), "__version__: str", ""]
+    lines += [_folded("__all__ = [", [f'"{name}"' for name in library], "]"), "__version__: str", ""]
     for name in checks:
         check = getattr(dslab, name)
         lines += [_folded(f"def {name}(", _arguments(check, typed=True), ") -> None:"), _in_stub(check, 4), ""]

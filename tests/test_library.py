@@ -20,7 +20,7 @@ from dslab.places import PACKAGE, ROOT
 from dslab.sim.verbs import VERBS
 from tests import reference
 
-LIBRARY = dir(dslab)
+LIBRARY = [name for name in dir(dslab) if name in dslab.__all__]
 
 
 # ---- the names

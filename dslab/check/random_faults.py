@@ -9,6 +9,7 @@ from random import Random
 from typing import Any, Final, Literal, get_args
 
 from dslab.sim import ScheduleError, System
+from dslab.sim.numpy_numbers import accepts_numpy
 
 Action = dict[str, Any]
 Kind = Literal["request", "crash", "restart", "partition", "heal", "loss", "duplicate", "reboot", "timeout", "pause",
@@ -22,6 +23,7 @@ CHURN: Final = ("request", "join", "leave", "crash", "restart")     # for system
 WEIGHTS = {"request": 3}     # the others have 1
 
 
+@accepts_numpy
 def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kind] = KINDS) -> list[Action]:
     """A schedule of random actions.
 

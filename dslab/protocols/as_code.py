@@ -9,14 +9,16 @@ from typing import Any, ParamSpec
 
 from dslab.sim import System
 
+from .argument_checks import checks_arguments
+
 Arguments = ParamSpec("Arguments")
 
 
 def keywords(given: Mapping[str, Any], usual: Mapping[str, Any] | None = None) -> str:
     """The end of a call, such as ", server=Hasty, clients=2", without the arguments that have their usual value."""
     usual = usual or {}
-    return "".join(f", {name}={getattr(value, '__name__', None) or repr(value)}" for name, value in given.items()
-                   if name not in usual or value != usual[name])
+    return "".join([f", {name}={getattr(value, '__name__', None) or repr(value)}" for name, value in given.items()
+                    if name not in usual or value != usual[name]])
 
 
 def code_and_imports(module: str, call: str) -> tuple[str, str]:
@@ -53,6 +55,6 @@ def copyable(last: str = "", **options: Any) -> Callable[[Callable[Arguments, Sy
             system.code, system.imports = code_and_imports(make.__module__, call)
             return system
 
-        return cluster
+        return checks_arguments(cluster)
 
     return decorate

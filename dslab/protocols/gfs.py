@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports
 from dslab.sim import Client, Network, Node, System, message
 from dslab.sim.case import at
+from dslab.sim.commands import ANY_TEXT
 
 MASTER, PRIMARY, SECONDARIES = "master", "s1", ("s2", "s3")
 LATENCY = 50         # ms one way
@@ -19,6 +21,7 @@ WAIT = 300           # ms for which the primary waits for the other replicas
 RETRY = 1_000        # ms for which a client waits for any reply
 LEASE = 60_000       # ms
 GAP = "_"            # a position that this replica has missed
+COMMANDS = ANY_TEXT
 
 
 @message
@@ -167,6 +170,7 @@ class Appender(Client):
             self._ask()
 
 
+@checks_arguments
 def one_chunk(clients: int = 1) -> System:
     """A master, three chunk servers with replicas of one chunk, and clients whose commands are records."""
     code, imports = code_and_imports(__name__, f"one_chunk({clients})")

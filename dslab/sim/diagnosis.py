@@ -7,10 +7,12 @@ from collections import Counter
 from pathlib import Path
 from typing import Any, Protocol
 
-from .errors import DslabError, ScheduleError
+from .bytecode import is_own
+from .errors import BudgetError, DslabError, NodeError, ScheduleError
 from .frames import brief, is_graded, stack_lines
 from .host import UP, Engine
 from .node import remedy_for
+from .options import blame_option
 from .timers import split_timer
 
 HERE = Path(__file__).parent
@@ -29,8 +31,12 @@ def explained(sim: Engine, error: DslabError, origin: BaseException | None = Non
         return error                               # told already, by a run inside this one
     told = error if isinstance(error, ScheduleError) else type(error)(_place(sim) + str(error))
     told.place = _place(sim).removesuffix(": ")
+    calls, system = stack_lines(origin), getattr(sim, "system", None)
+    if system and not calls and type(error) in (NodeError, BudgetError) and (
+            blame := blame_option(system.options, system.classes.values())):
+        told = type(error)(f"{blame}\nThat is the likely cause of this error: {told}")
     told.trace = sim.recorder.trace(sim.now_us) if sim.recorder else None
-    if calls := stack_lines(origin):
+    if calls:
         told.add_note("\n".join(calls))
     if told.trace is not None and len(told.trace):
         told.add_note("To see whether a property broke before this error, call check_trace(error.trace).")
@@ -144,6 +150,16 @@ def _message_cycle(sim: Engine) -> list[str]:
         route = f"{type(m).__name__} {source} -> {target}"
         lines.setdefault(route, f"    {route}: {brief(m, 240).removeprefix(type(m).__name__)}")
     return list(lines.values())
+
+
+def is_machines_fault(error: BaseException) -> bool:
+    """Whether memory ran out in the course's own handler, which merely was the next to need some.
+
+    A grader runs students' code in another process, and must still hear which handler it was.
+    """
+    if not isinstance(error, MemoryError) or is_graded():
+        return False
+    return not any(is_own(frame.f_globals.get("__name__")) for frame, _ in traceback.walk_tb(error.__traceback__))
 
 
 def failure(error: BaseException) -> str:

@@ -29,9 +29,11 @@ from .bytecode import function_of, reached_from, used_from_outside
 from .constants import Constants, Named, named_in
 from .debuggers import debugger_calls
 from .errors import DeterminismError, NodeError
+from .misspellings import find_misspellings
 from .node import RUNTIME_ATTRIBUTES, Node
 from .set_order import sort_sets
 from .snapshot import saved
+from .user_warnings import warn_user
 from .values import IMMUTABLE_AS_IS, Sealed, is_record, parts
 
 REMEDIES = {
@@ -92,6 +94,8 @@ def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> li
                 _check_kind(function, owner.__name__, name)
                 _check_function(function, f"{node}'s class {owner.__name__}", name, {function.__code__})
     reached = reached_from(cls)
+    for sentence in find_misspellings(cls, reached):
+        warn_user(sentence)
     sort_sets(reached)
     return [*named_in(reached)]
 

@@ -13,6 +13,7 @@ from random import Random
 from typing import Any
 
 from .errors import ScheduleError
+from .numpy_numbers import without_numpy
 
 # Lehmer's generator modulo a Mersenne prime ("minimal standard", with the multiplier of Park, Miller and Stockmeyer,
 # 1993). One multiplication per draw in integers: the same on every machine, and a fresh stream costs a microsecond,
@@ -30,6 +31,10 @@ def stream(*purpose: object) -> Random:
     return Random("/".join(map(str, purpose)))
 
 
+def _drop_numpy(frozen: Any) -> None:
+    vars(frozen).update(without_numpy(vars(frozen)))
+
+
 @dataclass(frozen=True)
 class Exponential:
     """A latency for a `Network`: `minimum` ms, plus an exponentially distributed part whose mean is `mean` ms.
@@ -44,6 +49,7 @@ class Exponential:
 
     mean: float
     minimum: float = 0.0
+    __post_init__ = _drop_numpy
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * (self.minimum + random.expovariate(1 / self.mean)))
@@ -63,6 +69,7 @@ class LogNormal:
 
     median: float
     sigma: float = 0.5
+    __post_init__ = _drop_numpy
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * random.lognormvariate(math.log(self.median), self.sigma))
@@ -78,11 +85,14 @@ def latency_range_us(latency: Any, where: str) -> tuple[int, int]:
         ScheduleError: it is neither a number nor a pair lo <= hi of numbers from 0 to one day.
     """
     pair = latency if isinstance(latency, (list, tuple)) else (latency, latency)
-    numbers = [x for x in pair if isinstance(x, (int, float)) and not isinstance(x, bool) and 0 <= x <= 86_400_000]
-    if len(pair) != 2 or len(numbers) != 2 or pair[0] > pair[1]:
+    if len(pair) != 2 or not (_is_ms(pair[0]) and _is_ms(pair[1])) or pair[0] > pair[1]:
         raise ScheduleError(f"{where}: latency {latency!r} is not a number of ms or a pair [lowest, highest]")
-    low, high = (round(1000 * x) for x in pair)
-    return low, high - low
+    low = round(1000 * pair[0])
+    return low, round(1000 * pair[1]) - low
+
+
+def _is_ms(value: Any) -> bool:
+    return isinstance(value, (int, float)) and type(value) is not bool and 0 <= value <= 86_400_000
 
 
 @dataclass(frozen=True)
@@ -113,13 +123,14 @@ class Network:
     plain: bool = field(init=False, repr=False, compare=False)     # the loop itself draws a uniform latency
 
     def __post_init__(self) -> None:
-        for name in ("loss", "duplicate"):
-            if not 0 <= getattr(self, name) <= 1:
-                raise ScheduleError(f"{name} is a probability from 0 to 1, not {getattr(self, name)!r}")
+        _drop_numpy(self)
+        for name, chance in (("loss", self.loss), ("duplicate", self.duplicate)):
+            if not 0 <= chance <= 1:
+                raise ScheduleError(f"{name} is a probability from 0 to 1, not {chance!r}")
         shaped = isinstance(self.latency, (Exponential, LogNormal))
-        object.__setattr__(self, "shape", self.latency if shaped else None)
-        object.__setattr__(self, "range_us", (0, 0) if shaped else latency_range_us(self.latency, "network"))
-        object.__setattr__(self, "plain", not (self.loss or self.duplicate or self.fifo or shaped))
+        vars(self).update(shape=self.latency if shaped else None,
+                          range_us=(0, 0) if shaped else latency_range_us(self.latency, "network"),
+                          plain=not (self.loss or self.duplicate or self.fifo or shaped))
 
 
 class Link:

@@ -6,7 +6,7 @@ import sys
 import warnings
 from collections.abc import Callable, Iterable
 from functools import partial, update_wrapper
-from types import FrameType, SimpleNamespace
+from types import FrameType, FunctionType, SimpleNamespace
 from typing import Any, NamedTuple, TypeVar
 
 from .errors import NotRecorded, ScheduleError
@@ -258,18 +258,24 @@ def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..
     taken: set[str] = set()
     found = []
     for group in groups:
-        if isinstance(group, str) or not isinstance(group, Iterable):
+        if not isinstance(group, (tuple, list, Iterable)) or isinstance(group, str):        # the last type is slow
             raise ScheduleError(f"properties come in a list: write [{getattr(group, '__name__', 'one_leader')}]")
-        listed = list(group)
-        distinct = {id(prop): prop for prop in listed}
-        named = {key: _named(prop, taken) for key, prop in distinct.items()}
-        found.append(tuple(named[id(prop)] for prop in listed))
+        named: dict[int, Any] = {}
+        renamed = []
+        for prop in list(group):
+            if id(prop) not in named:
+                named[id(prop)] = _named(prop, taken)
+            renamed.append(named[id(prop)])
+        found.append(tuple(renamed))
     return found
 
 
 def _named(prop: Any, taken: set[str]) -> Any:
     if not callable(prop):
         raise ScheduleError(f"a property is a function of a World, not {prop!r}; pass the function without calling it")
+    if type(prop) is FunctionType and prop.__name__ not in taken:       # the usual case, and quick
+        taken.add(prop.__name__)
+        return prop
     inner = prop.func if isinstance(prop, partial) and not hasattr(prop, "__name__") else prop
     name = stem = getattr(inner, "__name__", type(inner).__name__)
     number = 1

@@ -13,6 +13,7 @@ from typing import Any
 
 from .errors import ScheduleError
 from .message import plain
+from .numpy_numbers import accepts_numpy, without_numpy
 from .timers import timer_name
 from .topology import no_link
 from .treason import needs
@@ -23,6 +24,7 @@ LONGEST_MS = 10_000_000_000        # about four months; beyond it microseconds l
 _moment = _number(0, LONGEST_MS, "ms")
 
 
+@accepts_numpy
 def action(do: str, *args: Any, at: float, **kwargs: Any) -> Action:
     """One action as a dict, arguments in their order and defaults left out.
 
@@ -82,7 +84,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
         raise ScheduleError(f"a schedule is a list of actions such as {{'at': 1200, 'do': 'crash', 'node': 'n1'}}, "
                             f"not a {type(schedule).__name__}")
     checked = []
-    for number, item in enumerate(schedule, start=1):
+    for number, item in enumerate(map(without_numpy, schedule), start=1):
         if not isinstance(item, Mapping):
             raise ScheduleError(f"action {number} is {item!r}; write a dict such as "
                                 f"{{'at': 1200, 'do': 'crash', 'node': 'n1'}}")

@@ -14,6 +14,7 @@ from contextvars import ContextVar
 from types import FrameType
 
 from .bytecode import is_own
+from .frames import is_graded
 from .properties import is_course_code, warn_at
 
 _COMMAND_LINE = "dslab.commands.main"
@@ -24,9 +25,10 @@ _said: set[str] = set()  # on the command line
 def warn_user(text: str) -> None:
     """Warns once at the nearest line of the user's code, or in one line of standard error if a command was typed.
 
-    Without either, as after a click in a lab, there is nobody to tell.
+    Without either, as after a click in a lab, there is nobody to tell. Nor is there in a grader, where the text could
+    betray a hidden check.
     """
-    if _deliberate.get():
+    if _deliberate.get() or is_graded():
         return
     frame: FrameType | None = sys._getframe(1)
     while frame and not _is_users(frame):

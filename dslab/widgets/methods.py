@@ -8,6 +8,8 @@ from collections.abc import Callable
 from typing import Any
 
 from dslab.sim import ScheduleError
+from dslab.sim.commands import warn_of_commands
+from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.schedule import Action, action, check_schedule
 from dslab.sim.verbs import REQUIRED, VERB_TABLE, VERBS
 
@@ -45,8 +47,11 @@ def _whole(value: Any) -> Any:
 def verb_method(verb: str) -> Callable[..., None]:
     """The method that a click on this verb calls, too."""
 
+    @accepts_numpy
     def method(self: Any, *args: Any, at: float | None = None, **kwargs: Any) -> None:
         self._act(verb, args, kwargs, at)
+        if verb == "request":
+            warn_of_commands([{"command": args[0]} if args else kwargs], self._runs.system)
 
     kind = inspect.Parameter
     parameters = [
@@ -59,7 +64,8 @@ def verb_method(verb: str) -> Callable[..., None]:
     )
     method.__doc__ = (
         f"{VERB_TABLE[verb].does}\n\n"
-        "Args:\n    at: simulated ms; the cursor's time if not given. Before what was shown, it forks.\n\n"
+        "Args:\n    at: simulated ms; the cursor's time if not given. Before what was shown, it forks.\n"
+        "        Later actions stay, unless the lab has been shown or moved by `seek`.\n\n"
         "Raises:\n    ScheduleError: an argument is not what it must be.\n"
     )
     return method

@@ -91,7 +91,7 @@ def test_what_relies_on_time_breaks_and_the_words_say_so(capsys):
     (["raft", "--nodes", "3", "--request", "x=1@n9"], "there is no server 'n9'"),
     (["two_phase_commit", "--request", "x"], "has no clients"),
     (["raft", "--symmetry", "--nodes", "3"], "interchangeable"),
-    (["raft", "--ballots", "1"], "no attribute 'ballots'"),
+    (["raft", "--ballots", "1"], "no option 'ballots'"),
     (["raft", "--timeouts", "electoin=2"], "no timer 'electoin'"),
     (["raft", "--request", "@n1"], "there is no command before the @"),
     (["raft", "--counterexample", "no/such/x.json"], "give the name of a file in a folder that exists")])

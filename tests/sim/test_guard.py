@@ -298,7 +298,7 @@ def test_a_system_is_asked_for():
         simulate(Node, seed=1)
     with pytest.raises(NodeError, match="inherits from Node"):
         System(object)
-    with pytest.raises(NodeError, match="no attribute 'timeot'"):
+    with pytest.raises(NodeError, match="no option 'timeot'"):
         System(Node, 2, options={"timeot": 1})
     with pytest.raises(ScheduleError, match="until"):
         simulate(System(Node, 1), seed=1, until=-5)

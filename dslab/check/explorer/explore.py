@@ -31,8 +31,10 @@ from typing import Any, Literal
 from dslab.check.grading_mode import is_grading
 from dslab.memory import free_bytes
 from dslab.sim import System
+from dslab.sim.commands import warn_of_commands
 from dslab.sim.errors import ScheduleError
 from dslab.sim.guard import forbidden_calls
+from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.watchdog import watched
 
 from .bounds import Bounds
@@ -57,6 +59,7 @@ BYTES = 2_000_000_000       # of memory, unless another bound is given or less i
 FEWEST_BYTES = BYTES // 32  # however little is free, so that the small searches of checks always come to their end
 
 
+@accepts_numpy
 def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             timeouts: int | Mapping[str, int] | None = 0, crashes: int = 0, restarts: int = 0, losses: int = 0,
             duplicates: int = 0, joins: Sequence[Mapping[str, str]] = (),
@@ -115,8 +118,11 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
                     checked_traitors(traitors, system, start), network == "any number", checked_joins(joins, system))
     told = _told(bounds, joins) | {"network": network, "states": states, "depth": depth, "memory": memory}
     check_numbers(_numbers(told, seed), timeouts, system)
-    return _search(system, bounds, safe, wanted, told, start=start, search=search, seed=seed, symmetry=symmetry,
-                   naive=copying == "deepcopy", progress=progress)
+    misread = warn_of_commands(bounds.requests, system)
+    found = _search(system, bounds, safe, wanted, told, start=start, search=search, seed=seed, symmetry=symmetry,
+                    naive=copying == "deepcopy", progress=progress)
+    found._misread = misread
+    return found
 
 
 def _check_types(system: object, start: object) -> None:

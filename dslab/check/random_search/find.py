@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from dslab.check.consistency.properties import linearizable
@@ -10,16 +11,19 @@ from dslab.check.progress import every_request_is_answered
 from dslab.check.random_faults import KINDS, Kind, read_kinds
 from dslab.sim import Client, NodeError, ScheduleError, System
 from dslab.sim.case import Case
+from dslab.sim.commands import warn_of_commands
+from dslab.sim.numpy_numbers import accepts_numpy
 
 from .display import Progress, progress_line
 from .judge import Judge
 from .result import SearchResult, summarise
 from .runs import Search
-from .workload import WRITES_AND_READS, Workload, read_workload
+from .workload import WRITES_AND_READS, Workload, noting
 
 LONGEST_MS = 10_000_000
 
 
+@accepts_numpy
 def find_failure(
     system: System,
     runs: int = 500,
@@ -77,9 +81,13 @@ def find_failure(
         return _run_search(ProgramSearch(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
     offer = offer_of(system)
     chosen, workload = _choose_actions(system, offer, kinds, workload)
-    commands = read_workload(workload)
+    commands, requests = noting(workload)
     judge = Judge(_with_promises(system, offer) if offer else system)
-    return _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
+    found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
+    asked = [*(requests if "request" in chosen and runs else ()), *(act for case in cases for act in case.schedule)]
+    if sentence := warn_of_commands(asked, system):
+        return replace(found, text=f"{found.text}\nThe workload was not understood: {sentence}")
+    return found
 
 
 def _choose_actions(

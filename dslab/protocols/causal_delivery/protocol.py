@@ -9,15 +9,18 @@ Source: van Steen and Tanenbaum, "Distributed Systems", 4th edition, chapter 5.
 from __future__ import annotations
 
 from dslab.protocols import chat
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, copyable, keywords
 from dslab.protocols.chat.cases import random_script
 from dslab.sim import ClientReply, ClientRequest, Network, System, Violation, World, title, violation
+from dslab.sim.commands import ANY_TEXT
 from dslab.sim.staging import Staging
 
 WHERE = (*chat.LUNCH, chat.Cue("Ben", "Where?", 60))
 NAMES = (*chat.PEERS, "Dev", "Eva", "Fay")
 SCRIPT_SEED = 63      # in this conversation, each variant of the playground fails without any fault
 BOUNDS = {"timeouts": None}      # of an exploration, unless told otherwise: the script ends
+COMMANDS = ANY_TEXT
 
 
 class Peer(chat.Peer):
@@ -105,6 +108,7 @@ def no_needless_waiting(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def cluster(peer: type[Peer] = Peer, *, script: tuple[chat.Cue, ...] = WHERE,
             latency: float | tuple[float, float] = chat.LATENCY) -> System:
     """A chat with causal delivery; the arguments are those of chat.cluster."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, NamedTuple
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, Violation, World, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, assumes
@@ -178,6 +179,7 @@ def answers_follow_questions(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def cluster(peer: type[Peer] = Peer, *, script: tuple[Cue, ...] = HELLO,
             latency: float | tuple[float, float] = LATENCY) -> System:
     """A chat of Ada, Ben and Cem.

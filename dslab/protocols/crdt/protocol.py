@@ -10,8 +10,10 @@ Left out: deltas (messages carry whole states), garbage collection, and replicas
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import keywords
-from dslab.sim import Client, ClientReply, Network, Node, System, message
+from dslab.sim import Client, ClientReply, Network, Node, ScheduleError, System, message
+from dslab.sim.commands import Commands
 
 from .counters import BoundedCounter, GCounter, Payload, PNCounter, largest
 from .properties import ALWAYS, EVENTUALLY
@@ -187,6 +189,7 @@ REPLICAS = {cls.payload.kind: cls for cls in (
     TwoPhaseSetReplica, ORSetReplica, OptimisedORSetReplica, SequenceReplica)}
 
 
+@checks_arguments
 def cluster(nodes=3, *, crdt="or-set", server=None, clients=1, latency=LATENCY, disk=DISK, **options):
     """Replicas of one data type on a local network.
 
@@ -197,9 +200,22 @@ def cluster(nodes=3, *, crdt="or-set", server=None, clients=1, latency=LATENCY, 
         latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
         options: attributes of the class, such as gossip=(80, 120), ms.
     """
+    if not server and crdt not in REPLICAS:
+        raise ScheduleError(f"crdt must be one of {', '.join(REPLICAS)}, not {crdt!r}")
     kind = f"server={server.__name__}" if server else f'crdt="{crdt}"'
     rest = keywords({"clients": clients, "latency": latency, "disk": disk, **options},
                     {"clients": 1, "latency": LATENCY, "disk": DISK})
     return System(server or REPLICAS[crdt], nodes, clients=clients, client=LocalClient, disk=disk,
                   network=Network(latency=latency), options=options, always=ALWAYS, eventually=EVENTUALLY, name="crdt",
                   imports="from dslab.protocols import crdt", code=f"crdt.cluster({nodes}, {kind}{rest})")
+
+
+def _forms(system):
+    """The operations of the replicas' data type, and "read"."""
+    payload = system.options.get("payload") or system.classes[system.servers[0]].payload
+    arguments = {"inc": "<number 1>", "dec": "<number 1>", "give": "<number 1> <servers n2>",
+                 "insert": "<number 0> <.+ a>", "delete": "<number 0>"}
+    return [*(f"{do} {arguments.get(do, '<value milk>')}" for do in payload.operations), "read"]
+
+
+COMMANDS = Commands(of_system=_forms)

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import keywords
 from dslab.sim import System
 from dslab.sim.case import at
@@ -86,6 +87,7 @@ class ByPosition(ByTag):
     payload = Positions()
 
 
+@checks_arguments
 def editors(server: type[ByTag] = ByTag, text: str = "cat", **options: Any) -> System:
     """Two replicas with the same text, and a client for each.
 

@@ -13,14 +13,17 @@ under that context; "cart" only gets. A cart is a sorted list of items, written 
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import Client, ClientRequest
 from dslab.sim.client import RETRY_MS
+from dslab.sim.commands import Commands
 from dslab.sim.staging import Staging
 
 from .. import quorum
 from .properties import ALWAYS, EVENTUALLY
 
 BOUNDS = {"requests": ["cart+beer"], "timeouts": 0}     # of an exploration, unless told otherwise
+COMMANDS = Commands("<key cart>+<value tea>", "<key cart>")
 
 
 def descends(a, b):
@@ -177,6 +180,7 @@ class Customer(Client):
         self.complete(" ".join(items))
 
 
+@checks_arguments
 def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
     """Replicas that keep conflicts, and clients that reconcile them; arguments as for quorum.cluster."""

@@ -12,10 +12,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from numbers import Real
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
 from dslab.sim import Client, ClientReply, ClientRequest, Network, Node, System, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, RELIABLE, TIMELY, Assumption, assumes
+from dslab.sim.commands import ANY_TEXT
 from dslab.sim.errors import NodeError
 from dslab.sim.properties import Violation, World
 
@@ -23,6 +25,7 @@ EVERY = 100           # ms between two heartbeats
 TIMEOUT = 250         # ms of silence until the backup takes over
 LATENCY = (15, 25)    # ms one way
 BOUNDS = {"requests": ["a"]}     # of an exploration, unless told otherwise
+COMMANDS = ANY_TEXT
 
 
 @message
@@ -145,6 +148,7 @@ def nothing_lost(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> System:
     """The primary n1, the backup n2 and two clients. Any command of a client is the name of an order.
 

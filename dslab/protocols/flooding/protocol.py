@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import Network, Node, ScheduleError, System, World, message, title, violation
 from dslab.sim.assumptions import CRASH_STOP, ONCE, assumes
 from dslab.sim.network import Latency
@@ -74,6 +75,7 @@ def done_comes_last(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | None = None,
             latency: Latency = 10) -> System:
     """Servers that flood a graph. A class with a handler for `Echo` must also set `done` at the root in the end.

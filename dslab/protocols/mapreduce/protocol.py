@@ -12,8 +12,10 @@ from collections.abc import Sequence
 from functools import cache, partial
 from typing import cast
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Client, Network, Node, ScheduleError, System, title, violation
+from dslab.sim.commands import ANY_TEXT
 from dslab.sim.properties import Violation, World
 
 from . import job
@@ -25,6 +27,7 @@ from .worker import COORDINATOR, STORE, Worker
 USER = "c1"
 LATENCY = 50         # ms one way
 PATIENCE = 3_000     # ms until a task is handed out again
+COMMANDS = ANY_TEXT
 
 
 class Scheduler(Node):
@@ -170,6 +173,7 @@ def right_counts(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def word_count(coordinator: type[Node] = Scheduler, *, worker: type[Worker] = Worker, store: type[Store] = Store,
                workers: int = 3, lines: Sequence[str] = job.TEXT[:3], reduces: int = 2) -> System:
     """A job that counts words, with one map task for each line. The client c1 starts it by itself.

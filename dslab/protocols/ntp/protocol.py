@@ -13,6 +13,7 @@ import math
 from numbers import Real
 from typing import Any
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, NodeError, ScheduleError, System, message
 from dslab.sim.assumptions import assumes
@@ -141,6 +142,7 @@ def pair(client: type[Node], call: str, always: Any = (), **options: Any) -> Sys
                   always=always, name="ntp", code=code, imports=imports)
 
 
+@checks_arguments
 def estimating(queries: int = 1) -> System:
     """An `Estimator` that sends so many queries."""
     return pair(Estimator, f"estimating({queries})", queries=queries)

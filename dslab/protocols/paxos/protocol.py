@@ -11,15 +11,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import ClassVar
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import keywords
 from dslab.sim import ClientReply, Network, Node, System, message
+from dslab.sim.commands import ANY_TEXT
 from dslab.sim.staging import Staging, Texts
+from dslab.sim.user_warnings import warn_user
 
 from .properties import ALWAYS, EVENTUALLY
 
 RETRY = (100, 200)               # ms until the next try; random, so that two do not hinder each other for ever
 LATENCY, DISK = (5, 15), (1, 3)  # ms one way; ms per durable write
 BOUNDS = {"timeouts": None}      # of an exploration, unless told otherwise: `ballots` bounds how often proposers start
+COMMANDS = ANY_TEXT
 
 
 @message
@@ -244,6 +248,7 @@ class Server(Proposer, Acceptor):
         self.waiting = {}
 
 
+@checks_arguments
 def cluster(nodes=3, *, proposers=0, acceptors=3, learners=0, server=Server, proposer=Proposer, acceptor=Acceptor,
             clients=1, latency=LATENCY, disk=DISK, **options):
     """Paxos on a local network: servers that play all roles, or each role in processes of its own.
@@ -259,6 +264,11 @@ def cluster(nodes=3, *, proposers=0, acceptors=3, learners=0, server=Server, pro
     """
     usual = {"learners": 0, "server": Server, "proposer": Proposer, "acceptor": Acceptor, "clients": 1,
              "latency": LATENCY, "disk": DISK}
+    if not proposers and (acceptors, learners, proposer, acceptor) != (3, 0, Proposer, Acceptor):
+        warn_user("acceptors, learners, proposer and acceptor do nothing while every server plays all roles; "
+                  "add proposers=2, or give nodes and server")
+    if proposers and (nodes != 3 or server is not Server or clients not in (0, 1)):
+        warn_user("nodes, server and clients do nothing beside proposers; give acceptors, proposer and acceptor")
     rest = {"latency": latency, "disk": disk, **options}
     if not proposers:
         size, classes, given = f"{nodes}", server, {"server": server, "clients": clients, **rest}

@@ -12,7 +12,9 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import Network, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.staging import Staging
+from dslab.sim.user_warnings import warn_user
 
 from .checkpoints import Checkpoint, Checkpoints, Fetch, Snapshot, state_digest  # noqa: F401
 from .client import Client, faults_of
@@ -23,6 +25,7 @@ from .view_change import NULL, Stable, ViewChanges  # noqa: F401
 LATENCY, DISK = (5, 15), 0       # ms one way; state is durable, so that a restarted replica keeps its word
 VIEW_CHANGE_TIMEOUT = 150        # ms that a backup waits for a request to be executed; doubles with each view change
 CHECKPOINT_EVERY = 4             # K, requests between checkpoints; the log holds at most 2K (the paper: 128)
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 def byzantine_quorum(n, f):
@@ -205,4 +208,7 @@ def cluster(nodes=4, *, server=Replica, client=Client, clients=1, latency=LATENC
     n = len(system.servers)
     faults = options.get("faults", getattr(server, "faults", None))
     f = faults if isinstance(faults, int) else (n - 1) // 3
+    if byzantine_quorum(n, f) > n:
+        warn_user(f"faults={f} needs a quorum of {byzantine_quorum(n, f)} among {n} replicas, so nothing is ever "
+                  f"decided; did you mean nodes={3 * f + 1}?")
     return system.recovering(tolerates=max(0, min(f, n - byzantine_quorum(n, f))))

@@ -9,6 +9,8 @@ that is asked for again is still the same write. Left out: quorums other than ma
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
+
 from . import protocol as quorum
 from .properties import ATOMIC, EVENTUALLY
 
@@ -44,6 +46,7 @@ class Server(quorum.Replica):
         """An answer that comes late changes nothing."""
 
 
+@checks_arguments
 def cluster(nodes=3, *, server=Server, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
     """An atomic register for each key; arguments as for quorum.cluster."""

@@ -7,6 +7,7 @@ too, so that a write succeeds wherever W servers run, and a later read may not m
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import message
 
 from . import coordinator
@@ -151,6 +152,7 @@ class Sloppy(Handing):
 MUTANTS = (Sloppy,)
 
 
+@checks_arguments
 def cluster(nodes=4, *, server=Handing, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
     """Replicas with stand-ins: more servers than N; arguments as for quorum.cluster."""

@@ -10,13 +10,17 @@ or that failed, a read may see or not: so this register is not atomic. quorum/ab
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, System
+from dslab.sim.commands import WRITE_AND_READ, Commands
+from dslab.sim.user_warnings import warn_user
 
 from .coordinator import Coordinator, Customer, Write
 from .properties import ALWAYS, EVENTUALLY
 
 LATENCY, DISK = 10, (1, 3)  # ms one way; ms per durable write
+COMMANDS = Commands(*WRITE_AND_READ)
 
 
 class Replica(Coordinator):
@@ -65,11 +69,12 @@ class Replica(Coordinator):
                 self.send(replica, Write(name, read["key"], read["version"], read["value"]))
 
 
+@checks_arguments
 def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=LATENCY, disk=DISK, **options):
     """Replicas of a key-value store; clients write "x=1" and read "x".
 
     Args:
-        nodes, clients: how many of each; at least N nodes.
+        nodes, clients: how many of each; at least N nodes. N, the replicas of each key, stays 3 unless it is given.
         server, client: the classes to run, Replica and Customer or variants of them.
         latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
         options: attributes of the server class, such as N=3, R=2, W=2, or tries=3, after which an operation fails
@@ -77,6 +82,17 @@ def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=LATE
     """
     return assembled("quorum", {"server": Replica, "client": Customer}, nodes, server=server, client=client,
                      clients=clients, latency=latency, disk=disk, **options)
+
+
+def _warn_of_quorums(server, nodes, options):
+    """Only a warning, since a lecturer may show an impossible quorum on purpose."""
+    n = options.get("N", getattr(server, "N", None))
+    r, w = options.get("R", getattr(server, "R", None)), options.get("W", getattr(server, "W", None))
+    if type(nodes) is type(n) is type(r) is type(w) is int and 0 < min(n, nodes) < max(r, w):
+        meant = max(r, w, nodes)
+        remedy = f"N={meant}" if nodes == meant else f"nodes={meant}, N={max(n, meant)}"
+        warn_user(f"{'R' if r >= w else 'W'}={max(r, w)} is never reached, because each key is on only "
+                  f"{min(n, nodes)} of {nodes} servers; did you mean {remedy}?")
 
 
 def assembled(module, usual, nodes, *, server, client, clients, latency, disk, always=ALWAYS, eventually=EVENTUALLY,
@@ -89,6 +105,7 @@ def assembled(module, usual, nodes, *, server, client, clients, latency, disk, a
         nodes, server, client, clients, latency, disk, options: what it was called with.
         always, eventually: its properties.
     """
+    _warn_of_quorums(server, nodes, options)
     rest = keywords({"server": server, "client": client, "latency": latency, "disk": disk, "clients": clients,
                      **options}, {"latency": LATENCY, "disk": DISK, "clients": 1, **usual})
     code, imports = code_and_imports(usual["server"].__module__, f"cluster({nodes}{rest})")

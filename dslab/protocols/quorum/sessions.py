@@ -7,6 +7,7 @@ two quorums need to meet: what one client sees is in order, what two clients see
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.quorum.coordinator import HOLDS, REQUEST_LABEL
 from dslab.sim import message, title, violation
 from dslab.sim.client import RETRY_MS
@@ -105,6 +106,7 @@ def no_client_goes_back(world):
                      nodes=[client.id], expected=f"version {before} or a newer one", found=f"version {now}")
 
 
+@checks_arguments
 def cluster(nodes=3, *, server=Server, client=Traveller, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
     """Replicas that answer alone; arguments as for quorum.cluster."""

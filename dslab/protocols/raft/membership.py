@@ -9,12 +9,17 @@ down; pre-votes prevent this (Whole).
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import ClientReply
+from dslab.sim.commands import WRITE_AND_READ, Commands
+from dslab.sim.user_warnings import warn_user
 
 from . import prevote, reads, snapshots
 from . import protocol as raft
 from .configuration import Configuration, changes_to, enter_joint, joint_commit, joint_vote, leave_joint
 from .properties import ALWAYS, SERVICE
+
+COMMANDS = Commands(*WRITE_AND_READ, "members=<servers n1 n2 n3>")
 
 
 class Server(reads.Opening, prevote.Attentive):
@@ -184,6 +189,7 @@ class Whole(prevote.Server, Compacting, reads.Server):
     shows = (*Compacting.shows, "reads", "served")
 
 
+@checks_arguments
 def cluster(nodes=5, *, server=Server, members=3, **options):
     """A cluster that can change its membership.
 
@@ -192,6 +198,8 @@ def cluster(nodes=5, *, server=Server, members=3, **options):
         members: how many of the servers, the first ones, belong to the first configuration; at most all.
         server: the class to run, Server or a variant of it.
     """
+    if members > max(nodes, 3):
+        warn_user(f"members={members} does not add servers, and there are only {nodes}; did you mean nodes={members}?")
     first = tuple(f"n{i}" for i in range(1, min(nodes, members) + 1))
     options = {**options, "members": first}
     system = snapshots.extended("raft_membership", nodes, server, Server, options, (*ALWAYS, *SERVICE))

@@ -5,6 +5,7 @@ Source: D. Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014, sec
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import message, title, violation
 
 from . import protocol as raft
@@ -104,6 +105,7 @@ def leader_stays(world):
     return None
 
 
+@checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
     """A cluster whose servers ask for pre-votes.
 

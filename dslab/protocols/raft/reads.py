@@ -7,6 +7,7 @@ command without "=" is a read. Left out: reads that followers serve.
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.sim import ClientReply, message, title, violation
 
 from . import protocol as raft
@@ -140,6 +141,7 @@ def reads_are_fresh(world):
     return None
 
 
+@checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
     """A cluster that serves reads without a log entry.
 

@@ -7,6 +7,7 @@ take effect twice. It is sent whole. The snapshot and the log behind it are save
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import System, message
 
@@ -121,6 +122,7 @@ def copied(value):
     return dict(value) if isinstance(value, dict) else value
 
 
+@checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
     """A cluster whose servers compact their logs.
 

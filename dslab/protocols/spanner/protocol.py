@@ -14,9 +14,11 @@ import math
 from typing import Any
 
 from dslab.protocols import multi_paxos
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, message
 from dslab.sim.assumptions import assumes
+from dslab.sim.commands import Commands
 
 from .clients import EPSILON, FIRST, Committed, Read, Timed, User, Value, Write, group_of, groups_of
 from .properties import ALWAYS, error_bound, value_at
@@ -267,6 +269,7 @@ def _number(timestamp: object) -> float:
     return timestamp
 
 
+@checks_arguments
 def database(server: type[Node] = Server, *, replicas: int = 1, clients: int = 2, epsilon: float = EPSILON,
              **options: Any) -> System:
     """The groups "eu" with the key "album", and "us" with the key "photo".
@@ -285,3 +288,7 @@ def database(server: type[Node] = Server, *, replicas: int = 1, clients: int = 2
     system = System(servers, clients=clients, client=User, network=Network(LATENCY), always=ALWAYS, name="spanner",
                     options={"replicas": replicas, "epsilon": epsilon, **options}, code=code, imports=imports)
     return assumes(error_bound(epsilon))(system)
+
+
+COMMANDS = Commands("<key album>=<word private>", "<writes album=private photo=party>", "<keys album photo>",
+                    stubs=[Shard])

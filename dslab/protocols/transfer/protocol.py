@@ -7,6 +7,7 @@ out: more than one transfer, and so transaction ids and locks.
 
 from __future__ import annotations
 
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, message, title, violation
 from dslab.sim.properties import Violation, World
@@ -159,6 +160,7 @@ def all_or_nothing(world: World) -> Violation | None:
     return None
 
 
+@checks_arguments
 def bank(account: type[Node] = Patient, *, amount: int = AMOUNT) -> System:
     """The coordinator n1, which moves money from the account on n2 to the account on n3.
 

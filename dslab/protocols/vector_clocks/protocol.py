@@ -11,6 +11,7 @@ from collections.abc import Callable
 from itertools import permutations
 
 from dslab.protocols import chat
+from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import System, Violation, World, title, violation
 from dslab.sim.staging import Staging
@@ -76,6 +77,7 @@ def stamps_tell_order(before: Comparison) -> Callable[[World], Violation | None]
     return stamps_tell_the_order
 
 
+@checks_arguments
 def cluster(peer: type[Peer] = Peer, *, before: Comparison = earlier, script: tuple[chat.Cue, ...] = IN_TURN,
             latency: float | tuple[float, float] = chat.LATENCY) -> System:
     """A chat with vector clocks.
