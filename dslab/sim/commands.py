@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Callable, Iterable, Sequence
+from copy import copy
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
@@ -76,7 +77,7 @@ def declared(system: System) -> Commands | None:
 
 def as_task(system: System, commands: Commands | None) -> System:
     """Returns a copy of an exercise's system in which these commands hold, whoever has written its classes."""
-    twin = system.replace(code=system.code)
+    twin = copy(system)
     twin._task_commands = commands
     return twin
 

@@ -267,7 +267,7 @@ export function createNodePopover(ctx) {
 
       // Sending closes this popover, so a refused command goes to the form on the stage.
       async function request({ command }) {
-        const reply = await ctx.send(...intent({ command }));
+        const reply = await sending(ctx, intent)({ command });
         if (!reply.ok && !ctx.reason("request")) ctx.openRequest({ command, ...(node.kind === "client" ? { from: node.id } : to) });
       }
     }
