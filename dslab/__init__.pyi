@@ -20,6 +20,7 @@ from dslab.check.shrink import minimise as minimise
 from dslab.live import start as start
 from dslab.playground.widget import Playground as Playground
 from dslab.protocols import anti_entropy as anti_entropy
+from dslab.protocols import argument_checks as argument_checks
 from dslab.protocols import as_code as as_code
 from dslab.protocols import balancing as balancing
 from dslab.protocols import ben_or as ben_or

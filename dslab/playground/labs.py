@@ -41,14 +41,14 @@ class _LoadedBranches(Branches):
         if until > self[branch].until:
             self.tree = {**self.tree, branch: self._loaded(replace(self[branch], until=whole_ms(until)))}
 
-    def act(self, branch: str, action: Action, seen_us: int = 0) -> str:
+    def act(self, branch: str, action: Action, seen_us: int = 0, keep_later: bool = False) -> str:
         """Planned actions that nobody has seen yet are no reason to fork."""
         base = self[branch]
         planned = [self._in_scenario(later) and "message" not in later
                    for later in base.actions if later["at"] > action["at"]]
         if planned and all(planned) and to_us(action["at"]) >= seen_us:
             return self._put(replace(base, actions=tuple(in_order([*base.actions, action]))))
-        return super().act(branch, action, seen_us)
+        return super().act(branch, action, seen_us, keep_later)
 
     def _put(self, branch: Branch) -> str:
         return super()._put(self._loaded(branch))
