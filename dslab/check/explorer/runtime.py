@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple, NoReturn
 
 from dslab.sim import DslabError, Message, Node, NodeError, System
-from dslab.sim.diagnosis import failure
+from dslab.sim.diagnosis import failure, is_machines_fault
 from dslab.sim.errors import BudgetError
 from dslab.sim.guard import constants_of
 from dslab.sim.node import RUNTIME_ATTRIBUTES, check_shows, initialise
@@ -243,6 +243,8 @@ def effects(host: ExplorerRuntime, run: Callable[[tuple[int, ...]], Node], place
         except DslabError as error:
             raise type(error)(f"{place}: {error}") from error
         except (Exception, SystemExit) as error:
+            if is_machines_fault(error):
+                raise
             fault = HandlerFailed(f"{place}: {failure(error)}")
             fault.script = script
             raise fault from error
