@@ -42,6 +42,8 @@ def checks_arguments(make: Callable[Arguments, System]) -> Callable[Arguments, S
             warn_user(doubt)
         return system
 
+    # `wraps` leaves these out, and a protocol may read its own.
+    checked.__kwdefaults__ = make.__kwdefaults__  # type: ignore[attr-defined]
     return checked
 
 

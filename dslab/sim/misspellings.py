@@ -75,7 +75,7 @@ def _texts(constants: Iterable[Any]) -> Iterator[str]:
             yield from _texts(constant)
 
 
-def _handler_names(kind: type) -> Iterator[str]:
+def _handler_names(kind: type[Message]) -> Iterator[str]:
     for subclass in kind.__subclasses__():
         yield handler_name(subclass)
         yield from _handler_names(subclass)

@@ -49,7 +49,9 @@ class Exponential:
 
     mean: float
     minimum: float = 0.0
-    __post_init__ = _drop_numpy
+
+    def __post_init__(self) -> None:
+        _drop_numpy(self)
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * (self.minimum + random.expovariate(1 / self.mean)))
@@ -69,7 +71,9 @@ class LogNormal:
 
     median: float
     sigma: float = 0.5
-    __post_init__ = _drop_numpy
+
+    def __post_init__(self) -> None:
+        _drop_numpy(self)
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * random.lognormvariate(math.log(self.median), self.sigma))
