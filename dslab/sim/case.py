@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
+from .schedule import action
 from .timers import timer_name
 from .verbs import VerbName
 
@@ -44,7 +45,7 @@ class Case(NamedTuple):
     question: str = ""
 
 
-def at(ms: float, do: VerbName, **arguments: Any) -> dict[str, Any]:
+def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any]:
     """One action of a schedule: at the simulated time `ms`, the verb `do` with these arguments.
 
     The verbs and their arguments are those of the methods of `Lab`, such as "crash", "partition" and "request".
@@ -54,6 +55,8 @@ def at(ms: float, do: VerbName, **arguments: Any) -> dict[str, Any]:
         >>> [at(1200, "crash", node="n1"), at(1500, "partition", groups=[["n2"]])]
         [{'at': 1200, 'do': 'crash', 'node': 'n1'}, {'at': 1500, 'do': 'partition', 'groups': [['n2']]}]
     """
+    if values:
+        return action(do, *values, at=ms, **arguments)
     if "timer" in arguments:        # as text, since JSON would turn a tuple among its arguments into a list
         arguments["timer"] = timer_name(arguments["timer"])
     return {"at": ms, "do": do, **arguments}

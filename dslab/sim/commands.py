@@ -14,11 +14,9 @@ from copy import copy
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
-from . import numpy_numbers
 from .bytecode import is_own
 from .errors import ScheduleError
-from .properties import is_course_code
-from .user_warnings import warn_user
+from .user_warnings import is_called_by_user, warn_user
 
 if TYPE_CHECKING:
     from .system import System
@@ -175,8 +173,10 @@ def _servers(text: str, system: System) -> str:
 
 def misread(requests: Iterable[Any], system: System) -> str | None:
     """Returns a sentence about the first command of these actions that a form would have changed or refused."""
-    commands = [request["command"] for request in requests if isinstance(request.get("command"), str)]
+    commands = [request["command"] for request in requests if request.get("command") is not None]
     forms = binding_forms(system) if commands else ()
+    if forms and (others := [command for command in commands if not isinstance(command, str)]):
+        return f'{others[0]!r:.40} is sent as it is, but a command here is a text such as "{examples(system)[0]}".'
     for command in dict.fromkeys(commands) if forms else ():
         try:
             if (meant := _tidied(command, forms, system)) != command:
@@ -191,10 +191,7 @@ def warn_of_commands(requests: Iterable[Any], system: System) -> str | None:
 
     The course's own checks send awkward commands on purpose.
     """
-    caller = sys._getframe(2)
-    while caller.f_back and caller.f_globals is vars(numpy_numbers):  # its decorator stands in between
-        caller = caller.f_back
-    if is_course_code(caller) and not caller.f_globals["__name__"].startswith("dslab.commands."):
+    if not is_called_by_user(or_by_command=True):
         return None
     if sentence := misread(requests, system):
         warn_user(sentence)

@@ -240,15 +240,24 @@ def _purpose(method: str) -> str:
 
 
 def remedy_for(error: BaseException) -> str | None:
-    """Returns advice if an exception comes from a replaced `durable`, or from a hook with wrong parameters."""
+    """Returns advice if an exception comes from a replaced `durable`, or from a call with wrong parameters."""
     if isinstance(error, AttributeError) and isinstance(error.obj, Node):
         return _replaced_durable(type(error.obj), error.name)
     call = re.search(rf"\b({NOT_FOR_MESSAGES.pattern})\(\) (missing|takes) \d", str(error))
-    if not isinstance(error, TypeError) or call is None:
+    if not isinstance(error, TypeError):
         return None
+    if call is None:
+        return _usual_call(str(error))
     given = "the timer's arguments, as in set_timer((name, argument), ...)"
     given = {"on_start": "`self`", "on_leave": "`self`", "on_join": "`self` and `contact`"}.get(call[1], given)
     return f"{_purpose(call[1])}, and gets only {given}. If a message has the same name, rename the message"
+
+
+def _usual_call(error: str) -> str | None:
+    if "set_timer() takes" in error:
+        return 'Name the length, as in self.set_timer("tick", after=100)'
+    handler = re.search(r"\b(on_\w+)\(\) takes [12] positional arguments? but 3", error)
+    return f"A message's handler is written `def {handler[1]}(self, sender, m)`" if handler else None
 
 
 def _replaced_durable(cls: type[Node], attribute: str | None) -> str | None:

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from types import FrameType
 
+from . import numpy_numbers
 from .bytecode import is_own
 from .frames import is_graded
 from .properties import is_course_code, warn_at
@@ -51,6 +52,14 @@ def deliberately() -> Iterator[None]:
         yield
     finally:
         _deliberate.reset(token)
+
+
+def is_called_by_user(*, or_by_command: bool = False) -> bool:
+    """Tells a check of arguments whether the function that has called it got them from a user, not from the course."""
+    caller = sys._getframe(3)
+    while caller.f_back and caller.f_globals is vars(numpy_numbers):  # its decorator stands in between
+        caller = caller.f_back
+    return not is_course_code(caller) or or_by_command and caller.f_globals["__name__"].startswith("dslab.commands.")
 
 
 def _is_users(frame: FrameType) -> bool:

@@ -125,6 +125,8 @@ def _seen(text: str) -> str:
 def written(text: str, path: str | os.PathLike[str] | None) -> str:
     """The text, also written to `path` if there is one."""
     if path is not None:
+        if not Path(path).parent.is_dir():
+            raise FileNotFoundError(f"{path} cannot be written, because its folder does not exist: make that first")
         Path(path).write_text(text, encoding="utf-8", newline="\n")
     return text
 

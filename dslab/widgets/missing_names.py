@@ -1,9 +1,9 @@
-"""Says which cell to run first, when a lesson's cell lacks a name."""
+"""Says which cell to run first, when a lesson's cell lacks a name, and when a method of ours lacks its call."""
 
 from __future__ import annotations
 
 from pathlib import Path
-from types import TracebackType
+from types import FunctionType, TracebackType
 from typing import Any
 
 from dslab.contents import CELLS, course_folder, read_data, read_outline
@@ -16,6 +16,15 @@ from .needed import Cell
 def explain_missing_names() -> None:
     """From now on, show that advice in place of a NameError's traceback."""
     explain_errors((NameError,), _show_advice)
+    explain_errors((AttributeError,), _note_missing_call)
+
+
+def _note_missing_call(error: BaseException, request: dict[str, Any], trace: TracebackType | None) -> str:
+    """Adds a line to the traceback of `lab.trace.history` and the like."""
+    function = error.obj if isinstance(error, AttributeError) else None  # also of a method
+    if isinstance(function, FunctionType) and str(function.__module__).startswith("dslab."):
+        error.add_note(f"`{function.__name__}` must be called, so write `{function.__name__}(...)` before the dot.")
+    return ""
 
 
 def _show_advice(error: BaseException, request: dict[str, Any], trace: TracebackType | None) -> str:

@@ -35,8 +35,18 @@ class _Named:
 _FIRST = _Named(is_first=True)
 
 
-def judge_registers(operations: Sequence[Operation], model: str, initial: Any, judge: Judge) -> HistoryVerdict:
-    """Returns the verdict, whose `why` also says what was assumed, and whether Knossos would disagree."""
+def judge_registers(
+    check: Callable[..., HistoryVerdict],
+    operations: Sequence[Operation],
+    model: str,
+    initial: Any = ...,
+    **options: Any,
+) -> HistoryVerdict:
+    """Returns the verdict of `check`, whose `why` also says what was assumed, and whether Knossos would disagree."""
+
+    def judge(renamed: Sequence[Operation], first_state: Any) -> HistoryVerdict:
+        return check(renamed, model, initial=first_state, **options)
+
     model_of(operations, model)  # refuses operations of another shape
     verdict = _judge(operations, model, initial, judge, reads_nil=True)
     why = verdict.why if initial is not ... else f"{verdict.why}. Each register may begin empty or at 0"

@@ -9,12 +9,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from importlib import import_module
 from typing import Any, NamedTuple
 
 from dslab.check.truth import warn_if_failed
 from dslab.sim import DslabError, Trace
 from dslab.sim.collector import uncollected
+from dslab.sim.user_warnings import warn_user
 
 ANSWERS = ("read", "get", "dequeue", "drain", "generate")        # operations that are told something
 OK, FAILED, UNKNOWN = "ok", "failed", "unknown"                 # of an operation
@@ -45,6 +47,7 @@ CONSISTENCY: dict[str, tuple[str, str]] = {
     "unique-ids": ("dslab.check.consistency.elements", "unique_ids"),
     "set-full": ("dslab.check.consistency.elements", "set_full"),
 }
+_BEGINNINGS = "dslab.check.consistency.beginnings"      # asks these judges about registers from a file:
 _JUDGES_OF_REGISTERS = (".linearizable", ".sequential", ".causal", ".eventual")
 
 
@@ -165,11 +168,7 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
         found = operations(history)
         is_from_file = bool(found) and all(operation.line is not None for operation in found)
         if is_from_file and module.endswith(_JUDGES_OF_REGISTERS) and model.endswith("register"):
-            from .beginnings import judge_registers  # it imports this module
-
-            initial = options.pop("initial", ...)
-            return judge_registers(found, model, initial,
-                                   lambda renamed, first: judge(renamed, model, initial=first, **options))
+            judge = partial(import_module(_BEGINNINGS).judge_registers, judge)
         return judge(found, model, **options)
 
 
@@ -189,14 +188,20 @@ def operations(history: Any) -> list[Operation]:
     """
     if isinstance(history, Trace):
         history = history.history
-    found = []
+    found, misplaced = [], None
     for number, entry in enumerate(history):
         if isinstance(entry, Operation):
             found.append(entry)
+            if entry.argument is not None and entry.result is None and entry.do == "read" and entry.status == OK:
+                misplaced = misplaced or entry
         elif isinstance(entry, Mapping) and {"client", "command", "invoked_us"} <= set(entry):
             found.append(operation_of(entry))
         else:
-            raise HistoryError(f"item {number} of the history is no operation: it is {str(entry)[:60]!r}")
+            raise HistoryError(f"item {number} of the history is no operation: it is {str(entry)[:60]!r}; write "
+                               "Operation(process, do, key, argument, result, invoked, completed)")
+    if misplaced:
+        warn_user(f"a read has no argument, so `{misplaced}` has read nothing; "
+                  f"did you mean argument=None, result={misplaced.argument!r:.40}?")
     return found
 
 

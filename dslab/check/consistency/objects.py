@@ -11,7 +11,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from .history import OK, HistoryError, Operation, told
+from dslab.sim import World
+
+from .history import CONSISTENCY, OK, HistoryError, Operation, told
 
 
 class _Illegal:
@@ -347,7 +349,12 @@ def model_named(name: str) -> Model:
     Raises:
         HistoryError: there is none.
     """
+    if isinstance(name, World):
+        raise HistoryError("`linearizable` makes a property, so write it with parentheses: linearizable()")
     name = ALSO.get(name, name)
+    if name not in MODELS and name in CONSISTENCY:
+        raise HistoryError(f"there is no model {name!r}, but a consistency of that name: give it as the "
+                           f"consistency, beside a model such as register")
     if name not in MODELS:
         raise HistoryError(f"there is no model {name!r}; choose from {', '.join(MODELS)}")
     return MODELS[name]
