@@ -56,7 +56,7 @@ def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any
         [{'at': 1200, 'do': 'crash', 'node': 'n1'}, {'at': 1500, 'do': 'partition', 'groups': [['n2']]}]
     """
     if values:
-        return action(do, *values, at=ms, **arguments)
+        arguments = action(do, *values, at=ms) | arguments
     if "timer" in arguments:        # as text, since JSON would turn a tuple among its arguments into a list
         arguments["timer"] = timer_name(arguments["timer"])
     return {"at": ms, "do": do, **arguments}

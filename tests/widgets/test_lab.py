@@ -48,7 +48,7 @@ CALLS: dict[str, tuple[list[Any], dict[str, Any], float]] = {
     "delay": (IN_FLIGHT[2:3], {"by": 40.0}, 205),
     "duplicate": (IN_FLIGHT[:1], {}, 205),
     "deliver": (IN_FLIGHT[3:4], {}, 205),
-    "request": (['say "hé" \\ x=1'], {"to": "n2", "client": "c1"}, 400.125),
+    "request": (['x=say "hé" \\ 1'], {"to": "n2", "client": "c1"}, 400.125),
     "drop_next": (["n1", "n2"], {}, 600),
     "delay_next": (["n1", "n2"], {"latency": 40.0}, 600),
     "crash_after": (["n1"], {"messages": 2}, 600),

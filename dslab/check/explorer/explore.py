@@ -118,11 +118,8 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
                     checked_traitors(traitors, system, start), network == "any number", checked_joins(joins, system))
     told = _told(bounds, joins) | {"network": network, "states": states, "depth": depth, "memory": memory}
     check_numbers(_numbers(told, seed), timeouts, system)
-    misread = warn_of_commands(bounds.requests, system)
-    found = _search(system, bounds, safe, wanted, told, start=start, search=search, seed=seed, symmetry=symmetry,
-                    naive=copying == "deepcopy", progress=progress)
-    found._misread = misread
-    return found
+    return _search(system, bounds, safe, wanted, told, start=start, search=search, seed=seed, symmetry=symmetry,
+                   naive=copying == "deepcopy", progress=progress, misread=warn_of_commands(bounds.requests, system))
 
 
 def _check_types(system: object, start: object) -> None:
@@ -158,7 +155,7 @@ def _numbers(told: Mapping[str, Any], seed: int) -> dict[str, Any]:
 
 def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], wanted: Sequence[Callable[..., Any]],
             told: dict[str, Any], *, start: Stage | None, search: str, seed: int, symmetry: bool, naive: bool,
-            progress: Callable[[Exploration], None] | None) -> Exploration:
+            progress: Callable[[Exploration], None] | None, misread: str | None = None) -> Exploration:
     """Searches, and begins again whenever the order of dicts or the clients' past turns out to be part of the state."""
     earlier = start.earlier.space if start is not None else None
     ordered, kept = (False, NOTHING) if earlier is None else (earlier.ordered, earlier.judge.kept)
@@ -167,6 +164,7 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
     while True:
         space = Space(system, bounds, Judge(system, safe, wanted, kept), ordered=ordered, naive=naive)
         found = Exploration(space, search, told, start, Symmetry(space) if symmetry else None)
+        found._misread = misread
         collecting = gc.isenabled()
         gc.disable()                       # there are no cycles among numbers, only many of them to look through
         try:

@@ -76,18 +76,26 @@ def find_failure(
 
     _check_arguments(system, runs, seed, until, events, cases)
     if system.clients and getattr(system.classes[system.clients[0]], "asks_programs", False):
-        from dslab.programs.search.runs import ProgramSearch
-
-        return _run_search(ProgramSearch(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
+        return _run_search(_of_programs(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
     offer = offer_of(system)
     chosen, workload = _choose_actions(system, offer, kinds, workload)
     commands, requests = noting(workload)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)
     asked = [*(requests if "request" in chosen and runs else ()), *(act for case in cases for act in case.schedule)]
-    if sentence := warn_of_commands(asked, system):
-        return replace(found, text=f"{found.text}\nThe workload was not understood: {sentence}")
-    return found
+    return _with_misreading(found, warn_of_commands(asked, system))
+
+
+def _of_programs(*arguments: Any) -> Any:
+    """Makes the search for a system of programs, whose code is loaded only then."""
+    from dslab.programs.search.runs import ProgramSearch
+
+    return ProgramSearch(*arguments)
+
+
+def _with_misreading(found: SearchResult, sentence: str | None) -> SearchResult:
+    """Adds to a result that its workload was not understood, since a pass then says little."""
+    return replace(found, text=f"{found.text}\nThe workload was not understood: {sentence}") if sentence else found
 
 
 def _choose_actions(
