@@ -29,7 +29,7 @@ SLOTS = {
     "keys": rf"{_KEY}(?:[ ,]+{_KEY})*",
     "number": r"[0-9]+",
     "numbers": r"[0-9]+(?: [0-9]+)*",
-    "value": r"(?![=\"'])(?!.*[\s;,]\w+ ?=)\S.*",  # neither quoted, nor followed by a second write
+    "value": r"(?![\s=\"'])(?!.*[\s;,]\w+ ?=).+",  # neither quoted, nor followed by a second write
     "expected": r"[^\s=>]*",  # empty if the key must have no value yet
     "writes": rf"{_KEY}=[^\s=;,]+(?:[ ,]+{_KEY}=[^\s=;,]+)*",
     "servers": r"\S.*",
@@ -135,7 +135,7 @@ def _tidied(command: str, forms: Sequence[str], system: System) -> str:
 
 
 def _rewritten(text: str, verbs: dict[str, str]) -> list[str]:
-    matches = ((re.fullmatch(pattern, text, re.IGNORECASE), meant) for pattern, meant in verbs.items())
+    matches = ((re.fullmatch(pattern, text, re.IGNORECASE | re.DOTALL), meant) for pattern, meant in verbs.items())
     return [match.expand(meant) for match, meant in matches if match]
 
 
@@ -158,8 +158,9 @@ def _fitted(text: str, forms: Sequence[str], system: System) -> str | None:
 def _loosely(words: str) -> str:
     """Returns a pattern for the fixed text between slots, in any case, and with any blanks around its signs."""
     tokens = re.findall(r"\w+| |[^\w ]+", words)
+    sign = r"\s*{}(?>\s*)"  # atomic, or the blanks around an empty slot could be split in many ways
     patterns = (
-        r"\s+?" if token == " " else token if token.isalpha() else rf"\s*{re.escape(token)}\s*" for token in tokens
+        r"\s+?" if token == " " else token if token.isalpha() else sign.format(re.escape(token)) for token in tokens
     )
     return f"(?i:{''.join(patterns)})"
 

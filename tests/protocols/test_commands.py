@@ -195,3 +195,10 @@ def test_run_warns_of_a_command_in_a_schedule_file(tmp_path, capsys):
     (file := tmp_path / "schedule.json").write_text(json.dumps([at(0, "request", command="put y 8")]))
     assert not main(["run", "raft", "--schedule", str(file), "--until", "100"])
     assert capsys.readouterr().err.count('"y=8"') == 1
+
+
+@pytest.mark.parametrize("text", ["put x{0}={0}a\nb=1", 'x={0}"', "x:{0}!"])
+def test_a_long_run_of_blanks_is_refused_without_backtracking(text):
+    """A pattern that is quadratic in the blanks would need minutes here."""
+    with pytest.raises(ScheduleError):
+        tidied(text.format(" " * 200_000), kv_store.one_group())
