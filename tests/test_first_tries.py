@@ -3,6 +3,7 @@
 import pytest
 
 from dslab import Lab, Node, Operation, System, World, at, check_history, echo, linearizable, message, raft, simulate
+from dslab.protocols import gfs
 from dslab.sim import DslabError
 from dslab.widgets.missing_names import _note_missing_call
 
@@ -77,3 +78,8 @@ def test_a_method_without_its_call_gets_a_note():
         _ = Lab(echo.cluster(1), until=10).trace.history
     _note_missing_call(caught.value, {}, None)
     assert "trace(" in caught.value.__notes__[0]
+
+
+def test_an_unknown_keyword_is_still_a_type_error():
+    with pytest.raises(TypeError, match="clients"):
+        gfs.one_chunk(customers=2)

@@ -7,12 +7,16 @@ import inspect
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ParamSpec
 
-from dslab.sim import DslabError, ScheduleError, System
+from dslab.sim import DslabError, NodeError, ScheduleError, System
 from dslab.sim.numpy_numbers import without_numpy
 from dslab.sim.options import compare, unknown_option
 from dslab.sim.user_warnings import warn_user
 
 Arguments = ParamSpec("Arguments")
+
+
+class UnknownKeyword(NodeError, TypeError):
+    """A function does not take this keyword. Programs may catch it as the TypeError that Python would raise."""
 
 
 def checks_arguments(make: Callable[Arguments, System]) -> Callable[Arguments, System]:
@@ -26,7 +30,7 @@ def checks_arguments(make: Callable[Arguments, System]) -> Callable[Arguments, S
     def checked(*args: Any, **kwargs: Any) -> System:
         args, kwargs = without_numpy(args), without_numpy(kwargs)
         if not is_open and (unknown := kwargs.keys() - defaults.keys()):
-            raise unknown_option(title, min(unknown), list(defaults))
+            raise UnknownKeyword(str(unknown_option(title, min(unknown), list(defaults))))
         try:
             system = make(*args, **kwargs)
         except DslabError as error:
