@@ -2,13 +2,16 @@
 
 import dslab
 from dslab.check.random_faults import random_schedule
+from dslab.sim.commands import misread
 from dslab.sim.proof import Without
 from dslab.widgets.without import false_lines
 
 
 def broken(proof, case, **change):
     """The labels of the lines that are false in a case, the first to fail first."""
-    trace = dslab.simulate(proof.watched(case, **change), seed=case.seed, schedule=case.schedule, until=case.until)
+    system = proof.watched(case, **change)
+    assert not misread(case.schedule, system), "the form of this proof's lab would refuse the case's own command"
+    trace = dslab.simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
     return [label for label, _ in false_lines(proof, dslab.check_trace(trace))]
 
 

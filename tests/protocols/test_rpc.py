@@ -10,6 +10,7 @@ import dslab
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.protocols import rpc
 from dslab.protocols.rpc import Request, steps
+from dslab.sim.user_warnings import deliberately
 
 
 class Plain(rpc.Stub):
@@ -176,6 +177,7 @@ def test_wrong_stubs_are_told_why(change, said):
     assert said in " ".join(str(failed.value).split())
 
 
+@deliberately()  # some calls name a procedure that does not exist
 def test_the_hidden_runs_end_calls_in_every_way():
     statuses = set()
     for case in map(steps.random_case, range(6100, 6112)):

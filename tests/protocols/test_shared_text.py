@@ -6,8 +6,10 @@ import pytest
 
 from dslab.protocols.crdt.shared_text import ByPosition, ByTag, at_once, editors, offline
 from dslab.sim import simulate
+from dslab.sim.user_warnings import deliberately
 
 
+@deliberately()  # one edit is malformed
 def texts(system, schedule):
     trace = simulate(system, seed=1, schedule=schedule, until=600)
     state = trace.state_at(len(trace.events) - 1)

@@ -19,6 +19,7 @@ from dslab.protocols import chain, dynamo, primary_backup, quorum
 from dslab.protocols.quorum import abd, storms
 from dslab.sim import Client, NodeError, ScheduleError
 from dslab.sim.case import Case
+from dslab.sim.user_warnings import deliberately
 
 sys.path.insert(0, str(Path(__file__).parent))
 
@@ -369,6 +370,7 @@ def test_a_lost_acknowledgement_comes_again():
     assert unanswered(trace) is None and trace.history[0]["result"] == "1"
 
 
+@deliberately()  # one schedule serves all stores
 def test_the_same_code_makes_the_same_system():
     """`code` and `imports` of every maker, run, give a system whose run has the same digest."""
     case = storms.storm(5)

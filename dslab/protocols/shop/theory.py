@@ -13,11 +13,13 @@ from dslab.protocols.quorum import protocol as quorum
 from dslab.protocols.raft import protocol as raft
 from dslab.sim import System, title, violation
 from dslab.sim.case import Case
+from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.proof import Proof, Without
 from dslab.sim.properties import Violation, World
 
 from .cases import cut_off, request
 
+COMMANDS = Commands(*WRITE_AND_READ)  # its stores are registers, not shops
 WRITE, READ = "x=1", "x"
 CONNECTED = Case("connected", "", [request(500, "c1", WRITE), request(800, "c3", READ)], 1_600, 3, 3)
 PARTITIONED = CONNECTED._replace(name="partitioned", schedule=[cut_off(0, "n3"), *CONNECTED.schedule])
