@@ -50,6 +50,7 @@ class Check(_Check, total=False):
     builds_on: list[str]        # it was graded again on the instructor's answers to these exercises
     carried_forward: bool       # and got more points then
     needs_python: str           # it has failed in an older Python than this one, so its mark waits
+    ungradable: bool            # the grader cannot judge this answer, so the check is "not run"
     elective: bool              # it counts in no mark, so both of its points are 0
     version: str                # of an answer that is marked by hand
     page: str                   # of a row of a rubric: the title of the written page
@@ -139,6 +140,7 @@ class Result(TypedDict):
     page: NotRequired[str]      # an exam brings its own
     appeal: NotRequired[str]    # and with written problems, the page for an appeal
     why: NotRequired[str]       # of the instructor's own answers: why points are missing, or ""
+    ungradable: NotRequired[dict[str, str]]  # of the same: by check, why it cannot be graded, and the way out
     failing_runs: NotRequired[str]  # of a project: JSON that `watch_project` reads from the page
     machine: NotRequired[bool]  # of a project: its "problem" is this machine's fault
 

@@ -12,7 +12,7 @@ from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running.outcome import NbvalError, Ran
 from dslab.grading.running.runner import close, is_placed, place, run_answers
 from dslab.grading.scoring import points
-from dslab.grading.scoring.reference_solution import why_not_all
+from dslab.grading.scoring.reference_solution import ungradable_checks, why_not_all
 from dslab.marks.assignment import Assignment
 from dslab.marks.results import MachineFailure, Result
 from dslab.services.confined import MachineError
@@ -79,7 +79,10 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
             return grade_task(task._replace(assignment=required), beside)
         return {"machine": points.plain(str(error)).rstrip(".")}
     result = points.with_skipped(task.assignment, result)
-    return result | {"why": why_not_all(task.assignment, result["json"], ran)} if task.own else result
+    if task.own:
+        result["why"] = why_not_all(task.assignment, result["json"], ran)
+        result["ungradable"] = ungradable_checks(runnable, ran)
+    return result
 
 
 __all__ = ["NbvalError", "Ran", "Task", "close", "grade_task", "place", "run_answers"]

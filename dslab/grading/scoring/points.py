@@ -52,6 +52,7 @@ _WHY = {
     "EOFError": " (nobody can type while an answer is graded, so take out `input()`)",
 }
 _UNANSWERED = "not answered yet: the answer cell is as it was given out"
+CANNOT_BE_GRADED = "cannot be graded, because"
 _SHOWN: Final = ("call", "got", "wanted", "line", "code", "file", "property", "sentence", "seed", "schedule")
 _GONE = {
     "timeout": "{} did not end in time",
@@ -133,6 +134,13 @@ def _judge(check: Cell, ran: Ran, answer: Cell | None, untouched: bool) -> Verdi
         return _credited(check, outcome, note) if check.by_value else Verdict("passed", "", note, check.points)
     if untouched:
         return Verdict("missing", _UNANSWERED, open=True)
+    if reason := before.get("ungradable") or note.get("ungradable"):
+        return Verdict("not run", plain(f"this answer {CANNOT_BE_GRADED} {reason}."), {"ungradable": True})
+    return _failure(ran, answer, outcome, note, before)
+
+
+def _failure(ran: Ran, answer: Cell | None, outcome: Outcome, note: dict[str, Any], before: dict[str, Any]) -> Verdict:
+    """Why a check has not passed. `note` is its feedback, and `before` is that of its answer's cell."""
     for what, where in ((before, "the answer cell"), (note, "the answer")):
         if what.get("gone"):
             return Verdict(what["gone"], _GONE[what["gone"]].format(where), what, open=what is before)
@@ -230,6 +238,8 @@ def _report(check: Cell, verdict: Verdict, run: bool = False) -> Check:
         report["page"] = check.page
     if check.elective:
         report["elective"] = True
+    if "ungradable" in note:
+        report["ungradable"] = True
     if status == "passed" and "advice" in note and not check.hidden:
         report["message"] = plain(note["advice"])
     if check.hidden or status == "passed":
@@ -285,7 +295,8 @@ def _not_checked(ran: Ran, verdicts: dict[str, Verdict]) -> list[Flag]:
     """Flags for the checks that could not tell. Students read flags too, so none has a hidden check's reason."""
     return [flag("not-checked", f"the check {check} could not judge the answer here, so it gives no points", check)
             for check, verdict in verdicts.items()
-            if verdict.status == "not run" and "not_checked" in ran.feedback.get(check, {})]
+            if "ungradable" in verdict.note
+            or verdict.status == "not run" and "not_checked" in ran.feedback.get(check, {})]
 
 
 def grade_notebook(
@@ -452,6 +463,8 @@ def _explained(verdict: Verdict, alone: Verdict) -> Verdict:
     """The verdict on a check with the words that the second run has for it."""
     if alone.status != "passed":
         return alone._replace(points=verdict.points, open=True)
+    if "ungradable" in verdict.note:
+        return verdict._replace(message=f"this answer {CANNOT_BE_GRADED} of a case that is not shown")
     return Verdict(verdict.status, "it fails only together with cases that are not shown", points=verdict.points)
 
 

@@ -7,11 +7,20 @@ from collections.abc import Sequence
 from dslab.grading.running.merge import OPEN
 from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.running.tracebacks import error_line
-from dslab.grading.scoring.points import message_of
+from dslab.grading.scoring.points import CANNOT_BE_GRADED, message_of, plain
 from dslab.marks.assignment import Assignment, Cell
 from dslab.marks.results import Entry
 
 _ENDS = {"timeout": "does not end in time", "crashed": "ends its process", "not run": "is not reached"}
+
+
+def ungradable_checks(assignment: Assignment, runs: Sequence[Ran]) -> dict[str, str]:
+    """Returns by id why checks cannot be graded, and the way out. Hidden ones too, so this is for the instructor."""
+    reasons = {cell: plain(note["ungradable"]) for run in runs[:1] for cell, note in run.feedback.items()
+               if "ungradable" in note}
+    of_answers = {answer.exercise: reasons.get(answer.id) for answer in assignment.answers}
+    return {check.id: reason for check in assignment.checks
+            if not check.by_hand and (reason := of_answers.get(check.exercise) or reasons.get(check.id))}
 
 
 def why_not_all(assignment: Assignment, result: Entry, runs: Sequence[Ran]) -> str:
@@ -30,6 +39,8 @@ def why_not_all(assignment: Assignment, result: Entry, runs: Sequence[Ran]) -> s
     if runs[0].outcomes.get(OPEN, Outcome("passed")).what != "passed":
         return "no cell can be run, because the notebook's kernel does not start"
     first = missed[0]
+    if reason := ungradable_checks(assignment, runs).get(first["id"]):
+        return f"the check{_named(first['title'])} {CANNOT_BE_GRADED} {reason}"
     setups = [cell for cell in assignment.cells if cell.role == "setup"]
     for cell in setups:
         if said := _stopped(cell, runs[0]):

@@ -39,6 +39,7 @@ from dslab.grading.student_process.operators import SPECIAL
 from dslab.grading.student_process.random_generators import with_state
 from dslab.grading.student_process.shared_objects import PLAIN, put_together, taken_apart
 from dslab.services.student.process import run_server
+from dslab.sim.client import Client
 from dslab.sim.debuggers import no_breakpoints
 from dslab.sim.errors import DslabError
 from dslab.sim.guard import constants_of, forbidden_calls
@@ -160,7 +161,8 @@ class Student:
                         plain.append([name, self._as_a_nodes(value)])
             shows = list(cls.shows) if isinstance(cls.shows, tuple | list) else cls.shows
             unshown = [name for name, known in unshown_in({"": cls}, ())[""].items() if not known]
-            return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain, unshown]}
+            return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain, unshown,
+                                   issubclass(cls, Client)]}
         return {"class": about}
 
     def _as_a_nodes(self, value: Any) -> str:
@@ -246,7 +248,7 @@ class Student:
 
     def do_refuse(self, why: str) -> NoReturn:
         """Says that what came cannot be used here."""
-        raise TypeError(f"the check hands over something that the answer's side does not have: {why}")
+        raise wire_format.WireError(f"the check hands over something that the answer's side does not have: {why}")
 
     def _reply(self, what: str, about: list[Any]) -> None:
         try:

@@ -20,6 +20,7 @@ class Feedback:
         self.file = file
         self.checked = False
         self.value: Value = None
+        self.ungradable = ""  # why this cell can have no verdict, whatever it has made of the error
         self.explain: Callable[[BaseException, str], dict[str, Any]] = say_nothing  # why this cell has stopped
         self.refused: set[str] = set()
         self.solutions: set[str] = set()  # ready solutions that this cell has reached
@@ -28,6 +29,7 @@ class Feedback:
         """Describes a cell that has ended with IPython's `result`."""
         line: dict[str, Any] = {"cell": cell, "gone": gone, "refused": sorted(self.refused)}
         line |= {"solutions": sorted(self.solutions)} if self.solutions else {}
+        line |= {"ungradable": self.ungradable} if self.ungradable else {}
         line |= {} if self.value is None else {"value": self.value}
         if given_advice:
             line["advice"] = given_advice[0]

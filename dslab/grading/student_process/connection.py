@@ -18,18 +18,20 @@ from weakref import WeakValueDictionary
 
 from dslab.check.exercises.feedback import AnswerLine
 from dslab.check.exercises.modules import Modules
-from dslab.grading.student_process import wire_format
+from dslab.grading.student_process import ungradable, wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
 from dslab.grading.student_process.idle_events import Idle
 from dslab.grading.student_process.process_size import resident_bytes
 from dslab.limits import ANSWER_MEMORY
 from dslab.sim import errors as sim_errors
+from dslab.sim.properties import World
 
 # The simulator replaces `time.monotonic` while a node's code runs; these stay what they are.
 _now, _clock = time.monotonic, getattr(time, "clock_gettime", None)  # Windows lacks the second
 _WORKING = {"R", "D"}  # states of a process, see proc(5)
 OUT_OF_MEMORY = "out of memory"  # why a process was ended that the system would have let grow
 SHORT_REPLY = 2000  # bytes
+MAX_REASON = 300  # characters
 MALFORMED = (wire_format.WireError, TypeError, ValueError, AttributeError, LookupError)  # from reading a reply
 
 
@@ -56,6 +58,7 @@ class Owner(Protocol):
     def lose(self, connection: Connection, why: str, text: str, silent: bool = False) -> NoReturn: ...
 
     # what a reply reports beside its value
+    def note_ungradable(self, reason: str) -> None: ...
     def note_refused(self, names: Any) -> None: ...
     def note_solution(self, connection: Connection, place: Any) -> None: ...
     def note_changed(self, connection: Connection, changed: Any) -> None: ...
@@ -133,7 +136,10 @@ class Connection:
                 self.waiting()
                 self.channel.send(self.encode(self._served(kind, reply[1:])), self.waiting)
             _, content, printed, refused, changed = reply
-        except (ClosedError, wire_format.WireError, TypeError, ValueError, LookupError) as error:
+        except wire_format.WireError as error:
+            self._note_use()
+            self.refuse(error)
+        except (ClosedError, TypeError, ValueError, LookupError) as error:
             self._note_use()
             session.lose(self, "crashed", str(error))
         except StudentGone:
@@ -165,6 +171,7 @@ class Connection:
             return self.text(value)
         except wire_format.WireError as error:
             self.generators.clear()
+            self.session.note_ungradable(ungradable.PROPERTY if _has_world(value) else ungradable.not_carried(error))
             raise TypeError(f"the check hands the answer something that cannot cross: {error}") from None
 
     @contextmanager
@@ -177,6 +184,8 @@ class Connection:
 
     def refuse(self, error: Exception) -> NoReturn:
         """Ends the process, whose reply has caused one of the errors in MALFORMED."""
+        if isinstance(error, wire_format.WireError):
+            self.session.note_ungradable(ungradable.not_carried(error))
         self.session.lose(self, "crashed", f"its process sent something that is no answer ({error})")
 
     def count_received(self, size: int) -> None:
@@ -284,6 +293,8 @@ class Connection:
             known = []
         if not known:
             return AnswerError("the answer raised something that cannot be told")
+        if classes[0] == [wire_format.WireError.__name__, wire_format.__name__]:
+            self.session.note_ungradable(ungradable.not_carried(text[:MAX_REASON]))
         cls = next((one for one in known if one not in (None, Exception)), None) or AnswerError
         error = None if cls is AnswerError else _made(cls, arguments, text)
         if error is None:
@@ -313,6 +324,11 @@ class Connection:
         for place in places:
             found = found or getattr(place, name, None)
         return found if isinstance(found, type) and issubclass(found, Exception) else None
+
+
+def _has_world(request: Any) -> bool:
+    return isinstance(request, World) or type(request) is list and any(
+        isinstance(argument, World) for part in request if type(part) is list for argument in part)
 
 
 def _event_text(node: str, now: float, *event: str) -> str:

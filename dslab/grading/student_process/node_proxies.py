@@ -2,15 +2,18 @@
 
 import sys
 from functools import lru_cache
-from typing import Any
+from typing import Any, NoReturn
 
-from dslab.grading.student_process import wire_format
+from dslab.grading.student_process import ungradable, wire_format
 from dslab.grading.student_process.connection import MALFORMED, Connection, Owner, number_in
 from dslab.grading.student_process.idle_events import Idle
 from dslab.grading.student_process.mirror_classes import identifier
+from dslab.sim.client import Client
+from dslab.sim.errors import NodeError
 from dslab.sim.node import RUNTIME_ATTRIBUTES, SENDS_PER_HANDLER, Node
 
 FREE_NAMES = ("is_timer_set",)  # methods of Node that the grader never calls: an answer may keep a value there
+EXPLORER = "dslab.check.explorer."  # by name, because few assignments need to load it
 
 
 class Lent:
@@ -120,6 +123,8 @@ class RemoteNode(Node):
 
     def _boot(self, handler: str, *arguments: Any) -> None:
         cls: Any = type(self)
+        if type(self._host).__module__.startswith(EXPLORER):
+            _cannot_grade(cls, ungradable.EXPLORED)
         connection = cls.session.connection_to_start(self._host.id)
         cls.session.replaced.tell(connection, cls.session.hidden)
         own = {name: value for name, value in vars(self).items() if name not in RUNTIME_ATTRIBUTES and name != "_host"}
@@ -132,6 +137,18 @@ class RemoteNode(Node):
         changed, timers, sent = connection.request("boot", number_in(connection, cls), about, options, disk,
                                                    [handler, *arguments], self.now)
         apply(connection, self, changed, timers, sent)
+
+
+class RemoteClient(RemoteNode, Client):
+    """A student's subclass of `Client`. A system takes it, so that the grader can say why it makes no request."""
+
+    def invoke(self, command: Any, to: str | None) -> None:
+        _cannot_grade(type(self), ungradable.CLIENT)
+
+
+def _cannot_grade(cls: Any, reason: str) -> NoReturn:
+    cls.session.note_ungradable(reason)
+    raise NodeError(reason)
 
 
 def _handler(name: str) -> Any:
@@ -152,7 +169,7 @@ def _handler(name: str) -> Any:
 
 def node_class(session: Owner, connection: Connection, data: Any) -> type:
     """A node class here for one of the student's there."""
-    number, name, text, durable, shows, handlers, plain, unshown = data
+    number, name, text, durable, shows, handlers, plain, unshown, is_client = data
     body: dict[str, Any] = {"__module__": "__main__", "__doc__": text}
     body["shows"] = tuple(map(str, shows)) if isinstance(shows, list) else shows
 
@@ -172,6 +189,6 @@ def node_class(session: Owner, connection: Connection, data: Any) -> type:
     for attribute in attributes:
         if identifier(attribute).startswith("__") or attribute == "_host" or attribute in RUNTIME_ATTRIBUTES:
             raise wire_format.WireError(f"it has an attribute {attribute!r} that is the runtime's")
-    cls = Made(identifier(name), (RemoteNode,), body)
+    cls = Made(identifier(name), (RemoteClient if is_client is True else RemoteNode,), body)
     cls.session, cls.connection, cls.handle, cls.home = session, connection, number, None
     return cls

@@ -16,6 +16,7 @@ from dslab import moved
 from dslab.grading.student_process.connection import Connection, Owner, number_in
 from dslab.grading.student_process.node_proxies import Lent, apply
 from dslab.grading.student_process.operators import BINARY
+from dslab.grading.student_process.ungradable import not_carried
 from dslab.services.student.launch import Server
 from dslab.sim.node import Node
 
@@ -51,7 +52,11 @@ class Undefined:
     def __init__(self, name: str, why: str = "the answer does not define it") -> None:
         self.__dict__["_told"] = f"name {name!r} is not defined: {why}"
 
+    def _note_use(self) -> None:
+        pass
+
     def _fail(self, *_: Any, **__: Any) -> Any:
+        self._note_use()
         raise NameError(self.__dict__["_told"])
 
     __call__ = __getattr__ = __setattr__ = __iter__ = __len__ = __bool__ = __contains__ = __getitem__ = _fail
@@ -60,6 +65,14 @@ class Undefined:
 
     def __repr__(self) -> str:
         return str(self.__dict__["_told"])
+
+
+class Uncarried(Undefined):
+    """Stands for a value that the answer defines, and that cannot leave its process."""
+
+    def __init__(self, name: str, why: str, session: Owner) -> None:
+        super().__init__(name, why)
+        self.__dict__["_note_use"] = partial(session.note_ungradable, not_carried(f"{name}: {why}"))
 
 
 class Remote:

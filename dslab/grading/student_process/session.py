@@ -244,6 +244,7 @@ class Session:
         self._cell_used, self._received, self._printed = 0.0, 0, 0
         self.calls.clear()
         self._feedback.solutions.clear()
+        self._feedback.ungradable = ""
         for name in (FAILED_RUN, HIDDEN_CHECK):
             os.environ.pop(name, None)
 
@@ -255,9 +256,12 @@ class Session:
 
         Raises:
             StudentGone: the student's process ended, and the check did not mind.
+            TypeError: it cannot be graded, and the check did not mind.
         """
         if self.gone:
             raise StudentGone(f"the answer's process is gone: {self.gone}")
+        if self._feedback.ungradable:
+            raise TypeError(self._feedback.ungradable)
         self._feedback.checked = True
         self._feedback.value = plain_value(value)
 
@@ -397,6 +401,10 @@ class Session:
         if not silent:
             raise StudentGone(text)
 
+    def note_ungradable(self, reason: str) -> None:
+        """Notes that this cell can have no verdict. An exception would not do: a judge takes it for a wrong answer."""
+        self._feedback.ungradable = self._feedback.ungradable or reason
+
     def note_refused(self, names: Any) -> None:
         """Notes what an answer tried that the sandbox does not let it, as far as its process says so.
 
@@ -506,7 +514,7 @@ class Session:
                     self.replaced.give(name, read)
             for name, why in refusals:
                 if first and isinstance(self.names.get(name), proxies.Undefined):
-                    self.replaced.give(name, proxies.Undefined(name, why))
+                    self.replaced.give(name, proxies.Uncarried(name, why, self))
         return None if failed is None or not first else connection._exception(failed)
 
     def code_of(self, home: tuple[str, str], method: str = "") -> types.CodeType | None:

@@ -1,0 +1,22 @@
+"""Why the grader cannot judge some answers that a notebook can. Each reason names the way out."""
+
+EXPLORED = (
+    "`explore` copies a node's whole state, and a student's node stays in the sandbox. "
+    "Let the check call `find_failure` instead"
+)
+CLIENT = (
+    "the clients write the history that is judged, so a student's subclass of `Client` can't be one. "
+    "Give the client yourself, and ask for a function that it calls"
+)
+PROPERTY = (
+    "a property gets the whole `World`, which can't enter the sandbox. "
+    "Ask for a function of plain values, such as the servers' states, and call it from a property of your own"
+)
+
+
+def not_carried(why: object) -> str:
+    """Returns the reason for a value that cannot pass between a check and an answer."""
+    return (
+        f"the grader can't carry a value between the check and the answer ({why}). Use plain data, or a message, "
+        "dataclass or enum that a given cell defines or imports"
+    )
