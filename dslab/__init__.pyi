@@ -183,14 +183,17 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         CheckFailed: it is not a schedule, breaks nothing, breaks the sound system too, or is longer than par.
     """
 
-def judge_search(name: str, answer: Any, search: Callable[..., Finding], *, minutes: int = 10, **options: Any) -> None:
+def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> None:
     """Passes an answer if `search(answer, **options)` finds no run that goes wrong.
+
+    `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
 
     Args:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
         CheckFailed: there is such a run, or the answer raises; or it is not there, while grading.
+        TypeError: `search` returns something else, as it does without its `return`.
     """
 
 def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, str]]], *, right: str = "",
@@ -211,16 +214,17 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
         CheckFailed: an order goes wrong, or the answer cannot run as a thread; or is not there, while grading.
     """
 
-def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System], *, like: Callable[..., System],
-           cases: Sequence[Case] = (), seeds: Iterable[int] = (), faults: Sequence[str] = ...,
-           properties: Sequence[Callable[..., Any]] = (), minutes: int = 10) -> None:
-    """Checks an answer by running it.
+def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System], *,
+           like: Callable[..., System] | None = None, cases: Sequence[Case] = (), seeds: Iterable[int] = (),
+           faults: Sequence[str] = ..., properties: Sequence[Callable[..., Any]] = (), minutes: int = 10) -> None:
+    """Checks an answer by running it. The goals of a lecturer's own system are judged as in `find_failure`.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
         cluster: called as cluster(answer, nodes, clients=...); makes the system that uses the answer.
-        like: called as like(nodes, clients=...); makes the system that does it right.
+        like: called as like(nodes, clients=...); makes the system that does it right, to compare with. Students can
+            read it, so leave it out unless it is public anyway.
         cases: tried first, in this order, because each has its own question.
         seeds: one run with random faults for each.
         faults: which kinds of `random_schedule` may occur in these.

@@ -12,6 +12,7 @@ from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.folding import fold_label, with_heading
 from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
+from dslab.authoring.plain_checks import as_run
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.program_cells import program_cell
 from dslab.grading.reading.required_programs import is_needed
@@ -156,7 +157,7 @@ def student_cells(source: Source) -> list[NotebookNode]:
     for cell in source.cells:
         if {"solution", "mutant", "hidden"} & set(cell.tags):
             continue
-        text, metadata = cell.text, _metadata(cell)
+        text, metadata = as_run(source, cell).text, _metadata(cell)
         if cell.is_code("exercise"):
             text = regions.with_marker(cell.exercise, regions.stub_of(text))
             metadata["dslab"]["stub"] = regions.fingerprint(text)
@@ -173,7 +174,7 @@ def instructor_notebook(source: Source) -> NotebookNode:
     for cell in source.cells:
         if "mutant" in cell.tags:
             continue
-        text = regions.with_marker(cell.exercise, cell.text) if cell.is_code("exercise") else cell.text
+        text = regions.with_marker(cell.exercise, cell.text) if cell.is_code("exercise") else as_run(source, cell).text
         if "hidden" in cell.tags:  # nbgrader too must know what to cut
             text = "\n".join([regions.HIDDEN_MARKS[0], cell.text, regions.HIDDEN_MARKS[1]])
         cells.append(_folded_cell(cell) if fold_label(cell) else _new_cell(cell, text, _metadata(cell)))

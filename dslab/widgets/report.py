@@ -50,10 +50,7 @@ def reporting(check: Callable[Arguments, str]) -> Callable[Arguments, None]:
         try:
             text = check(*present, **options)
         except CheckFailed as failed:
-            _keep(failed)
-            if not is_grading():
-                answer = present[1] if len(present) > 1 else options.get("answer", options.get("store"))
-                _open(failed, name, answer)
+            open_failure(failed, name, present[1] if len(present) > 1 else options.get("answer", options.get("store")))
             raise
         show_outcome(name, text)
 
@@ -71,6 +68,13 @@ judge_runs = reporting(runs.judge_runs)
 judge_threads = reporting(threads.judge_threads)
 judge_search = reporting(searched.judge_search)
 judge_laws = reporting(laws.judge_laws)
+
+
+def open_failure(failed: CheckFailed, name: str, answer: Any = None) -> None:
+    """Gives the failing run to the grader, or else shows it."""
+    _keep(failed)
+    if not is_grading():
+        _open(failed, name, answer)
 
 
 def _keep(failed: CheckFailed) -> None:

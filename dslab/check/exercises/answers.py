@@ -10,7 +10,7 @@ from contextlib import suppress
 from functools import partial, wraps
 from typing import Any, NamedTuple
 
-from dslab.sim import DslabError, NodeError, System, Trace, simulate
+from dslab.sim import DslabError, Node, NodeError, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.simulation import Simulation
 from dslab.sim.wording import count, listed
@@ -25,6 +25,7 @@ from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
 from ..shrink import Minimiser, Spent
 from .calls import try_calls
+from .divergence import limits_of_hint
 from .earlier import is_ready_made
 from .feedback import (
     CheckFailed,
@@ -37,6 +38,7 @@ from .feedback import (
 )
 from .printed import Printed, held_back
 from .retry import timed_retry
+from .search_results import failure_of
 from .stubs import not_answered as not_answered
 from .stubs import stub_used as stub_used
 
@@ -51,10 +53,10 @@ FAULT_WORDS = {"crash": "crashes", "reboot": "crashes", "partition": "partitions
 
 
 class Pair(NamedTuple):
-    """The system that uses the answer, and the one that does it right."""
+    """The system that uses the answer, and the one that does it right, if there is one."""
 
     mine: System
-    right: System
+    right: System | None
 
 
 class Broken(NamedTuple):
@@ -69,20 +71,21 @@ def verify(
     answer: Callable[..., Any],
     cluster: Callable[..., System],
     *,
-    like: Callable[..., System],
+    like: Callable[..., System] | None = None,
     cases: Sequence[Case] = (),
     seeds: Iterable[int] = (),
     faults: Sequence[str] = KINDS,
     properties: Sequence[Callable[..., Any]] = (),
     minutes: int = 10,
 ) -> str:
-    """Checks an answer by running it.
+    """Checks an answer by running it. The goals of a lecturer's own system are judged as in `find_failure`.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
         cluster: called as cluster(answer, nodes, clients=...); makes the system that uses the answer.
-        like: called as like(nodes, clients=...); makes the system that does it right.
+        like: called as like(nodes, clients=...); makes the system that does it right, to compare with. Students can
+            read it, so leave it out unless it is public anyway.
         cases: tried first, in this order, because each has its own question.
         seeds: one run with random faults for each.
         faults: which kinds of `random_schedule` may occur in these.
@@ -114,16 +117,43 @@ def verify(
     seeds = list(seeds)
     try:
         with held_back() as printed:
-            for case in [*cases, *(random_case(like(3 if seed % 2 else 5), seed, faults) for seed in seeds)]:
+            model = like or partial(cluster, answer, clients=1)
+            runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
+            for case in runs:
                 size, build = (case.nodes, case.clients), partial(_system, cluster, case, properties)
                 if size not in systems:
-                    systems[size] = Pair(build(answer), _system(like, case, properties))
+                    systems[size] = Pair(build(answer), _system(like, case, properties) if like else None)
                 _try_with_retry(name, case, systems[size], build, printed)
+        _try_goals(name, systems, runs)
         if hasattr(cluster, "small_inputs"):
             _try_small_inputs(name, answer, *cluster.small_inputs)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
     return f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
+
+
+def _try_goals(name: str, systems: dict[tuple[int, int], Pair], cases: list[Case]) -> None:
+    """Judges `eventually` and `after_faults`. Not so for the course's own systems, whose cases say what is demanded."""
+    if not any(map(_has_own_goals, systems.values())):
+        return
+    from ..random_search.find import find_failure  # slow to load
+
+    results = [find_failure(system, runs=0, cases=[case for case in cases if (case.nodes, case.clients) == size],
+                            shorten=False, progress=False) for size, (system, _) in systems.items()]
+    if any(results):    # it is enough that a goal is reached, or can be judged, at one size
+        results = [found for found in results if found.result not in ("not reached", "inconclusive")]
+    for found in results:
+        if not found:
+            raise failure_of(name, found)
+
+
+def _has_own_goals(systems: Pair) -> bool:
+    """Whether a system has goals, and either these or the servers that do it right are not the course's."""
+    system, right = systems
+    goals = [*system.eventually, *system.after_faults]
+    servers = [right.classes[name] for name in right.servers] if right else [Node]
+    is_ours = all(part is not Node and str(part.__module__).startswith("dslab.") for part in [*goals, *servers])
+    return bool(goals) and not is_ours
 
 
 def _try_small_inputs(name: str, answer: Callable[..., Any], situations: Callable[[], Iterable[tuple[Any, ...]]],
@@ -175,7 +205,7 @@ def _try(name: str, case: Case, systems: Pair, printed: Printed) -> None:
         raise failed from None
     if broken is not None and broken.verdict.status == NOT_EVALUABLE:
         raise _unjudged(name, case, system, broken)
-    if broken is None or (broken.verdict.kind != "always" and find(systems.right, case) is not None):
+    if broken is None or (broken.verdict.kind != "always" and systems.right and find(systems.right, case) is not None):
         return  # what the right system does not manage either is nobody's fault
     raise _failure(name, case, systems, broken, printed)
 
@@ -216,7 +246,7 @@ def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Prin
     if is_hidden_check():  # nobody reads what a hidden check says
         return CheckFailed(failure_text(name, case, broken.trace, broken.verdict, None))
     system, right = systems
-    if not (case.shows or case.question):
+    if not (case.shows or case.question) and (right or broken.verdict.kind == "always"):
         # a majority that stays down excuses a lack of progress, so the right system must make it
         must_pass = None if broken.verdict.kind == "always" else right
         failure, trace = _shortened(Failure(case, broken.verdict), broken.trace, system, must_pass, printed)
@@ -224,13 +254,10 @@ def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Prin
     end = case.until
     if broken.verdict.kind == "always" and broken.verdict.time_us is not None:
         end = broken.verdict.time_us // 1000 + 1
-    reference = simulate(right, seed=case.seed, schedule=case.schedule, until=end)
+    reference = simulate(right, seed=case.seed, schedule=case.schedule, until=end) if right else None
     if broken.trace.until_us < case.until * 1000 or all(action["at"] < end for action in case.schedule):
         case = case._replace(until=end)  # otherwise the lab also shows the rest of the story
-    classes = [*system.classes.values(), *right.classes.values()]
-    private = [attribute for cls in classes for attribute in cls.private]
-    named = next((cls.named_in_task for cls in classes if hasattr(cls, "named_in_task")), None)
-    text = failure_text(name, case, broken.trace, broken.verdict, reference, private, named)
+    text = failure_text(name, case, broken.trace, broken.verdict, reference, *limits_of_hint(system, right or system))
     return CheckFailed(text, system=system, case=case, verdict=broken.verdict, start=start_of(broken))
 
 
@@ -296,7 +323,7 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
     prints or fails has its full length, because somebody reads about it. A property that cannot be judged counts, too.
     """
     system, right = systems
-    calm_ms = max(getattr(cls, "at_rest_after", 0) for cls in right.classes.values())
+    calm_ms = max(getattr(cls, "at_rest_after", 0) for cls in right.classes.values()) if right else 0
     rest = Rest(calm_ms) if calm_ms else None
     try:
         if rest is None:

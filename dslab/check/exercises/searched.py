@@ -9,22 +9,25 @@ from typing import Any
 from dslab.check.grading_mode import is_grading
 from dslab.sim import BudgetError, DslabError, simulate
 from dslab.sim.debuggers import no_breakpoints
-from dslab.sim.finding import Finding
 
 from .answers import not_answered
-from .feedback import folded, student_line, wrong_answer
+from .feedback import CheckFailed, folded, student_line, wrong_answer
 from .printed import Printed, held_back
 from .retry import Attempt, Retry
+from .search_results import failure_of
 
 
-def judge_search(name: str, answer: Any, search: Callable[..., Finding], *, minutes: int = 10, **options: Any) -> str:
+def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
     """Passes an answer if `search(answer, **options)` finds no run that goes wrong.
+
+    `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
 
     Args:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
         CheckFailed: there is such a run, or the answer raises; or it is not there, while grading.
+        TypeError: `search` returns something else, as it does without its `return`.
 
     Example:
         >>> from dslab import Case, Finding, at, echo, judge_search, simulate
@@ -38,30 +41,45 @@ def judge_search(name: str, answer: Any, search: Callable[..., Finding], *, minu
         >>> judge_search("echo", lambda command: command, search)
         echo: right. Every echo was the call.
     """
-    def attempt(found: Finding, printed: Printed) -> Attempt:
-        system, case = found.system, found.case
-        if not found.broken:
+    def attempt(found: Any, printed: Printed, earlier: Any = None) -> Attempt:
+        system, case = found.system, found.case or earlier     # a search that has passed names no run
+        if not (failed := _failure(name, found)):
             return Attempt(system, case)
+        if failed.case is None:
+            raise failed
         if printed.characters and not is_grading():     # it holds all runs of the search, but only this one is wanted
             printed.begin()
             with suppress(DslabError), no_breakpoints():
                 simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
-        failed = wrong_answer(name, *found.text.split("\n"), system=system, case=case)
-        failed.retry = Retry(Attempt(system, case),
-                             lambda edited, _, output: attempt(search(edited, **options), output), "searched")
+        if not system.by_hand or hasattr(found, "broken"):     # an exploration that has passed names no system
+            failed.retry = Retry(Attempt(system, case),
+                                 lambda edited, _, output: attempt(search(edited, **options), output, case), "searched")
         return Attempt(system, case, failed)
 
     with held_back() as printed:
         try:
             found = search(answer, **options)
+            if not (hasattr(found, "broken") or hasattr(found, "passed")):
+                raise TypeError(f"the check of {name} is at fault: its search returns {type(found).__name__}. "
+                                "Let it `return` the result of find_failure, or test anything else with `assert`")
+            failed = attempt(found, printed).failure
+        except NotImplementedError:
+            return not_answered(name, minutes)
         except DslabError as error:
             if isinstance(error.__cause__, NotImplementedError):
                 return not_answered(name, minutes)
             raise wrong_answer(name, student_line(error), question=_question(error),
                                answer_line=getattr(error.__cause__, "answer_line", None)).caused_by(error) from None
-        if failed := attempt(found, printed).failure:
+        if failed:
             raise failed
-    return folded(f"{name}: right. {found.text}")
+    summary = found.text if hasattr(found, "broken") else repr(found).partition("\n")[0]
+    return folded(f"{name}: right. {summary}")
+
+
+def _failure(name: str, found: Any) -> CheckFailed | None:
+    if not hasattr(found, "broken"):
+        return None if found.passed else failure_of(name, found)
+    return wrong_answer(name, *found.text.split("\n"), system=found.system, case=found.case) if found.broken else None
 
 
 def _question(error: DslabError) -> str:

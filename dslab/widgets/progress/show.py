@@ -10,8 +10,8 @@ import hashlib
 import json
 import re
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from datetime import date
 from pathlib import Path
 from traceback import walk_stack
@@ -42,6 +42,7 @@ from .verdicts import advice_card, open_card, right_card, wrong_card
 _RIGHT = re.compile(r"[^:\n]*: right\b[.,]?\s*(.*)", re.DOTALL)
 _UNANSWERED = re.compile(r"(.* not answered yet\.)(.*)", re.DOTALL)
 _shown: dict[str, Any] = {}     # IPython's handle of each progress card of this kernel
+_held: list[list[str]] = []     # what judges have said inside a check that is still running
 _workspace = Workspace(get_ipython()) if hasattr(get_ipython(), "kernel") and not is_in_grader() else None
 
 
@@ -255,8 +256,21 @@ def follow_answer(name: str, answer: Any) -> Callable[[], Any]:
     return present
 
 
+@contextmanager
+def held_outcomes() -> Iterator[list[str]]:
+    """Collects the texts of `show_outcome`, so that a judge gives no tick before the rest of its cell has passed."""
+    _held.append([])
+    try:
+        yield _held[-1]
+    finally:
+        _held.pop()
+
+
 def show_outcome(name: str, text: str) -> None:
     """Prints what a check of the exercise `name` says. A person gets a card, and a tick if it has passed."""
+    if _held:
+        _held[-1].append(text)
+        return
     if _workspace and _workspace.has_modules() and (note := _Check(name, {"content": {}}).hand_in):
         text += f"\n{note}"
     request, right, unanswered = request_of_person(), _RIGHT.match(text), _UNANSWERED.match(text)

@@ -1,0 +1,35 @@
+"""Gives a check that is made of `assert`s the line that lets it speak as a judge does."""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+
+from dslab.authoring.cells import Source, SourceCell
+from dslab.grading.reading import regions
+
+
+def as_run(source: Source, cell: SourceCell) -> SourceCell:
+    """Returns a visible check with an `assert` inside `with dslab.plain_check(...)`, and any other cell as it is."""
+    if not cell.is_code("check") or "assert" not in cell.text or "not answered yet" in cell.text:
+        return cell
+    try:
+        nodes = list(ast.walk(ast.parse(cell.text)))
+    except SyntaxError:  # it has a magic
+        return cell
+    if not any(isinstance(node, ast.Assert) for node in nodes):
+        return cell
+    answer = next(answer for answer in source.tagged("exercise", cell.exercise) if answer.kind == "code")
+    stub = regions.fingerprint(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
+    lines = ["import dslab", f'with dslab.plain_check("{cell.exercise}", stub="{stub}"):']
+    in_texts = _lines_in_texts(cell.text)
+    for number, line in enumerate(cell.text.split("\n"), start=1):
+        if line != "import dslab" or number in in_texts:
+            lines.append(f"    {line}" if line and number not in in_texts else line)
+    return replace(cell, text="\n".join(lines))
+
+
+def _lines_in_texts(code: str) -> set[int]:
+    """The lines that go on with a string, which an indentation would change."""
+    texts = [node for node in ast.walk(ast.parse(code)) if isinstance(node, ast.Constant | ast.JoinedStr)]
+    return {number for node in texts for number in range(node.lineno + 1, (node.end_lineno or 0) + 1)}
