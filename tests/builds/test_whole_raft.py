@@ -50,3 +50,12 @@ def test_the_shortened_run_breaks_the_same_property():
 def test_a_malformed_attribute_is_named(edit, said):
     with pytest.raises(CheckFailed, match=said):
         check_step("whole-raft", load(edited("model", edit)), "no faults")
+
+
+@pytest.mark.slow
+def test_a_late_copy_that_lowers_the_noted_number_loses_the_retries(monkeypatch):
+    monkeypatch.setenv(HIDDEN_CHECK, "1")
+    runs = "self.sessions[client] = number, self.carry_out(command)\n"
+    lowers = runs + "            self.sessions[client] = number, self.sessions[client][1]\n"
+    with pytest.raises(CheckFailed, match="Linearizable"):
+        check_step("whole-raft", load(edited("model", (runs, lowers))), "retries")

@@ -123,4 +123,7 @@ CASES = [
     Case("waiting", "Two answers of the bank are slow. c3 asks for the seat for which c2 is waiting.",
          [slow_bank(0, 550), book(0, "c1", "B"), slow_bank(500, 250), book(500, "c2", "B"), book(620, "c3", "B")],
          until=1_500, nodes=2, clients=3, question="For whom was the seat held when the first slow answer arrived?"),
+    Case("free-again", "c1 is declined, and the seat is free. Then a slow answer of the bank declines c1 again.",
+         [slow_bank(0, 700), book(0, "c1", "C"), book(1_000, "c2", "C")],
+         until=1_500, nodes=2, clients=2, question="For whom was the seat held when the slow answer arrived?"),
 ]

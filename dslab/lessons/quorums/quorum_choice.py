@@ -43,6 +43,9 @@ YMMR: Table = {(1, 1): (44.8, 17.2), (1, 2): (41.9, 450.8), (1, 3): (0.0, 1851.0
 WAN: Table = {(1, 1): (3.7, 55.2), (1, 2): (0.1, 170.8), (1, 3): (0.0, 248.2),
               (2, 1): (0.0, 203.0), (2, 2): (0.0, 318.6), (2, 3): (0.0, 396.0),
               (3, 1): (0.0, 205.7), (3, 2): (0.0, 321.3), (3, 3): (0.0, 398.6)}
+SSD: Table = {(1, 1): (0.0, 1.3), (1, 2): (0.0, 2.3), (1, 3): (0.0, 4.7),
+              (2, 1): (0.0, 2.2), (2, 2): (0.0, 3.2), (2, 3): (0.0, 5.6),
+              (3, 1): (0.0, 4.9), (3, 2): (0.0, 5.9), (3, 3): (0.0, 8.2)}
 
 _FASTER = "This pair is fresh enough, but it is not the fastest such pair. Does your function compare them all?"
 _UNSEEN = ("No stale read was measured with this pair. But a write can be on n1 alone while a read asks n2 and n3. "
@@ -65,4 +68,6 @@ SITUATIONS = [
               {(1, 1): "Only this pair works with one replica. Is it fresh enough?",
                ValueError: "No pair meets both limits. What should your function return then?",
                IndexError: "No pair meets both limits. What should your function return then?"}),
+    Situation("With solid-state disks, no read may ever be stale.", (SSD, 3, 0, 0), (2, 2),
+              {(1, 1): "No stale read was measured with this pair. Must its read and its write share a replica?"}),
 ]

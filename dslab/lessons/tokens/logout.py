@@ -68,6 +68,10 @@ CASES = [
           "Which claim says when this token expires?"),
     _case("Anna logs out on one device, and then everywhere. Ann does not.", [_ONE, _token("t10", "Anna", 50)],
           [(100, "Anna", "t10"), (105, "Anna", None)], 110, ["t10"], "Do you compare whole names and whole ids?"),
+    _case("Ann logs in and logs out everywhere in the same second.", [_TWO], [(50, "Ann", None)], 110, ["t2"],
+          "Does a logout revoke a token from that very second?"),
+    _case("Ann's token expired exactly 60 seconds ago.", [_ONE], [(100, "Ann", "t1")], 660, [],
+          "The slowest clock shows second 600. Is the token still valid then?"),
 ]
 
 

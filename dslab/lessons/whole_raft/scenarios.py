@@ -484,6 +484,19 @@ def late_request(run: Run) -> None:
     run.wait(150)
 
 
+def two_late_requests(run: Run) -> None:
+    """Copies of two requests arrive after both have run, the older one first."""
+    leader, _ = _begin(run)
+    copies = []
+    for _ in range(2):
+        with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
+            run.call("c1", "x+=(#)", leader)
+        copies.append(held)
+    for held in copies:
+        run.release(held)
+        run.wait(150)
+
+
 # ---- restarts
 
 
@@ -598,7 +611,7 @@ STEPS: dict[str, list[Scenario]] = {
                  Scenario(late_first_messages), Scenario(late_refusals)],
     "retries": [Scenario(lost_results), Scenario(retry_before_commit), Scenario(late_request),
                 Scenario(partial(lost_results, then="crash")), Scenario(partial(retry_before_commit, crash=True)),
-                _random("clients"), Scenario(retry_after_every_role)],
+                _random("clients"), Scenario(retry_after_every_role), Scenario(two_late_requests)],
     "restarts": [Scenario(partial(two_candidates, between="restart")), Scenario(follower_returns),
                  Scenario(power_cuts), Scenario(partial(lost_results, then="restart")), _random("crash", "restart")],
     "mixed": [_random(*_ALL), _random(*_ALL, nodes=5)],

@@ -121,6 +121,11 @@ SERVICE = (
     _one("exact-texts", "One client uses texts that differ only a little, and nothing fails.",
          "Does your service store and compare each text exactly as it came, with its spaces and capitals?", 800,
          *ask(100, "c1", *EXACT_TEXTS)),
+    _one("two-late-copies", "c1 has to send two appends again. Then the two slow copies arrive, the older first.",
+         "Which number does your table hold for c1 after the late copy of request 1?", 2_800,
+         at(90, "delay_next", source="c1", target="n1", latency=2_000), *ask(100, "c1", "x+=a"),
+         at(990, "delay_next", source="c1", target="n1", latency=1_300), *ask(1_000, "c1", "x+=b"),
+         *ask(2_500, "c2", "x")),
 )
 
 LOST_REPLY = _two(
@@ -165,4 +170,7 @@ SHARDS = (
     _two("similar-keys", "c1 writes the keys x, x10 and yx. The shard x moves, and c2 reads all three.",
          "What does `shard_of` return for each of these keys?", 1_200,
          *ask(50, "c1", "x=m", "x10=m", "yx=m"), *move(250, "x"), *ask(450, "c2", "yx", "x", "x10")),
+    _two("other-shard", "The shard y moves to group b, and x stays. Then c2 reads keys of both.",
+         "Which keys must group a keep?", 1_200,
+         *ask(50, "c1", "x1=m", "y1=n"), *move(200, "y"), *ask(400, "c2", "x1", "y1")),
 )

@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from dslab.protocols.as_code import keywords
-from dslab.sim import System, Violation, title, violation
+from dslab.sim import Network, Node, System, Violation, simulate, title, violation
 
-from . import membership, reads, snapshots
+from ..returned import small_inputs
+from . import membership, practice_cases, reads, snapshots
 from . import protocol as raft
 from .configuration import Configuration, joint_vote
 from .properties import start, tell
@@ -153,6 +154,27 @@ def includes_snapshot(world: Any) -> Violation | None:
                      f"{server.last_applied}", nodes=[server.id])
 
 
+def _after_snapshot(server: type, log: list[int], commit_index: int, last_index: int, last_term: int) -> dict[str, int]:
+    """Hands a follower a log with these terms, and then a snapshot. Returns how far its log and its store reach."""
+
+    class Leader(Node):
+        def on_start(self) -> None:
+            self.send("n2", raft.AppendEntries(3, 0, 0, [raft.Entry(term, "x=1") for term in log], commit_index))
+            self.set_timer("snapshot", after=50)
+
+        def on_snapshot_timeout(self) -> None:
+            self.send("n2", snapshots.InstallSnapshot(3, last_index, last_term, {"store": {"x": "1"}, "sessions": {}}))
+
+        def on_appended(self, sender: str, m: raft.Appended) -> None:
+            pass
+
+    trace = simulate(System({"n1": Leader, "n2": server}, network=Network(latency=5)), seed=1, until=100)
+    state = trace.state_at(len(trace) - 1)["n2"]
+    return {"last index": state["snapshot_index"] + len(state["log"]), "applied": state["last_applied"]}
+
+
+# Runs hardly reach these states, because our leaders always send all entries that a follower lacks.
+@small_inputs(lambda: practice_cases.LOGS_AND_SNAPSHOTS, through=_after_snapshot)
 def installing(server: type, nodes: int = 3, **options: Any) -> System:
     """A cluster of servers that are judged by what they do with a snapshot that arrives.
 

@@ -12,11 +12,11 @@ time (R24 of part 2.3). The ready leader also sends missing entries after a succ
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from dslab.protocols.as_code import keywords
-from dslab.sim import Client, ClientReply, Network, Node, System
+from dslab.sim import Client, ClientReply, MessageRecord, Network, Node, System
 from dslab.sim.assumptions import CRASH_STOP, assumes
 from dslab.sim.commands import WRITE_AND_READ, Commands
 
@@ -33,8 +33,10 @@ from .steps_properties import (
     elected_once,
     hears_what_is_committed,
     match_index_grows,
+    next_index_advances,
     next_index_in_log,
     nobody_follows_the_past,
+    only_leaders_reply,
     runs_once,
     stores_follow_the_log,
     told_what_it_returned,
@@ -67,7 +69,7 @@ class Skeleton(Node):
     """A Raft server without its decisions: by itself it stands for nothing, stores nothing and forgets everything."""
 
     shows = (*raft.Server.shows, "ran", "heard")
-    private = ("ran", "heard")
+    private = ("ran", "heard", "votes")                  # an answer need not note refusals, or clear old votes
     shown_as = ("election", "log")
     election_timeout, heartbeat = raft.ELECTION_TIMEOUT, raft.HEARTBEAT
     alternates_heartbeats = False                        # whether every second one has no entries, as R8 allows
@@ -221,6 +223,15 @@ class Replicated(Elected):
 
     _add_entries: Callable[..., None] = raft.Server.append
 
+    @staticmethod
+    def optional_in_task(m: MessageRecord, before: Mapping[str, Any]) -> tuple[str, ...]:
+        """Returns what a right answer may do in another way when it receives `m` in the state `before`."""
+        if m.type == "Appended":                         # what is missing can wait for the next heartbeat
+            return ("AppendEntries",)
+        logged = [(entry["client"], entry["number"]) for entry in before["log"]]
+        is_retry = m.type == "ClientRequest" and (m.source, m.fields["number"]) in logged
+        return ("log", "AppendEntries", "ClientReply") if is_retry else ()
+
     def on_client_request(self, sender, m):
         if self.role != "leader":
             return self.redirect(sender, m)
@@ -246,7 +257,8 @@ class Replicated(Elected):
         if m.success:
             self.match_index[sender] = max(self.match_index[sender], m.match_index)
             self.commit_up_to(self.committable())
-        self.next_index[sender] = max(self.match_index[sender], m.match_index) + 1
+        if m.success or self.next_index[sender] > self.match_index[sender] + 1:      # or the refusal is outdated
+            self.next_index[sender] = max(self.match_index[sender], m.match_index) + 1
         if self.next_index[sender] <= self.last_index:
             self.replicate(sender)
 
@@ -317,14 +329,14 @@ def electing(server, nodes=3, **options):
 def replicating(server, nodes=3, **options):
     """A cluster that replicates a log; arguments as for electing."""
     promises = (election_safety, leader_append_only, log_matching, counted_is_there, committed_is_stored,
-                answered_is_committed, match_index_grows, next_index_in_log)
+                answered_is_committed, match_index_grows, next_index_in_log, next_index_advances)
     return _cluster("replicating", server, nodes, promises, options)
 
 
 def committing(server, nodes=3, **options):
     """A cluster that commits; arguments as for electing."""
     promises = (*ALWAYS, answered_is_committed, told_what_it_returned, hears_what_is_committed, applied_once,
-                commits_what_is_safe)
+                commits_what_is_safe, only_leaders_reply)
     majority = (committed_is_stored,) if nodes == 4 else ()    # two of four are no quorum, but break no other promise
     return _cluster("committing", server, nodes, (*promises, *majority), options)
 

@@ -839,9 +839,17 @@ NO_VALUE = READ._replace(
     question="The result of the read is None. Does your leader send that result, too?",
 )
 
+LEADER_UNHEARD = _safety_case(
+    "leader-unheard",
+    "n1 commits x=1, but its reply is lost. The followers then apply x=1, too.",
+    [_at(2, "cut", source="n1", target="c1"), *_X_IS_WRITTEN],
+    until=300,
+    question="`answer` runs on every server. Which of them should send a reply?",
+)
+
 COMMITMENT = (CALM, FIGURE_8_CUT, FIGURE_8_CUT_OWN_ENTRY, TOLD_TOO_EARLY, HEIR, OTHER_COMMAND, STALE_TAIL, LEFT_BEHIND,
               READ, ONE_IS_HEARD, HEIR_ANSWERS, FIGURE_8_CUT_WIDER, ONE_BEHIND, BOTH_AT_ONCE, LONG_LOG, TWO_OF_FOUR,
-              NO_VALUE)
+              NO_VALUE, LEADER_UNHEARD)
 
 EVERYBODY_RESTARTS = Case(
     "everybody-restarts",
@@ -974,6 +982,21 @@ VERY_LATE_REQUEST = Case(
     question="The last result for c1 is None. What tells n1 that request 1 ran long ago?",
 )
 
+TWO_LATE_REQUESTS = Case(
+    "two-late-requests",
+    "c1 writes x=1 and then x=2, and has to send each request again. Then the two slow copies arrive, the older first.",
+    [
+        _stands("n1", 10),
+        _at(90, "delay_next", source="c1", target="n1", latency=2_000),
+        _at(100, "request", command="x=1", to="n1"),
+        _at(990, "delay_next", source="c1", target="n1", latency=1_300),
+        _at(1_000, "request", command="x=2", to="n1"),
+    ],
+    until=2_600,
+    catalogue="C16",
+    question="Which number does `sessions` hold for c1 after the late copy of request 1?",
+)
+
 RESTART = (
     CALM,
     RESTARTED_VOTER,
@@ -991,6 +1014,7 @@ RESTART = (
     BACK_AT_ONCE,
     LONG_LOG,
     VERY_LATE_REQUEST,
+    TWO_LATE_REQUESTS,
 )
 
 NO_RESTARTS = ("request", "partition", "heal", "loss", "duplicate")  # faults for servers that are not durable

@@ -140,6 +140,34 @@ def next_index_in_log(world: Any) -> Violation | None:
     return None
 
 
+@title("Next index follows a success")
+def next_index_advances(world: Any) -> Violation | None:
+    """When a leader raises its match_index for a follower, its next_index moves past that index (R16)."""
+    server = world.changed
+    if getattr(server, "role", None) != "leader":
+        return None
+    before = world.memory.get((server.id, server.term), {})
+    world.memory[server.id, server.term] = server.match_index
+    for peer, match in server.match_index.items():
+        if match > before.get(peer, 0) and (index := server.next_index.get(peer, 0)) <= match:
+            return violation(f"{server.id} learns that {peer} holds its log up to index {match}, but its next_index "
+                             f"for {peer} is then {index}", nodes=[server.id, peer],
+                             expected=f"{match + 1}", found=f"{index}")
+    return None
+
+
+@title("Only a leader replies")
+def only_leaders_reply(world: Any) -> Violation | None:
+    """A client gets its result only from a leader (R22)."""
+    if getattr(world.changed, "role", None) == "leader":
+        world.memory[world.changed.id] = True            # it may have lost its role by the time its reply arrives
+    for kind, client, number, _ in world.recorded:
+        if kind == "complete" and (sender := world.nodes[client].contact) not in world.memory:
+            return violation(f"{client} gets the result of its request {number} from {sender}, which has never led",
+                             nodes=[client, sender])
+    return None
+
+
 @title("Committed is stored")
 def committed_is_stored(world):
     """A leader commits only entries that a majority holds. Other servers commit only what a leader has committed."""
