@@ -2,17 +2,19 @@
 
 A student trusts this hint most, so it is left out unless it is true and uses names from the task. A node class can
 list those in `named_in_task`: attributes, types of messages, and timers as "@election". Without that list, every
-attribute that both systems show may be named, except the `private` ones.
+attribute that both systems show may be named, except the `private` ones. Where a task leaves a choice, the right class
+has a function `optional_in_task`, which gets a message and its receiver's state, and returns the names not to blame.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from dslab.sim import Event, MessageRecord, Trace
+from dslab.sim import Event, MessageRecord, System, Trace
 
 _MISSING = object()
+Choices = Callable[[MessageRecord, Mapping[str, Any]], Collection[str]]
 
 
 class Difference(NamedTuple):
@@ -23,8 +25,16 @@ class Difference(NamedTuple):
     right: str
 
 
+def limits_of_hint(mine: System, right: System) -> tuple[list[str], Collection[str] | None, Choices | None]:
+    """Returns the last three arguments of `first_divergence`, as the classes of two systems declare them."""
+    classes = [*mine.classes.values(), *right.classes.values()]
+    named = next((cls.named_in_task for cls in classes if hasattr(cls, "named_in_task")), None)
+    optional = next((cls.optional_in_task for cls in right.classes.values() if hasattr(cls, "optional_in_task")), None)
+    return [attribute for cls in classes for attribute in cls.private], named, optional
+
+
 def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (),
-                     named: Collection[str] | None = None) -> str | None:
+                     named: Collection[str] | None = None, optional: Choices | None = None) -> str | None:
     """The first event with another effect than in the reference, in three lines; None if there is none to tell.
 
     Runs whose timers were drawn differently soon differ in every time, so the comparison ends there.
@@ -34,6 +44,7 @@ def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (
         reference: a run of the right one with the same seed and schedule.
         private: attributes and fields of messages that each system writes in its own way; they are not compared.
         named: the names that the student knows; None for all.
+        optional: the right class's `optional_in_task`.
     """
     left_out = {*private, *(_attributes(mine) ^ _attributes(reference))}
     my_sent, right_sent = _sent(mine, private), _sent(reference, private)
@@ -47,12 +58,22 @@ def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (
         elif sent or (expected and not _may_wait_for_disk(mine, here)):
             found += _messages(sent, expected)
         for one in found:
-            if named is None or one.name in named:
+            if (named is None or one.name in named) and one.name not in _choices(reference, there, optional):
                 return (f"At {here.time_us / 1000:g} ms, {occasion(mine, here)}.\n"
                         f"With your answer:    {one.mine}.\nWith a right answer: {one.right}.")
         if found or len(sent) != len(expected):
             return None  # any later difference may only be a consequence of this one
     return None
+
+
+def _choices(trace: Trace, event: Event, optional: Choices | None) -> Collection[str]:
+    """Returns the names in which right answers may differ at this event."""
+    if optional is None or event.node is None or event.node not in trace.servers:
+        return ()
+    first = (event.cause or 0) if event.kind == "write" else event.id     # a write sends what earlier steps held back
+    return [name for step in trace.events[first:event.id + 1]
+            if step.node == event.node and step.kind == "deliver" and step.message is not None
+            for name in optional(trace.messages[step.message], trace.state_at(step.id - 1)[event.node])]
 
 
 def first_change(old: Trace, new: Trace) -> tuple[float, list[str]]:

@@ -19,7 +19,7 @@ from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import count
 
 from ..invariants import Verdict
-from .divergence import first_divergence, occasion
+from .divergence import Choices, first_divergence, occasion
 from .importer import importer
 from .questions import ANY_QUESTION, QUESTIONS
 
@@ -135,7 +135,8 @@ class WrongAnswerError(Exception):
 
 
 def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, reference: Trace | None,
-                 private: Collection[str] = (), named: Collection[str] | None = None) -> str:
+                 private: Collection[str] = (), named: Collection[str] | None = None,
+                 optional: Choices | None = None) -> str:
     """The feedback for a run that breaks a property.
 
     Args:
@@ -144,7 +145,7 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
         trace: its run.
         verdict: the property that it breaks.
         reference: the run of the right system under the same schedule, or None to leave the comparison out.
-        private, named: what the comparison leaves out and what it may name, see first_divergence.
+        private, named, optional: what the comparison leaves out and what it may name, see first_divergence.
     """
     found = verdict.violation
     assert found is not None
@@ -160,7 +161,7 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
     if case.shows:
         lines += [f"  The case: {case.shows}"]
     lines += _schedule(case, trace, shortened=not (case.shows or case.question))
-    step = first_divergence(trace, reference, private, named) if reference is not None else None
+    step = first_divergence(trace, reference, private, named, optional) if reference is not None else None
     if step:
         lines += ["", "The first step that differs from a right answer:", *(f"  {line}" for line in step.splitlines())]
     return folded(*feedback_lines(*lines, question=case.question or QUESTIONS.get(verdict.title, ANY_QUESTION)))
