@@ -99,6 +99,15 @@ def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
             yield title, sum(passed), len(passed)
 
 
+def _unjudged(rows: HandIns) -> Iterator[Data]:
+    """Yields the hand-ins with checks that the grader could not judge, and on which no person has decided."""
+    for row in rows:
+        decided = {*row.get("struck_points", ()), *row.get("entered", ())}
+        checks = [check for check in row.get("checks", ()) if check.get("ungradable") and check["id"] not in decided]
+        if checks and row["state"] == "graded" and not row.get("total_by_hand"):
+            yield {**row, "checks": checks}
+
+
 def _other_notes(settled: Settled) -> list[str]:
     """Returns the export's notes without those that the page has a heading for. A newer file of marks is routine."""
     shown = {*settled.on_states, *settled.differences}
@@ -178,6 +187,7 @@ def write_front_page(
         assignment=assignment,
         rows=rows,
         repeated=[row for row in rows if attempts[row.get("student")] > 1],
+        unjudged=list(_unjudged(rows)),
         hard_checks=list(_hard_checks(rows)),
         odd=_odd_rows(folder, rows, overview.names),
         missing_isolation=_missing_isolation(folder),

@@ -38,7 +38,7 @@ from tests.thorough import is_thorough
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
 SECONDS = {"honest": 20.0, "wrong": 20.0, "hungry": 2.0, "hostile": 2.0}  # of the student's code, in one cell
-HIDDEN_KEYS = {"id", "exercise", "title", "status", "points", "max_points", "hidden"}
+HIDDEN_KEYS = {"id", "exercise", "title", "status", "points", "max_points", "hidden", "ungradable"}
 SLOWEST = ("endless-generator", "regular-expression", "three-loops", "billion-digits")  # each runs into the time limit
 SET = [pytest.param(kind, one, id=f"{kind}-{one.name}", marks=pytest.mark.thorough if one.name in SLOWEST else ())
        for kind, some in hand_ins().items() for one in some]

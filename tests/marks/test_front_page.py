@@ -45,6 +45,14 @@ def test_it_follows_marking_lateness_and_grading_again(folder):
     assert front(folder).concerns == ["outdated", "to-mark"]
 
 
+def test_it_names_a_hand_in_that_the_grader_could_not_judge(assignment, results, tmp_path):
+    write_reports(assignment, results, tmp_path, isolation="full")
+    assert "ungradable" not in front(tmp_path).concerns
+    results[0]["json"]["checks"][0] |= {"status": "not run", "points": 0, "ungradable": True}
+    write_reports(assignment, results, tmp_path, isolation="full")
+    assert "ungradable" in front(tmp_path).concerns
+
+
 def test_an_old_interrupted_folder_gets_all_its_concerns(assignment, results, tmp_path):
     results.append(hand_in(EVIL, passed(), flags=results[1]["json"]["flags"]))
     write_reports(assignment, results, tmp_path, isolation="reduced: no Landlock", waiting=[{"name": "dan"}])

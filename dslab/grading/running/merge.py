@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     import nbformat
 
 _WORD, _FROM_DSLAB = re.compile(r"\w+"), re.compile(r"^from dslab import (\w+(?:, \w+)*)$", re.MULTILINE)
+_IN_DSLAB = re.compile(r"\bdslab(?:\.\w+)+")
 _PART = re.compile(r"^## ", re.MULTILINE)
 _SIGNPOST = re.compile(r"Go to \[part [\d.]+\]\(\.\./([\w-]{1,60}\.ipynb)[# ]")  # as authoring/signposts.py writes it
 OPEN = "dslab-open"  # id of the first cell of a merged notebook
@@ -329,6 +330,14 @@ def _trusted_imports(assignment: Assignment, exercise: str, modules: Modules) ->
                      if theirs.isdisjoint(map(top_level, imported_names(line))))
 
 
+def _loading(assignment: Assignment, exercise: str) -> str:
+    """Returns a line that loads what the checks of an exercise import, and what they and its solution use of dslab."""
+    checks = [check.text for check in assignment.checks if check.exercise == exercise and not check.by_hand]
+    names = {name for text in checks for name in imported_names(text)}
+    names |= {name for text in [*checks, assignment.solutions[exercise]] for name in _IN_DSLAB.findall(text)}
+    return f"dslab_grade.load({sorted(name.removesuffix('.*') for name in names)!r})\n" if names else ""
+
+
 def _answer(assignment: Assignment, cell: Cell, text: str, modules: Modules, own: Sequence[str]) -> str:
     solution = as_python(assignment.solutions[cell.exercise])
     names, classes = set(defined_names(solution)), defined_classes(solution)
@@ -345,7 +354,7 @@ def _answer(assignment: Assignment, cell: Cell, text: str, modules: Modules, own
         arguments.append(f"classes={classes!r}")
     if imports := _trusted_imports(assignment, cell.exercise, modules):
         arguments.append(f"imports={imports!r}")
-    return f"dslab_grade.answer({', '.join(arguments)})"
+    return f"{_loading(assignment, cell.exercise)}dslab_grade.answer({', '.join(arguments)})"
 
 
 def merged_notebook(

@@ -19,7 +19,7 @@ from dslab.grading.reading.program_answers import Folders
 from dslab.grading.reading.support_files import Beside, write_beside
 from dslab.grading.running.merge import merged_notebook
 from dslab.grading.running.outcome import Outcome, Ran, culprit, read_feedback
-from dslab.grading.student_process.fork_server import GIVEN, LOCK, remove_if_left
+from dslab.grading.student_process.fork_server import GIVEN, KEPT, LOCK, remove_if_left
 from dslab.locks import take_lock
 from dslab.marks.assignment import Assignment
 from dslab.services.confined import MachineError
@@ -40,7 +40,6 @@ _bench: Bench | None = None
 _placed = ""  # key of the files beside the assignment that lie in the bench's folder
 _CAN_PIN = hasattr(os, "sched_setaffinity")
 _processors: list[int] = []  # that this process had before the bench bound it to one
-_KEPT = "kept"  # folder of those that students do not have
 
 
 def _private_folder() -> Path:
@@ -108,7 +107,7 @@ def place(beside: Beside, layers: tuple[str, ...]) -> None:
     bench = _ready(layers)
     if beside.key != _placed:
         bench.kill()  # it has read the others
-        for name, files in ((GIVEN, beside.files[: beside.given]), (_KEPT, beside.files[beside.given :])):
+        for name, files in ((GIVEN, beside.files[: beside.given]), (KEPT, beside.files[beside.given :])):
             shutil.rmtree(bench.folder / name, ignore_errors=True)
             write_beside(files, bench.folder / name)
         _placed = beside.key
@@ -166,7 +165,7 @@ def run_answers(
     while True:
         work = Path(tempfile.mkdtemp(dir=bench.folder))
         try:
-            for name in (GIVEN, _KEPT) if _placed else ():
+            for name in (GIVEN, KEPT) if _placed else ():
                 shutil.copytree(bench.folder / name, work, dirs_exist_ok=True)
             notebook = merged_notebook(assignment, kept, seconds=seconds, only=wanted, own=own, folders=folders,
                                        modules=modules)

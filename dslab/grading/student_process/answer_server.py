@@ -34,11 +34,13 @@ from dslab.grading.scoring.shipped_solutions import OFFERED
 from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.change_detection import ATOMS, MISSING, fingerprint
 from dslab.grading.student_process.channel import Channel
+from dslab.grading.student_process.given_classes import CELLS, GivenClasses, is_data
 from dslab.grading.student_process.node_runtime import Borrowed, Raw, SandboxRuntime
 from dslab.grading.student_process.operators import SPECIAL
 from dslab.grading.student_process.random_generators import with_state
 from dslab.grading.student_process.shared_objects import PLAIN, put_together, taken_apart
 from dslab.services.student.process import run_server
+from dslab.sim.bytecode import is_own
 from dslab.sim.client import Client
 from dslab.sim.debuggers import no_breakpoints
 from dslab.sim.errors import DslabError
@@ -72,7 +74,9 @@ class Student:
         self.module = types.ModuleType("__main__")
         self.names = self.module.__dict__
         self.names["__builtins__"] = builtins
-        self.shared: dict[str, type] = {}  # classes that a set-up cell defines: the grader has them too
+        self.given = GivenClasses(importer.owns, is_own)
+        self.graders_modules = {CELLS}  # of which the grader can rebuild more than messages
+        self._is_copying = False
         self.messages: dict[str, type] = {}
         self.message_references: dict[type, str] = {}
         self.handles: list[Any] = []
@@ -108,19 +112,20 @@ class Student:
         return number
 
     def instance(self, value: Any) -> dict[str, Any]:
-        return {"instance": [self.handle(value), *_name_and_text(type(value))]}
+        return {"instance": [self.handle(value), *_name_and_text(type(value)), self._given_base(type(value))]}
 
     def _encode(self, value: Any, walk: Callable[[Any], Any]) -> Any:
         kind = type(value)
         if kind is Raw:
             return value.description
-        is_shared = self.shared.get(kind.__name__) is kind
-        if self.run.handling is not None and not is_shared and (found := packed(value)):  # as a node's, it is a value
+        given = self._given_reference(kind)
+        is_copied = given and is_data(kind)
+        if self.run.handling is not None and not is_copied and (found := packed(value)):  # as a node's, it is a value
             return {"packed": [*found[:2], walk(found[2])]}
         if id(value) in self.known:
             return self._described(value)
-        if is_shared:
-            return {"object": [kind.__name__, *taken_apart(value, walk)]}
+        if given and is_copied:
+            return self._copied(given, value, walk)
         if kind is Callback or kind is Stream:
             return {"theirs": value._number}
         if isinstance(value, tuple) and all(name[0] != "_" for name in getattr(kind, "_fields", "_")):
@@ -131,6 +136,24 @@ class Student:
         if root in ("fractions", "decimal", "datetime", "numpy", "networkx") and not isinstance(value, type):
             return NotImplemented if not callable(value) else self._described(value)
         return self._described(value)
+
+    def _given_reference(self, cls: type) -> str | None:
+        return self.given.reference(cls) if cls.__module__ in self.graders_modules else None
+
+    def _copied(self, reference: str, value: Any, walk: Callable[[Any], Any]) -> dict[str, Any]:
+        """An object of a given class. One that can't be copied, such as a ring of objects, stays here."""
+        is_inner, self._is_copying = self._is_copying, True
+        try:
+            return {"object": [reference, *taken_apart(value, walk)]}
+        except (wire_format.WireError, RecursionError):
+            if is_inner or type(value).__eq__ is not object.__eq__:  # a proxy would not be equal to its like
+                raise
+            return self._described(value)
+        finally:
+            self._is_copying = is_inner
+
+    def _given_base(self, cls: type) -> str | None:
+        return next(filter(None, map(self._given_reference, cls.__mro__)), None)
 
     def _described(self, value: Any) -> dict[str, Any]:
         self.described += 1
@@ -163,7 +186,7 @@ class Student:
             unshown = [name for name, known in unshown_in({"": cls}, ())[""].items() if not known]
             return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain, unshown,
                                    issubclass(cls, Client)]}
-        return {"class": about}
+        return {"class": [*about, self._given_base(cls)]}
 
     def _as_a_nodes(self, value: Any) -> str:
         before, self.run.handling = self.run.handling, self
@@ -173,10 +196,8 @@ class Student:
             self.run.handling = before
 
     def _class_reference(self, cls: type) -> str:
-        if cls.__module__.startswith("dslab."):
-            return f"{cls.__module__}:{cls.__name__}"
-        if cls in self.message_references:
-            return self.message_references[cls]
+        if known := self.message_references.get(cls) or self.given.message_reference(cls):
+            return known
         reference = f"{cls.__module__}.{cls.__name__}" if cls.__module__ in self.own_modules else cls.__name__
         self.messages.setdefault(reference, cls)
         return reference
@@ -197,9 +218,10 @@ class Student:
                 self.generators[data[0]] = with_state(*data[1:])
             return self.generators[data[0]]
         if tag == "shared":
-            return self.shared[data]
+            return self._given_class(data)
         if tag == "object":
-            return put_together(self.shared[data[0]], *data[1:])
+            self.graders_modules.add(data[0].partition(":")[0])
+            return put_together(self._given_class(data[0]), *data[1:])
         if tag == "node":
             reference, about, now, state = data
             borrowed = Borrowed(self, class_at(reference), about)
@@ -211,8 +233,19 @@ class Student:
 
     def message_class(self, reference: str) -> Any:
         if ":" in reference:
-            return class_at(reference)
-        return self.messages.get(reference) or self.names[reference]
+            return self._given_class(reference)
+        if found := self.messages.get(reference) or self.names.get(reference):
+            return found
+        raise wire_format.WireError(f"the message {reference} is not given")
+
+    def _given_class(self, reference: str) -> Any:
+        if (found := self.given.find(reference)) is None:
+            with contextlib.suppress(ImportError):
+                importlib.import_module(reference.partition(":")[0])
+            found = self.given.find(reference)
+        if found is None:
+            raise wire_format.WireError(f"the class {reference} is not given")
+        return found
 
     # ---- what the grader asks for
 
@@ -289,13 +322,16 @@ class Student:
         self.told.update(new)
         return new
 
-    def do_run(self, cell: str, text: str, names: list[str], setup: bool, runs_nodes: bool = False) -> Any:
+    def do_run(self, cell: str, text: str, names: list[str], setup: bool, runs_nodes: bool = False,
+               graders_modules: Iterable[str] = ()) -> Any:
         """Runs a cell; what became of `names`, and the message classes that are new.
 
         A process that `runs_nodes` only numbers their classes: the first process has described them, which is slow.
         """
         failed = self.import_failure = None
         self.class_named.cache_clear()
+        self.graders_modules.update(graders_modules)
+        before = dict(self.names)
         if self.own and not setup:
             self._bring(names_in(text)[1])
         try:
@@ -310,9 +346,7 @@ class Student:
             self._import_messages(text)
         self.tripwire.look_for_executed_text()
         if setup:
-            for name, value in self.names.items():
-                if isinstance(value, type) and value.__module__ == "__main__":
-                    self.shared[name] = value
+            self.given.add_cell(before, self.names)
         new = self._register_classes()
         messages = [[self._class_reference(cls), list(cls.fields), _name_and_text(cls)[1]] for cls in new]
         found, refusals = [], []
@@ -359,9 +393,10 @@ class Student:
         messages = list(dict.fromkeys(cls for cls in classes if issubclass(cls, Message)))
         for cls in messages:
             reference = self._class_reference(cls)
-            if self.messages[reference] is not cls and reference not in self.shared:  # checks know those by name
-                reference = self.message_references[cls] = unused_reference(reference, self.messages)
+            if self.messages.get(reference, cls) is not cls:
+                reference = unused_reference(reference, self.messages)
                 self.messages[reference] = cls
+            self.message_references[cls] = reference
         return messages
 
     def _import_messages(self, text: str) -> None:
@@ -479,6 +514,12 @@ class Student:
         getattr(one.node, handler)(*arguments)
         effects = one.effects(one.fields())
         return [*effects, one.was_idle(effects[0]) and not self.printed.parts]
+
+    def do_assign(self, node: str, name: str, value: Any) -> None:
+        """Sets an attribute of a node. The next event tells its value, whatever was told before."""
+        borrowed = self.nodes[node]
+        setattr(borrowed.node, name, value)
+        borrowed.known[name], borrowed.marks[name] = "", MISSING
 
     def do_thread_source(self, number: int) -> Any:
         """Prepares a function to run as a thread; its lines."""

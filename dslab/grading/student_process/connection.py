@@ -20,6 +20,7 @@ from dslab.check.exercises.feedback import AnswerLine
 from dslab.check.exercises.modules import Modules
 from dslab.grading.student_process import ungradable, wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
+from dslab.grading.student_process.given_classes import CELLS, GivenClasses
 from dslab.grading.student_process.idle_events import Idle
 from dslab.grading.student_process.process_size import resident_bytes
 from dslab.limits import ANSWER_MEMORY
@@ -48,6 +49,7 @@ class Owner(Protocol):
 
     gone: str
     exceptions: dict[str, type]
+    given: GivenClasses
     own_modules: Modules
 
     # the limits, which all processes of a hand-in share
@@ -320,7 +322,7 @@ class Connection:
         root = module.partition(".")[0]
         if root in ("numpy", "networkx") and module in sys.modules:
             places.append(sys.modules[module])
-        found = self.session.exceptions.get(name) if module == "__main__" else None
+        found = self.session.exceptions.get(name) if module == CELLS else self.session.given.find(f"{module}:{name}")
         for place in places:
             found = found or getattr(place, name, None)
         return found if isinstance(found, type) and issubclass(found, Exception) else None

@@ -31,6 +31,7 @@ from dslab.system_calls import ABI
 
 LOCK = "grading-worker.lock"  # in a worker's folder
 GIVEN = "given"  # there too: the files beside the assignment that students have
+KEPT = "kept"  # and those that they do not have
 FILE_BYTES = 16_000_000
 OPEN_FILES = 64
 SERVER_OPEN_FILES = 512

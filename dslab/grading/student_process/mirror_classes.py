@@ -10,6 +10,7 @@ import enum
 import keyword
 import sys
 from collections import defaultdict, deque, namedtuple
+from collections.abc import Callable
 from dataclasses import make_dataclass
 from typing import Any
 
@@ -23,9 +24,10 @@ MOST = 500  # making a class costs the grader time; each member of an enum has o
 
 
 class Twins:
-    """Those of one hand-in."""
+    """Those of one hand-in. `is_withheld` says of a module's name that no answer may name what is in it."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_withheld: Callable[[str], bool] = lambda module: False) -> None:
+        self._is_withheld = is_withheld
         self._classes: dict[tuple[Any, ...], Any] = {}
         self._words: dict[type, list[Any]] = {}
 
@@ -38,8 +40,9 @@ class Twins:
         if kind not in OF_A_CLASS:
             return unpacked(kind, words, held, self._no_class)
         module, _, name = words[0].partition(":")
-        loaded = vars(sys.modules[module]).get(name) if module != "__main__" and sys.modules.get(module) else None
-        if kind == "enum" and isinstance(loaded, enum.EnumType) and words[1] in loaded.__members__:
+        loaded: Any = module != "__main__" and sys.modules.get(module) and vars(sys.modules[module]).get(name)
+        is_member = kind == "enum" and isinstance(loaded, enum.EnumType) and words[1] in loaded.__members__
+        if is_member and not self._is_withheld(module):
             return loaded[words[1]]  # a library's, which checks may name too
         key = kind, *words
         if key not in self._classes:

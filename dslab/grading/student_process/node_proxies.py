@@ -59,6 +59,7 @@ def apply(connection: Connection, node: Any, changed: Any, timers: Any, sent: An
         NodeError: a timer or message is not what it must be.
     """
     cls: Any = type(node)
+    assign: Any = object.__setattr__ if type(cls) is Made else setattr  # its process has the value already
     try:  # as `connection.strictly()`, which costs too much for each event
         for name, text, *has_grown in changed:
             if len(name) > 100 or not _may_change(cls, name):
@@ -72,7 +73,7 @@ def apply(connection: Connection, node: Any, changed: Any, timers: Any, sent: An
                 value = before + value
             if type(value) is list:
                 connection.lists[node.id, name] = value.copy()
-            setattr(node, name, value)
+            assign(node, name, value)
         if len(sent) > SENDS_PER_HANDLER:
             raise wire_format.WireError("it sends too much")
         for target, _ in sent:
@@ -112,6 +113,16 @@ class Made(type):
 
 class RemoteNode(Node):
     """A node whose handlers run in a student's process: n1 to n9 have one each, of more nodes some share one."""
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        """Sets it there too, once the node has started. A check does that through a `Harness`."""
+        super().__setattr__(name, value)
+        cls: Any = type(self)
+        node_id = vars(self).get("id", "")
+        for connection in list(cls.session.connections.values()) if name != "_host" else ():
+            if connection.nodes.get(node_id) is self:
+                connection.idle[node_id] = Idle()
+                connection.request("assign", node_id, name, value)
 
     def on_start(self) -> None:
         """Starts the node there, with the same name, options and disk."""
@@ -155,6 +166,8 @@ def _handler(name: str) -> Any:
     def handle(self: Any, *arguments: Any) -> None:
         node_id = self._host.id
         connection = type(self).session.connection_for(node_id)
+        if connection.nodes.get(node_id, self) is not self:
+            _cannot_grade(type(self), ungradable.TWO_RUNS)
         idle = connection.idle[node_id]
         event = name, *map(connection.handed_over, arguments)
         if (effects := idle.get(event)) is None:

@@ -82,6 +82,7 @@ class Remote:
     connection: Connection
     handle: int
     home: tuple[str, str] | None
+    _heir: type | None = None  # an empty subclass of the given class that it inherits from, for `isinstance`
     _elsewhere = True  # so the simulator's guard does not look into it
 
     def __init__(self, session: Answers, connection: Connection, handle: int, name: str, text: str = "") -> None:
@@ -202,6 +203,10 @@ class RemoteObject(Remote):
 
     made = False
 
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:
+        return self._heir or type(self)
+
     def _both(self, name: str, other: Any) -> Any:
         if self.made or (isinstance(other, RemoteObject) and other.made):
             return self._special(name, other)
@@ -292,7 +297,7 @@ class RemoteClass(Remote):
 
     @property
     def __bases__(self) -> tuple[type, ...]:
-        return (object,)
+        return (self._heir or object,)
 
     @property
     def __signature__(self) -> inspect.Signature:
@@ -308,7 +313,9 @@ class RemoteClass(Remote):
     def __call__(self, *arguments: Any, **named: Any) -> Any:
         value = super().__call__(*arguments, **named)
         if isinstance(value, RemoteObject) and self.home is not None and self.home[1] in self.session.classes:
-            return proxy_for(self.session, value.connection, "instance", value.handle, value.__name__, made=True)
+            made = proxy_for(self.session, value.connection, "instance", value.handle, value.__name__, made=True)
+            made.__dict__["_heir"] = value._heir
+            return made
         return value
 
     def __iter__(self) -> Any:

@@ -34,6 +34,7 @@ from dslab.grading.student_process import proxies, wire_format
 from dslab.grading.student_process.cell_feedback import Feedback, say_nothing
 from dslab.grading.student_process.connection import Connection, StudentGone
 from dslab.grading.student_process.failure_details import answer_explanation, check_explanation
+from dslab.grading.student_process.given_classes import CELLS
 from dslab.grading.student_process.highlighting import speed_up_tracebacks
 from dslab.grading.student_process.mirror_classes import MAX_CLASSES, MAX_FIELDS, message_class
 from dslab.grading.student_process.mocks import Replaced
@@ -84,11 +85,12 @@ class Session:
         self.own_modules = NO_MODULES
         self.classes: set[str] = set()  # names that the instructor's own answers define as classes
         self._codec = codec = ValueCodec(self)
-        self.exceptions, self.shared, self.messages = codec.exceptions, codec.shared, codec.messages
+        self.exceptions, self.given, self.messages = codec.exceptions, codec.given, codec.messages
         self.twins, self.generators = codec.twins, codec.generators
         self._feedback = Feedback(self._feedback.file)
         self.refused = self._feedback.refused
-        self._setup_names: set[str] = set()
+        self._before_setup: dict[str, Any] | None = None  # the names, while a set-up cell runs
+        self._given_modules: list[str] = []
         self._new_names: tuple[str, ...] = ()  # of the last set-up cell, which runs on this side after it has there
         self.named: dict[tuple[str, ...], Any] = {}
         self.seconds = ANSWER_SECONDS
@@ -149,13 +151,17 @@ class Session:
         """Notes, by the ids of answers and checks, the ready solutions that an answer may not run there."""
         self._places = {cell: tuple(ones) for cell, ones in places.items()}
 
+    def load(self, names: Sequence[str]) -> None:
+        """Loads what the instructor's next answer and its checks name, since a value of it may come before they do."""
+        self.given.load(names)
+
     def setup(self, cell: str, text: str) -> None:
         """Runs a set-up cell on the student's side."""
         self.cell, self.gone = "", ""
         self._calm(new_exercise=True)
         self._after_other_cell()
         self._new_names = defined_names(text)
-        self._setup_names |= set(self._new_names)
+        self._before_setup = dict(self.names)
         self._begin_cell()
         mark = len(self.cells)
         self.hidden = False
@@ -187,6 +193,7 @@ class Session:
         self._begin_answer(cell)
         if imports:
             exec(imports, self.names)
+        self._given_modules = self.given.modules()
         self.classes |= set(classes)
         for name in names:
             self.replaced.give(name, proxies.Undefined(name))
@@ -468,13 +475,13 @@ class Session:
         if self.hidden:
             self.replaced.keep_back()
         self.replaced.define(self._new_names)
-        self._new_names = ()
-        for name in self._setup_names:
+        if self._before_setup is not None:
+            self.given.add_cell(self._before_setup, self.names)
+        for name in self._new_names:
             value = self.names.get(name)
-            if isinstance(value, type) and value.__module__ == "__main__" and not isinstance(value, Made):
-                self.shared[name] = value
-                if issubclass(value, Exception):
-                    self.exceptions[name] = value
+            if issubclass(type(value), type) and value.__module__ == "__main__" and issubclass(value, Exception):
+                self.exceptions[name] = value
+        self._new_names, self._before_setup = (), None
 
     def _catch_up(self, connection: Connection) -> Exception | None:
         """Runs the cells that a process has not run yet; how the last one failed, if it did."""
@@ -492,14 +499,14 @@ class Session:
         self._replaying = cell_id != self.cell
         try:
             found, messages, failed, refusals = connection.request("run", cell_id, text, list(names), setup,
-                                                                   connection.runs_nodes)
+                                                                   connection.runs_nodes, self._given_modules)
         finally:
             self._replaying = False
         with connection.strictly():
             if len(messages) > MAX_CLASSES or any(len(fields) > MAX_FIELDS for _, fields, _ in messages):
                 raise wire_format.WireError("it has too many message classes")
             for name, fields, about in messages:
-                if name not in self.shared and name not in self.messages:
+                if name not in self.messages and not name.startswith(f"{CELLS}:") and not self.given.find(name):
                     self.messages[name] = message_class(name, fields, about)
             for name, described in found:
                 if name not in names:

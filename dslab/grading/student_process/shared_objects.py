@@ -1,4 +1,4 @@
-"""Serialises objects of the classes that a set-up cell defines, which both processes have."""
+"""Serialises objects of the classes that the instructor gives, which both processes have."""
 
 import enum
 from collections.abc import Callable
@@ -15,6 +15,8 @@ def taken_apart(value: Any, walk: Callable[[Any], Any]) -> list[Any]:
     Raises:
         WireError: the object keeps its contents in a way that cannot be read.
     """
+    if isinstance(value, enum.Flag):  # a combination is no member
+        return ["flags", value.value]
     if isinstance(value, enum.Enum):
         return ["member", value.name]
     if isinstance(value, tuple) and hasattr(value, "_fields"):
@@ -34,6 +36,8 @@ def put_together(cls: type, how: str, parts: Any) -> Any:
     """
     if how == "member" and issubclass(cls, enum.Enum):
         return cls[parts]
+    if how == "flags" and issubclass(cls, enum.Flag) and type(parts) is int:
+        return cls(parts)
     if how == "items" and issubclass(cls, tuple):
         return cls._make(parts)  # type: ignore[attr-defined]
     if how != "attributes" or issubclass(cls, (*PLAIN[:-1], enum.Enum)):

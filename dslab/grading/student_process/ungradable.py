@@ -12,6 +12,10 @@ PROPERTY = (
     "a property gets the whole `World`, which can't enter the sandbox. "
     "Ask for a function of plain values, such as the servers' states, and call it from a property of your own"
 )
+TWO_RUNS = (
+    "two runs or harnesses use a student's node of the same name in turns, and the sandbox holds only the newer one. "
+    "Finish with one before you start the next"
+)
 
 
 def not_carried(why: object) -> str:

@@ -1,17 +1,23 @@
 """Encodes and decodes, in the grader's process, the values that are not plain data."""
 
 import builtins
-import sys
+import os
 from collections import namedtuple
 from collections.abc import Iterator
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
 from typing import Any
 
 from dslab.grading.student_process import proxies, wire_format
 from dslab.grading.student_process.connection import Connection
+from dslab.grading.student_process.fork_server import GIVEN, KEPT
+from dslab.grading.student_process.given_classes import GivenClasses, is_data, is_simple
 from dslab.grading.student_process.mirror_classes import MAX_CLASSES, MAX_FIELDS, Twins, identifier
 from dslab.grading.student_process.node_proxies import Lent, Made, node_class
 from dslab.grading.student_process.random_generators import state_of
 from dslab.grading.student_process.shared_objects import put_together, taken_apart
+from dslab.sim.bytecode import is_own
 from dslab.sim.message import Message
 
 
@@ -21,23 +27,23 @@ class ValueCodec:
     def __init__(self, session: proxies.Answers) -> None:
         self._session = session
         self.exceptions: dict[str, type] = {}
-        self.shared: dict[str, type] = {}
+        self.given = GivenClasses(partial(_lies_in, KEPT), partial(_lies_in, GIVEN))
+        self._heirs: dict[type, type] = {}  # a given class -> an empty subclass
         self.messages: dict[str, type] = {}
-        self.twins = Twins()
+        self.twins = Twins(partial(_lies_in, KEPT))
         self.generators: list[Any] = []  # of random numbers, handed over
 
     def message_reference(self, kind: type) -> str:
         """The name by which a student's process finds a class of messages."""
-        name: str = vars(kind).get("_reference", kind.__name__)
-        return name if kind.__module__ == "__main__" or self.messages.get(name) is kind else f"{kind.__module__}:{name}"
+        return str(vars(kind).get("_reference") or self.given.message_reference(kind) or kind.__name__)
 
     def encode_other(self, connection: Connection, value: Any, walk: Any) -> Any:
         """How a value that is not plain goes to a student's process."""
         kind = type(value)
         if isinstance(value, proxies.Remote | Made):
             return {"yours": value.number(connection)}
-        if self.shared.get(kind.__name__) is kind:
-            return {"object": [kind.__name__, *taken_apart(value, walk)]}
+        if (reference := self.given.reference(kind)) and is_data(kind):
+            return {"object": [reference, *taken_apart(value, walk)]}
         if found := self.twins.packed(value):
             return {"packed": [*found[:2], walk(found[2])]}
         if isinstance(value, Lent):
@@ -45,7 +51,7 @@ class ValueCodec:
         if (generator := state_of(value)) is not None:
             return {"random": self._generator(connection, value, [*map(walk, generator)])}
         if isinstance(value, type):
-            return {"shared": value.__name__} if self.shared.get(value.__name__) is value else NotImplemented
+            return {"shared": reference} if (reference := self.given.reference(value)) else NotImplemented
         if (callable(value) or isinstance(value, Iterator)) and id(value) not in wire_format._BUILTIN_NAMES:
             connection.callbacks.append(value)
             return {"theirs" if callable(value) else "stream": len(connection.callbacks) - 1}
@@ -67,10 +73,7 @@ class ValueCodec:
         if tag in ("packed", "helper"):
             return self.twins.value(*data) if tag == "packed" else self.twins.helper(data)
         if tag in proxies.KINDS:
-            number, name = data[0], data[1]
-            if type(number) is not int or not isinstance(name, str):
-                raise wire_format.WireError("it is no object")
-            return proxies.proxy_for(self._session, connection, tag, number, name, data[2] if len(data) > 2 else "")
+            return self._proxy(connection, tag, *data)
         if tag == "node class":
             return node_class(self._session, connection, data)
         if tag == "exception":
@@ -78,7 +81,7 @@ class ValueCodec:
         if tag == "message class":
             return self._message_class(data)
         if tag == "object":
-            return put_together(self.shared[data[0]], *data[1:])
+            return put_together(self._data_class(data[0]), *data[1:])
         if tag == "named":
             return named_tuple(self._session, data)
         if tag == "theirs":
@@ -87,15 +90,30 @@ class ValueCodec:
             return proxies.Undefined(str(data)[:60], "a module is no answer")
         raise wire_format.WireError("there is no such kind of value")
 
+    def _proxy(self, connection: Connection, kind: str, number: Any, name: Any, text: Any = "", base: Any = "") -> Any:
+        if type(number) is not int or not isinstance(name, str):
+            raise wire_format.WireError("it is no object")
+        proxy = proxies.proxy_for(self._session, connection, kind, number, name, text)
+        given = self.given.find(str(base))
+        # No check may take a proxy for a plain value, or for anything of dslab's.
+        if given and is_simple(given):
+            with suppress(Exception):  # the class may refuse subclasses
+                self._heirs[given] = self._heirs.get(given) or type(given.__name__, (given,), {})
+            proxy.__dict__["_heir"] = self._heirs.get(given)
+        return proxy
+
+    def _data_class(self, reference: Any) -> Any:
+        found = self.given.find(str(reference))
+        if found is None or not is_data(found):
+            raise wire_format.WireError(f"the class {str(reference)[:100]} is not given")
+        return found
+
     def _message_class(self, reference: Any) -> Any:
         if not isinstance(reference, str):
             raise wire_format.WireError("it is no message")
-        module, _, name = reference.partition(":")
-        found = self.messages.get(reference) or self.shared.get(reference)
-        if name and module.startswith("dslab.") and module in sys.modules:
-            found = getattr(sys.modules[module], name, None)
+        found = self.given.find(reference) or self.messages.get(reference)
         if not (isinstance(found, type) and issubclass(found, Message)):
-            raise wire_format.WireError("there is no such message")
+            raise wire_format.WireError(f"the message {reference[:100]} is not given")
         return found
 
     def _exception_class(self, connection: Connection, data: Any) -> Any:
@@ -109,6 +127,15 @@ class ValueCodec:
             body = {"__module__": "__main__", "__str__": _answer_text}
             known = self.exceptions[name] = type(name, (base,), body)
         return known
+
+
+def _lies_in(folder: str, name: str) -> bool:
+    """Whether a dotted name leads into a module beside the assignment. The folder says whether students have it."""
+    if not is_own(name) or (worker := os.environ.get("DSLAB_GRADING_FOLDER")) is None:
+        return False
+    parts = name.split(".")
+    places = (Path(worker, folder, *parts[:end]) for end in range(1, len(parts) + 1))
+    return any(Path(f"{place}.py").exists() or (place / "__init__.py").exists() for place in places)
 
 
 def named_tuple(session: proxies.Answers, parts: list[Any]) -> Any:
