@@ -1,6 +1,7 @@
-"""Writes the reference pages of the library and of the commands, and the stubs for editors.
+"""Writes the reference pages of the library and of the commands, the stubs for editors, and the list of exercises.
 
-Run `python -m tests.reference` after a change to a name, a docstring or a flag; test_library.py fails until then.
+Run `python -m tests.reference` after a change to a name, a docstring, a flag or an exercise;
+test_library.py fails until then.
 """
 
 from __future__ import annotations
@@ -14,6 +15,13 @@ from typing import Any
 
 import dslab
 import dslab.protocols
+from dslab.authoring.course import read_course
+from dslab.authoring.folders import NOTEBOOKS
+from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.source import read_source
+from dslab.grading.reading.assignment import assignment_of
+from dslab.grading.reading.hand_in_file import hand_in_of
+from dslab.grading.trial import fingerprints
 from dslab.places import PACKAGE
 from dslab.sim.verbs import REQUIRED, VERB_TABLE
 from tests import command_reference
@@ -259,8 +267,16 @@ def commands_page() -> str:
     return f"<!-- {MADE} -->\n\n{command_reference.page()}"
 
 
+def proved_exercises() -> str:
+    """The text of dslab/grading/proved.txt. `release` does not try these exercises again, because the tests do."""
+    course = read_course(NOTEBOOKS)
+    sources = [source for path in course.sources if (source := read_source(path, course)).exercises]
+    assignments = [assignment_of(hand_in_of(instructor_notebook(source)), source.name) for source in sources]
+    return "".join(f"{digest} {name}\n" for made in assignments for name, digest in fingerprints(made).items())
+
+
 FILES = {"docs/reference.md": page, "docs/commands.md": commands_page,
-         "__init__.pyi": package_stub, "widgets/actions.pyi": actions_stub}
+         "__init__.pyi": package_stub, "widgets/actions.pyi": actions_stub, "grading/proved.txt": proved_exercises}
 
 if __name__ == "__main__":
     for file, make in FILES.items():

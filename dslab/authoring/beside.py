@@ -1,12 +1,16 @@
-"""The files beside a built notebook that its source uses, such as a module with its questions."""
+"""The files beside a built notebook that its source uses, such as a module with its questions, and their trial."""
 
 from __future__ import annotations
+
+import re
 
 from dslab.authoring.cells import BuildError, Source
 from dslab.authoring.folders import folder_of, notebook_place
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
 from dslab.grading.reading.support_files import Beside, read_beside
+from dslab.grading.trial import trial_warnings, unproved
 
 
 def files_beside(source: Source) -> Beside:
@@ -22,3 +26,22 @@ def files_beside(source: Source) -> Beside:
         raise BuildError(source.path, 1, str(error)) from None
     kept = [at for at, (name, _) in enumerate(found.files) if not name.startswith("source/")]
     return found._replace(files=tuple(found.files[at] for at in kept), given=sum(at < found.given for at in kept))
+
+
+def grading_warnings(source: Source) -> list[str]:
+    """Say what can't be graded of the exercises that a lecturer has written or changed."""
+    if not source.exercises:
+        return []
+    notebook = instructor_notebook(source)
+    if not unproved(assignment_of(hand_in_of(notebook), source.name)):
+        return []
+    try:
+        return list(trial_warnings(notebook, files_beside(source)))
+    except BuildError as error:
+        return [f"the model answers were not tried in the grader: {error}"]
+
+
+def may_be_ungradable(source: Source) -> bool:
+    """Whether its code has a word of what can't be graded. A build spends the seconds of a trial only on these."""
+    texts = [cell.text for cell in source.cells if any(map(cell.is_code, ("exercise", "check", "hidden")))]
+    return any(re.search(r"explore|check_history|check_trace|Client\)|\bworld\b", text) for text in texts)

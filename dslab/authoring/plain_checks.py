@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import ast
+import re
 from dataclasses import replace
 
 from dslab.authoring.cells import Source, SourceCell
 from dslab.grading.reading import regions
+from dslab.widgets.progress.answers import digest
+
+_MINDS_STUBS = re.compile(r"not.answered|except.*NotImplementedError")  # such a check has its own words
 
 
 def as_run(source: Source, cell: SourceCell) -> SourceCell:
     """Returns a visible check with an `assert` inside `with dslab.plain_check(...)`, and any other cell as it is."""
-    if not cell.is_code("check") or "assert" not in cell.text or "not answered yet" in cell.text:
+    if not cell.is_code("check") or "assert" not in cell.text or _MINDS_STUBS.search(cell.text):
         return cell
     try:
         nodes = list(ast.walk(ast.parse(cell.text)))
@@ -20,7 +24,7 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
     if not any(isinstance(node, ast.Assert) for node in nodes):
         return cell
     answer = next(answer for answer in source.tagged("exercise", cell.exercise) if answer.kind == "code")
-    stub = regions.fingerprint(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
+    stub = digest(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
     lines = ["import dslab", f'with dslab.plain_check("{cell.exercise}", stub="{stub}"):']
     in_texts = _lines_in_texts(cell.text)
     for number, line in enumerate(cell.text.split("\n"), start=1):

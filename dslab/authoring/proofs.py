@@ -18,6 +18,7 @@ from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.grading.reading import regions
+from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.required_programs import lacking
@@ -27,6 +28,8 @@ from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.scoring.points import message_of
+from dslab.grading.scoring.reference_solution import ungradable_checks
+from dslab.grading.trial import cannot_be_graded
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
 
@@ -87,7 +90,7 @@ def _text_of(notebook: NotebookNode) -> str:
 def leaks(source: Source, student: NotebookNode, beside: Beside = NOTHING) -> list[str]:
     """Lines and names that the handout and the files beside it must not have and have, one sentence each."""
     places = {"the handout": _text_of(student)}
-    places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files}
+    places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files[: beside.given]}
     return [leak for place, text in places.items() for leak in _leaks_in(source, place, _squeezed(text))]
 
 
@@ -105,7 +108,7 @@ def _leaks_in(source: Source, place: str, shown: str) -> list[str]:
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
             if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
                 continue
-            if is_solution or bare not in open_text:
+            if bare not in (_squeezed(regions.stub_of(cell.text)) if is_solution else open_text):
                 found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: {line.strip()}')
     return found
 
@@ -213,6 +216,8 @@ def prove(
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
         return [*problems, f"the proofs could not be run: {error or 'their process ended'}"]
+    if reasons := always_true(assignment, beside) | ungradable_checks(assignment, done[:1]):
+        return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
     right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]
     for run, ran in zip(calling, done[len(runs) :], strict=True):
         problems += borrowed.problems_of(run.part or assignment, run.exercises, ran)

@@ -19,6 +19,7 @@ from dslab.arguments import Parser, whole
 from dslab.contents import OUTLINE, read_outline
 from dslab.disk_space import why_no_room
 from dslab.grading.download import Download
+from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_versions
@@ -32,6 +33,7 @@ from dslab.grading.running.dask_executor import Cluster
 from dslab.grading.running.executors import ClassroomError, Here, Machine
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.self_grade import CAN_FORK, standing, working_layers
+from dslab.grading.trial import cannot_be_graded
 from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
 from dslab.marks.front_page import front_page_in
@@ -178,6 +180,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         if check.points and cannot_fail(check):
             words = f'nobody can fail the check "{check.title}" ({points_text(check.points)} points)'
             print(f"{options.source}: {words}: it has no assert", file=sys.stderr)
+    for sentence in cannot_be_graded(always_true(assignment, beside)):
+        print(f"{options.source}: {sentence}", file=sys.stderr)
     exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
     if unknown := [one for one in options.again if one not in exercises]:
         raise UsageError(f'{options.source} has no exercise "{unknown[0]}": give one of {", ".join(exercises)}')

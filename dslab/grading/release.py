@@ -21,7 +21,8 @@ from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
-from dslab.grading.reading.support_files import read_beside
+from dslab.grading.reading.support_files import Beside, read_beside
+from dslab.grading.trial import trial_warnings
 from dslab.outputs import Output, OutputError
 
 _TEXT_STUB = ("YOUR ANSWER HERE",)
@@ -211,6 +212,12 @@ def _earlier(target: Path, made: dict[str, Any]) -> dict[str, Any] | None:
     return {"cells": cells} if alike and not any(regions.has_mark(cell["source"]) for cell in cells) else None
 
 
+def _read(path: Path) -> tuple[dict[str, Any], Beside]:
+    """The instructor's notebook as JSON data, and the files beside it."""
+    beside = read_beside(path, read_instructors(path))  # the limits, and one sentence for whatever is no notebook
+    return with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path)), beside
+
+
 def release(path: Path, folder: Path) -> list[str]:
     """Writes the students' version of the notebook at `path` into a folder; what to tell, line by line.
 
@@ -218,8 +225,7 @@ def release(path: Path, folder: Path) -> list[str]:
         ReleaseError, HandInError: it cannot be released.
         OutputError: it cannot be written, or would replace a file that is not an earlier release.
     """
-    beside = read_beside(path, read_instructors(path))  # the limits, and one sentence for whatever is no notebook
-    notebook = with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path))
+    notebook, beside = _read(path)
     made = student_version(notebook, beside.files[: beside.given])
     target = folder / path.name
     if target.resolve() == path.resolve():
@@ -255,7 +261,9 @@ def main(argv: Sequence[str] | None = None) -> int:
     good = True
     for path in options.notebooks:
         try:
-            print("\n".join(release(path, options.out)))
+            print("\n".join(release(path, options.out)), flush=True)
+            for sentence in trial_warnings(*_read(path)):
+                print(f"warning: {path}: {sentence}", file=sys.stderr)
         except (ReleaseError, HandInError) as error:
             print(f"{path}: {error}", file=sys.stderr)
             good = False

@@ -14,10 +14,9 @@ from dslab.check.exercises.search_results import failure_of
 from dslab.check.exercises.stubs import not_answered
 from dslab.check.grading_mode import is_in_grader
 from dslab.check.truth import tested_in
-from dslab.grading.reading.regions import fingerprint
 from dslab.sim import DslabError
 
-from .progress.answers import last_run
+from .progress.answers import digest, last_run
 from .progress.show import held_outcomes, refuse_failed_answer, show_outcome
 from .report import open_failure
 
@@ -28,7 +27,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
 
     Args:
         name, minutes: the exercise's id and its expected time.
-        stub: the fingerprint of the answer's cell as it was given out.
+        stub: the digest of the answer's cell as it was given out.
 
     Raises:
         CheckFailed: an `assert` fails; or the answer is not there, while grading.
@@ -45,6 +44,8 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
                     open_failure(failed, name)
                     raise failed from None
                 raise
+        if _is_untouched(name, stub):  # it earns nothing, even if the check lets it through
+            raise NotImplementedError
     except NotImplementedError:
         outcomes = [not_answered(name, minutes)]
     # A judge in the same cell may have had no verdict, and then the cell has none.
@@ -55,9 +56,9 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
 def _is_untouched(name: str, stub: str) -> bool:
     """Whether the answer that ran last is the stub. nbval keeps no history, but Python keeps the text of each cell."""
     if run := last_run(get_ipython(), name):
-        return fingerprint(run.code) == stub
+        return digest(run.code) == stub
     cells = (linecache.getlines(file) for file in list(linecache.cache))
-    return not is_in_grader() and any(fingerprint("".join(lines)) == stub for lines in cells)
+    return not is_in_grader() and any(digest("".join(lines)) == stub for lines in cells)
 
 
 def _failure(name: str, error: Exception) -> CheckFailed | None:

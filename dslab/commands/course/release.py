@@ -60,6 +60,17 @@ def _report_plan(notebooks: Path) -> Iterator[str]:
             yield f'The tables of notebooks/README.md are out of date: "{build}" renews them.'
 
 
+def _report_trials(notebooks: Path) -> Iterator[str]:
+    """Try the model answers of the exercises that the lecturer has written or changed."""
+    from dslab.authoring.beside import grading_warnings
+    from dslab.authoring.course import read_course
+    from dslab.authoring.source import read_source
+
+    course = read_course(notebooks)
+    for source in (read_source(path, course) for path in course.sources):
+        yield from (f"Warning: {source.name}: {sentence}" for sentence in grading_warnings(source))
+
+
 def _selected(root: Path, package: bool) -> Selection:
     """The package is read even if it stays here, because a handout may quote it."""
     selection = select(root, [part for part in parts_for_students(package=True) if part not in (RELEASED, COLAB)])
@@ -184,6 +195,7 @@ def main(argv: Sequence[str]) -> int:
         selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
         files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
         warnings = [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]
+        warnings += _report_trials(ROOT / "notebooks")
     except OSError as error:
         place = error.filename or options.course
         raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}):"

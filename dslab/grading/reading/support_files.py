@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from dslab.check.exercises.modules import top_level
+from dslab.check.exercises.modules import only_imported_by, top_level
 from dslab.check.exercises.own_work import BUILDS
 from dslab.grading.reading import regions
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
@@ -117,6 +117,14 @@ def _suggested_modules(notebook: HandIn) -> set[str]:
     return named("markdown") - named("code") if is_build else set()
 
 
+def _secret_modules(folder: Path, notebook: HandIn) -> set[str]:
+    """Returns the modules that only hidden checks import, which may lie in a package that students get."""
+    shown = [_open_text(cell) for cell in notebook.cells]
+    hidden = [cell.source for cell, text in zip(notebook.cells, shown, strict=True) if text != cell.source]
+    secret = only_imported_by(hidden, shown, folder)
+    return secret - {name for text in shown for name in _named(text)} if secret else secret
+
+
 def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> Beside:
     """The files beside the notebook file at `path` that the notebook uses, `without` some modules and packages.
 
@@ -134,11 +142,12 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> 
         tried.update(names)
         return names
 
-    def take(texts: list[str]) -> None:
+    def take(texts: list[str], withheld: Collection[str] = ()) -> None:
         while texts:
             for place in _places(path.parent, new_names(texts.pop()), present):
                 name = place.as_posix()
-                if name in files or _is_never_taken(place) or (place.suffix == ".py" and top_level(name) in without):
+                is_left_out = name in withheld or (place.suffix == ".py" and top_level(name) in without)
+                if name in files or is_left_out or _is_never_taken(place):
                     continue
                 try:
                     size = (path.parent / place).stat().st_size + sum(map(len, files.values()))
@@ -151,9 +160,11 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> 
                 if place.suffix == ".py":
                     texts.append(files[name].decode("utf-8", "replace"))
 
-    take([_open_text(cell) for cell in notebook.cells])
+    secret = _secret_modules(path.parent, notebook)
+    take([_open_text(cell) for cell in notebook.cells], withheld=secret)
     given = len(files)
-    take([cell.source for cell in notebook.cells])
+    tried -= secret
+    take([*(f'"{name}"' for name in sorted(secret)), *(cell.source for cell in notebook.cells)])
     if not files:
         return NOTHING
     digest = hashlib.sha256(str(given).encode())

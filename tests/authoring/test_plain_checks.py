@@ -1,0 +1,189 @@
+"""A plain `assert` is a check, and what cannot be graded is named before students get it."""
+
+import json
+import subprocess
+import sys
+
+import nbformat
+import pytest
+from jupyter_client.manager import start_new_kernel
+
+from dslab.authoring import cli
+from dslab.authoring.notebooks import instructor_notebook, student_notebook
+from dslab.authoring.source import read_source
+from dslab.commands.course.selection.decision import select
+from dslab.grading import release
+from dslab.grading.reading.always_true import always_true
+from dslab.grading.reading.assignment import assignment_of
+from dslab.grading.reading.hand_in_file import hand_in_of
+from dslab.grading.reading.support_files import NOTHING, read_beside
+from dslab.grading.trial import trial_warnings
+from dslab.sandbox import confinement
+from dslab.widgets.progress.record import Record
+
+SOURCE = """\
+# %% [markdown] name="hello-statement" tags=["exercise"]
+# # Greetings
+
+# %% name="hello-setup"
+from dslab import Node, System, message
+
+@message
+class Hello:
+    pass
+
+def dslab_all_heard(world):
+    return all(server.heard == 2 for server in world.servers)
+
+def dslab_cluster(server):
+    return System(server, 3, eventually=[dslab_all_heard])
+
+# %% name="hello-exercise" tags=["exercise"]
+class Greeter(Node):
+    def on_start(self):
+        self.heard = 0
+        self.broadcast(Hello())
+
+    def on_hello(self, sender, m):
+        ### BEGIN SOLUTION
+        self.heard += 1
+        ### END SOLUTION
+
+# %% name="hello-mutant-deaf" tags=["mutant"] property="hello-check"
+class Greeter(Node):
+    def on_start(self):
+        self.heard = 0
+
+# %% name="hello-mutant-proud" tags=["mutant"] property="hello-check"
+class Greeter(Node):
+    def on_start(self):
+        self.heard = 3
+
+# %% name="hello-check" tags=["check"] points=1 title="All hear"
+import dslab
+assert SEARCH
+"""
+FOUND = 'dslab.find_failure(dslab_cluster(Greeter), runs=2, kinds=["slow"])'
+
+
+def written(folder, search=FOUND, text=SOURCE):
+    path = folder / "source" / "01_hello.py"
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(text.replace("SEARCH", search), "utf-8")
+    return read_source(path)
+
+
+def nbgraders(*tests):
+    keys = {"schema_version": 3, "locked": False, "task": False}
+    answer = "def one():\n    ### BEGIN SOLUTION\n    return 1\n    ### END SOLUTION"
+    cells = [(answer, {"grade_id": "one", "solution": True, "grade": False})]
+    cells += [(test, {"grade_id": "test", "solution": False, "grade": True, "points": 1}) for test in tests]
+    made = [nbformat.v4.new_code_cell(text, metadata={"nbgrader": keys | own}) for text, own in cells]
+    return json.loads(nbformat.writes(nbformat.v4.new_notebook(cells=made)))
+
+
+@pytest.mark.slow
+def test_a_person_gets_cards_a_lab_and_a_tick(tmp_path):
+    source = written(tmp_path)
+    assert cli.main(["--notebooks", str(tmp_path)]) == 0
+    assert cli.main(["--notebooks", str(tmp_path), "--check"]) == 0
+    setup, stub, check = (cell.source for cell in student_notebook(source).cells if cell.cell_type == "code")
+    manager, client = start_new_kernel(cwd=str(tmp_path))
+
+    def run(*cells):
+        shown = []
+        for cell in cells:
+            reply = client.execute_interactive(cell, allow_stdin=True, output_hook=shown.append, timeout=120)
+        return reply["content"]["status"], str([message["content"].get("data") for message in shown])
+
+    def answer(line):
+        return stub.replace('raise NotImplementedError("write your answer here")', line)
+
+    try:
+        for unanswered in (stub, answer("raise NotImplementedError  # later")):
+            status, shown = run(setup, unanswered, check)
+            assert status == "ok" and "not answered yet" in shown and not Record(tmp_path).passed
+        status, shown = run(answer("pass"), check)
+        assert status == "error" and "widget-view" in shown and not Record(tmp_path).passed
+        assert run(answer("self.heard += 1"), check)[0] == "ok"
+        assert list(Record(tmp_path).passed) == ["hello-check"]
+    finally:
+        client.stop_channels()
+        manager.shutdown_kernel(now=True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("plugin", "status"), [([], 0), (["-p", "dslab.grading.by_nbval"], 1)])
+def test_a_stub_that_raises_nothing_runs_and_earns_nothing_in_nbval(tmp_path, plugin, status):
+    text = SOURCE.replace("### END", "### STUB pass\n        ### END")
+    nbformat.write(student_notebook(written(tmp_path, text=text)), tmp_path / "hello.ipynb")
+    command = [sys.executable, "-m", "pytest", "--nbval-lax", "--nbval-current-env", *plugin, "hello.ipynb"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == status and "not answered yet" in done.stdout
+
+
+def test_a_text_of_several_lines_stays_as_it_is(tmp_path):
+    check = student_notebook(written(tmp_path, '"""a\nb""" == "a\\nb"')).cells[-1].source
+    exec(check, {})
+
+
+@pytest.mark.parametrize(
+    ("test", "is_named"),
+    [
+        ("assert check_history(one())", True),
+        ("assert one() and dslab.check_trace(run), 'no'", True),
+        ("found = explore(system)\nassert found", True),
+        ("def legal(h):\n    return check_history(h)\nassert all(legal(h) for h in one())", True),
+        ("from dslab import explore_threads as orders\nassert orders(system)", True),
+        ("assert check_history(one()).verdict == 'ok'", False),
+        ("found = explore(system)\nassert found.passed", False),
+        ("assert find_failure(system)", False),
+        ("def explore(graph):\n    return one() == 1\nassert explore(graph)", False),
+    ],
+)
+def test_a_result_that_is_always_true_is_found(test, is_named):
+    assert bool(always_true(assignment_of(hand_in_of(nbgraders(test)), ""), NOTHING)) == is_named
+
+
+@pytest.mark.slow
+def test_what_cannot_be_graded_is_built_and_released_with_a_warning_but_not_proved(tmp_path, capsys):
+    source = written(tmp_path, "dslab.explore(dslab_cluster(Greeter)).passed")
+    nbformat.write(instructor_notebook(source), tmp_path / "instructor.ipynb")
+    for command, arguments, status in [
+        (cli.main, ["--notebooks", tmp_path], 0),
+        (cli.main, ["--notebooks", tmp_path, "--check"], 1),
+        (release.main, [tmp_path / "instructor.ipynb", "--out", tmp_path / "out"], 0),
+    ]:
+        assert command(list(map(str, arguments))) == status
+        said = capsys.readouterr().err
+        assert '"hello-check" cannot be graded' in said and "find_failure" in said
+
+
+@pytest.mark.slow
+def test_nbgraders_model_answer_is_tried_where_the_machine_can(monkeypatch):
+    assert not list(trial_warnings(nbgraders("assert one() == 1"), NOTHING))
+    (warning,) = trial_warnings(nbgraders("assert one() == 2"), NOTHING)
+    assert "lose points" in warning
+    monkeypatch.setattr(confinement, "why_too_reduced", lambda layers: "no sandbox")
+    (warning,) = trial_warnings(nbgraders("assert one() == 2"), NOTHING)
+    assert "not tried" in warning
+
+
+def test_a_module_that_only_hidden_checks_import_is_not_given_out(tmp_path):
+    folder = tmp_path / "notebooks"
+    (folder / "questions").mkdir(parents=True)
+    files = {
+        "questions/given.py": "",
+        "questions/secret.py": "import key\nopen('key.csv')",
+        "key.py": "",
+        "key.csv": "",
+    }
+    for name, text in files.items():
+        (folder / name).write_text(text)
+    hidden = '\n# %% name="hello-hidden" tags=["hidden"] points=1\nfrom questions import secret\n'
+    source = written(folder, text=SOURCE.replace("@message", "import questions.given\n\n@message") + hidden)
+    beside = read_beside(folder / "hello.ipynb", hand_in_of(instructor_notebook(source)))
+    assert set(dict(beside.files)) == set(files)
+    assert list(dict(beside.files[: beside.given])) == ["questions/given.py"]
+    given = select(tmp_path, ["notebooks"]).files
+    assert [name for name in given if name.endswith(".py")] == ["notebooks/questions/given.py"]
