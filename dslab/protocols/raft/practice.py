@@ -154,23 +154,25 @@ def includes_snapshot(world: Any) -> Violation | None:
                      f"{server.last_applied}", nodes=[server.id])
 
 
-def _after_snapshot(server: type, log: list[int], commit_index: int, last_index: int, last_term: int) -> dict[str, int]:
-    """Hands a follower a log with these terms, and then a snapshot. Returns how far its log and its store reach."""
+def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, int]) -> dict[str, int]:
+    """Hands a follower its log, and then a snapshot. Returns how far its log and its store then reach."""
+    entries = [raft.Entry(term, "x=1") for term in follower["terms"]]
+    state = {"store": {"x": "1"}, "sessions": {}}
 
     class Leader(Node):
         def on_start(self) -> None:
-            self.send("n2", raft.AppendEntries(3, 0, 0, [raft.Entry(term, "x=1") for term in log], commit_index))
+            self.send("n2", raft.AppendEntries(3, 0, 0, entries, follower["commit_index"]))
             self.set_timer("snapshot", after=50)
 
         def on_snapshot_timeout(self) -> None:
-            self.send("n2", snapshots.InstallSnapshot(3, last_index, last_term, {"store": {"x": "1"}, "sessions": {}}))
+            self.send("n2", snapshots.InstallSnapshot(3, snapshot["last_index"], snapshot["last_term"], state))
 
         def on_appended(self, sender: str, m: raft.Appended) -> None:
             pass
 
     trace = simulate(System({"n1": Leader, "n2": server}, network=Network(latency=5)), seed=1, until=100)
-    state = trace.state_at(len(trace) - 1)["n2"]
-    return {"last index": state["snapshot_index"] + len(state["log"]), "applied": state["last_applied"]}
+    shown = trace.state_at(len(trace) - 1)["n2"]
+    return {"last index": shown["snapshot_index"] + len(shown["log"]), "applied": shown["last_applied"]}
 
 
 # Runs hardly reach these states, because our leaders always send all entries that a follower lacks.

@@ -162,7 +162,8 @@ def only_leaders_reply(world: Any) -> Violation | None:
     if getattr(world.changed, "role", None) == "leader":
         world.memory[world.changed.id] = True            # it may have lost its role by the time its reply arrives
     for kind, client, number, _ in world.recorded:
-        if kind == "complete" and (sender := world.nodes[client].contact) not in world.memory:
+        sender = world.nodes[client].contact             # unless the client has already turned to its next request
+        if kind == "complete" and world.nodes[client].command is None and sender not in world.memory:
             return violation(f"{client} gets the result of its request {number} from {sender}, which has never led",
                              nodes=[client, sender])
     return None
