@@ -7,8 +7,8 @@ import re
 from dataclasses import replace
 
 from dslab.authoring.cells import Source, SourceCell
+from dslab.check.exercises.stubs import stub_digest
 from dslab.grading.reading import regions
-from dslab.widgets.progress.answers import digest
 
 _MINDS_STUBS = re.compile(r"not.answered|except.*NotImplementedError")  # such a check has its own words
 
@@ -24,7 +24,7 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
     if not any(isinstance(node, ast.Assert) for node in nodes):
         return cell
     answer = next(answer for answer in source.tagged("exercise", cell.exercise) if answer.kind == "code")
-    stub = digest(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
+    stub = stub_digest(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
     lines = ["import dslab", f'with dslab.plain_check("{cell.exercise}", stub="{stub}"):']
     in_texts = _lines_in_texts(cell.text)
     for number, line in enumerate(cell.text.split("\n"), start=1):

@@ -11,12 +11,12 @@ from IPython.core.getipython import get_ipython
 
 from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
 from dslab.check.exercises.search_results import failure_of
-from dslab.check.exercises.stubs import not_answered
+from dslab.check.exercises.stubs import not_answered, stub_digest
 from dslab.check.grading_mode import is_in_grader
 from dslab.check.truth import tested_in
 from dslab.sim import DslabError
 
-from .progress.answers import digest, last_run
+from .progress.answers import last_run
 from .progress.show import held_outcomes, refuse_failed_answer, show_outcome
 from .report import open_failure
 
@@ -56,9 +56,9 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
 def _is_untouched(name: str, stub: str) -> bool:
     """Whether the answer that ran last is the stub. nbval keeps no history, but Python keeps the text of each cell."""
     if run := last_run(get_ipython(), name):
-        return digest(run.code) == stub
+        return stub_digest(run.code) == stub
     cells = (linecache.getlines(file) for file in list(linecache.cache))
-    return not is_in_grader() and any(digest("".join(lines)) == stub for lines in cells)
+    return not is_in_grader() and any(stub_digest("".join(lines)) == stub for lines in cells)
 
 
 def _failure(name: str, error: Exception) -> CheckFailed | None:

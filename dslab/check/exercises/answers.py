@@ -113,23 +113,28 @@ def verify(
                            "`def` or `class`, under the name that the cell gives.")
     if is_ready_made(answer):
         return not_answered(name, minutes)
-    systems: dict[tuple[int, int], Pair] = {}  # classes are inspected once each, so they are made once
     seeds = list(seeds)
     try:
-        with held_back() as printed:
-            model = like or partial(cluster, answer, clients=1)
-            runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
-            for case in runs:
-                size, build = (case.nodes, case.clients), partial(_system, cluster, case, properties)
-                if size not in systems:
-                    systems[size] = Pair(build(answer), _system(like, case, properties) if like else None)
-                _try_with_retry(name, case, systems[size], build, printed)
-        _try_goals(name, systems, runs)
+        model = like or partial(cluster, answer, clients=1)
+        runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
+        _try_runs(name, answer, cluster, like, runs, properties)
         if hasattr(cluster, "small_inputs"):
             _try_small_inputs(name, answer, *cluster.small_inputs)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
     return f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
+
+
+def _try_runs(name: str, answer: Callable[..., Any], cluster: Callable[..., System], like: Callable[..., System] | None,
+              cases: list[Case], properties: Sequence[Callable[..., Any]]) -> None:
+    systems: dict[tuple[int, int], Pair] = {}  # classes are inspected once each, so they are made once
+    with held_back() as printed:
+        for case in cases:
+            size, build = (case.nodes, case.clients), partial(_system, cluster, case, properties)
+            if size not in systems:
+                systems[size] = Pair(build(answer), _system(like, case, properties) if like else None)
+            _try_with_retry(name, case, systems[size], build, printed)
+    _try_goals(name, systems, cases)
 
 
 def _try_goals(name: str, systems: dict[tuple[int, int], Pair], cases: list[Case]) -> None:

@@ -1,5 +1,6 @@
 """What a check says when it has no verdict: the exercise is not answered yet, or can't be checked here."""
 
+import hashlib
 import traceback
 from collections.abc import Callable
 from typing import Any
@@ -52,6 +53,11 @@ def not_answered(name: str, minutes: int, stub: str = "", *, what: str = "This e
     if is_grading():
         raise CheckFailed(f"{name}: {text}")
     return text
+
+
+def stub_digest(code: str) -> str:
+    """Returns a short name for a cell's code, whatever its white space, by which a check knows the untouched stub."""
+    return hashlib.sha256("".join(code.split()).encode("utf-8", "replace")).hexdigest()[:12]
 
 
 def stub_used(error: NotImplementedError, answer: Callable[..., Any]) -> str:
