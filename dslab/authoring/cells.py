@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
+# In another language, as in "### Übung: Stimmen zählen (10 Minuten)".
+_ANY_TASK = re.compile(r"(?mi)^#+ +(?:[^:：\n]+[:：] *)?(.+?) *[(（](\d+) *(?:min|мин|хв|分|분)\w*\.?[)）]")
 
 
 def short_name(path: Path) -> str:
@@ -20,11 +23,18 @@ def short_name(path: Path) -> str:
 
 
 class BuildError(Exception):
-    """A mistake in a source; its text is one sentence that starts with file and line."""
+    """A mistake in a source; its text is one sentence that starts with file and line, or a line for each mistake."""
 
     def __init__(self, path: Path, line: int, text: str) -> None:
         super().__init__(f"{short_name(path)}, line {line}: {text}")
         self.path = path
+
+
+def raise_together(errors: Sequence[BuildError]) -> None:
+    """Raise one error that names all of these, if there are any."""
+    if errors:
+        errors[0].args = ("\n".join(dict.fromkeys(map(str, errors))),)
+        raise errors[0]
 
 
 @dataclass(frozen=True)
@@ -52,6 +62,13 @@ class SourceCell:
     @property
     def skipped(self) -> bool:
         return any(tag.startswith("skip-") for tag in self.tags)
+
+    @property
+    def tasks(self) -> list[tuple[str, str]]:
+        """The title and the minutes of each exercise that a heading of this text announces."""
+        if self.kind != "markdown":
+            return []
+        return TASK.findall(self.text) or (_ANY_TASK.findall(self.text) if "exercise" in self.tags else [])
 
     @property
     def items(self) -> list[str]:

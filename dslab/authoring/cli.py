@@ -11,17 +11,18 @@ import nbformat
 from nbformat import NotebookNode
 
 from dslab.arguments import Parser
-from dslab.authoring.beside import files_beside
-from dslab.authoring.cells import BuildError, Source
+from dslab.authoring.beside import files_beside, grading_warnings, may_be_ungradable
+from dslab.authoring.cells import BuildError, Source, raise_together
 from dslab.authoring.compare import first_difference
+from dslab.authoring.conditions import condition_mistakes
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.edits import digests_of, find_edit, keep_copy, last_built, record_built, write_built
-from dslab.authoring.execute import ExecutionError, execute
+from dslab.authoring.execute import ExecutionError, Labs, execute
 from dslab.authoring.figures.files import renew_figures
 from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, notebook_name, notebook_place
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
 from dslab.authoring.mark_changes import mark_warnings
-from dslab.authoring.names import first_breach
+from dslab.authoring.names import breaches
 from dslab.authoring.new_part import write_new_part
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.omissions import warnings_of
@@ -109,14 +110,16 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
     return chosen or sources
 
 
-def _executed(source: Source, folder: Path) -> NotebookNode:
+def _executed(source: Source, folder: Path, labs: Labs | None = None) -> NotebookNode:
     notebook = student_notebook(source)
     try:
-        execute(notebook, folder)
+        execute(notebook, folder, labs=labs)
     except ExecutionError as error:
         cell = next(cell for cell in source.cells if cell.name == error.cell)
         place = error_place(source, cell.name, error.traceback)
         words = f'the cell "{cell.name}" {error}{place} in the handout, which must run to its end'
+        if cell.is_code("check") and "assert" not in cell.text:
+            words += ": test the answer with `assert` in the check's own cell, so that a stub reads as not answered yet"
         for module in (cell.path or source.path).parent.glob("*.py"):
             if f"No module named {module.stem!r}" in words:
                 words += f": move {module.name} to {folder}, because students do not get the sources"
@@ -191,8 +194,9 @@ def _check(source: Source, committed: Path, all_mutants: bool) -> list[str]:
     remedy = f'run "{build}" and commit what it writes'
     if not committed.parent.is_dir():
         return [f"{committed.name} is not there: {remedy}"]
-    fresh = _executed(source, committed.parent)
-    problems = []
+    labs: Labs = {}
+    fresh = _executed(source, committed.parent, labs)
+    problems = list(condition_mistakes(source, labs))
     try:
         difference = first_difference(nbformat.read(committed, as_version=4), fresh)
         if difference is not None:
@@ -218,9 +222,7 @@ def _proved(source: Source, all_mutants: bool) -> str:
 def _do(path: Path, options: argparse.Namespace) -> bool:
     """One source; True if all is well."""
     source = read_source(path, with_moved=options.instructor is not None)
-    breach = first_breach(source)
-    if breach is not None:
-        raise source.error(*breach)
+    raise_together([source.error(*breach) for breach in breaches(source)])
     handout = options.notebooks.resolve() / notebook_place(path)
     if options.instructor is not None:
         print(f"{options.instructor / notebook_place(path)}: {_write_instructors(source, options.instructor)}")
@@ -235,7 +237,13 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
             print(f"{source.name}: as its source builds it; {_proved(source, options.all_mutants)}")
         return not problems
     handout.parent.mkdir(exist_ok=True)
-    print(f"{handout}: {_write(source, _executed(source, handout.parent), options.notebooks.resolve())}")
+    labs: Labs = {}
+    notebook = _executed(source, handout.parent, labs)
+    for sentence in condition_mistakes(source, labs):
+        print(f"warning: {sentence}", file=sys.stderr)
+    for sentence in grading_warnings(source) if may_be_ungradable(source) else ():
+        print(f"warning: {source.name}: {sentence}", file=sys.stderr)
+    print(f"{handout}: {_write(source, notebook, options.notebooks.resolve())}")
     return True
 
 

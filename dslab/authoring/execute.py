@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import re
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 from jupyter_client.manager import AsyncKernelManager
 from nbclient import NotebookClient
@@ -15,6 +18,9 @@ from nbval.kernel import CURRENT_ENV_KERNEL_NAME, NbvalKernelspecManager
 from dslab.authoring.notebooks import SKIP_TAG, is_locked, is_prediction
 from dslab.grading.reading.required_programs import provide_for_cells
 from dslab.grading.running.kernel_environment import clean_environment, kernel_transport
+from dslab.widgets.progress.files import BEING_BUILT
+
+Labs = dict[str, dict[str, Any]]
 
 WIDGET = "application/vnd.jupyter.widget-view+json"
 IGNORE_TAG = "nbval-ignore-output"  # nbval runs a cell with this tag and does not compare its output
@@ -29,6 +35,13 @@ class ExecutionError(Exception):
         super().__init__(text)
         self.cell = cell
         self.traceback = traceback
+
+
+def _labs_in(notebook: NotebookNode, models: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
+    for cell in notebook.cells:
+        views = [output["data"][WIDGET] for output in cell.get("outputs", ()) if WIDGET in output.get("data", ())]
+        if views:
+            yield cell.id, models.get(views[0]["model_id"], {}).get("spec", {})
 
 
 def _strip(notebook: NotebookNode) -> None:
@@ -79,7 +92,7 @@ def _last_cell(notebook: NotebookNode) -> str:
     return started[-1] if started else notebook.cells[0].id
 
 
-def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> NotebookNode:
+def execute(notebook: NotebookNode, folder: Path, timeout: int = 600, labs: Labs | None = None) -> NotebookNode:
     """`notebook` with outputs, changed in place, as a fresh kernel of this interpreter gives them.
 
     Outputs that would answer a prediction are left out.
@@ -87,6 +100,7 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> Noteboo
     Args:
         folder: the kernel's working directory.
         timeout: seconds for one cell.
+        labs: gets the `spec` of each cell's first lab, by the cell's id.
 
     Raises:
         ExecutionError: a cell raised, took too long, or ended the kernel.
@@ -103,12 +117,15 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> Noteboo
             notebook,
             km=manager,
             timeout=timeout,
-            store_widget_state=False,
+            store_widget_state=labs is not None,
             coalesce_streams=True,
             skip_cells_with_tag=SKIP_TAG,
         )
+        fresh = private / f"{notebook.metadata.get('dslab', {}).get('name')}.ipynb"
+        fresh.write_text(json.dumps(notebook), "utf-8")
         try:
-            client.execute(env=clean_environment(private, grading=False), cwd=str(folder), cleanup_kc=True)
+            client.execute(env=clean_environment(private, grading=False) | {BEING_BUILT: str(fresh)},
+                           cwd=str(folder), cleanup_kc=True)
         except CellExecutionError as error:
             raise ExecutionError(_last_cell(notebook), f"raises {error.ename}: {error.evalue}", str(error)) from None
         except CellTimeoutError:
@@ -118,6 +135,8 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600) -> Noteboo
         finally:
             if hasattr(client, "_async_cleanup_kernel_future"):  # nbclient has caught Ctrl-C, and ended the kernel
                 raise KeyboardInterrupt
+    if labs is not None:
+        labs.update(_labs_in(notebook, client.widget_state))
     _strip(notebook)
     _withhold_answers(notebook)
     _check_addresses(notebook)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from dslab.authoring.cells import TASK, Source
+from dslab.authoring.cells import Source
 from dslab.view.glossary import LINK
 
 _CODE = r"(?s:```.*?```|~~~.*?~~~)|`[^`\n]*`"
@@ -46,7 +46,7 @@ def anchors_of(source: Source) -> dict[str, str]:
     anchors = {cell.name: "" for cell in cells if cell.kind == "markdown"}
     has_task = False
     for at, cell in enumerate(cells):
-        is_task = cell.kind == "markdown" and bool(TASK.search(cell.text))
+        is_task = bool(cell.tasks)
         follows_check = at > 0 and cells[at - 1].is_code("check") and not cell.is_code("check")
         if is_task or follows_check or cell.name in linked or (cell.is_code("exercise") and not has_task):
             nearest = cells[at:] + cells[at::-1] if follows_check else cells[at::-1] + cells[at:]

@@ -11,7 +11,7 @@ from dslab.grading.reading.cell_names import import_statements
 
 _GIVEN = {*dir(builtins), "display", "get_ipython", "__name__"}  # to every cell of a notebook
 _IN_FULL = {"dslab", "builtins"}  # modules that a check imports: nobody gives their names to something else
-_RESERVED = "dslab_"  # begins the names that a set-up cell defines for checks
+_RESERVED = "dslab_"  # begins the names that a check defines, or a set-up cell for checks
 
 
 def parts_start_alone(source: Source) -> Iterator[Mistake]:
@@ -34,14 +34,17 @@ def parts_start_alone(source: Source) -> Iterator[Mistake]:
 
 
 def checks_stand_alone(source: Source) -> Iterator[Mistake]:
-    """A check takes the answer, and all else by a name that no student has; it defines nothing."""
+    """A check takes the answer, and all else by a name that no student has; it defines no other names."""
     for part in source.parts:
         set_up = {name for cell in part if cell.kind == "code" and not cell.tags for name in names_in(cell.text)[0]}
         reserved = {name for name in set_up if name.startswith(_RESERVED)}
-        for cell in (cell for cell in part if cell.is_code("check") or cell.is_code("hidden")):
+        for cell in (cell for cell in part if cell.exercise and (cell.is_code("check") or cell.is_code("hidden"))):
             answers = {name for one in source.tagged("exercise", cell.exercise) for name in names_in(one.text)[0]}
             defined, needed = names_in(cell.text)
-            for name in sorted(defined - _IN_FULL | needed - answers - reserved):
+            for name in sorted(name for name in defined - _IN_FULL if not name.startswith(_RESERVED)):
+                words = f'the check "{cell.name}" sets "{name}", which a student may have defined'
+                yield cell, f'{words}: call it "{_RESERVED}{name}", or write "import dslab" and the full name', 0
+            for name in sorted(needed - answers - reserved):
                 words = f'the check "{cell.name}" uses "{name}", which a student may have defined'
                 yield cell, f"{words}: {_remedy(name)}", 0
 
@@ -53,6 +56,10 @@ def _remedy(name: str) -> str:
             f'"{_RESERVED}{name.removeprefix(_RESERVED)}" in the first code cell of its part')
 
 
+def breaches(source: Source) -> list[Mistake]:
+    """Return every breach of the two rules."""
+    return [*parts_start_alone(source), *checks_stand_alone(source)]
+
+
 def first_breach(source: Source) -> Mistake | None:
-    """The first cell that breaks one of the two rules, as dslab.authoring.rules.first_mistake."""
-    return next(parts_start_alone(source), None) or next(checks_stand_alone(source), None)
+    return next(iter(breaches(source)), None)

@@ -12,6 +12,7 @@ from dslab.authoring.cells import TASK, Source, SourceCell
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import notebook_name, notebook_place
 from dslab.authoring.parts import CLAIM, PROOF, Part, parts_in, parts_of, title_of
+from dslab.authoring.plain_checks import as_run
 from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import schedule_of
 from dslab.authoring.settings import read_settings
@@ -92,10 +93,12 @@ def _exercises(source: Source, cells: tuple[SourceCell, ...]) -> list[dict[str, 
     found = []
     task: dict[str, Any] = {}
     for cell in cells:
-        if cell.kind == "markdown" and (heading := TASK.search(cell.text)):
-            task = {"title": re.sub("[*`]", "", heading[1]), "minutes": int(heading[2]), "cell": cell.name}
+        if cell.tasks:
+            title, minutes = cell.tasks[0]
+            task = {"title": re.sub("[*`]", "", title), "minutes": int(minutes), "cell": cell.name}
         elif cell.is_code("exercise"):
-            checks = {check.name: _digest(check.text) for check in source.tagged("check", cell.exercise)}
+            checks = {check.name: _digest(as_run(source, check).text)
+                      for check in source.tagged("check", cell.exercise)}
             found.append({"id": cell.exercise, "title": cell.exercise, "minutes": 0, "cell": cell.name, **task,
                           "learned": str(cell.keys.get("learned", "")), "checks": checks,
                           "after": _after(source, cell.exercise), "names": _names(source, cell),

@@ -13,12 +13,12 @@ from typing import Any
 from nbformat import ValidationError
 
 from dslab.authoring.build_titles import with_build_title
-from dslab.authoring.cells import BuildError, Source, SourceCell, short_name
+from dslab.authoring.cells import BuildError, Source, SourceCell, raise_together, short_name
 from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import LESSON, OPENING, folder_of, is_workshop, notebook_name
 from dslab.authoring.omissions import without_dead_links, without_unneeded_cells
 from dslab.authoring.percent_format import split_cells
-from dslab.authoring.rules import check_header, first_mistake
+from dslab.authoring.rules import check_header, mistakes_in
 from dslab.authoring.sections import assemble, match_folders
 from dslab.authoring.settings import read_text
 from dslab.authoring.signposts import resolve_signposts
@@ -107,7 +107,13 @@ def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
         words = f'the tags are not a list: write tags=["check"] ({error.message})'
         raise BuildError(path, line, words) from None
     lines = _header_lines(text, found)
-    cells = [_cell(path, raw, line) for raw, line in zip(found, lines, strict=True)]
+    cells, errors = [], []
+    for raw, line in zip(found, lines, strict=True):
+        try:
+            cells.append(_cell(path, raw, line))
+        except BuildError as error:
+            errors.append(error)
+    raise_together(errors)
     refuse_ignored_headers(path, text, cells)
     rows, ends = text.split("\n"), [*(line - 1 for line in lines[1:]), len(text)]
     for cell, end in zip(cells, ends):
@@ -131,10 +137,7 @@ def _checked(path: Path, cells: list[SourceCell]) -> Source:
     named = _with_exercises(cells)
     source = Source(path, notebook_name(path), tuple(cell for cell in named if "hints" not in cell.tags),
                     tuple(cell for cell in named if "hints" in cell.tags))
-    mistake = first_mistake(source)
-    if mistake is not None:
-        cell, words, line = mistake
-        raise source.error(cell, words, line)
+    raise_together([source.error(*mistake) for mistake in mistakes_in(source)])
     return source
 
 
@@ -143,7 +146,7 @@ def parse_source(path: Path, text: str) -> Source:
     """The source in `text`, after every rule was checked.
 
     Raises:
-        BuildError: the first mistake, in one sentence with file and line.
+        BuildError: every mistake, each in one sentence with file and line.
     """
     if is_workshop(path):
         if not _WORKSHOP.fullmatch(path.name):

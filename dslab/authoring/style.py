@@ -74,22 +74,21 @@ def lesson_faults(source: Source, number: int) -> list[str]:
         return []
     cells = [cell for cell in handed_out(source.numbered[number])
              if not {"notes", "problem"} & set(cell.tags) and not cell.name.endswith("-summary")]
-    markdown = "\n\n".join(_as_written(cell) for cell in cells if cell.kind == "markdown")
     code = "\n".join(cell.text for cell in cells if cell.kind == "code")
     faults = []
     if not cells or "why" not in cells[0].tags:
         faults.append('begin with an incident in a cell tagged "why"')
     if len(re.findall(r"\bPrediction\(", code)) != 1:
         faults.append("ask one `Prediction`")
-    faults += _exercise_faults(source, cells, markdown)
+    faults += _exercise_faults(source, cells)
     if not cells or "reading" not in cells[-1].tags:
         faults.append('end with a cell tagged "reading"')
     return faults
 
 
-def _exercise_faults(source: Source, cells: list[SourceCell], markdown: str) -> Iterator[str]:
+def _exercise_faults(source: Source, cells: list[SourceCell]) -> Iterator[str]:
     exercises = [cell.exercise for cell in cells if cell.is_code("exercise")]
-    times = re.findall(r"^### Exercise.*\((\d+) minutes\)", markdown, re.MULTILINE)
+    times = [minutes for cell in cells for _, minutes in cell.tasks]
     minutes = [int(time) for name, time in zip(exercises, times) if name not in _WARM_UPS]
     longest = _LONGER_EXERCISES.get(source.name, 25)
     if len(times) != len(exercises):

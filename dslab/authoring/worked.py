@@ -20,7 +20,7 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.folders import is_workshop, notebook_name, notebook_place
 from dslab.authoring.links import without_fragments
 from dslab.authoring.notebooks import student_notebook
-from dslab.authoring.outline import TASK, title_of
+from dslab.authoring.outline import title_of
 from dslab.authoring.settings import read_text
 from dslab.grading.reading import regions
 
@@ -111,7 +111,7 @@ def _tasks(source: Source) -> dict[str, list[SourceCell]]:
     since: list[SourceCell] = []
     for cell in source.cells:
         if cell.is_code("exercise"):
-            starts = [at for at, one in enumerate(since) if one.kind == "markdown" and TASK.search(one.text)]
+            starts = [at for at, one in enumerate(since) if one.tasks]
             tasks[cell.exercise] = since[starts[-1]:] if starts else [one for one in since if "exercise" in one.tags]
             since = []
         else:

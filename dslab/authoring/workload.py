@@ -9,7 +9,6 @@ from typing import NamedTuple
 from dslab.authoring.cells import SourceCell
 from dslab.authoring.expected import PROBLEM, expected_problems, expected_reading, problem_number
 from dslab.authoring.folders import notebook_name
-from dslab.authoring.outline import TASK
 from dslab.authoring.parts import Part
 from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import Schedule, Work
@@ -36,7 +35,7 @@ def part_minutes(part: Part, schedule: Schedule) -> PartMinutes:
     settings = read_settings(part.file.with_name("part.toml"))
     deck = part.slides.read_text("utf-8-sig", "replace") if part.slides.is_file() and fixed["lectures"] else ""
     cells = [cell for cell in part.cells if not {"notes", "problem"} & set(cell.tags)]
-    exercises = sum(int(minutes) for cell in cells for _, minutes in TASK.findall(cell.text))
+    exercises = sum(int(minutes) for cell in cells for _, minutes in cell.tasks)
     lesson = _study_minutes(cells, rates) + rates["exercise"] * exercises
     notes = _study_minutes((cell for cell in part.cells if "notes" in cell.tags), rates)
     numbers = expected_problems(settings)

@@ -92,3 +92,9 @@ def test_the_build_stops_at_a_breach(course, capfd):
     assert said.startswith(f'01_small_sum.py, line {line}: the check "sum-add-check" uses "print"')
     assert said.count("\n") == 1
     assert not (course / "01-small-sum.ipynb").exists()
+
+
+def test_a_check_may_loop_over_names_that_are_reserved_for_checks(text):
+    loop = "for n in (1, 2):\n    assert add(n, 0) == n\nassert add(1001"
+    assert 'call it "dslab_n"' in breach(text.replace("assert add(1001", loop))[1]
+    assert breach(text.replace("assert add(1001", loop.replace(" n", " dslab_n").replace("(n", "(dslab_n"))) is None

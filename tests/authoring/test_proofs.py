@@ -145,6 +145,13 @@ def test_shared_lines_of_a_hidden_check_are_no_leak(text):
     assert leaks(source, handout(source)) == []
 
 
+def test_a_line_of_the_solution_is_no_leak_only_if_its_own_stub_has_it(text):
+    line = "the_sum_of_both_numbers = a + b"
+    given = parse_source(PATH, text.replace("    ### BEGIN", f"    {line}\n    ### BEGIN"))
+    told = parse_source(PATH, text.replace("**Goal**: add.", line))
+    assert leaks(given, handout(given)) == [] and leaks(told, handout(told))
+
+
 def test_a_call_without_arguments_is_no_leak(text):
     """The name of a helper that an exercise gives is in the open, and so may be its call."""
     call = "self.reset_election_timer()"
@@ -178,7 +185,7 @@ def add(a, b):
 def test_with_a_real_service_two_mutants_stand_for_all(course, text, monkeypatch, capsys, key, flags, status, words):
     """The third one is not wrong, which shows only if it is judged."""
     (course / "source" / PATH).write_text(text.replace("points=5", "points=5" + key) + THIRD_MUTANT, "utf-8")
-    monkeypatch.setattr(cli, "_executed", lambda source, _: nbformat.from_dict(handout(source)))
+    monkeypatch.setattr(cli, "_executed", lambda source, *_: nbformat.from_dict(handout(source)))
     assert cli.main(["--notebooks", str(course)]) == 0
     assert cli.main(["--notebooks", str(course), "--check", *flags]) == status
     assert words in "".join(capsys.readouterr())

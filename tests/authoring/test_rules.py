@@ -93,9 +93,9 @@ def test_a_mistake_in_a_header_is_named_with_its_line(text, old, new, where, wor
     line = next(at for at, one in enumerate(lines, start=1) if one.startswith("# %%") and where in one)
     with pytest.raises(BuildError) as error:
         parse_source(PATH, broken)
-    assert str(error.value).startswith(f"01_small_sum.py, line {line}: ")
-    assert words in str(error.value)
-    assert "\n" not in str(error.value)
+    first, *consequences = str(error.value).splitlines()
+    assert first.startswith(f"01_small_sum.py, line {line}: ") and words in first
+    assert all(other.startswith("01_small_sum.py, line ") for other in consequences)
 
 
 TEXTS = [
@@ -165,3 +165,39 @@ def test_a_file_that_is_not_text_is_refused(tmp_path):
     path.write_bytes(b"\xff\xfe\x00")
     with pytest.raises(BuildError, match="not UTF-8"):
         read_source(path)
+
+
+def test_all_broken_rules_are_named_at_once(text):
+    """Those about names too, and a slip in the marks or the points hides no other."""
+    slips = {" points=2": "", ' property="commutativity"': "", "    ### END SOLUTION\n": "", "builtins.pr": "pr"}
+    for old, new in slips.items():
+        text = text.replace(old, new, 1)
+    with pytest.raises(BuildError) as error:
+        parse_source(PATH, text)
+    lines = str(error.value).splitlines()
+    for words, line in zip(["no property", "no points", "END SOLUTION", '"builtins.print"'], lines, strict=True):
+        assert line.startswith("01_small_sum.py, line ") and words in line
+
+
+def test_all_wrong_headers_are_named_at_once(text):
+    with pytest.raises(BuildError, match=r'"ply".*\n.*"point"'):
+        parse_source(PATH, text.replace('["play"]', '["ply"]').replace("points=2", "point=2"))
+
+
+def test_a_region_of_whole_methods_needs_a_stub(text):
+    """In a class's body, the default stub would raise as soon as the cell runs."""
+    methods = "class Sum:\n    ### BEGIN SOLUTION\n    def get(self): pass\n{}    ### END SOLUTION\ndef add(a, b):"
+    with pytest.raises(BuildError, match="whole methods"):
+        parse_source(PATH, text.replace("def add(a, b):", methods.format(""), 1))
+    parse_source(PATH, text.replace("def add(a, b):", methods.format("    ### STUB pass\n"), 1))
+
+
+@pytest.mark.parametrize(("heading", "tasks"), [
+    ("Übung: Stimmen zählen (10 Minuten)", [("Stimmen zählen", "10")]),
+    ("Exercice : compter (5 min)", [("compter", "5")]),
+    ("練習：票を数える（8分）", [("票を数える", "8")]),
+    ("Übung: Stimmen zählen (3 Punkte)", []),
+])
+def test_an_exercise_has_its_title_and_minutes_in_any_language(text, heading, tasks):
+    source = parse_source(PATH, text.replace("**Goal**: add.", f"### {heading}").replace("# Sums", f"# {heading}"))
+    assert [task for cell in source.cells for task in cell.tasks] == tasks

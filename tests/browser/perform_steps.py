@@ -34,7 +34,7 @@ PATIENCE_SECONDS = 180  # on that clock
 # Does what addSteps does in a notebook, and returns the words of each step.
 ADD_ROW = """
   const root = document.querySelector(".dslab-lab");
-  const steps = stepsOf(element("div", { innerHTML: html }), false);
+  const steps = stepsOf(element("div", { innerHTML: html }), false, conditions?.length);
   const place = before ? placeAfterRun({ at: before.shown, done: new Set(before.ticked) }, steps, true)
     : { at: 0, done: new Set() };
   const words = (node) => node.textContent.replace(/\\s+/g, " ");

@@ -6,14 +6,21 @@ import { stepsOf } from "../../dslab/widgets/labextensions/dslab/task.js";
 
 const { body } = new JSDOM("").window.document;
 
-function steps(html, predicts = false) {
+function steps(html, predicts = false, conditions = 0) {
   body.innerHTML = html;
-  return stepsOf(body, predicts).map((step) => step.innerHTML);
+  return stepsOf(body, predicts, conditions).map((step) => step.innerHTML);
 }
 
 test("a numbered list gives the steps only if it tells the reader to do something", () => {
   assert.deepEqual(steps("<ol><li>n1 leads. Click it.</li><li>Who leads now?</li></ol>"), ["n1 leads. Click it.", "Who leads now?"]);
   assert.deepEqual(steps("<ol><li>The primary numbers the requests.</li></ol><p>Nobody lies. Press play, and count.</p>"), ["Press play, and count."]);
+});
+
+test("a lab with conditions takes its list in any language, but not a story in place of orders", () => {
+  const german = ["Klicken Sie auf n2.", "Starten Sie n2 neu."], list = `<ol><li>${german.join("</li><li>")}</li></ol>`;
+  for (const conditions of [1, 2, 3]) assert.deepEqual(steps(list, false, conditions), german);
+  assert.deepEqual(steps(list), []);
+  assert.deepEqual(steps(`${list}<p>Press play, and count.</p>`, false, 1), ["Press play, and count."]);
 });
 
 test("a new run starts at step 1, unless a step has asked for it", () => {

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from dslab import Lab, raft
+from dslab.authoring.conditions import slips_in
 from tests.browser.course_labs import course_labs, edited_lab
 from tests.browser.step_gestures import GESTURES, require_gestures
 from tests.sections import shipped_sources
@@ -101,6 +102,13 @@ def test_every_step_has_a_case(conditions: dict[str, list[str]]) -> None:
     """A new condition needs its attempts in step_cases.py."""
     tested = {name: list(map(bool, steps)) for name, steps in CASES.items()}
     assert tested == {name: list(map(bool, steps)) for name, steps in conditions.items()}
+
+
+@pytest.mark.slow
+def test_the_build_accepts_every_condition(conditions: dict[str, list[str]], labs: dict[str, Lab]) -> None:
+    for name, lab in labs.items():
+        nodes = [*lab.spec["servers"], *lab.spec["clients"]]
+        assert [slip for condition in conditions[name] for slip in slips_in(condition, nodes)] == [], name
 
 
 def test_every_step_has_gestures(conditions: dict[str, list[str]]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import builtins
 import json
+import os
 import re
 import sys
 import traceback
@@ -48,6 +49,7 @@ from ..needed import Cell
 from .answers import digest
 from .libraries import foreign_libraries
 
+BEING_BUILT = "DSLAB_BEING_BUILT"     # the path of the notebook that `build` runs; the saved one is older, or missing
 _MARKER = re.compile(r"^[ \t]*(?:#|//) -+ (?:exercise|model answer): ([\w-]+)", re.MULTILINE)
 _MAY_DEFINE_ANYTHING = re.compile(r"import +\*|%run |%store |\bexec\(|\bglobals\(")
 
@@ -122,6 +124,8 @@ def _saved_cells(notebook: Path, roles: Sequence[str] = ("answer",)) -> list[Cod
 
 def _given_cells(notebook: Path) -> list[str]:
     """Returns set-up and checks. A build has none that count: it comes without files, so any are the student's."""
+    if (fresh := Path(os.environ.get(BEING_BUILT, ""))).name == notebook.name:
+        notebook = fresh
     return [] if notebook.stem in BUILDS else [cell.code.strip() for cell in _saved_cells(notebook, ("setup", "check"))]
 
 

@@ -167,7 +167,7 @@ async function addSteps(notebook, root, runs) {
   const task = isFirst && !root.matches("[data-guide]") && taskCell(notebook, cell.model);
   if (!task) return;
   const predicts = Boolean(root.querySelector(".ds-predict:not([hidden])"));
-  const steps = stepsOf(await rendered(notebook.rendermime, task), predicts);
+  const steps = stepsOf(await rendered(notebook.rendermime, task), predicts, about(cell.model).done?.length);
   if (!steps.length) return;
   const place = enterRun(runs, cell.model, steps);
   for (const step of steps) linkTabs(root, step);

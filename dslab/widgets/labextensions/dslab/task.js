@@ -48,6 +48,13 @@ export function asksForRun(step) {
 /** A numbered list may also tell a story or an algorithm. */
 const isTask = (block) => block.matches("ol") && [...block.children].map(sentencesOf).some((item) => item.some(isOrder) || isQuestion(item.at(-1)));
 
+/** The place of the list that holds the steps, or -1. The verbs are English, so in other languages the lab's conditions point to it. */
+function findList(section, conditions) {
+  const list = section.findLastIndex((block) => isTask(block) || (block.matches("ol") && block.children.length === conditions));
+  if (list >= 0 || !conditions || section.some((block) => sentencesOf(block).some(isOrder))) return list;
+  return section.findLastIndex((block) => block.matches("ol"));
+}
+
 /** A paragraph from its first order on, cut into steps. The last paragraph may only ask. */
 function stepsInProse(block, isLast, predicts) {
   const all = sentencesOf(block);
@@ -67,14 +74,15 @@ function stepsInProse(block, isLast, predicts) {
 /**
  * @param {Element} text a rendered text cell
  * @param {boolean} predicts whether the lab asks for a prediction first
+ * @param {number} [conditions] how many the lab's key `done` lists
  * @returns {HTMLElement[]} a new element for each step
  */
-export function stepsOf(text, predicts) {
+export function stepsOf(text, predicts, conditions = 0) {
   const blocks = [...text.children];
   const section = blocks.slice(blocks.findLastIndex((block) => block.matches("h1, h2, h3, h4, h5, h6")) + 1)
     .filter((block) => block.matches("p, ol")).map((block) => /** @type {Element} */ (block.cloneNode(true)));
   for (const block of section) for (const folded of block.querySelectorAll("details")) folded.remove();
-  const list = section.findLastIndex(isTask);
+  const list = findList(section, conditions);
   const steps = section.slice(Math.max(0, list)).flatMap((block, i) => {
     if (list >= 0 && i === 0) return [...block.children].map((item) => [...item.childNodes]);
     return block.matches("p") ? stepsInProse(block, block === section.at(-1), predicts) : [];
