@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import keyword
 import re
 from pathlib import Path
 from string import Template
@@ -23,7 +24,7 @@ _SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs
 
 
 def write_new_part(folder: Path, place: str) -> str:
-    """Write the lesson of a part such as "03-storage/caches", and return what the lecturer does next.
+    """Write the lesson and the module of a part such as "03-storage/caches", and return what the lecturer does next.
 
     Raises:
         ValueError: the section or the name cannot be used.
@@ -36,17 +37,20 @@ def write_new_part(folder: Path, place: str) -> str:
     if taken := next(folder.glob(f"source/*/{name}/{LESSON}"), None):
         raise ValueError(f"{taken} is there already: edit it, or choose another name")
     template = Template(Path(__file__).with_suffix(".txt").read_text("utf-8"))
-    lesson = template.substitute(name=_cell_prefix(folder, name), title=name.replace("-", " ").capitalize(),
-                                 function=f"{name.replace('-', '_')}_crashes")
+    module = _module_path(folder, name)
+    given, lesson = template.substitute(name=_cell_prefix(folder, name), title=name.replace("-", " ").capitalize(),
+                                        module=module.stem).split(f"==== {LESSON} ====\n")
     if section.is_dir():
         step = f'add "{name}" to the `parts` of {notebook_name(section)}'
     else:
         step = f'add a [[section]] with name = "{notebook_name(section)}" and parts = ["{name}"]'
     (section / name).mkdir(parents=True, exist_ok=True)
+    module.parent.mkdir(exist_ok=True)
+    replace_file(module, given)
     replace_file(section / name / LESSON, lesson)
     if not (section / name / "part.toml").exists():
         replace_file(section / name / "part.toml", _SETTINGS)
-    return (f"{section / name / LESSON}: written\nIn {folder / 'source' / 'course.toml'}, {step}. "
+    return (f"{module}: written\n{section / name / LESSON}: written\nIn {folder / 'source' / 'course.toml'}, {step}. "
             f'Then run "{command_line("build --changed")}".')
 
 
@@ -60,6 +64,14 @@ def _section_folder(folder: Path, name: str) -> Path:
         raise ValueError(f'there is no section "{name}": {suggestion(name, sections)}, or begin a new one with a free '
                          "number, as in 11-blockchains")
     return folder / "source" / name.replace("-", "_")
+
+
+def _module_path(folder: Path, name: str) -> Path:
+    """Return a free place for the part's module, under a name that Python can import."""
+    path = folder / "questions" / f"{name.replace('-', '_')}.py"
+    while path.exists() or keyword.iskeyword(path.stem):
+        path = path.with_stem(f"own_{path.stem}")
+    return path
 
 
 def _cell_prefix(folder: Path, name: str) -> str:

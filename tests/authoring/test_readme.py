@@ -12,15 +12,19 @@ from pathlib import Path
 import pytest
 
 from dslab.authoring import cli, rules
+from dslab.check.exercises.feedback import CheckFailed
+from tests.manuals.pages import blocks
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "dslab" / "docs" / "writing-exercises.md").read_text("utf-8")
-FILES = re.findall(r"`(notebooks/[^`]+\.py)`[^`]*```python\n(.+?)```", PAGE, re.DOTALL)
+FILES = dict(zip(re.findall(r"`(notebooks/\S+\.py)`", PAGE)[:2], blocks(PAGE, "python"), strict=False))
 COMMANDS = [line.split() for line in re.findall(r"^    python -m dslab (.*)$", PAGE, re.MULTILINE)]
-ANSWERS = {
-    "half": "return (servers + 1) // 2",
-    "numpy": "import numpy; print(servers); return numpy.int64(servers) // 2 + 1",
-    "raises": "return len(servers)",
+START, *BUILDS, GRADE = COMMANDS
+HANDLERS = {
+    "other-words": "if m.number >= self.number: self.pass_on((Elect if m.number > self.number else Elected)(m.number))",
+    "only-four": "self.pass_on(Elected(4))",
+    "stalls": "pass",
+    "untouched": "raise NotImplementedError",
 }
 
 
@@ -35,27 +39,50 @@ def write(name, text):
     Path(name).write_text(text, "utf-8")
 
 
+def test_the_new_part_is_the_example(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    assert cli.main([*START, "--notebooks", "notebooks"]) == 0
+    assert {path.as_posix(): path.read_text("utf-8") for path in Path().rglob("*.py")} == FILES
+
+
+@pytest.mark.parametrize("name", ["ring", "class"])
+def test_a_new_part_replaces_no_module_and_can_import_its_own(tmp_path, name):
+    write(tmp_path / "questions/ring.py", "mine")
+    assert cli.main(["--notebooks", str(tmp_path), "--new-part", f"11-rings/{name}"]) == 0
+    assert (tmp_path / "questions/ring.py").read_text("utf-8") == "mine"
+    assert (tmp_path / f"questions/own_{name}.py").is_file()
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
-def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch):
-    """It is a workshop, and one worker finds its questions, in a folder without __init__.py, for every hand-in."""
+def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch, capfd):
+    """One build is enough. One worker finds the module, in a folder without __init__.py, for every hand-in."""
     monkeypatch.chdir(tmp_path)
-    for name, text in FILES:
-        write(name, text)
-    *builds, grade = COMMANDS
-    for command in builds:
+    write("notebooks/source/course.toml", *blocks(PAGE, "toml"))
+    for command in (START, *BUILDS):
         assert cli.main([*command, "--notebooks", "notebooks"]) == 0, command
-    python("pytest", "--nbval", "-q", "-p", "no:cacheprovider", "notebooks/workshops")
-    notebook = json.loads(Path("notebooks/workshops/voting.ipynb").read_text("utf-8"))
-    (answer,) = [cell for cell in notebook["cells"] if cell["id"] == "votes-exercise"]
-    for name, line in ANSWERS.items():
-        answer["source"] = f"def votes_needed(servers):\n    {line}"
+    printed, warned = capfd.readouterr()
+    assert blocks(PAGE, "text")[0] in printed and not warned
+    python("pytest", "--nbval", "-q", "-p", "no:cacheprovider", "notebooks/11-rings.ipynb")
+    notebook = json.loads(Path("notebooks/11-rings.ipynb").read_text("utf-8"))
+    (answer,) = [cell for cell in notebook["cells"] if cell["id"] == "ring-election-exercise"]
+    for name, line in HANDLERS.items():
+        answer["source"] = f"class Server(Member):\n    def on_elect(self, sender, m):\n        {line}"
         write(f"hand-ins/{name}.ipynb", json.dumps(notebook))
-    python("dslab", *grade, "--workers", "1")
-    graded = {one["name"]: one for one in json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"]}
-    assert {name: one["points"] for name, one in graded.items()} == {"half": 0, "numpy": 3, "raises": 0}
-    assert f"```text\n{graded['half']['checks'][0]['message']}\n```" in PAGE
-    assert "line 2 of your answer, `return len(servers)`" in graded["raises"]["checks"][0]["message"]
+    python("dslab", *GRADE, "--workers", "1")
+    graded = json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"]
+    points = {hand_in["name"]: hand_in["points"] for hand_in in graded}
+    assert points == {"other-words": 3, "only-four": 2, "stalls": 0, "untouched": 0}
+
+
+def test_the_example_of_judge_calls_gives_its_feedback():
+    with pytest.raises(CheckFailed) as failed:
+        exec(blocks(PAGE, "python")[2], {"votes_needed": votes_needed})
+    assert str(failed.value).strip() == blocks(PAGE, "text")[1].strip()
+
+
+def votes_needed(servers):
+    return (servers + 1) // 2
 
 
 def test_every_tag_and_key_is_explained():

@@ -386,8 +386,9 @@ def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
 @needs_sandbox
 def test_a_whole_course_is_built_and_proved():
     small_course()
-    for name, text in authors_page.FILES:
-        write(name, text)
+    module, lesson = authors_page.FILES.values()
+    write("notebooks/workshops/questions/ring_election.py", module)
+    write("notebooks/source/workshops/ring.py", lesson)
     dslab("build")
-    assert {path.stem for path in Path("notebooks/workshops").glob("*.ipynb")} == {"my-topic", "voting"}
+    assert {path.stem for path in Path("notebooks/workshops").glob("*.ipynb")} == {"my-topic", "ring"}
     dslab("build --check")
