@@ -13,7 +13,7 @@ from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_work
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
-OTHER_ENVIRONMENTS = ("newcomer", "newest-python", "container", "old-hub", "newest-packages")
+OTHER_ENVIRONMENTS = ("newcomer", "newest-python", "container", "old-hub", "newest-packages", "mutants")
 needs_linux = pytest.mark.skipif(sys.platform != "linux", reason=".ci/run is for Linux")
 
 
@@ -47,6 +47,7 @@ def ci(tmp_path):
         # A stage with a Python of its own ends at its first installation, and is named by the variable of its caller.
         install_uv() { call "$stage"; exit; }
         install_oldest_python() { call "$stage"; exit; }
+        install_environment() { call "$stage"; exit; }
         install_debian_packages() { call packages; }
         install_peers() { call peers; }
         TOOLS=tools
