@@ -88,10 +88,10 @@ def test_a_slow_clock_lets_the_thief_in_for_a_minute():
     assert [second for second, one in banks.items() if accepted(logout.ANNS_TOKEN, one)] == [600, 659]
 
 
-def test_a_deny_list_may_be_a_set_and_may_treat_the_limits_either_way():
+def test_a_deny_list_may_be_a_set():
     def deny_list(issued, logouts, now):
         everywhere = {user: time for time, user, jti in logouts if jti is None}
-        return {one["jti"] for one in issued if now <= one["exp"] + 60
-                and (one["iat"] < everywhere.get(one["sub"], -1) or one["jti"] in [jti for *_, jti in logouts])}
+        return {one["jti"] for one in issued if now < one["exp"] + 60
+                and (one["iat"] <= everywhere.get(one["sub"], -1) or one["jti"] in [jti for *_, jti in logouts])}
 
     assert "x: right" in judge_calls("x", deny_list, [*logout.CASES, *logout.random_cases(range(100))])

@@ -155,7 +155,7 @@ def includes_snapshot(world: Any) -> Violation | None:
 
 
 def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, int]) -> dict[str, int]:
-    """Hands a follower its log, and then a snapshot. Returns how far its log and its store then reach."""
+    """Hands a follower its log, and then a snapshot. Returns where the log ends, and whether the store fell back."""
     entries = [raft.Entry(term, "x=1") for term in follower["terms"]]
     state = {"store": {"x": "1"}, "sessions": {}}
 
@@ -172,7 +172,8 @@ def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, 
 
     trace = simulate(System({"n1": Leader, "n2": server}, network=Network(latency=5)), seed=1, until=100)
     shown = trace.state_at(len(trace) - 1)["n2"]
-    return {"last index": shown["snapshot_index"] + len(shown["log"]), "applied": shown["last_applied"]}
+    return {"last index": shown["snapshot_index"] + len(shown["log"]),
+            "store falls back": shown["last_applied"] < min(follower["commit_index"], snapshot["last_index"])}
 
 
 # Runs hardly reach these states, because our leaders always send all entries that a follower lacks.

@@ -161,13 +161,12 @@ SNAPSHOTS = (NEEDED, LATE_SNAPSHOT, OLDER_SNAPSHOT, SLOW_REPLIES, OTHER_HISTORY)
 _TWO_ENTRIES = {"last_index": 2, "last_term": 1}
 LOGS_AND_SNAPSHOTS: list[tuple[Any, ...]] = [
     ("A follower has three entries of term 2, none committed. It gets a snapshot that ends at index 2 with term 1.",
-     ({"terms": [2, 2, 2], "commit_index": 0}, _TWO_ENTRIES), {"last index": 2, "applied": 2},
-     [({"last index": 3, "applied": 2}, "The follower's entry 2 is newer. Is it the entry in the snapshot?")]),
+     ({"terms": [2, 2, 2], "commit_index": 0}, _TWO_ENTRIES), {"last index": 2, "store falls back": False},
+     [({"last index": 3, "store falls back": False}, "Entry 2 is newer. Is it the entry in the snapshot?")]),
     ("A follower has three entries of term 1, none committed. In term 3, it gets a snapshot of the first two.",
-     ({"terms": [1, 1, 1], "commit_index": 0}, _TWO_ENTRIES), {"last index": 3, "applied": 2},
-     [({"last index": 2, "applied": 2}, "With which term must you compare the term of the follower's entry 2?")]),
+     ({"terms": [1, 1, 1], "commit_index": 0}, _TWO_ENTRIES), {"last index": 3, "store falls back": False},
+     [({"last index": 2, "store falls back": False}, "With which term must you compare the term of entry 2?")]),
     ("A follower has applied three entries of term 1. Then it gets a late snapshot of the first two.",
-     ({"terms": [1, 1, 1], "commit_index": 3}, _TWO_ENTRIES), {"last index": 3, "applied": 3},
-     [({"last index": 3, "applied": applied}, "This snapshot holds nothing new. What does `load` do to the store?")
-      for applied in (0, 2)]),
+     ({"terms": [1, 1, 1], "commit_index": 3}, _TWO_ENTRIES), {"last index": 3, "store falls back": False},
+     [({"last index": 3, "store falls back": True}, "Which snapshot does your call of `load` put into the store?")]),
 ]
