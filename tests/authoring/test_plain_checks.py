@@ -38,7 +38,7 @@ def dslab_all_heard(world):
 def dslab_cluster(server):
     return System(server, 3, eventually=[dslab_all_heard])
 
-# %% name="hello-exercise" tags=["exercise"]
+# %% name="hello-exercise" tags=["exercise"] learned="You can greet."
 class Greeter(Node):
     def on_start(self):
         self.heard = 0

@@ -58,6 +58,7 @@ def test_what_the_notebook_names_is_taken(folder):
     assert [name for name, _ in found.files[found.given :]] == ["expected.txt"]
 
 
+@pytest.mark.slow
 def test_they_are_released_with_it(folder, tmp_path, capsys):
     """Each is named once; later only those that changed."""
     out = tmp_path / "handout"

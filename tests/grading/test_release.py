@@ -164,6 +164,7 @@ def test_marks_that_do_not_pair_are_named(tmp_path, capsys, sheet, place, text, 
     assert words in said.err and said.err.count("\n") == 1 and not (tmp_path / "out").exists()
 
 
+@pytest.mark.slow
 def test_the_command_releases_and_tells_what_changed(tmp_path, capsys, made):
     """Twice the same gives the same bytes; then one cell changed, one gone, one new."""
     source, out = tmp_path / "a.ipynb", tmp_path / "out"
