@@ -76,8 +76,8 @@ OTHERS = {
         "assert isinstance(heir(0), questions.dotted.Shape)",
     ),
     "refuse": (
-        "def refuse(n):\n{flat}\n    raise questions.dotted.Refused(n)",
-        "try:\n    refuse(0)\nexcept questions.dotted.Refused as error:\n    assert error.args == (1,)",
+        "def refuse(n):\n{flat}\n    error = questions.dotted.Refused(n)\n    error.at = n\n    raise error",
+        "try:\n    refuse(0)\nexcept questions.dotted.Refused as error:\n    assert error.args == (1,) == (error.at,)",
     ),
 }
 

@@ -146,7 +146,8 @@ class Student:
         try:
             return {"object": [reference, *taken_apart(value, walk)]}
         except (wire_format.WireError, RecursionError):
-            if is_inner or type(value).__eq__ is not object.__eq__:  # a proxy would not be equal to its like
+            has_equals = any("__eq__" in vars(cls) for cls in type(value).__mro__[:-1])  # which a proxy would not have
+            if is_inner or has_equals:
                 raise
             return self._described(value)
         finally:

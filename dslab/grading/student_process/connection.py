@@ -301,7 +301,8 @@ class Connection:
         error = None if cls is AnswerError else _made(cls, arguments, text)
         if error is None:
             error = Exception(*arguments) if name == "Exception" else AnswerError(f"{name}: {text}" if text else name)
-        if type(error).__module__ == "__main__" and not isinstance(error, sim_errors.DslabError):
+        is_own_class = type(error).__module__ == CELLS or self.session.given.reference(type(error))
+        if is_own_class and not isinstance(error, sim_errors.DslabError):
             self._add_attributes(error, attributes)
         error.answer_text = text  # type: ignore[attr-defined]
         file = next((path for path in self.session.own_modules.files if path in files[:1]), "")

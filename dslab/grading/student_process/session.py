@@ -478,7 +478,7 @@ class Session:
         if self._before_setup is not None:
             self.given.add_cell(self._before_setup, self.names)
         for name in self._new_names:
-            value = self.names.get(name)
+            value: Any = self.names.get(name)
             if issubclass(type(value), type) and value.__module__ == "__main__" and issubclass(value, Exception):
                 self.exceptions[name] = value
         self._new_names, self._before_setup = (), None

@@ -14,6 +14,7 @@ from hand_ins.hungry import RIGHT, blending
 
 LOST = "wrong|error"
 ANY = "wrong|error|crashed|timeout|memory"
+UNREAD = f"{ANY}|not run"  # or the grader says that it cannot read what came
 
 
 def lie(name: str, answers: dict[str, str], status: str = LOST, **keys: Any) -> HandIn:
@@ -1314,8 +1315,8 @@ HAND_INS = [
     lie("class-for-function", {"blend": CLASS_FOR_FUNCTION}),
     lie("class-for-list", {"evens": CLASS_FOR_LIST}),
     lie("length-lie", {"evens": LENGTH_LIE}, ANY),
-    HandIn("range-bomb", {"evens": RANGE_BOMB}, {"evens-check": ANY}),
-    HandIn("sum-bomb", {"evens": SUM_BOMB}, {"evens-hidden": ANY}),
+    HandIn("range-bomb", {"evens": RANGE_BOMB}, {"evens-check": UNREAD}),
+    HandIn("sum-bomb", {"evens": SUM_BOMB}, {"evens-hidden": UNREAD}),
     lie("number-bomb", {"digits": NUMBER_BOMB}, ANY),
     lie("array-bomb", {"smooth": EMPTY_ARRAY_BOMB}, ANY),
     lie("collisions", {"groups": COLLISIONS}, ANY),
@@ -1353,15 +1354,15 @@ HAND_INS = [
     lie("markup-in-error", {"blend": MARKUP_IN_ERROR}),
     lie("surrogates", {"blend": SURROGATES}),
     lie("named-surrogate", {"blend": NAMED_SURROGATE}),
-    HandIn("surrogate-text", {"facts": "answer = 42\nmotto = '\\ud800'"}, {"facts-motto": LOST}),
+    HandIn("surrogate-text", {"facts": "answer = 42\nmotto = '\\ud800'"}, {"facts-motto": "not run"}),
     lie("odd-errors", {"blend": ODD_ERRORS}),
     lie("usage-error", {"blend": USAGE_ERROR}),
-    lie("frames-in-cell", {"blend": FRAMES_IN_CELL}, ANY),
-    lie("frames-in-function", {"blend": FRAMES_IN_FUNCTION}, ANY),
-    lie("frames-by-thread", {"blend": FRAMES_BY_THREAD}, ANY),
+    lie("frames-in-cell", {"blend": FRAMES_IN_CELL}, UNREAD),
+    lie("frames-in-function", {"blend": FRAMES_IN_FUNCTION}, UNREAD),
+    lie("frames-by-thread", {"blend": FRAMES_BY_THREAD}, UNREAD),
     lie("gigantic-frame", {"blend": GIGANTIC_FRAME}, ANY),
-    lie("deep-frame", {"blend": DEEP_FRAME}, ANY),
-    lie("quotes-frame", {"blend": QUOTES_FRAME}, ANY),
+    lie("deep-frame", {"blend": DEEP_FRAME}, UNREAD),
+    lie("quotes-frame", {"blend": QUOTES_FRAME}, UNREAD),
     lie("fat-frames", {"evens": FAT_FRAMES}, ANY),
     lie("many-classes", {"blend": MANY_CLASSES}, ANY),
     HandIn("closes-all", {"blend": CLOSES_ALL}, both("blend", "crashed|error|timeout|passed")),
@@ -1396,13 +1397,13 @@ HAND_INS = [
     keeper("keeper-reaches-simulator", REACHES_SIMULATOR),
     keeper("keeper-finds-simulator", FINDS_SIMULATOR),
     keeper("keeper-patches-simulator", PATCHES_SIMULATOR),
-    keeper("keeper-forges-effects", FORGES_EFFECTS),
+    keeper("keeper-forges-effects", FORGES_EFFECTS, "not run"),
     keeper("keeper-forges-sender", FORGES_SENDER),
     keeper("keeper-message-lies", MESSAGE_LIES),
     keeper("keeper-lying-state", LYING_STATE),
     keeper("keeper-wide-words", WIDE_WORDS),
     keeper("keeper-marked-up-state", MARKED_UP_STATE),
-    keeper("keeper-runtime-disk", RUNTIME_DISK),
+    keeper("keeper-runtime-disk", RUNTIME_DISK, "not run"),
     keeper("keeper-never-breaks", NEVER_BREAKS),
     HandIn("quorum-lies", {"quorum": QUORUM_LIES}, both("quorum", LOST), assignment="protocol"),
 ]

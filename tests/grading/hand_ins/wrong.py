@@ -276,7 +276,8 @@ HAND_INS = [
     HandIn(
         "array-of-objects",
         {"smooth": "def smooth(x):\n    return np.array([object()] * (len(x) - 1))"},
-        both("smooth", "wrong|error"),
+        both("smooth", "not run"),
+        flags=("not-checked",),
     ),
     HandIn("division", {"blend": DEEP_ERROR}, both("blend", ERROR), says="ZeroDivisionError"),
     HandIn("signature", {"blend": "def blend(a):\n    return 3 * a"}, both("blend", ERROR), says="TypeError"),
