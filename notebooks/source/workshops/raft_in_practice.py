@@ -626,8 +626,8 @@ Lab(raft.prevote.cluster(3) if ask_first else raft.cluster(3), seed=case.seed, s
 #
 # Complete the method with which a follower receives a snapshot. Afterwards, its snapshot and its log must fit together.
 # The follower must not lose a later entry that the leader has too, because the leader may have counted that copy. But
-# if the follower's log disagrees with the snapshot, no entry of that log may stay. A late snapshot must not undo
-# entries that the follower has applied.
+# if the follower's log disagrees with the snapshot, no entry of that log may stay. A late snapshot must not set
+# the store back behind that snapshot's last entry.
 #
 # - `m.last_index` and `m.last_term` describe the last entry that the snapshot includes. `m.state` is its content.
 # - `self.snapshot` is the follower's own snapshot, a dictionary with the keys `"index"`, `"term"` and `"state"`.
