@@ -38,7 +38,7 @@ def test_a_solution_in_a_file_beside_the_notebook_is_a_leak(course, text):
 
 def test_a_module_among_the_sources_is_told_where_it_belongs(course, monkeypatch, capsys):
     """That is where an author puts it first."""
-    def execute(*_):
+    def execute(*_, **__):
         raise ExecutionError("sum-setup", "raises ModuleNotFoundError: No module named 'sum_questions'")
 
     (course / "source" / "sum_questions.py").write_text("")
@@ -82,7 +82,7 @@ def test_a_release_replaces_no_instructors_notebook(course, capsys):
 
 def test_a_build_keeps_the_answers_in_a_notebook(course, monkeypatch):
     """An author has tried the exercises in place."""
-    monkeypatch.setattr(cli, "execute", lambda notebook, _: notebook)
+    monkeypatch.setattr(cli, "execute", lambda notebook, _, **__: notebook)
     assert cli.main(["--notebooks", str(course)]) == 0
     path = course / "01-small-sum.ipynb"
     notebook = nbformat.read(path, as_version=4)
