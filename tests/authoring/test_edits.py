@@ -25,7 +25,7 @@ EDITS = {
 
 @pytest.fixture(autouse=True)
 def no_kernel(monkeypatch):
-    monkeypatch.setattr(cli, "execute", lambda notebook, _: notebook)
+    monkeypatch.setattr(cli, "execute", lambda notebook, _, **__: notebook)
 
 
 @pytest.fixture(params=["student", "instructor"])
