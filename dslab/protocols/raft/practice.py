@@ -157,7 +157,7 @@ def includes_snapshot(world: Any) -> Violation | None:
 def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, int]) -> dict[str, int]:
     """Hands a follower its log, and then a snapshot. Returns where the log ends, and whether the store fell back."""
     entries = [raft.Entry(term, "x=1") for term in follower["terms"]]
-    state = {"store": {"x": "1"}, "sessions": {}}
+    state: dict[str, object] = {"store": {"x": "1"}, "sessions": {}}
 
     class Leader(Node):
         def on_start(self) -> None:
