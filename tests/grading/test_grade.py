@@ -236,7 +236,11 @@ def test_an_error_that_cannot_be_told_is_an_error(course, answer):
     """The kernel cannot send a text with half a character, and nbval takes silence for a pass."""
     result = graded(course, course.right | {"add": answer})
     assert result["json"]["points"] == 6, result["json"]
-    assert {check(result, name)["status"] for name in ("add-check", "add-hidden")} <= {"wrong", "error"}
+    for report in (check(result, name) for name in ("add-check", "add-hidden")):
+        if "return '" in answer:  # a value that can't cross
+            assert (report["status"], report["ungradable"]) == ("not run", True)
+        else:
+            assert report["status"] in ("wrong", "error")
 
 
 def test_a_check_has_passed_only_if_it_came_to_its_end(course):
