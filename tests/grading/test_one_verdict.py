@@ -190,6 +190,11 @@ UNGRADABLE = {  # by id: an answer, a check that a notebook passes, and a word o
         "assert dslab.simulate(system, seed=1, schedule=[at(0, 'request', command='a')]).history",
         "`Client`",
     ),
+    "method": (
+        "class Voter(Node):\n    def quorum(self):\n        return 2",
+        "assert Harness(Voter).node.quorum() == 2",
+        "method",
+    ),
     "property": (
         "def calm(world):\n    return None",
         "trace = dslab.simulate(dslab.echo.cluster(), seed=1, until=10)\n"
@@ -258,3 +263,12 @@ def test_an_answer_gets_nothing_by_naming_a_class(tmp_path):
     statuses = {report["exercise"]: report["status"] for report in result["checks"]}
     assert statuses == dict.fromkeys(["echo", *FORGED], "not run") | {"secret_twin": "wrong", "last": "passed"}
     assert not re.search("271828|314159", json.dumps(result))
+
+
+def test_a_client_cannot_replace_the_method_that_refuses_it(tmp_path):
+    plain = [["invoke", json.dumps({"function": [0, "invoke", ""]})]]
+    description = {"node class": [0, "Mine", "", "null", [], [], plain, [], True]}
+    cells = [cell("imports", IMPORTS, locked=True), answer("mine", filled(FORGER, ID="mine", DESCRIPTION=description))]
+    cells += [check("mine-check", "assert mine().invoke.__qualname__ == 'RemoteClient.invoke'", 1)]
+    path = write_notebook(tmp_path / "sheet.ipynb", cells)
+    assert graded(path, path)["json"]["checks"][0]["status"] == "passed"

@@ -185,8 +185,9 @@ class Student:
                         plain.append([name, self._as_a_nodes(value)])
             shows = list(cls.shows) if isinstance(cls.shows, tuple | list) else cls.shows
             unshown = [name for name, known in unshown_in({"": cls}, ())[""].items() if not known]
+            methods = [name for name, value in members.items() if callable(value) or isinstance(value, property)]
             return {"node class": [*about, self._as_a_nodes(cls.durable), shows, handlers, plain, unshown,
-                                   issubclass(cls, Client)]}
+                                   issubclass(cls, Client), *(name for name in methods if not hasattr(Node, name))]}
         return {"class": [*about, self._given_base(cls)]}
 
     def _as_a_nodes(self, value: Any) -> str:

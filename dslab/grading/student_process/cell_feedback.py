@@ -10,6 +10,8 @@ from dslab.check.exercises.advice import given_advice
 from dslab.check.exercises.stubs import NotCheckedHere
 from dslab.grading.scoring.partial_credit import Value
 from dslab.grading.student_process.connection import OUT_OF_MEMORY, StudentGone
+from dslab.grading.student_process.node_proxies import is_missed_method
+from dslab.grading.student_process.ungradable import METHOD
 from dslab.services.confined import MachineError
 
 
@@ -29,13 +31,14 @@ class Feedback:
         """Describes a cell that has ended with IPython's `result`."""
         line: dict[str, Any] = {"cell": cell, "gone": gone, "refused": sorted(self.refused)}
         line |= {"solutions": sorted(self.solutions)} if self.solutions else {}
-        line |= {"ungradable": self.ungradable} if self.ungradable else {}
         line |= {} if self.value is None else {"value": self.value}
         if given_advice:
             line["advice"] = given_advice[0]
             given_advice.clear()
         line["checked"] = self.checked  # without it a check has not passed, whatever the kernel could tell of its end
         error = result.error_in_exec or result.error_before_exec
+        if reason := self.ungradable or is_missed_method(error) and METHOD:
+            line["ungradable"] = reason
         if isinstance(error, MachineError):  # by its class: an answer can raise an exception of any name
             line["machine"] = str(error)
         elif isinstance(error, NotCheckedHere):

@@ -157,6 +157,14 @@ class RemoteClient(RemoteNode, Client):
         _cannot_grade(type(self), ungradable.CLIENT)
 
 
+def is_missed_method(error: BaseException | None) -> bool:
+    """Whether a check has stopped at a method or property that a student's node has only in its own process."""
+    if not isinstance(error, AttributeError):
+        return False
+    cls: Any = error.obj if type(error.obj) is Made else type(error.obj)
+    return type(cls) is Made and error.name in cls._methods_there
+
+
 def _cannot_grade(cls: Any, reason: str) -> NoReturn:
     cls.session.note_ungradable(reason)
     raise NodeError(reason)
@@ -182,15 +190,16 @@ def _handler(name: str) -> Any:
 
 def node_class(session: Owner, connection: Connection, data: Any) -> type:
     """A node class here for one of the student's there."""
-    number, name, text, durable, shows, handlers, plain, unshown, is_client = data
+    number, name, text, durable, shows, handlers, plain, unshown, is_client, *methods = data
     body: dict[str, Any] = {"__module__": "__main__", "__doc__": text}
     body["shows"] = tuple(map(str, shows)) if isinstance(shows, list) else shows
 
     def read(text: str) -> Any:
         return connection.decode(text.encode("utf-8"))
 
+    base = RemoteClient if is_client is True else RemoteNode
     for attribute, described in plain:
-        if attribute in ("shown_as", *FREE_NAMES) or not hasattr(Node, identifier(attribute)):
+        if attribute in ("shown_as", *FREE_NAMES) or not hasattr(base, identifier(attribute)):
             body[attribute] = read(described)
     for handler in handlers:
         if not identifier(handler).startswith("on_"):
@@ -198,10 +207,11 @@ def node_class(session: Owner, connection: Connection, data: Any) -> type:
         if handler not in ("on_start", "on_join"):
             body[handler] = _handler(handler)
     body["durable"], body["_unshown"] = read(durable), tuple(map(identifier, unshown))
+    body["_methods_there"] = tuple(map(str, methods))
     attributes = [*(body["durable"] if isinstance(body["durable"], dict) else ()), *(body["shows"] or ())]
     for attribute in attributes:
         if identifier(attribute).startswith("__") or attribute == "_host" or attribute in RUNTIME_ATTRIBUTES:
             raise wire_format.WireError(f"it has an attribute {attribute!r} that is the runtime's")
-    cls = Made(identifier(name), (RemoteClient if is_client is True else RemoteNode,), body)
+    cls = Made(identifier(name), (base,), body)
     cls.session, cls.connection, cls.handle, cls.home = session, connection, number, None
     return cls

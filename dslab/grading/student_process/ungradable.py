@@ -12,6 +12,10 @@ PROPERTY = (
     "a property gets the whole `World`, which can't enter the sandbox. "
     "Ask for a function of plain values, such as the servers' states, and call it from a property of your own"
 )
+METHOD = (
+    "the check uses a method or property of a student's node, and only its handlers can be reached in the sandbox. "
+    "Deliver a message and test the node's attributes, or ask for a plain function"
+)
 TWO_RUNS = (
     "two runs or harnesses use a student's node of the same name in turns, and the sandbox holds only the newer one. "
     "Finish with one before you start the next"
