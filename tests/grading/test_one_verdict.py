@@ -265,6 +265,14 @@ def test_an_answer_gets_nothing_by_naming_a_class(tmp_path):
     assert not re.search("271828|314159", json.dumps(result))
 
 
+def test_an_answer_cannot_make_the_grader_register_a_subclass(tmp_path):
+    given = "KINDS = []\nclass Kind:\n    def __init_subclass__(cls):\n        KINDS.append(cls)"
+    cells = [cell("given", given, locked=True), answer("make", "class Mine(Kind):\n    pass\nmake = lambda: Mine()")]
+    cells += [check("make-check", "assert isinstance(make(), Kind) and not KINDS", 1)]
+    path = write_notebook(tmp_path / "sheet.ipynb", cells)
+    assert graded(path, path)["json"]["checks"][0]["status"] == "passed"
+
+
 def test_a_client_cannot_replace_the_method_that_refuses_it(tmp_path):
     plain = [["invoke", json.dumps({"function": [0, "invoke", ""]})]]
     description = {"node class": [0, "Mine", "", "null", [], [], plain, [], True]}

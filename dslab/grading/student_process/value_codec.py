@@ -2,9 +2,9 @@
 
 import builtins
 import os
+from abc import ABCMeta
 from collections import namedtuple
 from collections.abc import Iterator
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -97,9 +97,9 @@ class ValueCodec:
         given = self.given.find(str(base))
         # No check may take a proxy for a plain value, or for anything of dslab's.
         if given and is_simple(given):
-            with suppress(Exception):  # the class may refuse subclasses
-                self._heirs[given] = self._heirs.get(given) or type(given.__name__, (given,), {})
-            proxy.__dict__["_heir"] = self._heirs.get(given)
+            if given not in self._heirs:
+                self._heirs[given] = _heir_of(given)
+            proxy.__dict__["_heir"] = self._heirs[given]
         return proxy
 
     def _data_class(self, reference: Any) -> Any:
@@ -127,6 +127,12 @@ class ValueCodec:
             body = {"__module__": "__main__", "__str__": _answer_text}
             known = self.exceptions[name] = type(name, (base,), body)
         return known
+
+
+def _heir_of(given: type) -> type:
+    """Returns an empty subclass. A class that would notice one stands for it, or an answer could change a registry."""
+    has_hook = any("__init_subclass__" in vars(base) for base in given.__mro__ if is_own(base.__module__))
+    return given if has_hook or type(given) not in (type, ABCMeta) else type(given.__name__, (given,), {})
 
 
 def _lies_in(folder: str, name: str) -> bool:
