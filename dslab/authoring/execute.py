@@ -16,9 +16,9 @@ from nbformat import NotebookNode
 from nbval.kernel import CURRENT_ENV_KERNEL_NAME, NbvalKernelspecManager
 
 from dslab.authoring.notebooks import SKIP_TAG, is_locked, is_prediction
+from dslab.check.grading_mode import BEING_BUILT
 from dslab.grading.reading.required_programs import provide_for_cells
 from dslab.grading.running.kernel_environment import clean_environment, kernel_transport
-from dslab.widgets.progress.files import BEING_BUILT
 
 Labs = dict[str, dict[str, Any]]
 

@@ -11,6 +11,7 @@ import os
 GRADING = "DSLAB_GRADING"               # "1" while a hand-in is graded
 HIDDEN_CHECK = "DSLAB_HIDDEN_CHECK"     # "1" during a hidden check
 FAILED_RUN = "DSLAB_FAILED_RUN"         # a file name, during a visible check
+BEING_BUILT = "DSLAB_BEING_BUILT"       # set by `build`: the notebook that it runs; the saved one is older, or missing
 
 
 def is_grading() -> bool:

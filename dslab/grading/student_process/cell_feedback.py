@@ -8,10 +8,10 @@ from typing import Any
 
 from dslab.check.exercises.advice import given_advice
 from dslab.check.exercises.stubs import NotCheckedHere
+from dslab.check.exercises.ungradable import METHOD
 from dslab.grading.scoring.partial_credit import Value
 from dslab.grading.student_process.connection import OUT_OF_MEMORY, StudentGone
 from dslab.grading.student_process.node_proxies import is_missed_method
-from dslab.grading.student_process.ungradable import METHOD
 from dslab.services.confined import MachineError
 
 

@@ -16,9 +16,10 @@ from pathlib import Path
 from typing import Any, NoReturn, Protocol
 from weakref import WeakValueDictionary
 
+from dslab.check.exercises import ungradable
 from dslab.check.exercises.feedback import AnswerLine
 from dslab.check.exercises.modules import Modules
-from dslab.grading.student_process import ungradable, wire_format
+from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.channel import Channel, ClosedError
 from dslab.grading.student_process.given_classes import CELLS, GivenClasses
 from dslab.grading.student_process.idle_events import Idle

@@ -4,7 +4,8 @@ import sys
 from functools import lru_cache
 from typing import Any, NoReturn
 
-from dslab.grading.student_process import ungradable, wire_format
+from dslab.check.exercises import ungradable
+from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.connection import MALFORMED, Connection, Owner, number_in
 from dslab.grading.student_process.idle_events import Idle
 from dslab.grading.student_process.mirror_classes import identifier

@@ -13,10 +13,10 @@ from functools import partial
 from typing import Any, NamedTuple, Protocol
 
 from dslab import moved
+from dslab.check.exercises.ungradable import not_carried
 from dslab.grading.student_process.connection import Connection, Owner, number_in
 from dslab.grading.student_process.node_proxies import Lent, apply
 from dslab.grading.student_process.operators import BINARY
-from dslab.grading.student_process.ungradable import not_carried
 from dslab.services.student.launch import Server
 from dslab.sim.node import Node
 

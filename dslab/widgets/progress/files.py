@@ -40,6 +40,7 @@ from dslab.check.exercises.modules import (
     written_files,
 )
 from dslab.check.exercises.own_work import BUILDS
+from dslab.check.grading_mode import BEING_BUILT
 from dslab.contents import Exercise, Notebook, course_folder, read_outline
 from dslab.host import cell_id, current_request
 from dslab.sim.bytecode import is_own, reached_from
@@ -49,7 +50,6 @@ from ..needed import Cell
 from .answers import digest
 from .libraries import foreign_libraries
 
-BEING_BUILT = "DSLAB_BEING_BUILT"     # the path of the notebook that `build` runs; the saved one is older, or missing
 _MARKER = re.compile(r"^[ \t]*(?:#|//) -+ (?:exercise|model answer): ([\w-]+)", re.MULTILINE)
 _MAY_DEFINE_ANYTHING = re.compile(r"import +\*|%run |%store |\bexec\(|\bglobals\(")
 
