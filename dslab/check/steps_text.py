@@ -24,6 +24,15 @@ def trace_of(system: System, case: Case) -> Trace:
         return trace
 
 
+def network_faults(trace: Trace) -> str:
+    """Returns what the network did in a run without actions, such as "loses 2 messages", or "" if it did no harm."""
+    harmed = {
+        "loses": sum(event.kind == "drop" and event.detail == "loss" for event in trace.events),
+        "duplicates": sum(message.copy_of is not None for message in trace.messages),
+    }
+    return " and ".join(f"{verb} {count(number, 'message')}" for verb, number in harmed.items() if number)
+
+
 def numbered_steps(
     schedule: Sequence[Mapping[str, Any]], trace: Trace | None = None, *, times: bool = True
 ) -> list[str]:

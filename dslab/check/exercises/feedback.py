@@ -19,6 +19,7 @@ from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import count
 
 from ..invariants import Verdict
+from ..steps_text import network_faults
 from .divergence import Choices, first_divergence, occasion
 from .importer import importer
 from .questions import ANY_QUESTION, QUESTIONS
@@ -182,6 +183,8 @@ def stopped_lines(name: str, error: DslabError) -> list[str]:
 def _schedule(case: Case, trace: Trace, shortened: bool) -> list[str]:
     size = f"{count(len(trace.servers), 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}"
     lines, ends = schedule_lines(case), MOST_ACTIONS // 2 - 1
+    if not case.schedule and (faults := network_faults(trace)):
+        lines = [f"  No action is needed, but the network itself {faults}."]
     if len(lines) > MOST_ACTIONS and not shortened:
         lines[ends:-ends] = [f"      ... The lab shows {len(lines) - 2 * ends} more actions here."]
     return ["", f"The {'shortest ' * shortened}schedule that does it ({size}):", *lines]
