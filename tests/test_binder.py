@@ -13,6 +13,8 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from jupyter_server.serverapp import ServerApp
+from traitlets.config import Application
 
 from dslab.commands.course.binder import launch_link
 from dslab.commands.course.files import CourseError
@@ -116,7 +118,7 @@ def test_post_build_is_a_shell_script_that_stops_at_errors():
 
 @pytest.mark.needs("bash")
 def test_a_failed_fetch_does_not_fail_the_image():
-    programs = 'jupyter() { :; }; python() { [[ "$*" != *fetch* ]]; }; source ./postBuild'
+    programs = 'jupyter() { :; }; cp() { :; }; python() { [[ "$*" != *fetch* ]]; }; source ./postBuild'
     done = subprocess.run(["bash", "-c", programs], cwd=BINDER, capture_output=True, text=True, timeout=60)
     assert done.returncode == 0 and "lacks some jars" in done.stderr
 
@@ -162,6 +164,16 @@ def test_post_build_runs(tmp_path):
     assert settings["disabledExtensions"] == {ANNOUNCEMENTS: True}
     assert "ZooKeeper 3." in done.stdout and "Kafka 4." in done.stdout
     assert list((tmp_path / "matplotlib").glob("fontlist*"))
+    assert (tmp_path / "environment/etc/jupyter/jupyter_server_config.py").is_file()
+
+
+def test_compression_is_added_to_the_hosts_own_settings(tmp_path):
+    """mybinder.org keeps settings of tornado in a folder that ranks below the environment's."""
+    (tmp_path / "jupyter_server_config.json").write_text('{"ServerApp": {"tornado_settings": {"theirs": 1}}}')
+    server = ServerApp()
+    Application.load_config_file(server, "jupyter_server_config", path=[str(BINDER), str(tmp_path)])
+    assert server.tornado_settings == {"theirs": 1, "compress_response": True}
+    assert server.websocket_compression_options == {}
 
 
 @pytest.mark.skipif(os.name == "nt", reason="repo2docker itself needs a Unix system")

@@ -26,7 +26,8 @@ _EXAMPLES = re.compile(
     r"|authoring/new_part\.txt|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
 )
 _COURSE_FILES = re.compile(
-    r"[^/]+|binder/(postBuild|(apt|runtime|requirements)\.txt)|\.devcontainer/(Dockerfile|devcontainer\.json)"
+    r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"
+    r"|\.devcontainer/(Dockerfile|devcontainer\.json)"
     r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
     r"|data/(cells|course|notes|outline)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
     r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
