@@ -63,9 +63,7 @@ def _contents_manager() -> type:
     """Return the class that lists, reads and saves the files."""
     from jupyter_server.services.contents.largefilemanager import AsyncLargeFileManager
 
-    from dslab.widgets.png_on_save import PngOnSave
-
-    class Files(PngOnSave, AsyncLargeFileManager):  # type: ignore[misc]  # Jupyter's own bases disagree
+    class Files(AsyncLargeFileManager):
         """The notebooks' folder. The solutions are not listed; authors open them by their path."""
 
         async def get(self, path: str, *arguments: Any, **options: Any) -> Any:

@@ -1,14 +1,13 @@
 """A saved picture as a PNG, for LaTeX and other places that cannot draw an SVG.
 
-Drawing one takes longer than all else in a lab's cell. So it is left to the build, the export and `png_on_save.py`
-wherever one of them will come.
+Drawing one takes longer than all else in a lab's cell. So a cell draws one only in a front end without our extension.
+The build draws those of the shipped notebooks, and the export to PDF those that it lacks.
 """
 
 from __future__ import annotations
 
 import importlib.util
 import io
-import os
 import re
 from base64 import b64decode, b64encode
 from collections.abc import Iterator
@@ -20,7 +19,6 @@ from dslab.host import current_host, current_request, has_extension
 
 PNG = "image/png"
 SVG = "image/svg+xml"
-SERVER_ADDS_PNG = "DSLAB_SERVER_ADDS_PNG"   # a variable of the environment
 FONTS = ("DejaVuSans", "DejaVuSans-Bold", "DejaVuSansMono", "DejaVuSansMono-Bold")
 COLOURS = 64    # a palette makes the file about a third as large
 _DRAWING = re.compile(r'<img src="data:image/svg\+xml;base64,([\w+/=]+)" alt="Drawing">')   # see authoring/pictures.py
@@ -57,9 +55,9 @@ def encoded_png(svg: str) -> str:
 
 
 def cell_needs_png() -> bool:
-    """Whether the running cell's output goes to an editor that will save it as it is."""
-    if has_extension():     # so the page saves through the kernel's server, which VS Code would not
-        return SERVER_ADDS_PNG not in os.environ
+    """Whether the running cell's output goes to a person whose editor may not show the SVG."""
+    if has_extension():     # which shows it, even in an untrusted notebook
+        return False
     if current_host() != "jupyter":
         return True
     return bool(current_request().get("content", {}).get("allow_stdin"))    # nbclient and nbval allow no input

@@ -1,4 +1,4 @@
-"""What a student saves or hands in under `lab` has its pictures for a reader with neither trust nor the extension."""
+"""With the extension nobody draws a PNG. An untrusted hand-in shows its SVG there, and its paragraph elsewhere."""
 
 import nbformat
 import pytest
@@ -17,14 +17,14 @@ RUN_OTHER_LAB = """async () => {
 }"""
 
 
-def first_png(notebook):
-    return next(cell for cell in notebook.cells if cell.cell_type == "code").outputs[0].data["image/png"]
+def first_output(notebook):
+    return next(cell for cell in notebook.cells if cell.cell_type == "code").outputs[0].data
 
 
 @pytest.mark.timeout(600)
-def test_the_cell_draws_no_png_but_the_file_and_the_hand_in_have_it(page, course):
+def test_only_the_shipped_notebook_has_a_png(page, course):
     file = course / "notebooks" / "00-start-here.ipynb"
-    shipped = first_png(nbformat.read(file, 4))
+    assert "image/png" in first_output(nbformat.read(file, 4))
     with day(course) as address:
         open_notebook(page, address.format(file.stem))
         formats = page.evaluate(RUN_OTHER_LAB)
@@ -33,11 +33,14 @@ def test_the_cell_draws_no_png_but_the_file_and_the_hand_in_have_it(page, course
         with page.expect_download() as download:
             page.locator("dialog.dslab-hand-in").get_by_text(f"Download {file.name}").click()
         handed_in = nbformat.read(download.value.path(), 4)
-        assert first_png(handed_in) == first_png(nbformat.read(file, 4)) != shipped
+        assert first_output(handed_in) == first_output(nbformat.read(file, 4))
+        assert "image/png" not in first_output(handed_in)
 
         handed_in.metadata["title"] = "Another file, which nobody here has signed"
         nbformat.write(handed_in, file.with_stem("untrusted"))
+        open_notebook(page, address.format("untrusted"))
+        expect(page.locator(".dslab-saved img:visible").first).to_be_visible()
         page.route("**/extensions/dslab/**", lambda route: route.abort())
         open_notebook(page, address.format("untrusted"))
-        picture = page.locator(".jp-RenderedImage img").first
-        expect(picture).to_have_attribute("src", f"data:image/png;base64,{first_png(handed_in)}")
+        paragraph = page.locator(".jp-OutputArea-output:visible").first
+        expect(paragraph).to_contain_text(first_output(handed_in)["text/plain"][:40])

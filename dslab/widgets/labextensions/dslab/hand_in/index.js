@@ -4,7 +4,6 @@ import { answerOf, isCheck, sourceOf } from "../exercises.js";
 import { checkNotebook, runFresh } from "./check.js";
 import { ONLY_NOTEBOOK, STYLE, describeZip, notChecked, openDialog, sum, zipName } from "./dialog.js";
 import { encode, findProjects, projectFiles, readFiles } from "./files.js";
-import { withSavedPngs } from "./pictures.js";
 import { queueSaves, saveForOtherTabs, saveWork } from "./save.js";
 import { zip } from "./zip.js";
 
@@ -83,7 +82,7 @@ async function handIn(lab, panel) {
   const name = localPath.split("/").at(-1), folder = path.slice(0, -name.length);
   if (!way) return openDialog("Hand in").finish(`${name} has nothing to hand in.`);
   const unsaved = await saveWork(lab.app, panel, folder); // first, since this may have a question of its own
-  const notebook = unsaved.includes(path) ? model.toJSON() : await withSavedPngs(model.toJSON(), lab.app.serviceManager.contents, path);
+  const notebook = model.toJSON();
   if (document.querySelector("dialog.dslab-hand-in")) return undefined; // a double click
   const view = openDialog(way === handInProject ? "Hand in your project" : `Hand in ${name}`);
   const work = {
