@@ -47,7 +47,7 @@ class SlowProxy:
         self._loop.close()
 
     def lose(self, way, after=0):
-        """Let `after` more bytes go this way, and lose the rest until `cut`. Neither end notices, as with lost Wi-Fi."""
+        """Let `after` more bytes go this way, and lose the rest until `cut`. Neither end notices the loss."""
         self._allowed[way] = after
 
     def cut(self):
