@@ -10,6 +10,7 @@ from contextlib import suppress
 from copy import copy
 from functools import cached_property
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from dslab.check.assumptions import HOLDS_WITHOUT, broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
@@ -42,7 +43,7 @@ MOST_EVENTS = 200_000
 LONG = 20_000  # events; a longer run gets its words, verdicts and digest only when they are looked at
 MOST_WAITING = 5_000  # messages under way at once between programs, each of whose events is slow
 _STUBS = ("", "write your answer here")  # what the NotImplementedError of an open exercise says
-KEPT_RUNS = 24
+KEPT_RUNS = 24  # beyond one for each present branch
 MOST_BROUGHT = 40  # operations; the chart of a longer history is worked out when somebody looks at it
 RECORDED = "this run was recorded from real processes"
 FLOOD = (f"More than {MOST_WAITING:,} messages are under way at once. Look for a server that passes on what it has "
@@ -112,6 +113,7 @@ class Run:
         trace: what happened. stopped: why the run ended early, or None. error: the exception that ended it.
         looked_at: somebody wants its words and verdicts, however long it is.
         packed: the bytes that were made of it for the browser.
+        shared: how many of its first events another run has too.
     """
 
     def __init__(self, trace: Trace, stopped: str | None, properties: Properties,
@@ -120,6 +122,7 @@ class Run:
         self._histories: dict[str, Chart] = {}
         self.looked_at = False
         self.packed: dict[tuple[Any, ...], bytes] = {}
+        self.shared: WeakKeyDictionary[Run, int] = WeakKeyDictionary()
         self._reader: Reader | None = None
         self._story: dict[str, list[Any]] | None = None
         self._lanes: dict[str | None, dict[str, Any]] = {}
@@ -238,7 +241,7 @@ class Run:
             )
         return self._histories[name]
 
-    @property
+    @cached_property
     def histories(self) -> dict[str, Chart]:
         """The charts that are small enough to travel along, so that they can be seen without a kernel."""
         if sum(event.kind == "invoke" for event in self.reading.events) > MOST_BROUGHT:
@@ -252,7 +255,7 @@ class Run:
 
     def judge_again(self) -> None:
         """After the properties have changed."""
-        for judged in ("verdicts", "assumptions", "dead_end", "disagreement"):
+        for judged in ("verdicts", "assumptions", "dead_end", "disagreement", "histories"):
             self.__dict__.pop(judged, None)
         self._histories = {}
 
@@ -267,7 +270,7 @@ class Run:
 
 
 class Runs:
-    """Runs schedules of one system and seed, and remembers the latest ones.
+    """Runs schedules of one system and seed, and remembers those of the present branches and the latest others.
 
     Args:
         system, seed: what runs.
@@ -291,6 +294,7 @@ class Runs:
         self.system, self.seed, self.hidden = system, seed, hide_properties
         self.properties = Properties(system, properties)
         self._kept: dict[str, Run] = {}
+        self._present: set[str] = set()  # keys of the runs that always stay
         self._printed = NewlyPrinted()
 
     def watch(self, prop: Callable[..., Any], eventually: bool) -> None:
@@ -316,6 +320,16 @@ class Runs:
         """Keeps no run; each is run again when it is needed."""
         self._kept = {}
 
+    def keep(self, tree: Tree) -> None:
+        """Makes these the present branches, whose runs stay because each click describes them all."""
+        self._present = {branch.run_key for branch in tree.values()}
+        self._drop_oldest()
+
+    def _drop_oldest(self) -> None:
+        others = [key for key in self._kept if key not in self._present]
+        for key in others[:-KEPT_RUNS]:
+            del self._kept[key]
+
     def foresee(self, tree: Tree) -> dict[str, tuple[dict[str, Any], bytes]] | None:
         """Describes branches that may never be asked for; None if nodes print, which they must do only then."""
         before = dict(self._kept), self._printed
@@ -333,10 +347,10 @@ class Runs:
             DslabError: it failed before anything could be recorded.
         """
         key = branch.run_key
-        run = self._kept.pop(key, None) or self._run(branch)
-        self._kept[key] = run  # now the newest
-        while len(self._kept) > KEPT_RUNS:
-            self._kept.pop(next(iter(self._kept)))
+        known = self._kept.pop(key, None)
+        run = self._kept[key] = known or self._run(branch)  # now the newest
+        if not known:
+            self._drop_oldest()
         return run
 
     def _run(self, branch: Branch) -> Run:
@@ -441,7 +455,12 @@ class Runs:
 
     def _first(self, branch: Branch, tree: Tree) -> int:
         parent = tree.get(branch.parent or "")
-        return shared_prefix(self.of(branch).reading, self.of(parent).reading) if parent else 0
+        if not parent:
+            return 0
+        run, parents_run = self.of(branch), self.of(parent)
+        if parents_run not in run.shared:
+            run.shared[parents_run] = shared_prefix(run.reading, parents_run.reading)
+        return run.shared[parents_run]
 
     def _with_words(self, packer: Callable[..., bytes], branch: Branch, first: int) -> bytes:
         run, key = self.of(branch), (first, packer, branch.id, branch.parent, repr(branch.cause))
