@@ -20,6 +20,7 @@ def joined_scripts() -> dict[str, str]:
         "lab-without-parts": bundle.source(bundle.modules_of(())),
         "lab-exported": export._script(bundle.modules_of(), "render"),
         "loader": bundle.loader(b""),
+        "mount": gzip.decompress(bundle.mount_program()).decode(),
         "hand-in": bundle.source(bundle.with_imports(["handin"])),
         "marking": report_pages._marking_script(),
         "exam": exams._program(is_sat=False),

@@ -13,13 +13,13 @@ from IPython.core.interactiveshell import InteractiveShell
 
 from dslab.host import cell_id
 
-from .bundle import loader
+from .bundle import loader, mount_program, packed_style
 
 _shown: WeakSet[InCell] = WeakSet()
 
 
 class _Common(ipywidgets.Widget):
-    """Holds a program that many widgets need, and shows nothing.
+    """Holds a program or a style sheet that many widgets need, and shows nothing.
 
     It opens before the first of them and stays, so a page has it without asking a kernel that may be busy or gone,
     and gets it back with all other widgets when it is reloaded.
@@ -66,10 +66,9 @@ class OnPage(InCell, anywidget.AnyWidget):
     """Such a widget that a program of `static/` draws."""
 
     _carries_program = True  # unlike the class in bare.py
-    _program = traitlets.Bytes().tag(sync=True)
-    _common = traitlets.Instance(_Common, allow_none=True).tag(sync=True, **ipywidgets.widget_serialization)
+    _common = traitlets.List(traitlets.Instance(_Common)).tag(sync=True, **ipywidgets.widget_serialization)
     _common_missed = traitlets.Bool().tag(sync=True)  # set by a page that cannot find `_common`
-    _common_copy = traitlets.Bytes(None, allow_none=True).tag(sync=True)
+    _common_copy = traitlets.List(traitlets.Bytes()).tag(sync=True)
     # IPython prefers this method of ipywidgets 7 to `_repr_mimebundle_`, and it shows neither picture nor paragraph.
     _ipython_display_ = None
 
@@ -79,22 +78,21 @@ class OnPage(InCell, anywidget.AnyWidget):
         self.observe(lambda change: self._changed.add(change["name"]), self.keys)
 
     def _run_in_page(self, program: bytes, style: str, common: bytes = b"") -> None:
-        """Says what draws it, before it opens; `program` continues `common`, of which a page gets one copy."""
-        self._program, self._esm, self._css = program, loader(common + program), style
-        self._common = _holder_of(common) if common else None
+        """Says what draws it, before it opens; `program` continues `common`. A page gets one copy of each."""
+        pieces = [piece for piece in (mount_program(), packed_style(style), common, program) if piece]
+        self._esm, self._common = loader(b"".join(pieces)), [_holder_of(piece) for piece in pieces]
 
     @traitlets.observe("_common_missed")
     def _send_common(self, _change: Any) -> None:
-        if self._common:
-            self._common_copy = self._common.program
+        self._common_copy = [holder.program for holder in self._common]
 
     def open(self) -> None:
         """Puts it on the page; `model_id` does so when it is needed."""
         if self.comm is None:
             self._changed.clear()
             self.layout.open()
-            if self._common:
-                self._common.open()  # `Widget.close_all` may have closed it
+            for holder in self._common:
+                holder.open()  # `Widget.close_all` may have closed it
             super().open()
 
     def _catch_up(self) -> None:

@@ -37,7 +37,7 @@ from playwright.sync_api import Browser, Page, sync_playwright
 
 from dslab import Lab, Network, Node, System, message
 from dslab.protocols import raft
-from dslab.widgets.bundle import modules_of, program, source
+from dslab.widgets.bundle import css, modules_of, program, source
 
 FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]
@@ -244,7 +244,7 @@ class Kernel:
             def do_GET(self) -> None:
                 script = source(modules_of(kernel.lab._parts))
                 files = {"/": ("text/html", PAGE), "/lab.js": ("text/javascript", script),
-                         "/lab.css": ("text/css", kernel.lab._css)}
+                         "/lab.css": ("text/css", css())}
                 kind, text = files.get(self.path.partition("?")[0], ("text/plain", ""))
                 self.answer(text, f"{kind}; charset=utf-8")
 
@@ -314,7 +314,7 @@ def ring_frames(page: Page) -> dict[str, Any]:
     kernel.close()
     p95 = times[int(len(times) * 0.95)]
     return {"fps": round(1000 * len(times) / sum(times), 1), "p95": round(p95, 1), "ring": hops,
-            "bundle_kb": round(len(lab._program) / 1000, 1)}
+            "bundle_kb": round(len(lab._common[-1].program) / 1000, 1)}
 
 
 def seeks(page: Page) -> dict[str, float]:

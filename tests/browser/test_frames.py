@@ -28,7 +28,6 @@ DARKEN = {
 }
 DRAW = """async (text) => {
   const state = JSON.parse(text, (_, v) => v?.bytes ? Uint8Array.from(atob(v.bytes), c => c.charCodeAt(0)) : v);
-  document.head.append(Object.assign(document.createElement("style"), { textContent: state._css }));
   const loader = await import(URL.createObjectURL(new Blob([state._esm], { type: "text/javascript" })));
   const model = { get: (name) => state[name], set() {}, on() {}, off() {}, save_changes() {}, send() {} };
   await loader.default.render({ model, el: document.getElementById("widget") });

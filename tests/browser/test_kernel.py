@@ -158,7 +158,7 @@ def test_the_common_program_reaches_a_lab_with_a_busy_kernel_and_after_a_reload(
     page.evaluate("""() => {
       for (const name in dslabPrograms) delete dslabPrograms[name];
       const { cells } = window.jupyterapp.shell.currentWidget.content.model.sharedModel;
-      cells[4].setSource("lab._common.close(); lab");
+      cells[4].setSource("lab._common[1].close(); lab");
     }""")
     page.evaluate(RUN, 4)
     expect(page.locator(".dslab-lab")).to_have_count(2)

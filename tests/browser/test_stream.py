@@ -30,7 +30,7 @@ def show(page, widget):
         return widget.chart
 
     page.expose_function("python", python)
-    page.set_content(f"<!doctype html><style>{widget._css}</style><main></main>")
+    page.set_content(f"<!doctype html><style>{bundle.css(stream.STYLES)}</style><main></main>")
     state = widget.get_state(["chart", "cuts", "prediction"])
     page.evaluate(START, [bundle.source(stream.MODULES, "render: renderStream"), state])
 

@@ -27,7 +27,7 @@ def test_every_composition_holds_all_that_its_modules_import():
 def test_a_lab_carries_the_parts_that_its_nodes_show_something_for(system, parts):
     lab = Lab(system, until=50)
     assert tuple(name for name in lab._parts if name != "history") == parts
-    assert (b"createRing(" in gzip.decompress(lab._program)) == ("ring" in parts)
+    assert (b"createRing(" in gzip.decompress(lab._common[-1].program)) == ("ring" in parts)
     assert ("createRing(" in lab.export_html()) == ("ring" in parts)
 
 
@@ -43,9 +43,9 @@ def test_a_class_of_ones_own_gets_the_ring_by_declaring_it():
 
 
 def test_labs_of_one_page_share_one_style_sheet():
-    """A page has one style element for all widgets of a class, so the last lab's sheet is every lab's."""
     ring, plain = Lab(chord.cluster(4)), Lab(raft.cluster(3))
-    assert ring._css == plain._css == bundle.css()
+    assert ring._common[1] is plain._common[1]
+    assert gzip.decompress(ring._common[1].program).decode() == bundle.css()
     assert bundle.css().count(".ds-ring") > 0
 
 
@@ -57,31 +57,31 @@ def test_a_lab_is_made_of_our_own_sources_alone():
 
 
 @pytest.mark.parametrize("protocol", [raft, chord, crdt, multi_paxos, abd])
-def test_a_lab_carries_only_what_the_common_program_lacks(protocol):
+def test_a_labs_own_program_has_only_what_the_common_one_lacks(protocol):
     lab = Lab(protocol.cluster(4), until=20)
-    programs = [value for value in lab.get_state().values() if isinstance(value, bytes)]
-    carried = b"".join(map(gzip.decompress, programs)).decode() + lab._esm
+    carried = gzip.decompress(lab._common[-1].program).decode() + lab._esm
     own = set(bundle.modules_of(lab._parts)) - set(bundle.modules_of(()))
-    own.add("shared/host")      # the loader needs it before any program has come
     for module in bundle.modules_of():
         assert carried.count(read_module(bundle.file_of(module)).code) == int(module in own), module
 
 
 def test_labs_share_one_copy_of_the_common_program():
     ring, plain = Lab(chord.cluster(4), until=20), Lab(raft.cluster(3), until=20)
-    assert ring.get_state()["_common"] == plain.get_state()["_common"] == f"IPY_MODEL_{ring._common.model_id}"
-    assert gzip.decompress(ring._common.program).decode() == bundle.source(bundle.modules_of(()))
+    common = ring._common[2]
+    assert ring.get_state()["_common"][2] == plain.get_state()["_common"][2] == f"IPY_MODEL_{common.model_id}"
+    assert gzip.decompress(common.program).decode() == bundle.source(bundle.modules_of(()))
     ring._leave()
-    assert plain._common.comm is not None
-    plain._common.close()
-    assert Lab(raft.cluster(3), until=20)._common.comm is not None
+    assert common.comm is not None
+    common.close()
+    assert Lab(raft.cluster(3), until=20)._common[2].comm is not None
 
 
 def test_a_page_that_has_missed_the_common_program_gets_a_copy(monkeypatch):
     lab, sent = Lab(raft.cluster(3), until=20), []
     monkeypatch.setattr(lab, "_send", lambda message, buffers=None: sent.extend(buffers))
     lab.set_state({"_common_missed": True})
-    assert sent == [bundle.common_program()]
+    assert sent == [bundle.mount_program(), bundle.packed_style(bundle.css()), bundle.common_program(),
+                    bundle.own_program(lab._parts)]
 
 
 @pytest.mark.needs("node")

@@ -240,14 +240,15 @@ def test_the_browser_may_ask_for_more_of_a_run_but_not_without_bound(lab: Lab) -
 
 @pytest.mark.parametrize("seen_us", [0, 1_400_000])
 def test_what_is_foreseen_is_what_the_click_publishes(short: Lab, seen_us: int) -> None:
-    browser, before = Browser(short), short.get_state()
+    browser, before, chunks = Browser(short), short.get_state(), short.chunks
     click = {"branch": "A", "at_us": 1_000_000, "seen_us": seen_us, "verb": "crash", "args": {"node": "n2"}}
     foreseen = browser("foresee", **click)
     assert short.get_state() == before and not browser("undo")["ok"]
+    branches = [short.branches[0] if item == "A" else item for item in foreseen["branches"]]
     short._runs.forget()
     short.digest()
-    assert browser("act", **click)["branch"] == foreseen["branch"] and short.branches == foreseen["branches"]
-    assert short.chunks == before["chunks"] | {name: text.encode() for name, text in foreseen["chunks"].items()}
+    assert browser("act", **click)["branch"] == foreseen["branch"] and short.branches == branches
+    assert short.chunks == chunks | {name: text.encode() for name, text in foreseen["chunks"].items()}
 
 
 def test_nodes_print_at_the_click_and_not_when_it_is_foreseen(capsys: pytest.CaptureFixture[str]) -> None:
@@ -608,6 +609,8 @@ def test_a_widget_is_whole_when_it_opens(monkeypatch: pytest.MonkeyPatch) -> Non
     chart = HistoryChart([Operation("c1", "write", "x", "1", None, 0, 5)], puzzle=True)
     states = [state for state in opened if "_esm" in state]
     assert len(states) == 2
-    for name in ("spec", "branches", "chunks", "cursor", "_esm", "_css", "_program"):
+    for name in ("spec", "_versions", "cursor", "_esm"):
         assert states[0][name] == getattr(lab, name) and states[0][name]
+    assert [states[0]["branches/A"][1], states[0]["chunks/A"][1]] == [lab.branches[0], lab.chunks["A"]]
+    assert len(states[0]["_common"]) == 4
     assert states[1]["chart"] == chart.chart and "table" in chart.chart

@@ -173,4 +173,4 @@ def test_labs_show_and_follow_the_page(kernel):
     kernel.send("comm_msg", {"comm_id": comm, "data": {"method": "update", "state": {"selection": {"node": "n2"}}}})
     assert "n2" in kernel.text("lab.selection", "look")
     updates = [one["data"] for one in kernel.run("lab.crash('n1', at=300)", "crash") if one.get("comm_id") == comm]
-    assert any("branches" in update.get("state", {}) for update in updates)
+    assert any("_versions" in update.get("state", {}) for update in updates)

@@ -160,7 +160,7 @@ def test_a_page_that_was_too_busy_gets_what_has_changed_since(monkeypatch: pytes
     for widget in (late, puzzle):
         monkeypatch.setattr(widget, "_send", lambda message, buffers=None: sent.append(set(message["state"])))
         widget._handle_msg({"content": {"data": {"method": "custom", "content": {"do": "missed"}}}, "buffers": []})
-    assert {"branches", "chunks"} <= sent[0] and "_program" not in sent[0]
+    assert {"branches/A", "chunks/A"} <= sent[0] and "_esm" not in sent[0]
     assert sent[1:] == [{"title"}]
 
 

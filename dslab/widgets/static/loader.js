@@ -1,7 +1,5 @@
 // What anywidget imports: it unpacks a widget's program and runs it. The Python side is in onpage.py.
 
-import { joinNotebook } from "./shared/host.js";
-
 // A page never forgets what it has imported, so all widgets of one program share it.
 const programs = (globalThis.dslabPrograms ??= {});
 const USUAL_HEIGHT = "560px";
@@ -17,17 +15,17 @@ async function importPieces(pieces) {
   return program.default;
 }
 
-/** The page's copy of the common program; where it has missed that, one that Python sends to this widget. */
-async function commonProgram({ model, el }) {
+/** The page's copies of the widget's pieces; where it has missed one, those that Python sends to this widget. */
+async function findPieces({ model, el }) {
   const copy = () => model.get("_common_copy");
-  if (copy()) return copy();
+  if (copy().length) return copy();
   try {
-    const common = await model.widget_manager.get_model(model.get("_common").replace("IPY_MODEL_", ""));
-    return common.get("program");
+    const holders = model.get("_common").map((name) => model.widget_manager.get_model(name.replace("IPY_MODEL_", "")));
+    return (await Promise.all(holders)).map((holder) => holder.get("program"));
   } catch {
-    el.textContent = "This lab is waiting for the kernel. If no cell is running, run this cell again.";
+    el.textContent = "This output is waiting for the kernel. If no cell is running, run this cell again.";
   }
-  if (!copy()) {
+  if (!copy().length) {
     await new Promise((resolve) => {
       model.on("change:_common_copy", resolve);
       model.set("_common_missed", true);
@@ -45,14 +43,16 @@ export async function loadAndRender(name, widget) {
       + "open the notebook in Safari 17.6, Firefox 128, Chrome 123 or newer.";
     return undefined;
   }
-  if (widget.el.ownerDocument) joinNotebook(widget.el);
   // A lab takes about its height at once, so that the page below it does not jump when it is drawn.
   const { style } = widget.el;
-  if (widget.model.get("_common")) style.minHeight = USUAL_HEIGHT;
+  if (widget.model.get("_versions")) style.minHeight = USUAL_HEIGHT;
   // Each widget waits by itself: one whose kernel never answers must not hold up the others.
-  const common = !programs[name] && widget.model.get("_common") ? [await commonProgram(widget)] : [];
-  programs[name] ??= importPieces([...common, widget.model.get("_program")]);
-  const program = await programs[name];
+  if (!programs[name]) {
+    const [mounting, sheet, ...drawing] = await findPieces(widget);
+    programs[name] ??= Promise.all([importPieces([mounting]), unpack(sheet), importPieces(drawing)]);
+  }
+  const [{ mount }, sheet, program] = await programs[name];
+  const mounted = await mount(widget, sheet);
   style.minHeight = "";
-  return program.render(widget);
+  return program.render(mounted);
 }

@@ -39,7 +39,9 @@ export function createForesight(model, win, command) {
     const basis = model.get("chunks");
     const chunks = { ...basis };
     for (const [id, text] of Object.entries(reply.chunks ?? {})) chunks[id] = new TextEncoder().encode(text);
-    foreseen.set(JSON.stringify(action), { basis, picture: model.get("spec")?.picture, branch: reply.branch, traits: reply.branches && { branches: reply.branches, chunks } });
+    // A branch that stays as it is comes as its name. After a lost update, this page may not know it.
+    const branches = reply.branches?.map((item) => (item.id ? item : model.get("branches").find(({ id }) => id === item)));
+    foreseen.set(JSON.stringify(action), { basis, picture: model.get("spec")?.picture, branch: reply.branch, traits: branches?.every(Boolean) && { branches, chunks } });
     if (foreseen.size > FORESEEN_KEPT) foreseen.delete(foreseen.keys().next().value);
     askNext();
   }

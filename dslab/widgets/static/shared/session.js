@@ -12,7 +12,7 @@ const SIGN_AFTER_MS = 100;
 const MAX_RUN_US = 120_000_000;
 const LOOK_AHEAD = 0.25;
 
-// When one chunk changes, all of them arrive again.
+// The same chunk may arrive again: after it was foreseen, or when a page catches up.
 function sameBytes(one, other) {
   if (one === other) return true;
   if (!one?.buffer || one.byteLength !== other?.byteLength) return false;
@@ -309,6 +309,7 @@ export function createSession(model, win, on) {
   function onCursor() {
     const next = model.get("cursor") ?? {};
     if (!(next.stamp > stamp) || isOutgrown(spec, model)) return;      // an echo, or what Python knew before it heard of the latest move
+    if (!ready(next.branch)) return;      // its branch was lost on the way, and comes again
     stamp = next.stamp;
     delete unsent.cursor;
     if (next.branch !== store.cursor.branch || next.time_us !== Math.floor(store.cursor.time_us)) on.cursor(next);
@@ -318,6 +319,7 @@ export function createSession(model, win, on) {
   function onData() {
     if (destroyed) return;
     if (isOutgrown(spec, model)) return on.outgrown();
+    onCursor();
     if (news.any()) on.data();
     look.soon();
     waitingMove.resume();
@@ -338,11 +340,7 @@ export function createSession(model, win, on) {
     readDigests: digests.read, traceOf, ready, hasNews: news.any, forwards: waitingMove.forwards, ...createExtension(model, store, requests, on),
     answer: () => model.get("prediction") ?? {},
     feedback: () => model.get("feedback") ?? null,
-    setAnswer(answer) {
-      waitingMove.cancel();
-      model.set("prediction", answer);
-      model.save_changes();
-    },
+    setAnswer: (answer) => sendAnswer(model, waitingMove, answer),
     destroy() {
       destroyed = true;
       win.clearTimeout(flushTimer);
@@ -351,6 +349,13 @@ export function createSession(model, win, on) {
       stopListening();
     },
   };
+}
+
+/** Gives Python the reader's prediction. A move that waited for an earlier one is dropped. */
+function sendAnswer(model, waitingMove, answer) {
+  waitingMove.cancel();
+  model.set("prediction", answer);
+  model.save_changes();
 }
 
 /** Goes back to the lab as its cell made it, and forgets what was seen. Without Python, only the cursor goes back. */
