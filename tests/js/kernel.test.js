@@ -22,7 +22,8 @@ class WidgetModel extends FakeModel {
     this.comm_live = true;
     this.comm = { on_msg: (heard) => { this.comm.heard = heard; }, on_close: (closed) => { this.comm.closed = closed; } };
     this.comm.on_msg((message) => this._handle_comm_msg(message));
-    this.widget_manager = { kernel: { status: "idle", statusChanged: new Signal(), disposed: new Signal() } };
+    this.widget_manager = { kernel: { status: "idle", statusChanged: new Signal(), disposed: new Signal() }, restored: new Signal() };
+    this.widget_manager.kernel.connectionStatusChanged = new Signal();
     this.once = (event, handler, self) => this.on(event, handler.bind(self));
     this.s.layout ??= { comm: this.comm, once: this.once };
   }
@@ -130,4 +131,44 @@ test("a lab that is gone leaves nothing behind at the kernel", () => {
   const { kernel, stop } = lab();
   stop();
   assert.deepEqual([kernel.statusChanged.slots.size, kernel.disposed.slots.size], [0, 0]);
+});
+
+/** Breaks the connection of a lab's kernel, and mends it. */
+function breakAndMend({ model, kernel }) {
+  for (const status of ["connecting", "connected"]) {
+    kernel.connectionStatus = status;
+    kernel.connectionStatusChanged.emit(status);
+  }
+  model.widget_manager.restored.emit();
+}
+
+test("after each break the lab catches up and repeats its click; an idle from before does not end it", async () => {
+  const shown = lab();
+  const { model, root, notice, crash, stop } = shown;
+  crash();
+  const [[click], oldIdle] = [model.sent, model.idle];
+  for (let round = 0; round < 2; round++) {
+    breakAndMend(shown);
+    oldIdle();
+    model.reply({ id: click.id, ok: false, error: "too early" });
+    assert.deepEqual(model.sent.at(-1), MISSED);
+    model.idle();
+    assert.deepEqual(model.sent.at(-1), { ...click, again: true });
+  }
+  model.reply({ id: click.id, ok: false, error: "refused" });
+  await settle();
+  assert.equal(notice(), "refused");
+  assert.ok(!root.classList.contains("is-over"));
+  stop();
+});
+
+test("a widget goes on connecting when JupyterLab has given up", (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const model = new WidgetModel(modelState(electionRun()));
+  const { kernel } = model.widget_manager;
+  reachPython(proxy(model), assert.fail);
+  Object.assign(kernel, { connectionStatus: "disconnected", reconnect: t.mock.fn(async () => {}) });
+  kernel.connectionStatusChanged.emit("disconnected");
+  t.mock.timers.runAll();
+  assert.equal(kernel.reconnect.mock.callCount(), 1);
 });

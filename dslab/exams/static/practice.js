@@ -171,7 +171,10 @@ export function render({ model, el }) {
   const python = reachPython(model, (sentence) => queueMicrotask(() => {
     practice.ended = `${sentence} Until then, you get no new questions.`;
     practice.say(practice.ended);
-  }));
+  }), () => {
+    practice.save();
+    if (practice.awaited) practice.request(practice.awaited, false);
+  });
   const link = (anchor, path, fragment) => linkToNotebook(model, anchor, path, fragment);
   const practice = new Practice(el.firstElementChild, python && { send: python.send, link });
   model.on("msg:custom", (message) => practice.receive(message));

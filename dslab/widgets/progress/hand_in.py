@@ -72,6 +72,8 @@ class HandInButton(OnPage):
         super().close()
 
     def _reply(self, _widget: Any, request: dict[str, Any], _buffers: Any) -> None:
+        if request["do"] == "missed":  # its only trait never changes
+            return
         try:
             reply = {"value": getattr(self, f"do_{request['do']}")(*request["values"])}
         except Exception as error:  # the page would otherwise wait for ever

@@ -10,6 +10,7 @@ import {
   zipName,
 } from "../labextensions/dslab/hand_in/dialog.js";
 import { holdControlKeys } from "./shared/host.js";
+import { reachPython } from "./shared/kernel.js";
 
 /** @typedef {(name: string, ...values: unknown[]) => Promise<any>} Ask Calls one of the widget's `do_` methods. */
 /** @typedef {ReturnType<typeof openDialog>} View */
@@ -33,20 +34,32 @@ const IN_CARD = `
   font: inherit; font-weight: 600; line-height: 2.2; cursor: pointer;
 }`;
 
-/** @param {any} model @returns {Ask} */
+/** After a broken connection it asks again, which does no harm to any `do_` method. @param {any} model */
 function connect(model) {
   const waiting = new Map();
+  let ended = null;
+  const python = reachPython(
+    model,
+    (sentence) => {
+      ended = new Error(sentence[0].toLowerCase() + sentence.slice(1, -1)); // it goes into a longer sentence
+      for (const { reject } of waiting.values()) reject(ended);
+    },
+    () => waiting.forEach(({ request }) => python.send(request)),
+  );
   model.on("msg:custom", ({ id, value, error }) => {
     if (error) waiting.get(id)?.reject(new Error(error));
     else waiting.get(id)?.resolve(value);
     waiting.delete(id);
   });
-  return (name, ...values) =>
+  /** @type {Ask} */
+  const ask = (name, ...values) =>
     new Promise((resolve, reject) => {
-      const id = String(Math.random()); // all views of the widget hear each reply
-      waiting.set(id, { resolve, reject });
-      model.send({ id, do: name, values });
+      if (ended) throw ended;
+      const request = { id: String(Math.random()), do: name, values }; // all views of the widget hear each reply
+      waiting.set(request.id, { resolve, reject, request });
+      python?.send(request);
     });
+  return { ask, stop: () => python?.stop() };
 }
 
 /**
@@ -126,7 +139,7 @@ async function handIn(ask, view) {
 
 /** @param {{model: any, el: HTMLElement}} widget */
 export function render({ model, el }) {
-  const ask = connect(model);
+  const { ask, stop } = connect(model);
   const button = element("button", { className: "dc-hand-in" }, "Hand in");
   const line = element(
     "div",
@@ -148,5 +161,8 @@ export function render({ model, el }) {
     });
     handIn(ask, view).catch(({ message }) => view.finish(`Your notebook could not be read: ${message}.`));
   };
-  return () => card.querySelector("dialog")?.close();
+  return () => {
+    card.querySelector("dialog")?.close();
+    stop();
+  };
 }

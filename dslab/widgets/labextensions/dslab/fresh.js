@@ -147,5 +147,8 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
     session.statusChanged.connect((_, status) => {
       if (["restarting", "autorestarting", "dead"].includes(status)) { runs.store({}); markAll(); }
     });
+    session.iopubMessage.connect((_, { header }) => { // the only sign of a restart in another tab
+      if (header.msg_type === "shutdown_reply") { runs.store({}); markAll(); }
+    });
   });
 }

@@ -1,4 +1,4 @@
-// Commands to Python, each matched with its reply.
+// Commands to Python, each matched with its reply. One that a broken connection left unanswered is repeated, and Python does it once.
 
 import { reachPython } from "./kernel.js";
 
@@ -11,7 +11,8 @@ export const NO_KERNEL = "this page has no kernel: open the notebook to try it";
 export function createRequests(model, win, on) {
   const waiting = new Map();
   const overdue = new Set();
-  let nextId = 1;
+  const posted = new Set();
+  let nextId = Math.floor(Math.random() * 2 ** 48);      // other views and tabs talk to the same lab
 
   /** Send one command; resolves with Python's reply, also when that is a refusal. `tell` hears of progress until then. */
   function command(what, args = {}, tell = null) {
@@ -24,7 +25,7 @@ export function createRequests(model, win, on) {
         overdue.add(id);
         on.busy(true);
       };
-      waiting.set(id, (reply) => {
+      const answer = (reply) => {
         heard = true;
         win.clearTimeout(busy);
         if (overdue.delete(id)) on.busy(overdue.size > 0);
@@ -32,10 +33,13 @@ export function createRequests(model, win, on) {
         waiting.delete(id);
         const wanted = [args.verb ?? what.replace("_", " "), args.args?.node].filter(Boolean).join(" ");
         return resolve(reply ?? { ok: false, error: ["extend", "predict", "look"].includes(what) ? "" : `Not done: ${wanted}.` });
-      });
+      };
+      const request = { id, do: what, cursor: on.cursor(), ...args };
+      const send = (more = {}) => python.send({ ...request, ...more }, () => heard || python.unknown());
+      waiting.set(id, { answer, send });
       if (what !== "foresee") busy = win.setTimeout(late, BUSY_AFTER_MS);
       tell?.({}, id);
-      python.send({ id, do: what, cursor: on.cursor(), ...args }, () => heard || python.unknown());
+      if (!python.isBehind()) send();
     });
   }
 
@@ -43,13 +47,22 @@ export function createRequests(model, win, on) {
   const python = reachPython(model, (sentence) => {
     live = false;
     on.ended(sentence);
-    for (const answer of [...waiting.values()]) answer(null);
+    for (const { answer } of [...waiting.values()]) answer(null);
+  }, () => {
+    for (const { send } of [...waiting.values()]) send({ again: true });
+    posted.forEach(post);
   });
   let live = python !== null;
 
-  function onMessage(reply) {
-    waiting.get(reply?.id)?.(reply);
+  /** Sends a command that has no reply, and may be done twice. */
+  function post(what) {
+    posted.add(what);
+    if (live) python.send({ do: what }, () => posted.delete(what));
   }
 
-  return { command, post: (what) => live && python.send({ do: what }), onMessage, live: () => live, stop: () => python?.stop() };
+  function onMessage(reply) {
+    if (!python?.isBehind()) waiting.get(reply?.id)?.answer(reply);      // the traits that it speaks of may be missing
+  }
+
+  return { command, post, onMessage, live: () => live, stop: () => python?.stop() };
 }

@@ -22,14 +22,17 @@ export async function runFresh({ app, site }, { context, sessionContext }, code,
   addEventListener("pagehide", leave);
   try {
     const aborted = new Promise((resolve) => { signal.addEventListener("abort", () => resolve(null)); });
-    if (!signal.aborted) await Promise.race([session.kernel.info, aborted]);
+    const broken = new Promise((_, reject) => { // the reports that were lost would never come
+      session.connectionStatusChanged.connect((_session, now) => now === "connecting" && reject(new Error("the connection broke")));
+    });
+    await Promise.race([signal.aborted || session.kernel.info, aborted, broken]);
     if (signal.aborted) return false;
     const future = session.kernel.requestExecute({ code, store_history: false, allow_stdin: false });
     future.onIOPub = ({ content }) => {
       const news = content.data?.["application/json"]?.dslab;
       if (news && !signal.aborted) tell(news);
     };
-    const reply = await Promise.race([future.done.catch(() => null), aborted]);
+    const reply = await Promise.race([future.done.catch(() => null), aborted, broken]);
     if (reply && reply.content.status !== "ok") throw new Error(reply.content.evalue || reply.content.ename);
     return Boolean(reply);
   } finally {
