@@ -94,11 +94,14 @@ ready()
 # ## Where your work is kept
 #
 # When you save, your notebook is stored on the computer that runs it. Binder deletes your files after some minutes
-# without activity. If you work there, choose *File → Download* before you take a break.
+# without activity. If Python runs in your browser, only this browser keeps your work, and a browser can delete it.
 # In Colab, choose *File → Save a copy in Drive* before you begin.
 #
-# If you see *Download this notebook* above, Python runs in your browser, and only this browser keeps your work.
-# A browser can delete it, so download each notebook that you have changed.
+# If you see *Download this notebook* above, press it before a break, in each notebook that you have changed.
+# The button also appears when the server does not answer. It downloads what is on your screen, even without a server.
+#
+# To go on later, click the folder icon on the left. Upload your file into the folder of the notebook that it replaces,
+# under the same name. Choose *Overwrite*, and then *Reload* if you are asked. Your answers and ticks are then back.
 #
 # A lab forgets what you did when the notebook's Python program (the *kernel*) stops. To keep a run, choose *Script* in
 # the lab's *Menu*. Press *Copy as code* there, and paste it into a cell.

@@ -253,3 +253,19 @@ def test_the_card_of_the_course_goes_by_weeks_and_marks_what_is_handed_in(passes
     card = Cards(read_outline(tmp_path), Record(), None).progress(schedule)
     assert re.findall('class="dc-name".*?>(.*?)</a>', card.html) == [
         "Week 1: Ore <mark>hand in by week 2</mark>", "Week 2: Two", "One"]
+
+
+@pytest.mark.parametrize("damage", ["[damaged", "[]", '{"ticks": [1]}', '{"ticks": {"a-check": {"line": 1}}}'])
+def test_a_brought_tick_counts_until_its_answer_fails_here(tmp_path, damage):
+    def is_right(answer):
+        return Record(tmp_path, lambda _: answer).is_right(Exercise("a", "", 0, "", "", {"a-check": ""}))
+
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/dslab-place.json").write_text(damage)
+    assert not is_right("code")
+    ticks = {"a-check": {"line": "2026-03-02 a-check code"}}
+    (tmp_path / "data/dslab-place.json").write_text(json.dumps({"ticks": ticks}))
+    assert is_right("code") and not is_right("other")
+    for failed in (True, False):
+        Record(tmp_path).add("a-check", date(2026, 3, 3), "code", failed)
+        assert is_right("code") != failed

@@ -3,6 +3,9 @@
 Each line is a day, the id of a check, and the digest of the answer that passed it; "failed" after these takes that
 back. A line without a digest says only that some answer passed. Lines are only added, so two kernels cannot overwrite
 each other's, and a damaged line costs one tick.
+
+A right verdict holds its line too. The extension's `course/ticks.js` keeps the lines that notebooks bring with them,
+and they count as if they stood at the top of the file.
 """
 
 from __future__ import annotations
@@ -20,6 +23,17 @@ FILE = ".dslab-progress"
 _FAILED = "failed"
 
 
+def _read_lines(folder: Path) -> list[str]:
+    """Return the lines that notebooks have brought and the record lacks, and then the record's own."""
+    own, brought = "", []
+    with suppress(OSError):
+        own = (folder / FILE).read_text("utf-8-sig", "replace")
+    with suppress(OSError, ValueError, TypeError, KeyError, AttributeError):
+        ticks = json.loads((folder / "data" / "dslab-place.json").read_bytes())["ticks"]
+        brought = sorted(tick["line"] for tick in ticks.values() if tick["line"].partition(" ")[2] not in own)
+    return [*brought, *own.splitlines()]
+
+
 class Record:
     """What has been passed in a folder of notebooks; without a folder, nothing.
 
@@ -33,11 +47,10 @@ class Record:
         self.checksums: dict[str, int] = {}     # of the answers' cells; `present` may fill it
         self.passed: dict[str, date] = {}       # each check's first time; the latest stands last
         self._right: set[tuple[str, str]] = set()
-        with suppress(OSError):
-            for line in self.path.read_text("utf-8-sig", "replace").splitlines() if self.path else ():
-                with suppress(ValueError):
-                    day, check, *rest = line.split()
-                    self._note(date.fromisoformat(day), check, *rest[:2])
+        for line in _read_lines(folder) if folder else ():
+            with suppress(ValueError):
+                day, check, *rest = line.split()
+                self._note(date.fromisoformat(day), check, *rest[:2])
 
     def add(self, check: str, day: date, answer: str = "", failed: bool = False) -> None:
         """Notes that the answer with this digest has passed a check, or has failed one that it passed before.

@@ -153,6 +153,7 @@ class _Check:
         run, self.hand_in = _in_files(self.notebook, self.exercise)
         self.run = run or last_run(notebook_shell(), self.name, self.exercise.names if self.exercise else ())
         self.code = self.run.code if self.run else ""
+        self.tick = ""      # its line of the record, once it has passed
 
     def refuse_unusable_answer(self) -> None:
         if _workspace and self.notebook and self.exercise and (why := _workspace.refusal(self.notebook, self.exercise)):
@@ -177,6 +178,7 @@ class _Check:
             return right_card("Right.", tried, judged=self.code)
         record = _record(self.folder, self.course, {})
         was_right = record.is_right(self.exercise)
+        self.tick = f"{date.today()} {self.id} {record.present(self.name)}"
         try:
             record.add(self.id, date.today(), record.present(self.name))
         except OSError as error:
@@ -196,7 +198,7 @@ class _Check:
 
     def show(self, text: str, html: str) -> None:
         """The course's extension marks the card when the answer is no longer the `judged` one."""
-        about = {"verdict": self.name, "judged": self.code}
+        about = {"verdict": self.name, "judged": self.code} | ({"tick": self.tick} if self.tick else {})
         display({"text/plain": text, "text/html": html}, metadata={"dslab": about}, raw=True)
         for notebook, handle in _shown.items():
             with suppress(DslabError):      # an update has taken the notebook away

@@ -101,8 +101,9 @@ export async function activate({ app, NotebookActions, load, panels, onNotebook,
   };
   app.commands.addCommand("dslab:refresh-cards", { execute: refresh });
   NotebookActions.executed.connect((_, { notebook, cell }) => {
+    const isFirst = !hasRun.has(notebook); // the card of an uploaded notebook has waited for this
     hasRun.add(notebook);
-    if (outputsOf(cell.model).some(({ metadata }) => metadata.dslab)) refresh();
+    if (isFirst || outputsOf(cell.model).some(({ metadata }) => metadata.dslab)) refresh();
   });
   onNotebook((panel) => {
     panel.node.addEventListener("click", (event) => followLink(app, panel, event), true);

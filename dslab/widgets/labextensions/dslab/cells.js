@@ -7,6 +7,7 @@
  * @property {(name: string) => Promise<any>} load gives one of JupyterLab's packages, such as "@jupyterlab/cells"
  * @property {Set<any>} panels the open notebooks
  * @property {{first: string, editions: Record<string, string>, pages: Record<string, string[]>}} [site] only in JupyterLite
+ * @property {boolean} [isOnBinder]
  * @property {(notebook: any) => any} panelOf the panel whose content this is
  * @property {(prepare: (panel: any) => void) => void} onNotebook calls this for each notebook that is opened
  * @property {(css: string) => void} addStyle

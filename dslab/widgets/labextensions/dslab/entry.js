@@ -3,10 +3,11 @@
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms",
-    "parts/index", "course/index", "hand_in/index", "restore", "editing"];
-  // The site that `publishing/lab/` writes says so in its settings, and has more.
-  const site = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}").dslabSite;
+    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs"];
+  // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image says so too.
+  const { dslabSite: site, dslabBinder: isOnBinder } = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
   if (site) FEATURES.push("site/kernel", "site/line", "site/recordings", "site/opening", "site/tabs", "site/first_lab", "site/phone");
+  else FEATURES.push("server_line");
   const here = /** @type {HTMLScriptElement} */ (document.currentScript).src;
   let shared;
   const load = async (name) => (await Object.values(shared[name])[0].get())();
@@ -38,7 +39,7 @@
       return;
     }
     const lab = {
-      app, NotebookActions, load, panels, site,
+      app, NotebookActions, load, panels, site, isOnBinder,
       panelOf: (notebook) => [...panels].find(({ content }) => content === notebook),
       onNotebook: (prepare) => preparers.push(prepare),
       addStyle: (css) => document.head.append(Object.assign(document.createElement("style"), { textContent: css })),

@@ -12,6 +12,7 @@ const STATE = "data/dslab-place.json";
  * @typedef {object} State What the page remembers. Notebooks go by their names in the outline.
  * @property {Record<string, Place>} places
  * @property {Record<string, {at: number, checksum: number, points?: number, of?: number}>} prepared to be handed in
+ * @property {Record<string, {line: string, checksum: number}>} [ticks] that notebooks have brought with them, by the check's id
  * @property {string} [last] the notebook in which the student worked last
  * @property {boolean} [closed] whether the student has put the panel away
  */

@@ -1,7 +1,7 @@
 // Puts the course into the side panel wherever there is one, and keeps the panel and the student's place up to date.
 import { findCourse, folderOf, nameOf } from "./files.js";
 import { followReader, offerOnCards, rememberPlace } from "./place.js";
-import { checksumOfCells, readProgress } from "./ticks.js";
+import { checksumOfCells, keepTicks, readProgress } from "./ticks.js";
 import { CourseView, STYLE } from "./view.js";
 
 const PAUSE_MS = 300;
@@ -100,7 +100,24 @@ class CoursePanel {
     panel.sessionContext.iopubMessage.connect((_, { content, parent_header: request }) => {
       if (content.execution_state === "idle" && request.msg_type === "execute_request") this.reload();
     });
-    this.lookAround(panel).then(this.reload);
+    this.lookAround(panel).then(() => this.course?.notebookOf(panel) && this.takeTicks(panel.context.model.toJSON())).then(this.reload);
+  }
+
+  async takeTicks(notebook) {
+    if (await keepTicks(this.course, notebook)) await this.lab.app.commands.execute("dslab:refresh-cards");
+  }
+
+  /** Take the ticks of an uploaded notebook. If it was open, show the new file, which the next save would overwrite. */
+  async uploaded(path) {
+    const { app: { commands }, panels } = this.lab, { course } = this;
+    if ([...panels].some(({ context }) => context.path === path)) {
+      await commands.execute("docmanager:open", { path });
+      await commands.execute("docmanager:reload"); // which asks first if there are unsaved changes
+    }
+    if (!course?.within(path)) return;
+    const { content } = await course.contents.get(path, { type: "notebook", content: true });
+    if (content.metadata.dslab?.kind === "student") await this.takeTicks(content);
+    this.reload();
   }
 
   async fileChanged({ type, oldValue, newValue }) {
@@ -122,6 +139,19 @@ class CoursePanel {
   }
 }
 
+/** Call `uploaded` with the path of each notebook that has arrived through the file browser. */
+async function followUploads({ app, load }, uploaded) {
+  const { IDefaultFileBrowser } = await load("@jupyterlab/filebrowser");
+  const model = (await app.resolveOptionalService(IDefaultFileBrowser))?.model, upload = model?.upload.bind(model);
+  if (!model) return;
+  // The signal `uploadChanged` tells only of large files.
+  model.upload = async (...given) => {
+    const file = await upload(...given);
+    if (file.path.endsWith(".ipynb")) uploaded(file.path).catch((error) => console.error(`dslab: could not read ${file.path}.`, error));
+    return file;
+  };
+}
+
 /** @type {import("../cells.js").Feature} */
 export function activate(lab) {
   const { app, onNotebook } = lab, { contents } = app.serviceManager, side = new CoursePanel(lab);
@@ -130,6 +160,7 @@ export function activate(lab) {
   for (const kind of ["pointerdown", "keydown"]) addEventListener(kind, () => { isReloading = false; }, { capture: true, once: true });
   addEventListener("focus", side.reload); // another tab may have worked on
   contents.fileChanged.connect((_, change) => side.fileChanged(change));
+  followUploads(lab, (path) => side.uploaded(path));
   app.commands.addCommand("dslab:note-hand-in", { execute: (handIn) => side.noteHandIn(handIn) });
   onNotebook(async (panel) => {
     await Promise.all([panel.context.ready, panel.revealed, app.restored]);
