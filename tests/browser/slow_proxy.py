@@ -51,7 +51,8 @@ class SlowProxy:
         self._allowed[way] = after
 
     def cut(self):
-        """End all connections, with what is under way in them. New connections lose nothing."""
+        """End all connections after a round trip, in which the other way still delivers. New ones lose nothing."""
+        self._wait_for(asyncio.sleep(2 * self.delay))
         self._wait_for(self._cut())
 
     def _wait_for(self, coroutine):
