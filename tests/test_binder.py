@@ -117,9 +117,10 @@ def test_post_build_is_a_shell_script_that_stops_at_errors():
 
 
 @pytest.mark.needs("bash")
-def test_a_failed_fetch_does_not_fail_the_image():
+def test_a_failed_fetch_does_not_fail_the_image(tmp_path):
     programs = 'jupyter() { :; }; cp() { :; }; python() { [[ "$*" != *fetch* ]]; }; source ./postBuild'
-    done = subprocess.run(["bash", "-c", programs], cwd=BINDER, capture_output=True, text=True, timeout=60)
+    done = subprocess.run(["bash", "-c", programs], cwd=BINDER, env=os.environ | {"HOME": str(tmp_path)},
+                          capture_output=True, text=True, timeout=60)
     assert done.returncode == 0 and "lacks some jars" in done.stderr
 
 
@@ -165,6 +166,7 @@ def test_post_build_runs(tmp_path):
     assert "ZooKeeper 3." in done.stdout and "Kafka 4." in done.stdout
     assert list((tmp_path / "matplotlib").glob("fontlist*"))
     assert (tmp_path / "environment/etc/jupyter/jupyter_server_config.py").is_file()
+    assert json.loads((tmp_path / ".jupyter/labconfig/page_config.d/binder.json").read_bytes()) == {"dslabBinder": True}
 
 
 def test_compression_is_added_to_the_hosts_own_settings(tmp_path):

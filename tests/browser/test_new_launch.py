@@ -19,7 +19,7 @@ from .accessibility import axe_violations
 from .test_course_panel import COMMAND, RIGHT, TYPE
 from .test_next_day import ANSWER, ROOT, open_notebook
 
-pytestmark = [pytest.mark.thorough, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.timeout(600)
 FIRST = "00-start-here.ipynb"
 CARD = """() => [...jupyterapp.shell.currentWidget.content.model.cells]
   .find((cell) => cell.outputs?.length && 'progress' in (cell.outputs.get(0).metadata.dslab ?? {})).id"""
