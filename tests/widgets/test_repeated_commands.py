@@ -1,4 +1,6 @@
-"""A page repeats its unanswered commands after a broken connection."""
+"""Commands that must leave no extra action: one that is repeated after a broken connection, or only foreseen."""
+
+import threading
 
 from dslab import Lab
 from dslab.protocols import raft
@@ -19,3 +21,19 @@ def test_a_repeated_command_is_done_once_whether_its_request_or_its_reply_was_lo
 
     lab._receive(lab, {"id": 2, "do": "undo", "again": True}, [])
     assert len(lab.schedule()) == 1
+
+
+def test_a_cell_never_sees_an_action_that_is_only_foreseen():
+    lab, seen = Lab(raft.cluster(3)), []
+    lab.send = lambda _reply: None
+    cell = threading.Thread(target=lambda: seen.append(lab.schedule()))
+
+    def run_cell_meanwhile(_tree):
+        cell.start()
+        cell.join(0.1)  # it has to wait for the lock
+
+    lab._runs.foresee = run_cell_meanwhile
+    click = {"branch": lab.branch, "at_us": 0, "verb": "crash", "args": {"node": "n1"}}
+    lab._receive(lab, {"id": 1, "do": "foresee", **click}, [])
+    cell.join()
+    assert seen == [[]]
