@@ -115,7 +115,6 @@ def binder_server(tree):
             shutil.copy(settings, home / "CONFIG")
         env = os.environ | {f"JUPYTER_{kind}_DIR": str(home / kind) for kind in ("CONFIG", "DATA", "RUNTIME")}
         env |= {"HOME": name, "PYTHONPATH": str(tree), "JUPYTER_PATH": str(tree / "dslab/widgets")}
-        env["BINDER_REPO_URL"] = "https://example.org/course"
         options = "--no-browser --allow-root --ip=127.0.0.1 --port=0 --LabApp.expose_app_in_browser=True"
         offline = "--LabApp.news_url=None --LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate"
         call = [sys.executable, "-m", "jupyterlab", *options.split(), *offline.split()]
