@@ -36,7 +36,8 @@ class ByBranch(OnPage):
 
     def _set_branches(self, branches: list[dict[str, Any]], chunks: dict[str, bytes], words: dict[str, bytes]) -> None:
         """Sets the traits, and gives a new version to each piece that has changed."""
-        traits = {"branches": {branch["id"]: branch for branch in branches}, "chunks": chunks, "_words": words}
+        by_name = {branch["id"]: branch for branch in branches}
+        traits: dict[str, dict[str, Any]] = {"branches": by_name, "chunks": chunks, "_words": words}
         pieces = {}
         for trait, values in traits.items():
             for branch, value in values.items():
@@ -45,7 +46,7 @@ class ByBranch(OnPage):
         # `ipywidgets.embed` takes each key of the state for an attribute.
         for key in self._pieces.keys() - pieces.keys():
             delattr(self, key)
-        vars(self).update(pieces)
+        self.__dict__.update(pieces)
         self._pieces = pieces
         self._versions = _list_versions(pieces)
         self.chunks, self._words, self.branches = chunks, words, branches

@@ -163,7 +163,7 @@ def is_missed_method(error: BaseException | None) -> bool:
     if not isinstance(error, AttributeError):
         return False
     cls: Any = error.obj if type(error.obj) is Made else type(error.obj)
-    return type(cls) is Made and error.name in cls._methods_there
+    return type(cls) is Made and error.name in cls._methods_there  # type: ignore[attr-defined]
 
 
 def _cannot_grade(cls: Any, reason: str) -> NoReturn:
