@@ -56,7 +56,7 @@ def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any
         [{'at': 1200, 'do': 'crash', 'node': 'n1'}, {'at': 1500, 'do': 'partition', 'groups': [['n2']]}]
     """
     if values:
-        arguments = action(do, *values, at=ms) | arguments
+        arguments = action(do, *list(values), at=ms) | arguments    # without `list`, Jedi shows `action`'s parameters
     if "timer" in arguments:        # as text, since JSON would turn a tuple among its arguments into a list
         arguments["timer"] = timer_name(arguments["timer"])
     return {"at": ms, "do": do, **arguments}
