@@ -125,7 +125,7 @@ def binder_server(tree):
             while not list(home.glob("RUNTIME/jpserver-*-open.html")):
                 if server.poll() is not None:
                     sys.exit("JupyterLab did not start; run `python -m dslab doctor`.")
-                time.sleep(0.1)
+                time.sleep(0.1)  # between two looks at the folder
             address = json.loads(next(home.glob("RUNTIME/jpserver-*.json")).read_text())
             yield address["url"], address["token"]
         finally:

@@ -184,7 +184,7 @@ def test_page_and_python_agree_after_breaks_and_after_a_restart_in_another_tab(s
 @pytest.mark.thorough
 def test_hand_in_says_that_its_check_was_cut_off(sitting):
     page = sitting.page
-    page.evaluate(WRITE, [ANSWER, "import time\nanswer = time.sleep(600)"])
+    page.evaluate(WRITE, [ANSWER, "import time\nanswer = time.sleep(600)"])  # still runs when the connection breaks
     hand_in_button(page).click()
     status = page.locator("dialog.dslab-hand-in").get_by_role("status")
     expect(status).to_contain_text("Checking")
