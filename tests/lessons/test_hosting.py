@@ -91,14 +91,14 @@ def test_it_reaches_the_web_and_each_failure_is_plain(shown, monkeypatch):
 @pytest.mark.parametrize("answers", ["sandboxed"], indirect=True)
 def test_in_the_grader_it_reaches_nothing_else(shown, tmp_path):
     (secret := tmp_path / "secret").write_text("secret")
-    with socket.create_server(("127.0.0.1", 0)) as outside:
+    with socket.create_server(("127.0.0.2", 0)) as outside:  # where no client of another test knocks
         port = outside.getsockname()[1]
-        for text in (f"socket.socket().connect(('127.0.0.1', {port}))", f"open('{secret}')", "os.fork()"):
+        for text in (f"socket.socket().connect(('127.0.0.2', {port}))", f"open('{secret}')", "os.fork()"):
             with pytest.raises(hosting.AnswerRaisedError) as raised:
                 shown(text)
             assert raised.value.log.error in ("PermissionError", "FileNotFoundError")
         with pytest.raises(VisitError, match="no such site"):
-            shown(f"get('http://127.0.0.1:{port}/')")
+            shown(f"get('http://127.0.0.2:{port}/')")
         outside.setblocking(False)
         with pytest.raises(BlockingIOError):
             outside.accept()

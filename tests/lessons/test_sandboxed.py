@@ -99,7 +99,8 @@ def test_a_timeout_runs_out_here_too(session):
 @behind("full", "reduced", "filter")
 def test_a_server_can_only_accept(session):
     """It is aimed at a listener of this test, which must see nothing."""
-    with socket.create_server(("127.0.0.1", 0)) as outside:
+    # Not at 127.0.0.1, where another test's client may still knock at a port that its stopped server has freed.
+    with socket.create_server(("127.0.0.2", 0)) as outside:
         address = outside.getsockname()
         expected = dict.fromkeys([
             f"socket.socket().connect({address})",
