@@ -1,6 +1,7 @@
 """Kafka's model is safe with safe settings, loses what Kafka loses otherwise, and its scenes forgive a late click.
 
 `python -m tests.faults.right_protocols kafka` searches 1,000 runs with safe settings.
+`python -m tests.faults.kafka_lost_disk` makes 1,000 runs with one lost disk.
 """
 
 from contextlib import closing
@@ -11,6 +12,7 @@ from dslab import DslabError, Lab, at, check_trace, find_failure, kafka, simulat
 from dslab.protocols.kafka import cases
 from dslab.protocols.kafka.metadata import Group, Partition, Topic
 from dslab.view.sentences.brokers import Brokers
+from tests.faults import kafka_lost_disk
 from tests.faults.sweep import judge
 from tests.protocols.kafka_outcomes import outcome_of
 
@@ -116,6 +118,25 @@ def test_followers_stay_in_sync_although_the_log_grows_between_any_two_fetches()
     orders = [at(0, "request", command=str(number), client=f"p{number % 3 + 1}") for number in range(120)]
     trace = simulate(kafka.cluster(acks=1, clients=3), seed=1, schedule=orders, until=1000)
     assert "AlterPartition" not in {m.type for m in trace.messages}
+
+
+@pytest.mark.parametrize("number", range(12))
+def test_safe_settings_survive_one_restart_without_disk(number):
+    assert kafka_lost_disk.failures(number) == []
+
+
+def test_a_broker_that_crashes_again_before_it_has_registered_its_new_disk_still_catches_up():
+    earlier = at(100, "crash", node="b1"), at(200, "restart", node="b1")  # so the controllers' log is not empty
+    wiped = at(1500, "crash", node="b1"), at(1510, "restart", node="b1", disk=False)
+    again = at(1520, "crash", node="b1"), at(1530, "restart", node="b1")
+    outcome, broken = play(cases.orders(4, every=450), *earlier, *wiped, *again)
+    assert (outcome.logs[0], outcome.agree, broken) == (list("1234"), True, set())
+
+
+def test_a_lost_disk_loses_what_no_other_broker_has():
+    wiped = at(800, "crash", node="b1"), at(900, "restart", node="b1", disk=False)
+    outcome, broken = play(cases.orders(2, every=100), *wiped, replication_factor=1)
+    assert outcome.lost == ["1", "2"] and "acknowledged_are_kept" in broken
 
 
 class WaitsForNobody(kafka.Broker):

@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 from dslab.sim.commands import ANY_TEXT
 from dslab.sim.staging import Staging
 
-from .controller import HEARTBEAT, AlterPartition, Controller, Register
+from .controller import HEARTBEAT, AlterPartition, Controller, Register, RegisterEmpty
 from .messages import (
     ConsumerFetch,
     Diverged,
@@ -100,6 +100,8 @@ class Broker(Controller):
 
     def on_start(self) -> None:
         super().on_start()
+        if self.has_new_disk:
+            self.epochs = dict.fromkeys(range(self.partitions), -1)  # Kafka's number for an unknown epoch
         self.leading: dict[int, Leadership] = {}
         self.leaders: dict[int, str] = {}
         self.in_sync: dict[int, list[str]] = {}
@@ -121,12 +123,18 @@ class Broker(Controller):
     def on_tick_timeout(self) -> None:
         self.set_timer("tick", after=HEARTBEAT)
         if self.controller and (not self.registered or self.id in self.fenced):
-            self.send(self.controller, Register(self.starts))
+            self.send(self.controller, RegisterEmpty(self.starts) if self.has_new_disk else Register(self.starts))
         for partition in self.logs:
             if partition in self.leading:
                 self.review_in_sync(partition)
             else:
                 self.fetch(partition)
+
+    def apply(self, entry: Any) -> None:
+        super().apply(entry)
+        if isinstance(entry.command, RegisterEmpty):
+            for lead in self.leading.values():  # or it would count as in sync for what its old disk had (G2)
+                lead.ends.pop(entry.client, None)
 
     def metadata_changed(self) -> None:
         super().metadata_changed()
@@ -136,6 +144,7 @@ class Broker(Controller):
         """Leads or follows each partition, as the controllers have decided."""
         if not self.registered:
             return
+        self.has_new_disk = False
         self.fenced, self.members = list(self.topic.fenced), list(self.group.members)
         self.committed = dict(self.group.committed) if self.members or self.group.generation > 1 else {}
         for partition, decided in enumerate(self.topic.partitions):

@@ -6,6 +6,7 @@ are Raft's, and Raft's heartbeats keep the brokers' sessions alive.
 
 from __future__ import annotations
 
+from math import ceil
 from typing import Any
 
 from dslab.sim import message
@@ -25,6 +26,14 @@ class Register:
 
     starts: int
     label = "register"
+
+
+@message
+class RegisterEmpty:
+    """{source} has lost its disk, and asks the controller {target} to admit it as a broker."""
+
+    starts: int
+    label = "register, new disk"
 
 
 @message
@@ -78,11 +87,13 @@ class Controller(prevote.Server):
     """One of the controllers. A run begins with a working cluster, whose last broker has the active one."""
 
     starts: int
-    durable = {**prevote.Server.durable, "starts": 0}
+    durable = {**prevote.Server.durable, "starts": 0, "has_new_disk": False}
     election_timeout, heartbeat, at_rest_after = ELECTION_TIMEOUT, HEARTBEAT, 2 * SESSION
     partitions, replication_factor, min_in_sync, unclean = 1, 3, 2, False
 
     def on_start(self) -> None:
+        if not self.starts and self.now > 0:  # the count is lost, and the time is above every earlier count
+            self.starts, self.has_new_disk = ceil(self.now), True
         self.starts += 1
         self.group = Group(named("c", self.peers), dict.fromkeys(range(self.partitions), 0))
         self.peers = tuple(named("b", self.peers))
@@ -125,12 +136,17 @@ class Controller(prevote.Server):
 
     on_register = on_alter_partition = propose
 
+    def on_register_empty(self, sender: str, m: RegisterEmpty) -> None:
+        if self.is_controller:
+            self.match_index[sender] = 0  # Raft would never again send what this broker has once confirmed
+        self.propose(sender, m)
+
     def apply(self, entry: Any) -> None:
         node, change = entry.client, entry.command
         match change:
             case "fence":
                 self.topic.fence(node)
-            case Register():
+            case Register() | RegisterEmpty():
                 self.topic.register(node, change.starts)
             case AlterPartition():
                 self.topic.alter(change.partition, change.version, change.in_sync)

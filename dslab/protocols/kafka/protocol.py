@@ -11,7 +11,8 @@ that lose the end of a log, and a consumer's reset when its partition has become
 Different: the controllers run our Raft in place of KRaft. The active one also coordinates the group, whose offsets
 Kafka keeps in a topic. A restarted node need not wait for its old session to end. Sessions last a fifth as long as
 on the course's real brokers. If no replica is eligible, the last leader leads again, as in Kafka. But Kafka reports
-that election as unclean, because a real disk may have lost orders.
+that election as unclean, because a real disk may have lost orders. A broker's disk also holds its controller's log and
+vote, so a lost disk together with a partition can break Raft, and then lose orders.
 """
 
 from __future__ import annotations
