@@ -8,10 +8,12 @@ from nbformat.v4 import new_code_cell, new_notebook
 
 from .assertions import expect
 from .conftest import RUN_ALL, free_port
+from .edits import drag_head
 from .slow_proxy import WAYS, SlowProxy
 from .tabs import use_control
 from .test_hand_in import hand_in_button
 from .test_kernel import RUN, crash, expect_crashed
+from .test_lane_edits import BANK, BELOW_TIMEOUT, COMMIT_TO_N3, centre
 
 SEEDS = range(int(os.environ.get("BREAK_SEEDS", "3")))
 LAB, CHART, ANSWER, CHECK = range(1, 5)
@@ -179,6 +181,32 @@ def test_page_and_python_agree_after_breaks_and_after_a_restart_in_another_tab(s
     use_lab(sitting, None, "")
     move_slider(sitting, None, 0)
     assert sitting.page.evaluate(f"{KERNEL}.commsOverSubshells") != "disabled"  # or labs would wait for each cell
+
+
+def test_arrows_are_dragged_behind_a_slow_proxy_and_an_edit_is_done_once_after_a_break(sitting):
+    page, lab = sitting.page, sitting.lab
+    page.evaluate(WRITE, [LAB, f"lab = {BANK}\nlab"])
+    page.evaluate(RUN, LAB)
+    commit = lab.locator(f".dslab-message.is-past[data-message='{COMMIT_TO_N3}']")
+    aborted = lab.locator(".ds-lane-sheet:not(.is-lifted) [data-of=n3]", has_text="aborted")
+    expect(commit).to_be_visible()
+    lab.scroll_into_view_if_needed()
+    sitting.proxy.delay = 0.3
+    drag_head(page, commit, BELOW_TIMEOUT, lambda: None)
+    expect(aborted).to_be_visible()
+    use_control(lab, "undo")
+    expect(aborted).to_have_count(0)
+
+    x, y = centre(commit.locator(".ds-lane-grip"))  # this time, it is released before the lift's reply
+    page.mouse.move(x, y)
+    page.mouse.down()
+    page.mouse.move(x, y + 90)
+    page.mouse.up()
+    expect(aborted).to_be_visible()
+
+    sitting.disturb(("down", 0), lambda: commit.press("u"), lambda: False)
+    expect(lab).not_to_have_attribute("data-pending", "edit")
+    assert sitting.python("sorted(action['do'] for action in lab.schedule())") == "['delay', 'duplicate']"
 
 
 @pytest.mark.thorough

@@ -8,6 +8,7 @@ import requests
 from nbformat.v4 import new_code_cell, new_notebook
 
 from .engines import PATIENCE_SECONDS, PROGRAMS, open_window, wait_until
+from .test_lane_edits import BANK
 from .test_picture import ISLANDS
 
 pytestmark = pytest.mark.timeout(600)
@@ -86,6 +87,13 @@ def make_islands(window):
     wait_until(lambda: sorted(window.evaluate(ISLANDS)) == [["n1", "n2"], ["n3", "n4", "n5"]], "two islands")
 
 
+def drag_a_commit_below_a_timeout(window):
+    x, y = window.point(".dslab-message[data-message='5'] .ds-lane-grip", at=(0.5, 0.3))
+    window.drag((x, y), (x, y + 20), (x, y + 90))
+    window.find(".ds-lane-label", "delayed")
+    window.find(".ds-lane-sheet:not(.is-lifted) [data-of=n3]", "aborted")
+
+
 def look_up_a_key(window):
     window.click(".ds-ring-line", at=(0.0024, 0.549))  # 47 of the 64 positions, clockwise from the top
     window.find(".ds-dht-replies", "look up 47 → n7")
@@ -110,6 +118,8 @@ def test_a_student_crashes_cuts_looks_up_switches_and_checks(engine, notebook_ur
         crash_the_leader(window)
         run(window, "dslab.Lab(dslab.raft.cluster(5), seed=7, start=400, until=600)")
         make_islands(window)
+        run(window, BANK)
+        drag_a_commit_below_a_timeout(window)
         run(window, "dslab.Lab(dslab.chord.dht.ring(), seed=1, start=2000, until=2500, tab='Put and get')")
         look_up_a_key(window)
         run(window, "dslab.show_without(dslab.ring.theory.PROOF, 'M2')")

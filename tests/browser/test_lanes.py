@@ -157,13 +157,15 @@ def test_the_note_of_a_cut_opens_its_link(browser, gesture):
     with browser.new_context(viewport=SIZE, has_touch=gesture == "tap", reduced_motion="reduce") as context:
         page, lab = context.new_page(), bank(schedule=[at(43, "cut", source="n3", target="n2")])
         show(page, lab)
-        note = page.get_by_role("button", name="cut n3 → n2: show this link")
+        note = page.get_by_role("button", name="cut n3 → n2")
         if gesture == "key":
             page.locator(".ds-lane-window").press("Tab")
-            page.keyboard.press("Enter")
+            for key in "Enter", "End", "Enter":
+                page.keyboard.press(key)
             expect(note).to_be_focused()
         else:
             getattr(note, gesture)()
+            getattr(page.get_by_role("menuitem", name="Inspect"), gesture)()
         page.locator(".ds-lk[tabindex='0']").press("Enter")
         assert actions(page, lab)[-1] == {"do": "mend", "source": "n3", "target": "n2"}
 

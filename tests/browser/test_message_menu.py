@@ -47,12 +47,10 @@ def test_all_verbs_stand_at_the_message_and_delay_asks_there(page, picture):
     expect(page.locator(".ds-stage :focus")).to_have_count(1)
 
 
-def test_a_past_message_leads_to_its_flight_where_a_key_drops_it(page):
+def test_a_key_drops_a_past_message_from_its_menu(page):
     lab = shown_bank(page, start=200)
     page.locator(COMMIT).press("Enter")
-    expect(page.get_by_role("menuitem")).to_have_text(["Go to its flight", "Inspect"])
-    page.keyboard.press("Enter")
-    expect(page.get_by_role("menuitem", name="Drop")).to_be_enabled()
+    expect(page.get_by_role("menuitem")).to_have_text(["Drop", "Delay…", "Twice", "Inspect"])
     page.keyboard.press("d")
     answer(page, lab)
     expect(page.locator(COMMIT)).to_have_attribute("data-fate", "dropped")

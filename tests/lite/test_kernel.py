@@ -8,6 +8,7 @@ import pytest
 from tests.browser import predictions
 from tests.browser.assertions import expect
 from tests.browser.test_code import CELL, follow_a_value_and_its_message
+from tests.browser.test_lane_edits import BANK, drag_commit_below_the_timeout
 from tests.lite.every_notebook import reason_of
 from tests.lite.visit import RUN, opened, run, served, text_of, wait_for_python
 
@@ -78,6 +79,11 @@ def test_a_playground_links_to_the_site(page):
 def test_the_tab_code_leads_from_a_value_to_its_line(page):
     run(page, SCRATCH, CELL)
     follow_a_value_and_its_message(page.locator(f"{ACTIVE} .dslab-lab"))
+
+
+def test_an_arrow_is_dragged(page):
+    run(page, SCRATCH, f"import dslab\n{BANK}")
+    drag_commit_below_the_timeout(page, page.locator(f"{ACTIVE} .dslab-lab"))
 
 
 def test_a_switch_of_a_proof_opens_another_run(page):

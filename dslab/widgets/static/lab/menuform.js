@@ -9,7 +9,7 @@ import { h } from "../shared/format.js";
  * @param {MenuEntry} entry
  * @param {{apply: (answer: Record<string, number>) => void, cancel: () => void}} on
  */
-export function createMenuForm(doc, { name, asks, intents: [[verb, args]] }, { apply, cancel }) {
+export function createMenuForm(doc, { name, asks, intents }, { apply, cancel }) {
   const input = h(doc, "input", {
     class: "ds-input",
     type: "number",
@@ -40,5 +40,6 @@ export function createMenuForm(doc, { name, asks, intents: [[verb, args]] }, { a
     input.select();
   }
 
-  return { el: intending(el, () => [verb, { ...args, ...answer() }]), focus };
+  const [verb, args] = intents?.[0] ?? []; // an edit of the past has none, and is not foreseen
+  return { el: intending(el, () => verb && [verb, { ...args, ...answer() }]), focus };
 }

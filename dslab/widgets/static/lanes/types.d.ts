@@ -15,6 +15,7 @@ export interface LaneLayout {
   /** What a filtered layout keeps. */
   about?: string;
   marks: LaneMark[];
+  rows: LaneRow[];
   spans: LaneSpan[];
   flights: LaneFlight[];
   /** What stands under a head, or without a node in the foot, once `y` has scrolled away. */
@@ -41,6 +42,22 @@ export interface LaneMark {
   text?: string;
   /** The whole of words that were shortened. */
   title?: string;
+}
+
+/** The height at which an event is drawn. A change of the network has no node. */
+export interface LaneRow {
+  e: number;
+  us: number;
+  node: string | null;
+  y: number;
+}
+
+/** A time between the instants `from` and `to`, and the height that shows it. */
+export interface LaneMoment {
+  from: number;
+  to: number;
+  us: number;
+  y: number;
 }
 
 /** A stretch of a lane. Until the event `end`, it reaches to the present. */

@@ -8,13 +8,14 @@ import { keyTable, playKeyRows } from "./keytable.js";
 /** @import { Context } from "../shared/context.js" */
 
 const KEYS = [
-  ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "open the menu of a server, or the panel of a message"],
+  ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "open the menu of a server, a message or a fault"],
   ["/", "run until a condition"], ["[ ]", "slower, faster"],
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
+  ["← →", "on lanes: previous, next message, also of the past"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],
   ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["E", "code; there, ← and → step by line"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
   ["V", "compare with the other branch"], ["T", "table view"],
-  ["?", "legend and keys"], ["Esc", "close, then leave the lab"],
+  ["?", "legend and keys"], ["Esc", "put a dragged arrow back; close, then leave the lab"],
 ];
 const PRESENTING_KEYS = [...PRESENTER_KEY_ROWS, ["1 to 9", "in presenter mode: open, close a panel"], ["V", "in presenter mode: two branches side by side"]];
 

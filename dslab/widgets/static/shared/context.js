@@ -12,9 +12,12 @@
  * @property {(target: {us?: number, event?: number}) => void} seek moves the cursor
  * @property {(way: number) => void} play forwards (1) or backwards (-1)
  * @property {(target: {us?: number, event?: number}) => void} playTo plays, and stops there
+ * @property {() => void} pause
  * @property {(selection: Selected | null) => void} select
  * @property {(verb: string, node?: string) => string | null} reason why a verb cannot be used now
  * @property {(verb: string, args: Record<string, any>, atUs?: number) => Promise<Reply>} send a verb, at the cursor by default; without a time, its consequence is played
+ * @property {(verb: string) => string | null} editReason why a verb cannot be used on the past
+ * @property {(change: import("../lab/edits.js").Edit) => Promise<void>} edit changes the past, and keeps all other actions
  * @property {(what: string, args?: object) => Promise<Reply | void>} command another change; see COMMANDS in widgets/served.py
  * @property {(what: string, args: object, tell: (progress: any, id: number) => void) => Promise<Reply>} work a long command
  * @property {(what: string, args?: object) => Promise<Reply>} query a command that changes nothing
@@ -28,6 +31,7 @@
  * @property {(id: string, rules?: import("../lab/servermenu.js").MenuRules) => void} openMenu the same, narrowed by a guide
  * @property {(about: {to?: string, from?: string, command?: string}) => void} openRequest opens the form for a client request
  * @property {(k: number, click?: MouseEvent) => void} openMessage opens the menu of a message
+ * @property {(name: string, entries: import("../lab/servermenu.js").MenuEntry[], click: UIEvent) => void} openSpot opens a menu at a point or a mark of the lanes
  * @property {() => void} close closes that panel
  * @property {(text: string) => void} say tells a screen reader
  * @property {() => void} backToPage stops filling the window
@@ -53,6 +57,7 @@
  * @property {string} layout "wide", "one" or "small"
  * @property {boolean} [presenting] it is laid out for the back row
  * @property {boolean} causalOnly only the causal past of the selection is shown
+ * @property {boolean} [editing] an edit of the past has been sent, and is not yet on show
  * @property {boolean} locked a prediction is still open
  * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
  * @property {number} [knownUs] how far the cursor has come in a lab with a prediction

@@ -25,6 +25,8 @@ export interface Stage {
   focusNode(id?: string): void;
   focusedNode(): string;
   focusMessage(k: number): void;
+  /** Where the cursor goes after an edit, if this picture shows a whole run at once. */
+  restingUs?(): number | undefined;
   /** Whether messages are on the canvas. */
   crowded(): boolean;
   /** Give up so much (0 to 3) of the canvas for speed. */

@@ -1,0 +1,315 @@
+"""The past on lanes is edited by mouse, key and touch. Python's schedule and run judge each gesture."""
+
+import pytest
+from playwright.sync_api import expect
+
+import dslab
+from dslab import Lab, Prediction, System, at, paxos, transfer
+from dslab.widgets.check_lab import Case, CheckLab
+
+from .acts import act, open_menu
+from .beside_python import answer, show
+from .course_labs import edited_lab
+from .edits import Place, click_arrow, drag_head, lift_head
+from .lanes import seek
+
+SIZE = {"width": 934, "height": 650}
+VOTE_OF_N2, COMMIT_TO_N2, COMMIT_TO_N3 = 2, 4, 5
+BELOW_TIMEOUT = Place("below", "aborted", "n3")
+LIFTED = ".ds-lane-sheet.is-lifted"
+PAINTED = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
+BANK = "dslab.Lab(dslab.transfer.bank(dslab.transfer.variants.Impatient), start=60, until=300)"
+
+
+@pytest.fixture
+def page(browser):
+    with browser.new_context(viewport=SIZE, has_touch=True) as context:
+        page, errors = context.new_page(), []
+        page.on("pageerror", lambda error: errors.append(error.stack))
+        yield page
+        assert errors == []
+
+
+def shown_bank(page, **options):
+    """A finished transfer. A participant that waits too long for the decision aborts alone."""
+    lab = Lab(transfer.bank(transfer.variants.Impatient), **{"start": 60, "until": 300} | options)
+    show(page, lab)
+    return lab
+
+
+def arrow(page, number):
+    return page.locator(f".ds-lane-sheet > g > .dslab-message[data-message='{number}']")
+
+
+def verbs(page, lab):
+    answer(page, lab)
+    return [action["do"] for action in lab.trace().schedule]
+
+
+def commands(page):
+    """What the page has asked of Python and not yet been told, apart from what it asks by itself."""
+    sent = page.evaluate("outbox.flatMap(({ command }) => command?.do ?? [])")
+    return [name for name in sent if name not in ("sign", "foresee")]
+
+
+def is_broken(lab):
+    return any(verdict.status == "violated" for verdict in lab.verdicts())
+
+
+def choose(page, name):
+    page.get_by_role("menuitem", name=name, exact=True).click()
+
+
+def centre(element):
+    box = element.bounding_box()
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def drag_commit_below_the_timeout(page, lab):
+    """Drags in the element of `BANK`, with a real kernel."""
+    commit = lab.locator(f".dslab-message[data-message='{COMMIT_TO_N3}']")
+    lab.scroll_into_view_if_needed()
+    drag_head(page, commit, BELOW_TIMEOUT, lambda: None)
+    expect(lab.locator(".ds-lane-note[data-of=n3]", has_text="aborted")).to_be_visible()
+
+
+def test_a_commit_that_is_dragged_below_the_timeout_breaks_the_transfer(page):
+    lab = shown_bank(page)
+    before = lab.digest()
+    x = lift_head(page, arrow(page, COMMIT_TO_N3), lambda: answer(page, lab))
+    for y in range(200, 400, 20):
+        page.mouse.move(x, y)
+        page.evaluate(PAINTED)
+    assert commands(page) == []
+    page.keyboard.press("Escape")
+    expect(page.locator(LIFTED)).to_have_count(0)
+    page.mouse.up()
+    expect(page.get_by_role("menu")).to_have_count(0)
+    assert (verbs(page, lab), lab.digest()) == ([], before)
+
+    drag_head(page, arrow(page, COMMIT_TO_N3), BELOW_TIMEOUT, lambda: answer(page, lab))
+    assert verbs(page, lab) == ["delay"] and is_broken(lab)
+    expect(page.locator(".dslab-lab")).to_have_attribute("data-playing", "false")
+    expect(arrow(page, COMMIT_TO_N3)).to_have_attribute("data-fate", "delivered")
+    page.keyboard.press("Control+z")
+    assert (verbs(page, lab), lab.digest()) == ([], before)
+
+
+@pytest.mark.parametrize("escapes", [False, True])
+def test_an_arrow_that_is_released_before_python_has_lifted_it_waits(page, escapes):
+    lab = shown_bank(page)
+    x, y = centre(arrow(page, COMMIT_TO_N3).locator(".ds-lane-grip"))
+    page.mouse.move(x, y)
+    page.mouse.down()
+    page.mouse.move(x, y + 90, steps=3)
+    page.mouse.up()
+    page.mouse.move(x, y - 50)
+    assert commands(page) == ["lift"]
+    if escapes:
+        page.keyboard.press("Escape")
+    answer(page, lab)
+    assert verbs(page, lab) == ([] if escapes else ["delay"])
+    assert is_broken(lab) != escapes
+    expect(page.locator(LIFTED)).to_have_count(0)
+
+
+@pytest.mark.parametrize("pixels", [90, -25])
+def test_a_finger_drags_a_head_down_or_up(page, pixels):
+    lab = shown_bank(page, schedule=[at(40, "delay", message=COMMIT_TO_N3, by=100)] if pixels < 0 else [], start=200)
+    number = COMMIT_TO_N3
+    was_due = lab.trace().messages[number].due_us
+    x, y = centre(arrow(page, number).locator(".ds-lane-grip"))
+    touch = page.context.new_cdp_session(page)
+    for kind, share in ("touchStart", 0), ("touchMove", 0.8), ("touchMove", 1):
+        touch.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y + share * pixels}]})
+    page.evaluate(PAINTED)
+    answer(page, lab)
+    expect(page.locator(LIFTED)).to_have_count(1)
+    touch.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
+    page.wait_for_function("outbox.some(({ command }) => command?.do === 'edit')")
+    answer(page, lab)
+    assert (lab.trace().messages[number].due_us - was_due) * pixels > 0
+
+
+def test_a_finger_crashes_and_restarts_a_node_on_its_lane_and_takes_that_away(page):
+    lab = shown_bank(page)
+    x, y = centre(page.locator(".ds-lane-note[data-of=n3]", has_text="prepared"))
+    page.touchscreen.tap(x + 15, y + 22)
+    page.get_by_role("menuitem", name="Crash and restart").tap()
+    assert verbs(page, lab) == ["crash", "restart"]
+    assert all(30 < action["at"] < 50 for action in lab.schedule())
+    page.get_by_role("button", name="n3 crashes").tap()
+    page.get_by_role("menuitem", name="Take away").tap()
+    assert verbs(page, lab) == []
+
+
+def test_keys_drop_copy_and_delay_a_past_message_and_take_each_back(page):
+    lab = shown_bank(page)
+    page.locator(".ds-lane-window").press("ArrowLeft")
+    for key, verb in ("d", "drop"), ("u", "duplicate"):
+        page.keyboard.press(key)
+        assert verbs(page, lab) == [verb]
+        expect(arrow(page, COMMIT_TO_N3)).to_be_focused()
+        page.keyboard.type("\n\n")  # the first item takes it back
+        assert verbs(page, lab) == []
+    for key in "Enter", "ArrowDown", "Enter":
+        page.keyboard.press(key)
+    page.keyboard.type("200\n")
+    assert verbs(page, lab) == ["delay"] and is_broken(lab)
+    page.keyboard.type("\n\n")
+    assert verbs(page, lab) == []
+
+
+def test_keys_reach_a_point_of_the_past_and_keep_the_later_edits(page):
+    lab = shown_bank(page)
+    arrow(page, COMMIT_TO_N2).press("Enter")
+    page.keyboard.press("d")
+    answer(page, lab)
+
+    def step_to_the_votes():
+        page.keyboard.press("Home")
+        while not page.locator(".is-flying[aria-label*='n3 to n1']").count():
+            page.keyboard.press(".")
+
+    step_to_the_votes()
+    page.keyboard.type("m\n\n")  # Deliver
+    assert verbs(page, lab) == ["deliver", "drop"]
+    step_to_the_votes()
+    page.locator(".dslab-node[data-node=n3]").press("Enter")
+    page.get_by_role("menuitem", name="Crash and restart").press("Enter")
+    answer(page, lab)
+    assert sorted(verbs(page, lab)) == ["crash", "deliver", "drop", "restart"]
+    dropped = lab.trace().messages[lab.schedule()[-1]["message"]]
+    assert (dropped.source, dropped.target, dropped.fate) == ("n1", "n2", "dropped")
+    assert len(lab.branches) == 2
+    page.get_by_role("button", name="n3 crashes").press("Enter")
+    page.keyboard.press("Enter")
+    assert verbs(page, lab) == ["deliver", "drop"]
+
+
+def test_a_held_message_is_released_under_a_later_edit(page):
+    later = at(200, "drop", message=0)
+    lab = shown_bank(page, schedule=[at(42, "hold", message=COMMIT_TO_N3), later], start=60)
+    arrow(page, COMMIT_TO_N3).press("Enter")
+    choose(page, "Release")
+    assert verbs(page, lab) == ["hold", "release", "drop"]
+
+
+@pytest.mark.parametrize(
+    ("plan", "item"), [({"verb": "delay_next", "latency": 30}, "On time"), ({"verb": "drop_next"}, "Let it arrive")]
+)
+def test_a_lessons_plan_for_a_message_is_taken_back(page, plan, item):
+    arguments = {name: value for name, value in plan.items() if name != "verb"}
+    lab = shown_bank(page, schedule=[at(0, plan["verb"], source="n2", target="n1", **arguments)], start=200)
+    click_arrow(page, arrow(page, VOTE_OF_N2))
+    choose(page, item)
+    assert verbs(page, lab) == []
+
+
+def test_two_servers_crash_together_on_islands(page):
+    lab = Lab(dslab.raft.cluster(3), start=400, until=900)
+    show(page, lab)
+    act(page, "n1", "crash")
+    answer(page, lab)
+    seek(page, 600_000)
+    open_menu(page, "n2").get_by_text("Crash together with n1").click()
+    answer(page, lab)
+    assert [(action["at"], action["node"]) for action in lab.schedule()] == [(400, "n1"), (400, "n2")]
+
+
+def test_a_long_run_stays_in_place_and_scrolls_only_under_a_lifted_arrow(page):
+    lab = Lab(paxos.cases.stage(), schedule=paxos.cases.duel(10).schedule, start=200, until=400, picture="Lanes")
+    page.set_viewport_size({"width": 1366, "height": 650})  # where longer labels do not shrink the lanes
+    show(page, lab)
+    window = page.locator(".ds-lane-window")
+    window.evaluate("el => { el.scrollTop = 200; }")
+    page.evaluate(PAINTED)
+    box = window.bounding_box()
+    number = page.evaluate(
+        """(y) => [...document.querySelectorAll(".is-past[data-fate=delivered] > .ds-lane-grip")].find((grip) => {
+          const { x, top, width } = grip.getBoundingClientRect();
+          return top > y && document.elementFromPoint(x + width / 2, top + width / 2) === grip;
+        }).parentNode.dataset.message""",
+        box["y"] + box["height"] / 2,
+    )
+    x = lift_head(page, arrow(page, number), lambda: answer(page, lab))
+    assert window.evaluate("el => el.scrollTop") == 200
+    page.mouse.move(x, box["y"] + box["height"] - 2)
+    page.wait_for_function("el => el.scrollTop > 260", arg=window.element_handle())
+    page.mouse.up()
+    page.evaluate(PAINTED)
+    top = window.evaluate("el => el.scrollTop")
+    answer(page, lab)
+    page.evaluate(PAINTED)
+    assert any(action.get("message") == int(number) for action in lab.schedule())
+    assert window.evaluate("el => el.scrollTop") == top
+
+
+def test_a_presenter_drags_and_escape_does_not_leave_the_mode(page):
+    lab = shown_bank(page)
+    page.locator(".dslab-lab").press("w")
+    page.evaluate(PAINTED)
+    lift_head(page, arrow(page, COMMIT_TO_N3), lambda: answer(page, lab))
+    page.keyboard.press("Escape")
+    page.mouse.up()
+    drag_head(page, arrow(page, COMMIT_TO_N3), BELOW_TIMEOUT, lambda: answer(page, lab))
+    assert is_broken(lab)
+    expect(page.locator(".dslab-lab.is-presenting")).to_have_count(1)
+
+
+def test_an_arrow_of_filtered_lanes_is_dragged(page):
+    lab = edited_lab("liars-play", '["n1"]', '["n1", "n2"]')
+    show(page, lab)
+    verdict = next(verdict for verdict in lab.verdicts() if verdict.name == "same_order")
+    seek(page, verdict.time_us)
+    last = page.locator(".is-past:not(.is-faint)").last
+    number = int(last.get_attribute("data-message"))
+    x = lift_head(page, last, lambda: answer(page, lab))
+    page.mouse.move(x, centre(page.locator(".ds-lane-lifted .ds-lane-ring > circle"))[1] + 20)
+    page.mouse.up()
+    answer(page, lab)
+    assert any(action.get("message") == number for action in lab.schedule())
+    expect(page.locator(".has-lifted")).to_have_count(0)
+
+
+@dslab.message
+class Claim:
+    name: str
+
+
+class FirstComes(dslab.Node):
+    """A student's class that declares nothing: n2 believes the first claim that it hears."""
+
+    def on_start(self):
+        self.winner = None
+        if self.id != "n2":
+            self.send("n2", Claim(self.id))
+
+    def on_claim(self, sender, m):
+        self.winner = self.winner or m.name
+
+
+def test_a_drag_turns_a_race_in_a_checks_run_of_a_students_class(page):
+    lab = CheckLab(System(FirstComes, nodes=3), Case("a race", "", [], 100), "it fails", 100)
+    show(page, lab)
+    first = min(lab.trace().messages, key=lambda message: message.due_us)
+    assert lab.state()["n2"]["winner"] == first.source
+    drag_head(page, arrow(page, first.id), Place("below", "winner: n", "n2"), lambda: answer(page, lab))
+    assert lab.state()["n2"]["winner"] == ({"n1", "n3"} - {first.source}).pop()
+
+
+@pytest.mark.parametrize("lock", ["verbs", "prediction", "no kernel"])
+def test_a_locked_past_says_why(page, lock):
+    options = {"verbs": {"verbs": ["request"]}, "prediction": {"predict": Prediction(**transfer.questions.MONEY)}}
+    lab = shown_bank(page, **options.get(lock, {}))
+    if lock == "no kernel":
+        page.set_content(lab.export_html())
+    x, y = centre(arrow(page, COMMIT_TO_N2).locator(".ds-lane-grip"))
+    page.mouse.move(x + 8, y - 1)
+    page.mouse.down()
+    page.mouse.move(x, y + 60, steps=3)
+    page.mouse.up()
+    expect(page.locator("p.ds-notice").first).to_be_visible()
+    page.mouse.click(x, y + 60)
+    expect(page.locator(".is-lifted, .is-at-lane, [role=menuitem]:not([aria-disabled])")).to_have_count(0)
+    assert lock == "no kernel" or commands(page) == []
