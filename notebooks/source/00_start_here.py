@@ -28,7 +28,7 @@ Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
 #
 # Then you went back and crashed another server instead. This time the leader stayed the same.
 #
-# A lab plays by itself after you act, so that you see what follows. If it stays paused, press play. The full lab has a
+# After you act, a lab shows you what follows. Press play to see more of the run. The full lab has a
 # *Menu* with more views, and with the legend and the keyboard shortcuts. To try more servers, lost messages or another
 # protocol, open the [playground](workshops/playground.ipynb).
 

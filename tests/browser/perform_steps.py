@@ -1,6 +1,6 @@
 """Performs the steps that labs judge, in Chromium, by pressing only the controls that their texts name.
 
-    python -m tests.browser.perform_steps [CELL ...]
+    python -m tests.browser.perform_steps [--play-first] [CELL ...]
 
 A step must be open before its gestures, and ticked by the time that play stops. The gestures are in step_gestures.py.
 """
@@ -25,6 +25,7 @@ from tests.sections import shipped_sources
 from .beside_python import answer, show
 from .conftest import CHROMIUM, FLAGS
 from .course_labs import course_labs, edited_lab
+from .edits import Place, click_arrow, click_lane, drag_head, message_on_lanes
 from .step_gestures import require_gestures
 
 LAB_ON_A_LAPTOP = {"width": 935, "height": 535}
@@ -34,7 +35,7 @@ PATIENCE_SECONDS = 180  # on that clock
 # Does what addSteps does in a notebook, and returns the words of each step.
 ADD_ROW = """
   const root = document.querySelector(".dslab-lab");
-  const steps = stepsOf(element("div", { innerHTML: html }), false, conditions?.length);
+  const steps = stepsOf(element("div", { innerHTML: html }), predicts, conditions?.length);
   const place = before ? placeAfterRun({ at: before.shown, done: new Set(before.ticked) }, steps, true)
     : { at: 0, done: new Set() };
   const words = (node) => node.textContent.replace(/\\s+/g, " ");
@@ -91,19 +92,31 @@ def judged_tasks() -> dict[str, Task]:
 class Student:
     """Opens the lab of a cell with its steps, and uses it with the mouse."""
 
-    def __init__(self, page: Page, name: str) -> None:
+    def __init__(self, page: Page, name: str, plays_first: bool = False) -> None:
         self.page, self.name, self.task = page, name, judged_tasks()[name]
+        self.plays_first = plays_first
         page.set_viewport_size(LAB_ON_A_LAPTOP)
         self._open(dict(course_labs(name))[name])
 
     def state(self) -> State:
         return State(*self.page.evaluate(READ_STATE))
 
+    def _play_first(self) -> None:
+        """Presses play before reading a step, and watches until play stops, or to the end of the cell's run."""
+        until_ms = self.lab.trace().until_us / 1000
+        self._press("Play")
+        if self.watch(until_ms=until_ms).playing:
+            self._press("Pause")
+        self._has_played = True
+
     def perform(self, step: int, gestures: str) -> None:
         """Turns to a step, which counts from 0, makes its gestures, and watches until it is ticked."""
         for _ in range(step - self.state().shown):
             self._press("Next instruction")
         for gesture in filter(None, gestures.split("; ")):
+            if gesture == "play" and self._has_played:
+                continue
+            self._has_played = False
             assert step not in self.state().ticked, f"it is ticked before {gesture!r}"
             self._make(gesture, self._text_of(step))
             answer(self.page, self.lab)
@@ -127,16 +140,17 @@ class Student:
 
     def _open(self, lab: Lab, before: State | None = None) -> None:
         self.lab = lab
+        self._has_played = False  # if so, a reader skips an order to press play
         show(self.page, lab)
         code = join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + ADD_ROW
         given = [
             MarkdownIt().enable("table").render(self.task.markdown),
+            bool(lab.spec["predict"]),
             self.task.conditions,
             before and before._asdict(),
         ]
-        self.texts = [
-            StepText(*text) for text in self.page.evaluate(f"([html, conditions, before]) => {{{code}}}", given)
-        ]
+        texts = self.page.evaluate(f"([html, predicts, conditions, before]) => {{{code}}}", given)
+        self.texts = [StepText(*text) for text in texts]
         assert len(self.texts) >= len(self.task.conditions), f"the text has too few steps: {self.texts}"
         is_clipped = self.page.locator(".ds-task-words").evaluate("words => words.scrollWidth > words.clientWidth")
         assert not is_clipped, "the steps are wider than their card"
@@ -146,6 +160,8 @@ class Student:
         self.page.add_script_tag(path=Path(__file__).with_name("fast_clock.js"))
         if lab.spec["predict"]:
             self._predict()
+        elif self.plays_first:
+            self._play_first()
 
     def _predict(self) -> None:
         """Chooses the first option and plays to the outcome, with which the steps appear."""
@@ -177,6 +193,13 @@ class Student:
             case ["play"]:
                 text.require("play")
                 self._press("Play")
+            case ["drag", message, *place]:
+                for words in ("drag", called):
+                    text.require(words)
+                self._drag(message, _read_place(place))
+            case ["click", owner, "lane", *place]:
+                text.require(called or f"{owner} lane")
+                click_lane(self.page, owner.removesuffix("'s"), _read_place(place))
             case ["click", target]:
                 text.require(called or target)
                 self._click(target)
@@ -186,6 +209,8 @@ class Student:
             case ["edit", *_]:
                 assert text.asks_for_run, "the text does not say to change the cell"
                 self._open(edited_lab(self.name, *gesture.removeprefix("edit ").split(" => ")), self.state())
+            case ["watch"]:
+                self.watch()
             case ["watch", "until", ms]:
                 state = self.watch(until_ms=int(ms))
                 assert state.ms >= int(ms), f"play stops at {state.ms:g} ms, while the reader still waits"
@@ -203,7 +228,7 @@ class Student:
         """Presses an item of the open menu, where a verb may be followed by its node, or else a button."""
         menu = self.page.get_by_role("menu")
         if menu.count():
-            node = re.escape(menu.get_attribute("aria-label"))
+            node = re.escape(menu.get_attribute("aria-label").split(" at ")[0])
             menu.get_by_text(re.compile(f"^{re.escape(name)}( {node})?$")).click()
         else:
             self.page.get_by_role("button", name=name, exact=True).click()
@@ -214,8 +239,16 @@ class Student:
             return
         way = target.replace(">", " to ")
         message = self.page.locator(f".dslab-message:not(.is-past)[aria-label*=', {way},']:visible").first
+        if not message.count():
+            click_arrow(self.page, message_on_lanes(self.page, *target.split(">")))
+            return
         box = message.locator(".ds-hit").bounding_box()  # without its tail
         self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+
+    def _drag(self, message: str, place: Place) -> None:
+        way, _, words = message.partition(":")
+        arrow = message_on_lanes(self.page, *way.split(">"), words)
+        drag_head(self.page, arrow, place, settle=lambda: answer(self.page, self.lab))
 
     def _fill(self, label: str, value: str) -> None:
         field = self.page.get_by_label(label, exact=True).filter(visible=True)
@@ -247,10 +280,16 @@ class Student:
         self.page.mouse.up()
 
 
-def perform_steps(page: Page, name: str) -> None:
+def _read_place(words: list[str]) -> Place:
+    """Reads a place such as "below timer: retry" or "below promised at a2"."""
+    side, *rest = words
+    return Place(side, *" ".join(rest).split(" at "))
+
+
+def perform_steps(page: Page, name: str, play_first: bool = False) -> None:
     """Performs the steps of a lab in their order, and fails at the first that goes wrong."""
     steps = require_gestures(name, judged_tasks()[name].conditions)
-    student = Student(page, name)
+    student = Student(page, name, play_first)
     for step, gestures in enumerate(steps):
         if gestures is None:
             continue
@@ -263,7 +302,9 @@ def perform_steps(page: Page, name: str) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("cells", nargs="*", help="names of cells with the key `done`; all of them by default")
-    names = parser.parse_args().cells or list(judged_tasks())
+    parser.add_argument("--play-first", action="store_true", help="play each lab before its first step")
+    arguments = parser.parse_args()
+    names = arguments.cells or list(judged_tasks())
     if unknown := set(names) - set(judged_tasks()):
         parser.error(f"{min(unknown)} has no judged steps; choose from {', '.join(judged_tasks())}")
     passed = []
@@ -272,7 +313,7 @@ def main() -> int:
         page.set_default_timeout(10_000)
         for name in names:
             try:
-                perform_steps(page, name)
+                perform_steps(page, name, arguments.play_first)
             except (AssertionError, Error) as error:
                 print(f"FAILED {name}: {error}", flush=True)
             else:

@@ -7,12 +7,18 @@ A lab has one entry for each condition in its key `done`. Semicolons separate th
     play                        presses play                                  "play"
     click n1                    clicks a node                                 "n1"
     click n1 as the server      the same                                      "the server"
-    click n1>c1 as the reply    clicks a message in flight from n1 to c1      "the reply"
+    click n1>c1 as the reply    clicks a message from n1 to c1, or its arrow  "the reply"
     set By, ms to 200           fills in a field; it also takes `as`          "200"
     edit OLD => NEW             changes the cell, and runs it                 an order to do so
+    watch                       lets the lab play on until it stops
     watch until 1500            lets the lab play on until this time in ms
     go back to 200              drags the time line to this time              "go back"
     draw a line                 draws through the middle of the ring          "draw a line"
+    click n1's lane PLACE       clicks a point of a lane; it also takes `as`  "n1's lane"
+    drag n1>c1 PLACE as reply   drags an arrow's head, or a flying message    "drag" and "reply"
+
+A PLACE is "above", "beside" or "below", and then some words on the lanes. In "below promised at a2", they stand on a2's
+lane. With "p1>a2:Accept", a drag takes the first message from p1 to a2 that has the word "Accept".
 
 A step that says "repeat step 2" or "in the same way" may also use what that earlier step names.
 """
@@ -27,20 +33,16 @@ SPLIT_BRAIN = "Start over; click n1; Pause; watch until 2700; click n1; Resume"
 
 GESTURES: dict[str, list[str | None]] = {
     "nines-chat": ["play", "Start over; click Server; Crash", "edit chat.ByServer => chat.Peer", "click Cem; Crash"],
-    "lost-play": [
-        DROP_REPLY,
-        "Start over; Menu; To start; click n1 as the server; Pause",
-        "click n1 as the server; Resume",
-    ],
-    "lost-own": [
-        DROP_REPLY,
-        f"Start over; Step back; Step; {DROP_REPLY}; click n1 as the server; Crash",
-        "click n1 as the server; Restart; play",
-    ],
+    "lost-play": ["play; watch; drag n1>c1 below timer: retry as the reply", f"Start over; {DROP_REPLY}"],
+    "lost-own": [DROP_REPLY, "click n1's lane beside timer: retry; Crash and restart"],
     "chat-play": ["click Ada>Cem as from Ada to Cem; Delay…; Apply", WATCH],
     "chat-server": ["click Ada>Server as any message; Delay…; Apply", WATCH],
     "chat-own": ["play", BY_HAND],
-    "rpc-break": ["Step back; Step; click n1; Crash; click n1; Restart; play", BY_HAND, BY_HAND],
+    "rpc-break": [
+        "click n1's lane below timer: print; Crash and restart",
+        "edit PrintsFirst => SavesFirst; click n1's lane below timer: print; Crash and restart",
+        "Start over; click n1's lane above timer: print; Crash and restart",
+    ],
     "rpc-own": ["click stub>n1 as the request; Drop", "Start over; click n1; Pause", "click n1; Resume"],
     "time-play": ["click server>client as the reply; Delay…; set By, ms to 200; Apply", BY_HAND],
     "time-wall": ["click client; Inspect; Skew clock…; set Ahead by, ms to -2000; Apply", WATCH],
@@ -49,10 +51,11 @@ GESTURES: dict[str, list[str | None]] = {
         "Start over; click server; Inspect; Skew clock…; set Ahead by, ms to -1000; Apply",
         WATCH,
     ],
-    "vector-break": ["play", "go back to 200; click Ben>Cem as on its way to Cem; Delay…; Apply"],
+    "vector-break": ["play", "drag Ben>Cem below Hello at Cem as reaches Cem"],
     "election-break": ["edit delay = 20 => delay = 200; play"],
     "election-own-ring": ["play", "Start over; click n2 as any server; Crash"],
     "paxos-play": ["play"],
+    "paxos-predict-own-mind": ["Start over; drag p1>a2:Accept below promised 1.p2 at a2 as Accept"],
     "paxos-own-mind-broken": ["Step; Step; Step; Step; Step"],
     "raft-play": [
         "Partition; click n1; click n2; Cut 6 links",
@@ -69,12 +72,13 @@ GESTURES: dict[str, list[str | None]] = {
     "mutex-two-locks": ["play"],
     "histories-lag": ["play", BY_HAND],
     "sessions-play": ["play"],
-    "quorum-own": ["click n1; Crash", "Start over; Step; click n1; Crash; click n2; Crash; play"],
+    "quorum-sizes": ["edit = 2, 2 => = 1, 2; play", "drag n1>n3:x=5 above read x as x=5"],
+    "quorum-own": ["click n1's lane beside gets 5 at c1; Crash", "click n2; Crash together with n1"],
     "siblings-cut": ["play", BY_HAND],
     "siblings-own": ["play"],
     "chord-dht": ["Put", "click n5 as the owner; Crash", "Get", "Add a server", "Partition; draw a line", "Heal"],
-    "transfer-break": ["click n1>n2 as Commit messages; Drop"],
-    "spanner-play": ["click eu1; Crash", "Start over; Step; click eu1; Crash; click eu2; Crash; play"],
+    "transfer-break": ["play; watch; drag n1>n3:Commit below timer at n3 as Commit"],
+    "spanner-play": ["Start over; click eu1; Crash", "click eu2; Crash together with eu1"],
     "spanner-break": [
         "play",
         "Start over; click eu1; Inspect; More; Skew clock…; set Ahead by, ms to 90; Apply",
@@ -106,6 +110,11 @@ GESTURES: dict[str, list[str | None]] = {
     "job-play": ["click w3; Pause", "click w3; Resume", BY_HAND],
     "job-own": ["play; watch until 1400; click w1 as that worker; Crash", WATCH],
     "elect-own": ["play", "click n1 as click it; Crash"],
+    "flp-ben-or": [
+        "play",
+        "Start over; click n1; Crash; click n2; Crash together with n1",
+        "click n3; Crash together with n2",
+    ],
     "chain-play": ["play", "play"],
     "merging-rights-play": ["play", "go back to 75; click n1>n2 as the message; Drop"],
     "tree-own": ["play", "go back to 3; click n0>n1 as a message; Drop"],

@@ -9,31 +9,54 @@ from .step_gestures import DROP_REPLY, GESTURES
 from .tabs import choose_item
 
 SAMPLE = ("lost-play", "chat-play", "time-wall")
-
-
-@pytest.mark.parametrize(
-    "name", [name if name in SAMPLE else pytest.param(name, marks=pytest.mark.thorough) for name in GESTURES]
+# These steps act on the past, so they need not catch a moment.
+AFTER_PLAY = (
+    "lost-play",
+    "lost-own",
+    "chat-play",
+    "chat-server",
+    "rpc-break",
+    "rpc-own",
+    "time-play",
+    "vector-break",
+    "quorum-sizes",
+    "quorum-own",
+    "transfer-break",
+    "spanner-play",
+    "flp-ben-or",
 )
+
+
+def sampled(names):
+    return [name if name in SAMPLE else pytest.param(name, marks=pytest.mark.thorough) for name in names]
+
+
+@pytest.mark.parametrize("name", sampled(GESTURES))
 def test_each_step_is_ticked_when_play_stops(page, name):
     perform_steps(page, name)
 
 
+@pytest.mark.parametrize("name", sampled(AFTER_PLAY))
+def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
+    perform_steps(page, name, play_first=True)
+
+
 def test_a_student_who_does_something_else_fails(page):
     student = Student(page, "lost-play")
-    for gesture in ("Start over", "play", "click n1", "click n1>c1 as the request", "edit 75 => 80"):
+    for gesture in ("Start over", "click n1", "click n1>c1 as the request", "edit 75 => 80"):
         with pytest.raises(AssertionError, match="the text does not"):
             student.perform(0, gesture)
-    page.get_by_role("button", name="Play", exact=True).click()
     with pytest.raises(AssertionError, match=r"no tick for \[1\]"):
-        student.perform(0, "")
+        student.perform(0, "play; watch; drag n1>c1 above timer: retry as the reply")
 
 
 def test_without_instructions_play_stops_where_the_property_breaks(page):
-    """The counter becomes wrong at 350 ms, and the reply for which step 1 waits arrives at 400 ms."""
+    """The counter becomes wrong at 350 ms, and the reply for which step 2 waits arrives at 400 ms."""
     student = Student(page, "lost-play")
+    page.get_by_role("button", name="Next instruction").click()
     choose_item(page, "Hide the instructions")
     with pytest.raises(AssertionError, match="at 350 ms, play is over"):
-        student.perform(0, DROP_REPLY)
+        student.perform(1, DROP_REPLY)
 
 
 def test_the_time_line_keeps_its_length_while_it_is_dragged_back_from_the_end(page):

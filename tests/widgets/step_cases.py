@@ -4,10 +4,9 @@ An attempt is a list of gestures such as "118 crash Server", after which the run
 of the cell, "OLD => NEW". A gesture's time is in ms, or one of these words:
 
     start     where the lab opens
-    stepped   where Step back and then Step lead from there
     stop      where play stops, because the step before is done
 
-A drop or a delay names the sender and the receiver of its message. A partition names one side.
+A drop, a delay or a delivery names the sender and the receiver of its message. A partition names one side.
 """
 
 from __future__ import annotations
@@ -32,7 +31,9 @@ WRITES = "900 request x=1 c1 n4, 1000 request x=2 c2 n1"
 PUT = "start request song=1 c1 n1"
 ASKS_AGAIN = "640 restart c1, 700 request lock c1 z3"
 FENCED_AT_Z1 = '"z3", fencing=False => "z1", fencing=True'
-FORGETS = "stepped drop n1 c1, stepped crash n1"
+SAVES_FIRST = "PrintsFirst => SavesFirst"
+STALE = "W = 2 => W = 1"  # in the line "R, W = 2, 2", this sets R
+TWO_CRASH = "start crash n1, start crash n2"
 DELAYS_QUESTION = Step(
     "start delay Ada Cem 200",
     "140 delay Ada Cem 500",
@@ -62,32 +63,19 @@ CASES: dict[str, list[Step | None]] = {
         Step(f"{PEERS}, start crash Cem", misses=["start crash Cem", f"{PEERS}, start crash Ben"]),
     ],
     "lost-play": [
-        Step("start drop n1 c1", misses=["25 drop c1 n1"]),
         Step(
-            "0 pause n1",
-            "30 pause n1",
-            "0 pause n1, 650 resume n1",
-            misses=["0 pause c1", "start pause n1", "0 pause n1, 100 resume n1"],
+            "50 delay n1 c1 225",
+            "start delay n1 c1 600",
+            misses=["50 delay n1 c1 100", "0 delay c1 n1 400", "start drop n1 c1"],
         ),
-        Step(
-            "0 pause n1, stop resume n1",
-            "1 pause n1, 800 resume n1",
-            misses=["0 pause c1, 800 resume c1", "0 pause n1, 100 resume n1"],
-        ),
+        Step("start drop n1 c1", "50 drop n1 c1", misses=["25 drop c1 n1"]),
     ],
     "lost-own": [
+        Step("start drop n1 c1", "50 drop n1 c1", misses=["25 drop c1 n1"]),
         Step(
-            "start drop n1 c1", "0 pause n1, 800 resume n1", misses=["25 drop c1 n1", "start pause c1, 800 resume c1"]
-        ),
-        Step(
-            FORGETS,
-            "start drop n1 c1, 200 crash n1",
-            misses=["start drop n1 c1, start crash c1", "start crash n1", "start drop n1 c1, 500 crash n1"],
-        ),
-        Step(
-            f"{FORGETS}, stepped restart n1",
+            "50 drop n1 c1, 175 crash n1, 175 restart n1",
             "start drop n1 c1, 100 crash n1, 900 restart n1",
-            misses=["start crash n1, start restart n1"],
+            misses=["start crash n1, start restart n1", "start drop n1 c1, 375 crash n1, 375 restart n1"],
         ),
     ],
     "chat-play": [DELAYS_QUESTION, DELAYS_QUESTION],
@@ -95,12 +83,22 @@ CASES: dict[str, list[Step | None]] = {
     "chat-own": [Step(PLAY, misses=[LEAVES_EARLY]), BY_HAND],
     "rpc-break": [
         Step(
-            "stepped crash n1, stepped restart n1",
+            "start crash n1, start restart n1",
             "start crash n1, 500 restart n1",
-            misses=["start crash stub, start restart stub", "400 crash n1, 400 restart n1"],
+            misses=[
+                "start crash stub, start restart stub",
+                "80 crash n1, 80 restart n1",
+                "195 crash n1, 195 restart n1",
+            ],
         ),
-        BY_HAND,
-        BY_HAND,
+        Step(
+            f"{SAVES_FIRST}, start crash n1, start restart n1",
+            misses=["start crash n1, start restart n1", f"{SAVES_FIRST}, 195 crash n1, 195 restart n1"],
+        ),
+        Step(
+            f"{SAVES_FIRST}, 80 crash n1, 80 restart n1",
+            misses=["80 crash n1, 80 restart n1", f"{SAVES_FIRST}, 25 crash n1, 25 restart n1"],
+        ),
     ],
     "rpc-own": [
         Step("start drop stub n1", misses=["190 drop n1 stub"]),
@@ -123,7 +121,9 @@ CASES: dict[str, list[Step | None]] = {
     ],
     "vector-break": [
         Step(PLAY, misses=["200 delay Ben Cem 200"]),
-        Step("200 delay Ben Cem 200", misses=["200 delay Ben Ada 200", "120 delay Ada Cem 200"]),
+        Step(
+            "200 delay Ben Cem 200", misses=["200 delay Ben Ada 200", "120 delay Ada Cem 200", "200 delay Ben Cem 30"]
+        ),
     ],
     "election-break": [Step("delay = 20 => delay = 200", misses=["delay = 20 => delay = 21", "start partition n3"])],
     "election-own-ring": [
@@ -131,6 +131,7 @@ CASES: dict[str, list[Step | None]] = {
         Step("start crash n2", "15 crash n4", misses=["start pause n2"]),
     ],
     "paxos-play": [Step(PLAY, "1 crash a1", misses=["1 crash a1, 1 crash a2"])],
+    "paxos-predict-own-mind": [Step("30 delay p1 a2 75", misses=["30 delay p1 a2 30", "30 delay p1 a1 75"])],
     "paxos-own-mind-broken": [Step(PLAY, misses=["start crash a3"])],
     "raft-play": [
         Step(CUT, "700 partition n3 n4 n5", misses=["400 partition n1 n3", "400 partition n1"]),
@@ -180,6 +181,10 @@ CASES: dict[str, list[Step | None]] = {
     "mutex-two-locks": [Step(PLAY, misses=['"BA" => "AB"'])],
     "histories-lag": [Step(PLAY, misses=["start crash c2, 300 request x c1 n1"]), BY_HAND],
     "sessions-play": [Step(PLAY, misses=[LEAVES_EARLY])],
+    "quorum-sizes": [
+        Step(STALE, misses=["W = 2 => W = 3"]),
+        Step(f"{STALE}, 285 deliver n1 n3", misses=[STALE, f"{STALE}, 300 deliver n1 n3"]),
+    ],
     "quorum-own": [
         Step(
             "start crash n1",
@@ -187,8 +192,9 @@ CASES: dict[str, list[Step | None]] = {
         ),
         Step(
             "start crash n1, start crash n2",
+            "342 crash n1, 342 crash n2",
             "355 crash n2, 355 crash n1",
-            misses=["start crash n1, start crash n3", "start crash n1, 600 crash n2"],
+            misses=["start crash n1, start crash n3", "start crash n1, 600 crash n2", "370 crash n1, 370 crash n2"],
         ),
     ],
     "siblings-cut": [READS_CART, BY_HAND],
@@ -224,7 +230,9 @@ CASES: dict[str, list[Step | None]] = {
         ),
         Step("start partition n1 n2, 4000 heal", misses=["start heal"]),
     ],
-    "transfer-break": [Step("start drop n1 n2", "start drop n1 n3", misses=["25 drop n1 n2", "35 drop n2 n1"])],
+    "transfer-break": [
+        Step("40 delay n1 n3 90", "start delay n1 n2 200", misses=["40 delay n1 n3 40", "25 delay n1 n2 200"])
+    ],
     "spanner-play": [
         Step("start crash eu1", misses=["start crash us1", "start crash eu1, start crash eu2"]),
         Step(
@@ -313,6 +321,11 @@ CASES: dict[str, list[Step | None]] = {
             "600 crash n1",
             misses=["600 crash n2", "10 crash n1", "185 crash n1", "stop crash n1, stop crash n2, stop crash n3"],
         ),
+    ],
+    "flp-ben-or": [
+        Step(PLAY, misses=[f"{TWO_CRASH}, start crash n3"]),
+        Step(TWO_CRASH, misses=["start crash n1", f"{TWO_CRASH}, start crash n3"]),
+        Step(f"{TWO_CRASH}, start crash n3", misses=[TWO_CRASH, f"{TWO_CRASH}, 300 crash n3"]),
     ],
     "chain-play": [
         Step(PLAY, misses=["start crash c2, 700 request x c1 n3"]),

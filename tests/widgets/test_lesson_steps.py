@@ -31,7 +31,7 @@ def command(lab: Lab, do: str, **more: Any) -> None:
 
 def arguments_of(lab: Lab, us: int, verb: str, words: list[str]) -> dict[str, Any]:
     match verb, words:
-        case "drop" | "delay", [source, target, *by]:
+        case "drop" | "delay" | "deliver", [source, target, *by]:
             sent = [m for m in lab.trace().messages if m.sent_us <= us and (m.source, m.target) == (source, target)]
             return {"message": sent[-1].id} | ({"by": int(by[0])} if by else {})
         case "skew", [node, offset]:
@@ -86,7 +86,7 @@ def is_ticked(judge: Judge, name: str, lab: Lab, conditions: list[str], attempt:
     command(lab, "start_over")
     start = lab.spec["start_us"]
     times = [event.time_us for event in lab.trace().events]
-    named_us = {"start": start, "stepped": max(us for us in times if us <= start)}
+    named_us = {"start": start}
     for gesture in gestures:
         if gesture.startswith("stop "):
             named_us["stop"] = judge(lab, conditions[-2])

@@ -462,14 +462,14 @@ show_source(paxos.variants.HastyAcceptor)
 # The next lab has three such acceptors. p1 starts at 10 ms, p2 starts at 50 ms, and every message takes 10 ms. Press
 # play. The mistake does no harm in this run, because p2 hears of v and proposes it again.
 #
-# Note when each `Accept` is on its way. You will need these times.
+# Drag arrows to try your ideas. *Script* in the *Menu* lists your actions.
 
 # %% name="paxos-break-it-lab" tags=["play"] fold=true
 Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=paxos.cases.TWO_BALLOTS, until=200,
     title="Break it")
 
 # %% [markdown] name="paxos-break-it-statement" tags=["exercise"]
-# ### Exercise: get two values chosen (20 minutes)
+# ### Exercise: get two values chosen (10 minutes)
 #
 # Fill `my_actions` with faults that make the run above choose both v and w. Correct acceptors must still choose only
 # one value with the same faults, so erasing a disk doesn't count.
@@ -479,7 +479,7 @@ Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=p
 # | action | effect |
 # |---|---|
 # | `{"at": 5, "do": "cut", "source": "p2", "target": "a3"}` | Messages from p2 to a3 are lost. |
-# | `{"at": 5, "do": "link", "source": "p2", "target": "a3", "latency": 80}` | New messages from p2 to a3 take 80 ms. |
+# | `{"at": 10, "do": "delay", "message": 2, "by": 80}` | Message 2 arrives 80 ms later, as after a drag. |
 # | `{"at": 5, "do": "partition", "groups": [["p2", "a3"]]}` | p2 and a3 are cut off from all the others. |
 # | `{"at": 90, "do": "heal"}` | All cuts end. |
 #
@@ -544,7 +544,7 @@ import dslab
 
 dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
-                     seed=1, minutes=20,
+                     seed=1, minutes=10,
                      question="which message must arrive late, and who must have promised what by then?")
 
 # %% name="paxos-break-it-par" tags=["check"] points=3 title="Does so with at most two actions of your own"
@@ -552,7 +552,7 @@ import dslab
 
 dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
-                     seed=1, par=4, minutes=20)
+                     seed=1, par=4, minutes=10)
 
 # %% [markdown] name="hasty-flexible-task" tags=["play"]
 # ### Does it have to be a majority?
@@ -884,10 +884,11 @@ for wait in [(35, 35), (35, 50), (35, 70), (50, 50)]:
 # Suppose that at most two servers crash, and no message is lost. Then the protocol decides with probability 1, however
 # slow the messages are. Sooner or later, the coins make all servers prefer the same value.
 #
-# Press play. Then press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. Crash two
-# servers, and play again. What happens if you crash three?
+# 1. Press play.
+# 2. Press *Start over*, and *Crash* n1. Click n2, and choose *Crash together with n1*. Who decides?
+# 3. Click n3, and choose *Crash together with n2*. Who decides now?
 
-# %% name="flp-ben-or" tags=["play"] fold=true
+# %% name="flp-ben-or" tags=["play"] done=["any(decided != none)", "n1.status == 'crashed' and n2.status == 'crashed' then count(decided != none) == 3", "had('crash', 'n1') and had('crash', 'n2') and had('crash', 'n3') and all(decided == none) then end"] fold=true
 Lab(ben_or.cluster(5, clients=0), seed=2, until=500, beside="decided", title="Toss a coin")
 
 # %% [markdown] name="flp-ben-or-answer" tags=["play"]

@@ -309,7 +309,7 @@ dslab_lesson.judge_step("whole-quorum", Store, dslab_lesson.Step("Other power fa
 # its `shows`. A program shows what it logs in a line such as `dslab: {"version": 3}`.
 #
 # 1. Press play, and follow the messages. Which rounds does each request need?
-# 2. Go back to the write of `k1=8`. Click a message of its second round, and choose *Drop*.
+# 2. Scroll back to the write of `k1=8`. Click a message of its second round, and choose *Drop*.
 # 3. Click a server, choose *Crash*, and restart it later. What does it still know?
 
 # %% name="whole-quorum-own" tags=["experiment", "skip-needs-answer"] fold=true

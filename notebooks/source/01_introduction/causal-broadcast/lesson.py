@@ -29,10 +29,9 @@ from dslab.protocols.causal_delivery.questions import STAMP_WHILE_HOLDING
 # This lab compares two stamps with Python's `<`.
 #
 # 1. Press play. The comparison is right for all three messages.
-# 2. Go back until "Yes!" is on its way to Cem. Click it, choose *Delay…*, and press *Apply*. If the lab stays paused,
-#    press play.
+# 2. Find the "Yes!" that reaches Cem. Drag its head down, below the point where Cem writes "Hello".
 
-# %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then end"]
+# %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then violated()"]
 def less_than(a, b):
     return a < b
 
@@ -180,8 +179,8 @@ Lab(vector_clocks.steps.own_chat(tick, before), title="Your own clocks")
 # %% [markdown] name="causal-stamp-task" tags=["predict"]
 # ### Cem writes, too
 #
-# Answer the question, and press play. In the chat windows, a message that is held back has a dashed border. Then go
-# back, and *Drop* a single message so that Cem never sees anything from Ada or Ben.
+# Answer the question, and press play. In the chat windows, a message that is held back has a dashed border. Then *Drop*
+# a single message so that Cem never sees anything from Ada or Ben.
 
 # %% name="causal-stamp" tags=["predict"] fold=true
 Lab(causal_delivery.cluster(script=WHILE_HOLDING), schedule=SLOW_QUESTION,

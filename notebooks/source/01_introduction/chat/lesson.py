@@ -40,7 +40,7 @@ Lab(chat.cluster(), start=118, title="In the order of arrival")
 # Does a client-server chat have this problem too? Its server gives each message a position, and sends it to all
 # three friends. Each window sorts the messages by these positions.
 #
-# 1. Click any message that is on its way, choose *Delay…*, and press *Apply*.
+# 1. Click any message, choose *Delay…*, and press *Apply*.
 # 2. Watch the run to its end, and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"] fold=true

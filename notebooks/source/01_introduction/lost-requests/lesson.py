@@ -22,8 +22,8 @@ from dslab.protocols.lost_requests import Reply
 #
 # ![](counter.svg)
 #
-# In the lab, each computer has a vertical line, and time runs downwards. A message leaves an arrow between the lines.
-# The label "#1" marks the client's first request.
+# In the lab, each computer has a vertical line, called its *lane*, and time runs downwards. A message leaves an arrow
+# between two lanes. The label "#1" marks the client's first request.
 #
 # Answer the question in the lab as if you were the client. Then press play to see what happened, before you read on.
 
@@ -38,24 +38,22 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # %% [markdown] name="lost-play-task" tags=["play"]
 # ### Make the counter wrong
 #
-# The client in this lab retries until it gets a reply. When the lab opens, the server has already added 5, and its
-# reply is on the way.
+# The client in this lab retries until it gets a reply. You can change a run even after it has happened.
 #
-# 1. Click the reply and choose *Drop*. What is the counter at the end?
-# 2. Press *Start over*, and choose *To start* in the *Menu*. Click the server, choose *Pause*, and wait for a few
-#    retries.
-# 3. Click the server again and choose *Resume*. No message was lost, but what is the counter now?
+# 1. Press play. Then hold the head of the reply's arrow, and drag it down, so that the reply arrives later. Let go just
+#    below "timer: retry". What is the counter now?
+# 2. Press *Start over*. Click the reply and choose *Drop*. What is the counter at the end?
 
-# %% name="lost-play" tags=["play"] done=["did('drop' where type == 'Reply') then answered('add 5')", "did('pause', 'n1') and n1.counter == 10 then wait 550 then n1.status == 'paused' then wait 150", "did('pause', 'n1') and n1.counter == 10 then sent('Request') and time > 0 and n1.status == 'paused' then did('resume', 'n1') then end"] fold=true
+# %% name="lost-play" tags=["play"] done=["did('delay' where type == 'Reply') then violated() then end", "did('drop' where type == 'Reply') then answered('add 5')"] fold=true
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# After step 1, the counter is 20, because the server added 5 again when the retry arrived.
+# In step 1, no message was lost, but the reply came after the timeout. So the client retried, and the server added 5
+# again. The counter is 20, or more after several retries.
 #
-# In step 2, the request and its retries waited until you resumed the server. Then the server ran them all. After two
-# retries, the counter is 25.
+# In step 2, the lost reply also causes a retry, and the counter is 20.
 #
 # </details>
 
@@ -214,11 +212,10 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 # Run the next cell when your answer is right.
 #
 # 1. Click the reply and choose *Drop*, as in the last lab. The counter now stops at 15.
-# 2. Press *Start over*. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused.
-#    *Drop* the reply. Then click the server and choose *Crash*.
-# 3. Click the server again, choose *Restart*, and press play. Why is the counter wrong again?
+# 2. Click n1's lane between the lost reply and the retry, and choose *Crash and restart*. Why is the counter wrong
+#    again?
 
-# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') or did('resume', 'n1') then end", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none", "did('drop' where type == 'Reply') then did('crash', 'n1') and c1.command != none then did('restart', 'n1') then end"] fold=true
+# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') then end", "did('drop' where type == 'Reply') then did('crash', 'n1' where at < 350) then did('restart', 'n1') then end"] fold=true
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75,
     title="Your server")
 

@@ -124,17 +124,17 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 # The counter of part 1.2 could save its effect and the request's id in one step. A page is not on the disk, so this
 # server needs two steps. The lab opens after the server has printed, and before it saves the id.
 #
-# 1. Press *Step back* and then *Step* (left and right of play), so that the lab stays paused. Click n1 and choose
-#    *Crash*. Click it again, choose *Restart*, and press play. How many pages are printed?
+# 1. Point at n1's lane below "timer: print", so that the left edge shows 140 ms. Click, and choose *Crash and restart*.
+#    How many pages are printed?
 # 2. Set `server` to `rpc.SavesFirst`, which saves the id before it prints. Run the cell, and repeat step 1. How does
 #    the call end?
-# 3. Set `start` to 80, before the page is printed. Run the cell, and repeat step 1. What is different?
+# 3. Press *Start over*. Now click n1's lane at 80 ms, above "timer: print", and choose *Crash and restart*. What is
+#    different?
 
-# %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0) then did('restart', 'n1') then end", "", ""]
+# %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0 and at >= 110) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at >= 110 and at < 170) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at < 110) then did('restart', 'n1') then end"]
 server = rpc.PrintsFirst
-start = 140  # ms
 
-Lab(rpc.cluster(server=server), schedule=rpc.cases.PRINT, start=start, until=1_200, request="print B",
+Lab(rpc.cluster(server=server), schedule=rpc.cases.PRINT, start=140, until=1_200, request="print B",
     title="A server with a printer")
 
 # %% [markdown] name="rpc-break-answer" tags=["play"]

@@ -44,19 +44,26 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 # ### A second proposer
 #
 # Now a second proposer, p2, wants the value w. Two links are cut: p1 can't reach a3, and p2 can't reach a1. When the
-# lab opens, p1 has already finished, but p2 does not know that. Each proposer has a colour. A promise that reports a
-# value has the colour of the proposer that this value came from. Answer the question, and then press play.
+# lab opens, p1 has already finished, but p2 does not know that. Answer the question and press play.
+#
+# Afterwards, press *Start over*, and drag the `Accept` for a2 below "promised 1.p2".
 
-# %% name="paxos-predict-own-mind" tags=["predict"] fold=true
+# %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true
 case = paxos.cases.OWN_MIND
 Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
     predict=Prediction(**paxos.questions.OWN_MIND), title="p2 wants w")
 
 # %% [markdown] name="paxos-break-first" tags=["play"]
+# <details><summary>What does the drag change?</summary>
+#
+# a2 promises first, so it reports no value and then refuses v. Only a1 accepts v, and w is chosen.
+#
+# </details>
+#
 # ### Break it
 #
-# Answer the question above first. In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts
-# its proposal. Does any server know at that moment that w is chosen?
+# In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts its proposal. Does any
+# server know at that moment that w is chosen?
 
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true
 case = paxos.cases.OWN_MIND
@@ -66,8 +73,8 @@ Lab(paxos.cases.stage(proposer=paxos.variants.OwnValueProposer), schedule=case.s
 # %% [markdown] name="paxos-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# No. *One value chosen* is broken. A second value is chosen when a3 accepts w, just after a2 has accepted it. Each
-# acceptor knows only its own votes, and p2 has not received their replies yet.
+# No. *One value chosen* is broken when a3 accepts w, just after a2. Each acceptor knows only its own votes, and p2 has
+# not received their replies yet.
 #
 # </details>
 #
@@ -169,8 +176,8 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
              seeds=builtins.range(502, 522, 2), minutes=15)
 
 # %% [markdown] name="paxos-own-task" tags=["play"]
-# Now both proposers use your function. The client c1 asks p1 for v, and later c2 asks p2 for w. Press play,
-# and see whether both clients get the reply v.
+# Now both proposers use your function. The client c1 asks p1 for v, and later c2 asks p2 for w. Press play.
+# Do both clients get the reply v?
 
 # %% name="paxos-own" tags=["play"] fold=true
 case = paxos.steps_cases.SECOND_ASKS

@@ -31,9 +31,8 @@ Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), see
 # %% [markdown] name="sessions-explain" tags=["explain"]
 # ### Let the client remember
 #
-# Each write gets a version, such as `[2, "n1"]`. It consists of a counter and the name of the replica that the client
-# asked. The higher counter is newer, and the name decides if the counters are equal. The lab's messages show only the
-# counter, as in `v2`.
+# Each write gets a version, such as `[2, 'n1']`. It consists of a counter and the name of the replica that the client
+# asked. The higher counter is newer, and the name decides if the counters are equal.
 #
 # Now each request of c2 includes the newest version that c2 has seen. So n3 can tell that it is behind. Press play.
 # What happens to the second read?
@@ -62,11 +61,12 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 # finished when W of them have stored it. A read waits for R answers and takes the newest. In both cases, the replica
 # that received the request counts itself, too. The lab shows its count as `acks` for a write, and `heard` for a read.
 #
-# Below, N is 3, and c1 writes `x=5` at n1. As soon as c1 has its reply, c2 reads at n3. Play the run with values from 1
-# to 3 for `R` and `W`. With which pairs does c2 get the old value 3? If it does, the lab reports that the run is not
-# linearizable.
+# Below, N is 3, and c1 writes `x=5` at n1. As soon as c1 has its reply, c2 reads at n3.
+#
+# 1. Set `R` and `W` to values from 1 to 3, and play each run. With which pairs does c2 get the old value 3?
+# 2. In such a run, drag the slow `x=5` for n3 up, above c2's read. What does c2 get now?
 
-# %% name="quorum-sizes" tags=["play"]
+# %% name="quorum-sizes" tags=["play"] done=["violated()", "did('deliver' where source == 'n1' and target == 'n3') then answered('x' where result == '5')"]
 R, W = 2, 2
 
 store = quorum.cluster(3, clients=2, R=R, W=W, always=())
@@ -77,7 +77,7 @@ Lab(store, schedule=quorum.cases.write_then_read(store), start=195, until=700,
 # <details><summary>Answer</summary>
 #
 # The read misses the write if (R, W) is (1, 1), (1, 2) or (2, 1). Then the replicas that answer can all be different
-# from those that have stored the write.
+# from those that have stored the write. After the drag, c2 gets 5.
 #
 # </details>
 #
@@ -231,11 +231,12 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # %% [markdown] name="quorum-own-task" tags=["play"]
 # ### Test your store
 #
-# These replicas use your method, with R = W = 2. The write is finished, and n3 does not have it yet. Click n1 and
-# choose *Crash*. Does c2 still get 5? Then press *Start over*, and press *Step* (right of play) once, so that the lab
-# stays paused. *Crash* both n1 and n2, and press play.
+# These replicas use your method, with R = W = 2. The write is finished, and n3 does not have it yet.
+#
+# 1. Click n1's lane beside c1's "gets 5", and choose *Crash*. Does c2 still get 5?
+# 2. Click n2, and choose *Crash together with n1*. What does c2 get now?
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 500"] fold=true
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true
 Lab(quorum.steps.reading(Reading, 3, clients=2),
     schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=346, until=700, title="Your store")

@@ -23,10 +23,9 @@ from dslab.protocols import spanner
 # every lock, vote and decision first goes into a log. The lab shows each replica's newest value and its timestamp. You
 # will need the timestamps and the diagram of true time only in the next lab.
 #
-# 1. Group us has voted yes, and the coordinator eu has not decided. Click its leader eu1 and choose *Crash*. Does the
-#    transaction end?
-# 2. Press *Start over*, and press *Step* (right of play) once, so that the lab stays paused. *Crash* both eu1 and eu2,
-#    and press play. Can eu3 become the leader?
+# 1. When the lab opens, or after *Start over*, group us has voted yes, and the coordinator eu has not decided. Click
+#    its leader eu1 and choose *Crash*. Does the transaction end?
+# 2. Click eu2 and choose *Crash together with eu1*. Can eu3 become the leader?
 
 # %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true
 Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",

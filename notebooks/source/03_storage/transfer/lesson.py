@@ -53,16 +53,16 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 #
 # ### Make money disappear
 #
-# In the next lab, the accounts abort if no decision comes within 100 ms. The coordinator n1 has just decided to commit.
-# Click one of its two `Commit` messages, and choose *Drop*. How much money is there in the end?
+# In the next lab, the accounts abort if no decision comes within 100 ms. Press play. Then drag the head of the
+# `Commit` for n3 down, below the timer that appears. How much money is there in the end?
 
-# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('drop' where type == 'Decision') then end"] fold=true
+# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('delay' where type == 'Decision') then violated() then end"] fold=true
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")
 
 # %% [markdown] name="transfer-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# There are 170 or 230 euros instead of 200, because one account commits and the other aborts.
+# There are 170 euros instead of 200: n2 pays, but n3 aborts and keeps 100.
 #
 # </details>
 
