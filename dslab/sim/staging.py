@@ -23,6 +23,7 @@ class Staging(NamedTuple):
         to_scale: whether lanes draw time to scale.
         order: nodes in the order of their lanes, from the left.
         labels, tints: {type of message: its `label` or `tint` in this system}, for a shared type such as `ClientReply`.
+        values: tints that get the first colours in this order, so that each has the same colour in every run.
 
     Example:
         >>> from dslab import Node
@@ -36,6 +37,7 @@ class Staging(NamedTuple):
     order: tuple[str, ...] | None = None
     labels: Mapping[str, Texts] | None = None
     tints: Mapping[str, Texts] | None = None
+    values: tuple[str, ...] | None = None
 
 
 def staging_of(*classes: type) -> Staging:

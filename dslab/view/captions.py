@@ -5,9 +5,11 @@ is shown whose fields all have a value; None, False and an empty text, list or d
 
     {term}              the field's value; of a node, one that it `shows`
     {item.value}        a part of it, by name or number (-1 is the last); {versions.*.1} takes that part of every item
+    {writes.~.key}      a part of the last item of a dict whose `state` is "going"; on lanes, of the last item
     {#votes}            how many items it has, which may be 0
     {acks of need}      a quorum, as in "2 of 2: n1, n3": the first names in `acks`, up to the number `need` beside it
     {^slots}            the highest number among the keys of a dict
+    {<store}            a dict in the order of its keys, so that equal dicts have the same tint
     {command/=}         what follows the first "=" in it; also with a space or a colon
     {$}, {slots.$}      the subject, and the part that it names
     {state:held}        the keys of a dict under which it has this value
@@ -63,7 +65,7 @@ class Wording(_Words):
     Attributes:
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
-        picture, to_scale, order: as in `Staging`.
+        picture, to_scale, order, values: as in `Staging`.
     """
 
     tints: Mapping[str, list[str]] = {}
@@ -74,12 +76,14 @@ class Wording(_Words):
     picture: str | None = None
     to_scale: bool = False
     order: Sequence[str] = ()
+    values: Sequence[str] = ()
 
     def as_spec(self) -> dict[str, Any]:
         """Returns what the browser needs of the declarations."""
         optional = {
             "tints": self.tints,
             "message_tints": self.message_tints,
+            "first_values": list(self.values),
             "subjects": self.subjects,
             "node_roles": self.roles,
         }
@@ -91,11 +95,15 @@ class Wording(_Words):
             return state
         return {**state, "$": fill_in(self.subjects[node], state) if subject is None else str(subject)}
 
-    def parts(self, node: str, state: Mapping[str, Any], subject: str | None = None) -> list[str] | None:
+    def parts(
+        self, node: str, state: Mapping[str, Any], subject: str | None = None, *, on_lanes: bool = False
+    ) -> list[str] | None:
         """Splits a node's caption at the commas of its declaration. Returns None if its class declares no words."""
         texts, values = self.captions.get(node, []), self.with_subject(node, state, subject)
         if not any(map(_has_words, texts)):
             return None
+        if on_lanes:  # they tell the past, and the answer that ends an operation completes its quorum
+            texts = [text.replace(".~.", ".-1.") for text in texts]
         filled: dict[str, str | None] = {}  # the texts of a caption often share parts
         for parts in map(_split_caption, texts):
             for part in parts:
@@ -149,6 +157,7 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found.message_subjects = _with_fields(_of_messages(kinds, "subject"))
     found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
+    found.values = [str(value) for value in staging.values or ()]
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
     return found
 

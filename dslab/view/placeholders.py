@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-FIELD = re.compile(r"\{([#^]?)((?:\.-1|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+FIELD = re.compile(r"\{([#^<]?)((?:\.-1|\.~|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 BALLOT = re.compile(r"(ballot|promised)$")
 
 
@@ -64,11 +64,8 @@ def _field_text(field: Field, values: Mapping[str, Any]) -> str | None:
         value = value.partition(separator)[2] if isinstance(value, str) else None
     if held:
         value = [key for key, item in value.items() if _written(item) == held] if isinstance(value, dict) else None
-    if measure == "^":
-        keys = map(str, value) if isinstance(value, dict) else ()
-        value = max((int(key) for key in keys if key.isdecimal()), default=None)
-    if measure == "#":
-        value = len(value) if isinstance(value, (list, dict)) else None
+    if measure:
+        value = _measured(value, measure)
     if wanted is not None:
         return "" if value is not None and _written(value) == wanted else None
     if value is None or value is False or value in ("", [], {}):
@@ -76,6 +73,16 @@ def _field_text(field: Field, values: Mapping[str, Any]) -> str | None:
     if silent:
         return ""
     return ".".join(map(_written, value)) if isinstance(value, list) and BALLOT.search(path) else _written(value)
+
+
+def _measured(value: Any, measure: str) -> Any:
+    if measure == "#":
+        return len(value) if isinstance(value, (list, dict)) else None
+    if not isinstance(value, dict):
+        return None
+    if measure == "<":
+        return [f"{key}={_written(value[key])}" for key in sorted(value, key=str)]
+    return max((int(key) for key in map(str, value) if key.isdecimal()), default=None)
 
 
 def _quorum(heard: object, need: object) -> str | None:
@@ -91,7 +98,9 @@ def _part(value: Any, path: list[str]) -> Any:
             break
         if step == "*":
             return _part_of_each(value, path[depth:])
-        if isinstance(value, list):
+        if step == "~":
+            value = _last_open(value)
+        elif isinstance(value, list):
             is_inside = bool(value) if step == "-1" else step.isdecimal() and int(step) < len(value)
             value = value[int(step)] if is_inside else None
         elif isinstance(value, dict):
@@ -99,6 +108,11 @@ def _part(value: Any, path: list[str]) -> Any:
         else:
             value = value.get(step) if isinstance(value, Mapping) else None
     return value
+
+
+def _last_open(operations: Any) -> Any:
+    newest_first = reversed(operations.values()) if isinstance(operations, dict) else ()
+    return next((operation for operation in newest_first if _part(operation, ["state"]) == "going"), None)
 
 
 def _part_of_each(items: Any, path: list[str]) -> Any:

@@ -1,7 +1,8 @@
 """Gives each contested value of a run its colour. static/stage/tints.js follows the same rule.
 
-The values are what the `tint` of a node or a message says. They are numbered as they first appear: at each event, that
-of its node, then those of the messages that it sends. So a colour depends only on the past.
+The values are what the `tint` of a node or a message says. Those that a `Staging` lists come first. The others are
+numbered as they first appear: at each event, that of its node, then those of the messages that it sends. So a colour
+depends only on the past.
 """
 
 from __future__ import annotations
@@ -60,6 +61,7 @@ class Tints:
         return self._numbers.get(value, 0)
 
     def _appearances(self, run: Trace | Reading) -> Iterator[str | None]:
+        yield from self._wording.values
         trace = run.trace if isinstance(run, Reading) else run
         scene = Scene(trace.servers, trace.clients, trace.shown_as, in_place=True)
         records = iter(run.messages)

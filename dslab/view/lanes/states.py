@@ -35,7 +35,7 @@ class States:
         changed = changed_state(event)
         if not changed:
             return ()
-        declared = self._wording.parts(node.id, node.state, subject)
+        declared = self._wording.parts(node.id, node.state, subject, on_lanes=True)
         if declared is None:
             return () if is_client else self._undeclared_news(event, node, changed)
         if self._beside is not None and self._beside in node.state and not self._names_field(node.id, self._beside):

@@ -6,12 +6,16 @@ import { cutToLetters } from "./values.js";
 /** @import { FrameNode } from "./types.js" */
 
 const DECLARED_FIELD =
-  /\{([#^]?)((?:\.-1|[\p{L}\p{N}_.*$])+)(?:\/([ =:]))?(?: of ([\p{L}\p{N}_]+))?(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
+  /\{([#^<]?)((?:\.-1|\.~|[\p{L}\p{N}_.*$])+)(?:\/([ =:]))?(?: of ([\p{L}\p{N}_]+))?(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
 const DECLARED_EMBLEM = /\[(crown|lock)\] ?/;
 const LABEL_LETTERS = 18;
 
 /** @type {WeakMap<object, {texts: string[], subject: number | null, caption: ReturnType<typeof declaredCaption>}>} */
 const captionsOfState = new WeakMap();
+
+/** @type {(operations: object) => any} */
+const lastOpen = (operations) =>
+  Array.isArray(operations) ? null : (Object.values(operations).findLast((item) => item?.state === "going") ?? null);
 
 /**
  * @param {any} value
@@ -22,6 +26,7 @@ function declaredPart(value, [step, ...rest]) {
   if (step === undefined) return value;
   if (value === null || typeof value !== "object") return null;
   if (step === "-1") return declaredPart(Object.values(value).at(-1) ?? null, rest);
+  if (step === "~") return declaredPart(lastOpen(value), rest);
   if (step !== "*") return Object.hasOwn(value, step) ? declaredPart(value[step], rest) : null;
   if (Array.isArray(value)) return value.map((item) => declaredPart(item, rest));
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, declaredPart(item, rest)]));
@@ -56,6 +61,13 @@ function highestKey(value) {
   return numbers.length ? numbers.reduce((a, b) => Math.max(a, b)) : null;
 }
 
+/** @param {any} value */
+function sortedItems(value) {
+  if (!value || typeof value !== "object" || Array.isArray(value)) return null;
+  const keys = Object.keys(value).sort();
+  return keys.map((key) => `${key}=${declaredText(value[key])}`);
+}
+
 /**
  * What one pair of braces stands for; null if the text that holds it cannot be used.
  * @param {string[]} match of DECLARED_FIELD
@@ -72,6 +84,7 @@ function declaredField([, measure, path, separator, needed, held, wanted, silent
         ? Object.keys(value).filter((key) => declaredText(value[key]) === held)
         : null;
   if (measure === "^") value = highestKey(value);
+  if (measure === "<") value = sortedItems(value);
   const counted = measure === "#";
   const size = value !== null && typeof value === "object" ? Object.keys(value).length : null;
   if (counted) value = size;

@@ -29,6 +29,7 @@ function tintValueOfNode(spec, node, subject = null) {
 /** @param {any} trace */
 function* tintAppearances(trace) {
   const { spec, messages } = trace;
+  yield* spec.first_values ?? [];
   let k = 0;
   for (let event = 0; event < trace.n; event++) {
     const id = trace.node(event);
