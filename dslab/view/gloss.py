@@ -58,13 +58,15 @@ def plain_senders(reading: Reading) -> frozenset[str]:
     return frozenset(node for node in words if drawing_words(words[node]) in ((), ("program",)))
 
 
-def message_class(record: MessageRecord, answers: frozenset[str], plain: bool = False) -> tuple[str, int]:
+def message_class(record: MessageRecord, answers: frozenset[str], plain: bool = False,
+                  has_log: bool = True) -> tuple[str, int]:
     """The class and the term that a message's glyph shows.
 
     Args:
         record: the message.
         answers: types that are replies, from `reply_types`.
         plain: its sender is one of `plain_senders`.
+        has_log: its sender replicates a log as in Raft, where a term with no entries is a heartbeat.
 
     Returns:
         ("request" | "reply" | "yes" | "no" | "heartbeat" | "entry" | "forged", term or 0).
@@ -74,12 +76,12 @@ def message_class(record: MessageRecord, answers: frozenset[str], plain: bool = 
     if record.forged:
         return "forged", term
     entries = fields.get("entries")
-    if isinstance(entries, list):
+    if isinstance(entries, list) and (entries or (has_log and "term" in fields)):
         return ("entry", term_of(entries[-1]) or term) if entries else ("heartbeat", term)
     if record.type in answers:
         flags = [value for name, value in fields.items() if name in CONSENT and isinstance(value, bool)]
         return ("reply" if len(flags) != 1 else "yes" if flags[0] else "no"), term
-    return ("heartbeat" if "heartbeat" in record.type.lower() else "request"), term
+    return ("heartbeat" if record.type.lower() in ("heartbeat", "groupheartbeat") else "request"), term
 
 
 def message_classes(reading: Reading, answers: frozenset[str]) -> Callable[[MessageRecord], tuple[str, int]]:
@@ -93,7 +95,7 @@ def message_classes(reading: Reading, answers: frozenset[str]) -> Callable[[Mess
         telling |= plain
 
     def classify(record: MessageRecord) -> tuple[str, int]:
-        shape, term = message_class(record, answers, record.source in plain)
+        shape, term = message_class(record, answers, record.source in plain, "log" in words[record.source])
         if record.source in telling and shape in ("request", "reply"):
             shape = "marker" if record.type == "Marker" and "snapshot" in words[record.source] else "message"
         return shape, term

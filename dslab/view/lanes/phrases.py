@@ -61,12 +61,12 @@ def field_phrase(name: str, value: Any, before: Any = None) -> str:
     return f"{name}: {words}"
 
 
-def message_phrase(record: MessageRecord, wording: Wording) -> tuple[str, bool]:
-    """Returns the words on a message, and whether it is routine, as a heartbeat is."""
+def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = False) -> tuple[str, bool]:
+    """Returns the words on a message, and whether it is routine, as the heartbeat of a sender with Raft's log is."""
     declared = fill_in(wording.labels.get(record.type, []), record.fields)
     if declared is not None:
         return one_line(declared) or one_line(record.type), not declared
-    if record.fields.get("entries") == []:
+    if has_log and record.fields.get("entries") == [] and "term" in record.fields:
         return "heartbeat", True
     if record.type in wording.labels:
         return one_line(record.type), False

@@ -204,9 +204,10 @@ class StepReader:
 
     def _describe(self, record: MessageRecord) -> Description:
         """Equal messages, such as those of a broadcast, are described once."""
-        key = f"{record.type}{record.fields}{record.forged}"
+        has_log = "log" in self._scene.nodes[record.source].shown_as
+        key = f"{record.type}{record.fields}{record.forged}{has_log}"
         if key not in self._descriptions:
-            words, is_routine = message_phrase(record, self._wording)
+            words, is_routine = message_phrase(record, self._wording, has_log)
             tint, subject = self._tints.of_message(record), self._wording.subject(record)
             self._descriptions[key] = Description(words, is_routine, tint, subject)
         return self._descriptions[key]
