@@ -48,7 +48,7 @@ test("versions: pairs in order, vectors by what they have seen, neither before t
   assert.deepEqual([order({ n1: 1 }, { n1: 2 }), order({ n1: 1, n2: 1 }, { n1: 2 }), order({}, { n1: 1 }), order({ n1: 1, n2: 0 }, { n1: 1 })], [-1, null, -1, 0]);
   assert.equal(order({ n1: 1 }, [1, "n1"]), null);
   for (const none of [null, undefined, "2", [], ["a"], true]) assert.equal(versionOf(none), null);
-  assert.equal(versionOf({ n2: 1, n1: 3 }).text, "n1:3 n2:1");
+  assert.equal(versionOf({ n2: 1, n1: 3 }).text, "{n1=3, n2=1}");
 });
 
 test("against brute force: a vector is before another exactly where no entry is larger and one is smaller", () => {

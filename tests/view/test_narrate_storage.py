@@ -118,7 +118,7 @@ def test_siblings_appear_and_go_and_hints_are_kept_and_no_longer_needed():
             {"hints": {}},
         )
     )
-    assert said["n2 stores a for x"] == "Its version is {'n1': 1}."
+    assert said["n2 stores a for x"] == "Its version is {n1=1}."
     assert said["n2 keeps two siblings of x"] == "The writes of a and b were concurrent."
     assert "n2's siblings of x become c" in said
     assert said["n2 keeps x for n3"] == "n3 has not answered. It will get this hint when it can be reached."

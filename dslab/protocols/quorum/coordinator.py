@@ -14,6 +14,7 @@ from dslab.sim import Client, ClientReply, Node, message
 from dslab.sim.staging import Staging
 
 RESEND = 200                     # ms until those who have not answered are asked again; above a round trip and a write
+VERSION = "[{version.0}, '{version.1}']"                 # in a label: as in code, and as everywhere else in a lab
 
 
 @message
@@ -32,7 +33,7 @@ class Held:
     operation: str
     version: object
     value: object
-    label = ("has {value} (v{version.0})", "has {value}", "has nothing")
+    label = ("has {value} " + VERSION, "has {value}", "has nothing")
     tint = "{value}"
 
 
@@ -44,7 +45,7 @@ class Write:
     key: str
     version: object
     value: object
-    label = ("{key}={value} (v{version.0})", "{key}={value}", "{key}=nothing")
+    label = ("{key}={value} " + VERSION, "{key}={value}", "{key}=nothing")
     tint = "{value}"
 
 
@@ -61,8 +62,8 @@ REQUEST_LABEL = ("{command/=?}write {command}", "read {command}")
 
 
 def with_quorums(*captions: str) -> tuple[str, ...]:
-    """Puts the quorums of a server's latest write and read before each caption."""
-    write, read = "acks {writes.-1.acks of need}, ", "heard {reads.-1.answers of need}, "
+    """Puts the quorums of a server's latest open write and read before each caption."""
+    write, read = "acks {writes.~.acks of need}, ", "heard {reads.~.answers of need}, "
     return tuple(quorums + caption for quorums in (write + read, write, read, "") for caption in captions)
 
 
@@ -83,7 +84,7 @@ class Coordinator(Node):
     shows: tuple[str, ...] = ("versions", "reads", "writes")
     shown_as = ("quorum",)
     caption = with_quorums(*HOLDS)
-    tint = "{#versions=1?}{versions.-1.1}"
+    tint = ("{#versions=1?}{versions.-1.1}", "{versions.x.1}")    # of several keys, the cases contest x
     staging = Staging(picture="Lanes")
     N, R, W = 3, 2, 2
     resend = RESEND

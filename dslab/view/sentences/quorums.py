@@ -395,10 +395,13 @@ class Quorums(Teller):
 
 
 def version_words(version: Any) -> str:
-    """A version as in code: [2, 'n1'], or {'n1': 2, 'n2': 1} for a vector."""
-    if isinstance(version, dict):
-        version = {name: count for name, count in sorted(version.items()) if name != "@"}
-    return f"`{shorten(repr(version), 36)}`"
+    """A version as the lab's table has it: [2, 'n1'], {n1=2, n2=1} for a vector, or the time on a clock."""
+    if not isinstance(version, dict):
+        return f"`{shorten(repr(version), 36)}`"
+    if type(version.get("time")) is int:
+        return f"`{version['time'] // 1000 / 1000:.3f} s`"
+    vector = {name: count for name, count in sorted(version.items()) if name != "@"}
+    return f"`{shorten(plain_value(vector), 36)}`"
 
 
 def _why_version(call: dict[str, Any]) -> str:

@@ -209,12 +209,16 @@ export function lineName(value) {
   return isLine ? `“${value.text}”` : null;
 }
 
+// A counter and a node's name or none, which sentences write as in code; see `in_words` in dslab/view/words.py.
+const isVersion = (value) => Array.isArray(value) && value.length === 2 && Number.isInteger(value[0]) && typeof value[1] === "string" && /^([a-z]+\d+)?$/.test(value[1]);
+
 /** A field value as a student would write it: x=1, [1, 2], None. */
 export function valueText(value) {
   if (value === null || value === undefined) return "None";
   if (typeof value === "string") return value;
   // Binary fractions leave noise in the last digits, as in 667.9390000000001.
   if (typeof value === "number" && !Number.isInteger(value)) return String(Number(value.toPrecision(Math.abs(value) < 1e6 ? 12 : 15)));
+  if (isVersion(value)) return `[${value[0]}, '${value[1]}']`;
   if (Array.isArray(value)) return `[${value.map(valueText).join(", ")}]`;
   if (typeof value === "object") {
     if (lineName(value)) return `${value.author}: ${lineName(value)}${value.stamp == null ? "" : ` (stamp ${valueText(value.stamp)})`}`;

@@ -25,7 +25,7 @@ export function versionOf(value) {
   if (!isMap(value)) return null;
   if (Number.isInteger(value.time)) return { vector: null, timed: true, counter: value.time, by: Object.keys(value).sort()[0], text: `${clockText(value.time)} s` };
   const parts = Object.entries(value).filter(([name, count]) => name !== "@" && Number.isInteger(count) && count > 0).sort(([a], [b]) => (a < b ? -1 : 1));
-  return { vector: Object.fromEntries(parts), counter: 0, by: "", text: parts.map(([name, count]) => `${name}:${count}`).join(" ") || "none" };
+  return { vector: Object.fromEntries(parts), counter: 0, by: "", text: parts.length ? valueText(Object.fromEntries(parts)) : "none" };
 }
 
 /** -1, 0 or 1 as one version is before, equal to or after the other; null where neither knows of the other. */
