@@ -166,6 +166,22 @@ def test_a_client_that_was_restarted_counts_anew():
     assert answers_to(linearizable(), [*records, ("complete", "c2", 2, "2")])[-1]
 
 
+@pytest.mark.parametrize(("events", "blamed"), [
+    ("w( r( r) s( s)", "c2"),               # the write is unfinished, so only c2's read obliges c3
+    ("w( r( r) s( w) s)", "c2"),            # it finishes too late to oblige c3
+    ("w( r( r) w) s( s)", "c1"),
+])
+def test_an_earlier_reader_is_named_unless_the_write_had_finished(events, blamed):
+    operations = {"w": ("c1", "x=1", "1"), "r": ("c2", "x", "1"), "s": ("c3", "x", None)}
+    world, judge = World([], ["c1", "c2", "c3"]), linearizable()
+    for world.event, (name, bracket) in enumerate(events.split()):
+        client, command, result = operations[name]
+        world.recorded = (("invoke", client, 1, command) if bracket == "(" else ("complete", client, 1, result),)
+        enter(world.history, world.recorded[0], world.event, world.event)
+        found = judge(world)
+    assert found.nodes == ("c3", blamed)
+
+
 def test_a_run_is_judged_and_the_clients_are_named():
     schedule = [{"at": 10, "do": "cut", "source": "n1", "target": "n2"},
                 {"at": 20, "do": "request", "command": "x=1", "to": "n1", "client": "c1"},

@@ -73,7 +73,7 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
         found = None
         for record in world.recorded:
             if consistency == "linearizable" and "whole" not in world.memory:
-                found = found or _step(kind, world.memory, record)
+                found = found or _step(kind, world, record)
             if record[0] == "complete" and (consistency != "linearizable" or "whole" in world.memory):
                 found = found or _whole(world.history, model, consistency, options)
         return found
@@ -101,9 +101,10 @@ def _whole(history: list[dict[str, Any]], model: str, consistency: str, options:
     return violation(found.why, nodes=clients)
 
 
-def _step(model: Model, memory: dict[Any, Any], record: tuple[str, str, int, Any]) -> Violation | None:
+def _step(model: Model, world: Any, record: tuple[str, str, int, Any]) -> Violation | None:
     """Takes in what one client asked or was told; notes what the objects can be after it."""
     kind, client, number, what = record
+    memory = world.memory
     open_: Waiting = memory.setdefault("open", {})
     if kind == "invoke":
         for other in [other for other, asked in open_.items() if other[0] == client and not asked[3]]:
@@ -129,7 +130,27 @@ def _step(model: Model, memory: dict[Any, Any], record: tuple[str, str, int, Any
         memory["whole"] = True
         return None
     ways[key], possible = found
-    return None if ways[key] else _impossible(model, answered, possible, memory.get("writers", {}))
+    if ways[key]:
+        return None
+    # A search numbers no events. Asking it for the history would multiply its states; the replay of its run has one.
+    readers = _earlier_readers(model, world.history, client, key) if world.event >= 0 else {}
+    return _impossible(model, answered, possible, memory.get("writers", {}), readers)
+
+
+def _earlier_readers(model: Model, history: list[dict[str, Any]], client: str, key: Any) -> dict[Any, str]:
+    """Returns {value: who had read it} before the client's last request, for values whose write had not finished."""
+    began = max(operation["invoked"] for operation in history if operation["client"] == client)
+    readers, written = {}, set()
+    for operation in history:
+        do, its_key, argument = parsed(operation["command"])
+        has_finished = operation["completed"] is not None and operation["completed"] < began
+        if its_key != key or not has_finished or operation["result"] == FAILED:
+            continue
+        if do in model.reads:
+            readers[hashable(operation["result"])] = operation["client"]
+        elif do == "write":
+            written.add(argument)
+    return {value: reader for value, reader in readers.items() if value not in written}
 
 
 def _give_up(model: Model, memory: dict[Any, Any], one: tuple[str, int]) -> None:
@@ -220,14 +241,17 @@ def _sorted(ways: Iterable[Way]) -> tuple[Way, ...]:
     return tuple(sorted(ways, key=repr))
 
 
-def _impossible(model: Model, answered: Operation, possible: list[Any], writers: dict[Any, str]) -> Violation:
-    """Says who was told what cannot be."""
+def _impossible(model: Model, answered: Operation, possible: list[Any], writers: dict[Any, str],
+                readers: dict[Any, str]) -> Violation:
+    """Says who was told what cannot be. An unfinished write obliges nobody, so its earlier reader is named instead."""
     client, key = answered.process, answered.key
     if answered.do in model.reads:
         seen = list(dict.fromkeys(map(_seen, possible)))
-        by = [f" (written by {writers[key, value]})" if (key, value) in writers else "" for value in seen]
-        could = " or ".join(f"{told(value)}{who}" for value, who in zip(seen, by))
-        who = dict.fromkeys([client, *[writers[key, value] for value in seen if (key, value) in writers]])
+        named = {value: readers.get(value, writers[key, value]) for value in seen if (key, value) in writers}
+        by = {value: f" ({name} had already read it)" if value in readers else f" (written by {name})"
+              for value, name in named.items()}
+        could = " or ".join(told(value) + by.get(value, "") for value in seen)
+        who = dict.fromkeys([client, *named.values()])
         return violation(f"{client} read {key} and was told {told(answered.result)}, when it could only hold {could}",
                          nodes=who, expected=f"{key}={' or '.join(map(told, seen))}",
                          found=f"{key}={told(answered.result)}")
