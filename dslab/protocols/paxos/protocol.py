@@ -32,7 +32,6 @@ class Prepare:
 
     ballot: list
     label = "Prepare {ballot}"
-    tint = "{ballot.1}"
 
 
 @message
@@ -43,7 +42,7 @@ class Promise:
     accepted_ballot: list | None
     accepted_value: object
     label = ("Promise {ballot}: {accepted_value}", "Promise {ballot}: none")
-    tint = ("{accepted_ballot.1}", "{ballot.1}")
+    tint = "{accepted_value}"
 
 
 @message
@@ -53,7 +52,7 @@ class Accept:
     ballot: list
     value: object
     label = "Accept {ballot}: {value}"
-    tint = ("{ballot.1}", "{value}")
+    tint = "{value}"
 
 
 @message
@@ -62,7 +61,6 @@ class Accepted:
 
     ballot: list
     label = "Accepted {ballot}"
-    tint = "{ballot.1}"
 
 
 @message
@@ -71,6 +69,7 @@ class Chosen:
 
     value: object
     label = "Chosen: {value}"
+    tint = "{value}"
 
 
 class Acceptor(Node):
@@ -87,7 +86,7 @@ class Acceptor(Node):
         "promised {promised}",
         "no promise",
     )
-    tint = ("{promised.1}", "{accepted_value}")
+    tint = "{accepted_value}"
     staging = Staging(role="acceptor")
 
     def on_prepare(self, sender, m):
@@ -110,6 +109,7 @@ class Learner(Node):
     shows: tuple[str, ...] = ("chosen",)
     shown_as = ("ballots",)
     caption: ClassVar[Texts] = "learned {chosen}"
+    tint: ClassVar[Texts] = "{chosen}"
     staging = Staging(role="learner", picture="Lanes")
 
     def on_start(self):
@@ -134,7 +134,7 @@ class Proposer(Learner):
         "ballot {ballot}, wants {wish}",
         "wants {wish}",
     )
-    tint = ("{ballot.1}", "{value}")
+    tint = ("{chosen}", "{value}", "{wish}")
     staging = Staging(role="proposer")
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not
     learners: Sequence[str] = ()   # names; of those who hear what is chosen

@@ -58,8 +58,8 @@ class Coordinator(Node):
     shows = ("state",)
     shown_as = ("transfer",)
     caption = "{state}"
-    tint = ("{state=committed?}commit", "{state=aborted?}abort")
-    staging = Staging(role="coordinator", picture="Lanes")
+    tint = ("{state=committed?}commit", "{state=aborted?}abort", "{state=prepared?}prepared")
+    staging = Staging(role="coordinator", picture="Lanes", values=("prepared", "abort", "commit"))
     amount = AMOUNT
     state: str
 

@@ -46,7 +46,7 @@ class ResourceManager(Node):
     shows = ("state",)
     shown_as = ("messages", "two_phase_commit")
     caption = "{state}"
-    tint = ("{state=committed?}commit", "{state=aborted?}abort")
+    tint = ("{state=committed?}commit", "{state=aborted?}abort", "{state=prepared?}prepared")
     manager = "tm"
 
     def on_start(self):
@@ -83,7 +83,7 @@ class TransactionManager(Node):
     shown_as = ("messages", "two_phase_commit")
     caption = ("{state=init?}{#prepared} prepared: {prepared:True}", "{state=init?}0 prepared", "{state}")
     tint = ResourceManager.tint
-    staging = Staging(role="coordinator", picture="Lanes")
+    staging = Staging(role="coordinator", picture="Lanes", values=("prepared", "abort", "commit"))
 
     def on_start(self):
         if self.state == "init":

@@ -27,9 +27,15 @@ export function createInsets(ctx) {
   return Object.fromEntries(insetsOf(ctx.spec).map((id) => [id, make[id](ctx)]));
 }
 
-function ballotMark({ doc, store }, ballot) {
+// Where values have colours, ballots have none.
+function ballotMark({ doc, spec }, ballot) {
   if (!ballot) return h(doc, "span", { class: "ds-quiet" }, "none");
-  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter, valueTint(store.trace, ballot.by) || ballot.counter), ballot.by && h(doc, "small", {}, `.${ballot.by}`));
+  return h(doc, "span", { class: "ds-ballot" }, roundel(doc, ballot.counter, spec.tints ? 0 : ballot.counter), ballot.by && h(doc, "small", {}, `.${ballot.by}`));
+}
+
+function valueMark({ doc, store }, text) {
+  const tint = valueTint(store.trace, text);
+  return tint ? h(doc, "span", { class: `ds-version is-newest ${tintClasses(tint)}` }, mono(doc, text)) : mono(doc, text);
 }
 
 // ---- Paxos --------------------------------------------------------------------------------------------------------
@@ -65,14 +71,14 @@ export function createBallotsView(ctx) {
     const columns = inView(model.ballots, count);
     const hidden = model.ballots.length - columns.length;
     const foot = columns.length > 0 && [
-      h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 3 }, "value"), columns.map(({ values, value }) => h(doc, "td", { class: values.length > 1 ? "ds-conflict" : null }, value !== null && mono(doc, values.join(" / "))))),
+      h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 3 }, "value"), columns.map(({ values, value }) => h(doc, "td", { class: values.length > 1 ? "ds-conflict" : null }, value !== null && valueMark(ctx, values.join(" / "))))),
       h(doc, "tr", {}, h(doc, "th", { scope: "row", colspan: 3 }, "accepted by"), columns.map((row) => h(doc, "td", {}, votes(row, model)))),
     ];
     return insetTable(doc, `Acceptors${hidden ? `, ${hidden} other ${hidden === 1 ? "ballot" : "ballots"} not shown` : ""}`,
       ["acceptor", "promised", "accepted", ...columns.map(({ ballot, chosen }) => h(doc, "th", { scope: "col", class: chosen ? "is-chosen" : null }, unseen(doc, "ballot "), ballotMark(ctx, ballot)))],
       model.acceptors.map((acceptor, i) => h(doc, "tr", { class: acceptor.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(acceptor.id), frame),
         h(doc, "td", {}, ballotMark(ctx, acceptor.promised)),
-        h(doc, "td", {}, acceptor.accepted ? [ballotMark(ctx, acceptor.accepted), h(doc, "span", { class: "ds-accepted-value" }, " ", mono(doc, valueText(acceptor.value)))] : ballotMark(ctx, null)),
+        h(doc, "td", {}, acceptor.accepted ? [ballotMark(ctx, acceptor.accepted), h(doc, "span", { class: "ds-accepted-value" }, " ", valueMark(ctx, valueText(acceptor.value)))] : ballotMark(ctx, null)),
         columns.map((row) => pipCell(row.marks[i], row)))), foot, "ds-acceptors");
   }
 
@@ -93,7 +99,7 @@ export function createBallotsView(ctx) {
       return h(doc, "tr", { class: item.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(item.id), frame), h(doc, "td", {}, ballotMark(ctx, item.ballot)),
         h(doc, "td", {}, item.phase),
         h(doc, "td", {}, item.phase === "prepare" || item.phase === "accept" ? meter(doc, { pips: item.pips.map(({ state }) => state), count, need, of: item.pips.length, word: "quorum" }) : ""),
-        h(doc, "td", {}, item.value !== null && mono(doc, valueText(item.value)),
+        h(doc, "td", {}, item.value !== null && valueMark(ctx, valueText(item.value)),
           item.value !== null && item.wish !== null && valueText(item.wish) !== valueText(item.value) && h(doc, "small", { class: "ds-bound" }, "instead of ", mono(doc, valueText(item.wish))),
           item.bound && h(doc, "small", { class: "ds-bound" }, store.asking ? "heard " : "highest so far: ", ballotMark(ctx, item.bound.ballot), " ", mono(doc, valueText(item.bound.value)), ` from ${item.bound.from}`)));
     }), null, "ds-proposers");

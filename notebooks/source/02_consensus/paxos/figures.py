@@ -9,7 +9,13 @@ from dslab.protocols.paxos.properties import told
 from dslab.sim import MessageRecord
 
 LANES = {"a1": "acceptor a1", "p1": "proposer p1", "a2": "acceptor a2", "p2": "proposer p2", "a3": "acceptor a3"}
-COLOURS = {"Prepare": "blue", "Promise": "blue", "Accept": "orange", "Accepted": "orange"}
+# As in the labs, whatever carries a value has its colour.
+COLOURS = {
+    words.format(ballot, value): colour
+    for words in ("Accept({}, {})", "Promise: {}, {}")
+    for ballot in ("1.p1", "1.p2", "2.p1")
+    for value, colour in (("v", "blue"), ("w", "orange"))
+}
 CUTS = [at(1, "cut", source="p1", target="a3"), at(1, "cut", source="p2", target="a1")]
 PROMISES = "promises {promised[0]}.{promised[1]}"
 ACCEPTS = "accepts {accepted_value}"
@@ -48,7 +54,7 @@ def rounds() -> WorkedRun:
         simulate(paxos.cases.stage(), seed=1, schedule=[*CUTS, begins("p1", 10)], until=60),
         "The proposer asks twice. Two of three acceptors are a majority, so a3 is not needed.",
         lanes={name: LANES[name] for name in ("a1", "p1", "a2")},
-        messages=dict.fromkeys(COLOURS, label),
+        messages=dict.fromkeys(["Prepare", "Promise", "Accept", "Accepted"], label),
         colours=COLOURS,
     )
     run.note("p1", "Promise", "proposes {value}", nth=2)
