@@ -8,11 +8,17 @@ import pytest
 
 from dslab import System, at, consistent_hashing, explore, paxos, pbft, quorum, simulate, total_order, transfer
 from dslab.check.invariants import check_trace, first_violation
-from dslab.sim import Node, NodeError
+from dslab.protocols import anti_entropy, chain
+from dslab.sim import Node, NodeError, message
 from dslab.sim.staging import Staging
 from dslab.view.captions import Wording, wording
-from dslab.view.picture import cluster
+from dslab.view.gloss import message_classes
+from dslab.view.lanes import lay_out
+from dslab.view.picture import FRAME, cluster, draw_cluster
 from dslab.view.scene import read, scene_at
+from dslab.view.sentences.quorums import version_words
+from dslab.view.still.canvas import Canvas
+from dslab.view.still.captions import Lettering
 from dslab.view.tints import Tints
 from tests.view.own_names import NAMES, SUBCLASS, USES, program
 
@@ -42,13 +48,94 @@ def test_a_quorum_names_those_who_counted_and_no_late_answer():
     trace, words, _ = run(quorum.cluster(), schedule=[at(0, "request", command="x=5", to="n1")], until=200)
     first, _late = sorted((m for m in trace.messages if m.type == "Stored"), key=lambda m: m.end_event)
     state = trace.state_at(len(trace) - 1)["n1"]
-    assert words.parts("n1", state) == [f"acks 2 of 2: n1, {first.source}", "holds x=5"]
+    assert words.parts("n1", state, on_lanes=True) == [f"acks 2 of 2: n1, {first.source}", "holds x=5"]
 
 
-def test_rival_proposers_keep_their_colours_through_a_duel():
+def test_islands_show_a_quorum_only_while_its_operation_is_open():
+    slow = [at(25, "link", source="n1", target=replica, latency=100) for replica in ("n2", "n3")]
+    fast = [at(40, "link", source="n1", target=replica, latency=10) for replica in ("n2", "n3")]
+    write = at(0, "request", client="c1", command="x=5", to="n1")
+    read = at(40, "request", client="c2", command="x", to="n1")
+    trace, words, _ = run(quorum.cluster(clients=2, latency=10), schedule=[write, *slow, *fast, read], until=400)
+    written, was_read = (operation["completed"] for operation in trace.history)
+    assert was_read < written
+    assert words.parts("n1", trace.state_at(was_read)["n1"]) == ["acks 1 of 2: n1", "holds x=5"]
+    assert words.parts("n1", trace.state_at(written)["n1"]) == ["holds x=5"]
+
+
+def test_a_label_has_a_version_as_sentences_have_it():
+    trace, words, _ = run(quorum.cluster(), schedule=[at(0, "request", command="x=5", to="n1")], until=200)
+    write = next(m for m in trace.messages if m.type == "Write")
+    assert words.label(write).endswith(version_words(write.fields["version"]).strip("`"))
+
+
+def test_rival_values_keep_their_colours_through_a_duel():
     duel = paxos.cases.duel(8)
     trace, _, tints = run(paxos.cases.stage(), schedule=duel.schedule, until=duel.until)
-    assert {(m.source, tints.of_message(m)) for m in trace.messages if m.type == "Prepare"} == {("p1", 1), ("p2", 2)}
+    assert {(m.source, tints.of_message(m)) for m in trace.messages if m.type == "Accept"} == {("p1", 1), ("p2", 2)}
+
+
+def test_a_proposer_takes_the_colour_of_the_value_that_it_adopts():
+    rounds = [at(time, "timeout", node=name, timer="propose") for time, name in ((10, "p1"), (100, "p2"))]
+    cuts = [at(1, "cut", source="p1", target="p2")]
+    trace, _, tints = run(paxos.cases.stage(), schedule=[*cuts, *rounds], until=200)
+    assert [tints.of_node("p2", trace.state_at(event)["p2"]) for event in (10, len(trace) - 1)] == [2, 1]
+    assert {(m.source, tints.of_message(m)) for m in trace.messages if m.type == "Accept"} == {("p1", 1), ("p2", 1)}
+
+
+def test_an_outcome_has_one_colour_whichever_comes_first():
+    colours = set()
+    for schedule in ([], [at(0, "crash", node="n3")]):
+        trace, _, tints = run(transfer.bank(), schedule=schedule, until=1000)
+        state = trace.state_at(len(trace) - 1)["n1"]
+        colours.add((state["state"], tints.of_node("n1", state)))
+    assert colours == {("committed", 3), ("aborted", 2)}
+
+
+def test_equal_stores_have_one_colour_in_whatever_order_they_were_filled():
+    writes = [at(0, "request", client=f"c{i}", command=f"{key}=1", to=f"n{i}") for i, key in ((1, "x"), (2, "y"))]
+    trace, _, tints = run(anti_entropy.cluster(2, clients=2), schedule=writes, until=500)
+    early, late = trace.state_at(trace.history[1]["completed"]), trace.state_at(len(trace) - 1)
+    assert list(late["n1"]["store"]) != list(late["n2"]["store"])
+    assert [len({tints.of_node(node, state[node]) for node in ("n1", "n2")}) for state in (early, late)] == [2, 1]
+
+
+def test_a_saved_chain_is_a_row_under_its_master():
+    trace, words, _ = run(chain.cluster(), until=300)
+    scene = scene_at(read(trace), len(trace) - 1)
+    spots, _ = draw_cluster(Canvas(FRAME), scene, [], Lettering(words, None, False))
+    row = [spots[name] for name in ("n1", "n2", "n3")]
+    assert row == sorted(row) and {spot.y > spots["m"].y for spot in row} == {True}
+
+
+@message
+class Sync:
+    entries: list
+    term: int
+
+
+@message
+class HeartbeatMissed:
+    pass
+
+
+@pytest.mark.parametrize(("shown", "is_hidden"), [((), False), (("election",), False), (("log",), True)])
+def test_only_a_server_with_a_log_sends_heartbeats_without_saying_so(shown, is_hidden):
+    class Mine(Node):
+        shown_as = shown
+
+        def on_start(self):
+            self.broadcast(Sync([], 1))
+            self.broadcast(HeartbeatMissed())
+
+        def on_sync(self, sender, m): ...
+        def on_heartbeat_missed(self, sender, m): ...
+
+    trace, words, _ = run(System(Mine, 2), until=100)
+    reading = read(trace)
+    assert lay_out(reading, words, len(trace) - 1).steps[-1].omitted == 2 * is_hidden
+    classify = message_classes(reading, frozenset())
+    assert {m.type for m in reading.messages if classify(m)[0] == "heartbeat"} == ({"Sync"} if is_hidden else set())
 
 
 def test_lie_and_truth_differ_in_words_and_colour():

@@ -49,6 +49,7 @@ class Replica(Node):
     private = ("store", "changes", "newest")
     named_in_task = ()
     shown_as = ("messages", "anti_entropy")
+    tint = "{has}"
 
     def on_start(self) -> None:
         self.store, self.newest = _copy(dict(FIRST)), _copy(dict(FIRST))

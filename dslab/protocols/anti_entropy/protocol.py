@@ -11,11 +11,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from typing import ClassVar
 
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
 from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.message import plain
+from dslab.sim.staging import Texts
 
 from ..crdt import LocalClient
 from . import merkle
@@ -86,6 +88,7 @@ class Site(Node):
     durable = {"store": {}, "clock": 0, "done": {}}
     shows: tuple[str, ...] = ("store", "sent_messages", "sent_bytes")
     shown_as = ("messages", "anti_entropy")
+    tint: ClassVar[Texts] = "{<store}"                   # sites that agree have the same colour
     private = ("sent_messages", "sent_bytes")
     cycle = CYCLE
     contents: tuple[tuple[str, str], ...] = ()  # pairs (key, value) that every site begins with

@@ -23,6 +23,8 @@ SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)
 class News:
     """{source} tells {target} the update."""
 
+    tint = "knows"
+
 
 @message
 class Answer:
@@ -36,6 +38,8 @@ class Peer(Node):
 
     shows = ("knows", "useless", "news")
     shown_as = ("anti_entropy",)
+    caption = ("{knows?}knows", "has not heard")
+    tint = "{knows?}knows"
     k = 2
 
     def on_start(self) -> None:

@@ -11,6 +11,7 @@ Left out: connection limits, hunting, minimisation, and anti-entropy as a backup
 from __future__ import annotations
 
 from dslab.sim import message
+from dslab.sim.staging import Staging
 
 from .protocol import Site
 
@@ -22,6 +23,7 @@ class Rumour:
     """{source} tells {target}: {entries}."""
 
     entries: dict
+    tint = "tells"
 
 
 @message
@@ -40,6 +42,8 @@ class Push(Site):
     """Tells what it is still interested in to one site a cycle; feedback and counter."""
 
     shows = ("store", "hot", "sent_rumours")
+    tint = ("{hot?}tells", "{store?}knows")
+    staging = Staging(values=("knows", "tells"))
     cycle = (CYCLE, CYCLE)
     feedback = True              # whether it learns that the other knew
     counter = True               # whether it counts up to k; else it tosses a coin

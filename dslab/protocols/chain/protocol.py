@@ -13,6 +13,7 @@ from __future__ import annotations
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, System, message
 from dslab.sim.commands import WRITE_AND_READ, Commands
+from dslab.sim.staging import Staging
 
 from .master import DEAD, PING, AmITail, Configuration, Master, Ping, YouAre  # noqa: F401
 from .membership import Behind, History, Member  # noqa: F401
@@ -30,6 +31,7 @@ class Update:
     place: int
     request: list
     label = ("{request.2}", "Update {place}")
+    tint = "{request.2/=}"
 
 
 @message
@@ -51,6 +53,9 @@ class Server(Member):
     durable = {"hist": [], "since": 1}
     shows = ("role", "number", "chain", "hist", "acknowledged", "since", "store")
     shown_as = ("chain",)
+    caption = ("{role}, has {hist.-1.2}", "{role}")
+    tint = "{hist.-1.2/=}"
+    staging = Staging(tints={"ClientRequest": "{command/=}", "ClientReply": "{ok?}{result}"})
 
     def on_start(self):
         self.role, self.number, self.chain = "idle", 0, []

@@ -28,6 +28,7 @@ class Update:
     tag: list
     after: dict
     effect: list
+    label = "{replica}'s update {number}"
 
 
 @message
@@ -36,6 +37,7 @@ class Have:
 
     seen: dict
     clock: int
+    label = ("has {seen}", "has nothing")
 
 
 class OpCounter(PNCounter):

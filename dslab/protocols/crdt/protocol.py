@@ -14,6 +14,7 @@ from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import keywords
 from dslab.sim import Client, ClientReply, Network, Node, ScheduleError, System, message
 from dslab.sim.commands import Commands
+from dslab.sim.staging import Staging
 
 from .counters import BoundedCounter, GCounter, Payload, PNCounter, largest
 from .properties import ALWAYS, EVENTUALLY
@@ -33,6 +34,8 @@ class State:
     state: object
     seen: dict
     clock: int
+    # A counter's state has a number for each replica. Other states have tags, which are too long for an arrow.
+    label = ("{state.n1?}state {state}", "{state.n2?}state {state}", "{state.n3?}state {state}", "state")
 
 
 class LocalClient(Client):
@@ -55,6 +58,9 @@ class Requested(Node):
     durable = {"state": None, "seen": {}, "clock": 0, "issued": [], "done": {}}
     shows = ("crdt", "state", "value", "seen", "issued")
     shown_as = ("crdt",)
+    caption = ("shows {value}", "shows nothing")
+    tint = "{value}"
+    staging = Staging(picture="Lanes")
     payload: Payload = ORSet()
     gossip = GOSSIP              # ms between two messages, (lowest, highest)
 

@@ -20,6 +20,7 @@ from dslab.sim.assumptions import CRASH_STOP, RELIABLE, TIMELY, Assumption, assu
 from dslab.sim.commands import ANY_TEXT
 from dslab.sim.errors import NodeError
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 
 EVERY = 100           # ms between two heartbeats
 TIMEOUT = 250         # ms of silence until the backup takes over
@@ -33,6 +34,8 @@ class Heartbeat:
     """{source} tells {target} that it is running and has the orders {orders}."""
 
     orders: tuple[object, ...]
+    label = ("heartbeat: {orders}", "heartbeat")
+    tint = "{orders.-1}"
 
 
 class Server(Node):
@@ -40,6 +43,9 @@ class Server(Node):
 
     shows: tuple[str, ...] = ("role", "orders", "has")
     shown_as = ("failover",)
+    caption = ("{role}, has {has}", "{role}")
+    tint = "{orders.-1}"
+    staging = Staging(picture="Lanes", tints={"ClientRequest": "{command}"})
     role: str
     orders: list[object]
 

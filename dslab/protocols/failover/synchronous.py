@@ -20,6 +20,7 @@ class Copy:
     """{source} asks {target} to store the orders {orders}."""
 
     orders: tuple[object, ...]
+    tint = "{orders.-1}"
 
 
 @message
@@ -27,6 +28,7 @@ class Stored:
     """{source} tells {target} that it has stored the orders {orders}."""
 
     orders: tuple[object, ...]
+    tint = "{orders.-1}"
 
 
 class WaitingPrimary(Primary):

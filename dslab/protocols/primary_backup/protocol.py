@@ -63,6 +63,7 @@ class Forward:
     place: int
     operation: list
     label = ("Forward {operation.2}", "Forward")
+    tint = "{operation.2/=?}{operation.2}"
 
 
 @message
@@ -129,6 +130,7 @@ class Server(Node):
     shows = ("role", "view", "store", "run", "tag", "ready")
     shown_as = ("primary_backup",)
     caption = "{role}, view {view.0}"
+    tint = "{<store}"
     ping = PING
     service = "v"
 

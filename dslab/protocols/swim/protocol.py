@@ -12,6 +12,7 @@ from dslab.sim import Event, Network, Node, System, Trace, message, title, viola
 from dslab.sim.assumptions import RELIABLE, TIMELY, Assumption, assumes
 from dslab.sim.errors import ScheduleError
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 from dslab.sim.trace import status_in
 
 LATENCY = 40     # ms one way
@@ -23,6 +24,8 @@ PERIOD = 400     # ms; time enough for the timeout and four more messages
 class Ping:
     """{source} asks whether {target} is running."""
 
+    tint = "asks"
+
 
 @message
 class Ack:
@@ -30,6 +33,7 @@ class Ack:
 
     server: str
     label = "Ack of {server}"
+    tint = "answers"
 
 
 @message
@@ -38,6 +42,7 @@ class PingRequest:
 
     server: str
     label = "ping {server}?"
+    tint = "asks"
 
 
 class DirectServer(Node):
@@ -45,6 +50,10 @@ class DirectServer(Node):
 
     shows = ("suspects", "waits_for")
     shown_as = ("pings",)
+    caption = ("waits for {waits_for}, suspects {suspects}", "suspects {suspects}", "waits for {waits_for}",
+               "suspects nobody")
+    tint = ("{suspects?}suspects", "{waits_for?}asks")
+    staging = Staging(values=("asks", "suspects", "answers"))
     watches: tuple[tuple[str, str], ...] = ()
     in_turns = False
     helpers = 2

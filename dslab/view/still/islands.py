@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from itertools import combinations
 from typing import NamedTuple
 
@@ -98,9 +99,20 @@ def columns_for(servers: int) -> float:
     return max(1, math.ceil(servers / 2)) if servers <= MOST_IN_ROWS else 1.25 * math.sqrt(servers)
 
 
-def settle(servers: list[str], box: Box, needs: Needs, alone: bool) -> Spots:
-    """Places servers clockwise in a box. A cluster that is `alone` forms a circle unless its lines need room."""
+def chain_masters(scene: Scene) -> list[str]:
+    """Returns the nodes that arrange a chain, and are no part of it."""
+    nodes = [scene.nodes[server] for server in scene.servers]
+    return [node.id for node in nodes if "chain" in node.shown_as and "silent" in node.fields]
+
+
+def settle(servers: list[str], box: Box, needs: Needs, alone: bool, above: Sequence[str] = ()) -> Spots:
+    """Places servers clockwise in a box. A cluster that is `alone` forms a circle unless its lines need room.
+
+    If some stand `above` the others, those form one row.
+    """
     box = Box(box.left + BEACH / 2, box.top + BEACH, box.right - BEACH / 2, box.bottom - BEACH)
+    if above and len(above) < len(servers) <= MOST_IN_ROWS:
+        return _in_rows([list(above), [server for server in servers if server not in above]], box, needs)
     if len(servers) > MOST_IN_ROWS or (alone and len(servers) > 4 and needs.lines <= 1):
         return _on_ellipse(servers, box, needs)
     half = len(servers) // 2

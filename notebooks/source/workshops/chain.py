@@ -7,7 +7,7 @@
 #
 # Work through [part 4.1](../04-fault-tolerance.ipynb#dead-or-slow), on failure detectors, before you start.
 
-# %% name="chain-progress" tags=["explain"]
+# %% name="chain-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("chain")
@@ -42,7 +42,7 @@ from dslab.protocols.primary_backup import shortcut_questions, shortcuts, varian
 # master removes it from the chain. We assume that the master never fails.
 #
 # The lab checks that the store is linearizable, which means that its answers could come from a single server. When it
-# opens, x is 1.
+# opens, x is 1. Each server has the colour of the last value that has reached it.
 #
 # 1. Press play. c2 reads x while the write x=2 is on a slow link from n2 to n3. Which value does it get, and is that
 #    allowed?

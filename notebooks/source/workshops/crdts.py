@@ -7,7 +7,7 @@
 #
 # Work through [part 3.3](../03-storage.ipynb#carts), on version vectors, before you start.
 
-# %% name="crdts-progress" tags=["explain"]
+# %% name="crdts-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("crdts")
@@ -31,7 +31,8 @@ from dslab.protocols import crdt
 # ### Keep the larger total
 #
 # The counter only grows, so a larger number looks like a newer one. In our first attempt, the state is one total, and
-# a merge keeps the larger of two totals. The request `inc 3` adds 3.
+# a merge keeps the larger of two totals. The request `inc 3` adds 3. In the labs, each value that a
+# replica shows has a colour.
 
 # %% name="merging-predict-total" tags=["predict"] fold=true
 Lab(crdt.cases.stage(server=crdt.variants.SingleTotal), schedule=crdt.cases.TWO_COUNT.schedule, until=200, start=55,
@@ -67,7 +68,7 @@ Lab(crdt.cases.stage(server=crdt.variants.AddsUp), schedule=case.schedule, until
 #
 # The next lab uses such a state, and again the message arrives twice. Press play, and watch the lab's diagram of
 # merges. It draws each state above the older states whose visitors it includes. Does the second copy change the
-# picture?
+# diagram?
 
 # %% name="merging-play" tags=["play"] fold=true
 Lab(crdt.cases.stage(crdt="g-counter"), schedule=crdt.cases.DELIVERED_TWICE.schedule, until=200, start=55,

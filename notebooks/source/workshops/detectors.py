@@ -6,7 +6,7 @@
 #
 # Work through [part 4.1](../04-fault-tolerance.ipynb#dead-or-slow) before you start.
 
-# %% name="detectors-progress" tags=["explain"]
+# %% name="detectors-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("detectors")
@@ -237,7 +237,7 @@ print(table([10, 50, 500, 100_000]))
 # ### A link that works in one direction
 #
 # The next lab runs a simple server, `DirectServer`. If it has no ack when the period of 400 ms ends, it suspects the
-# server that it pinged. The lab then shows the suspect's name under it.
+# server that it pinged. In the lab, a server is blue while it waits for an ack, and orange while it suspects another.
 #
 # Here, `watches` replaces the random choice: n1 pings n2, n2 pings n1, and n3 pings n2. We also cut the link `("n2",
 # "n1")`, so every message from n2 to n1 is lost. An arrow shows the direction that still works. Answer the question,
@@ -246,7 +246,7 @@ print(table([10, 50, 500, 100_000]))
 # %% name="swim-predict" tags=["predict"]
 three = swim.cluster(3, server=swim.DirectServer, watches={"n1": "n2", "n2": "n1", "n3": "n2"})
 one_way = swim.cases.cut([("n2", "n1")])
-Lab(three, schedule=one_way, until=430, beside="suspects", predict=Prediction(**swim.questions.ONE_WAY))
+Lab(three, schedule=one_way, until=430, predict=Prediction(**swim.questions.ONE_WAY))
 
 # %% [markdown] name="swim-break-task" tags=["play"]
 # ### Try another path
@@ -266,7 +266,7 @@ Lab(three, schedule=one_way, until=430, beside="suspects", predict=Prediction(**
 cut_links = [("n2", "n1")]
 
 four = swim.cluster(4, watches={"n1": "n2"})
-Lab(four, schedule=swim.cases.cut(cut_links), until=430, beside="suspects", title="Two helpers")
+Lab(four, schedule=swim.cases.cut(cut_links), until=430, title="Two helpers")
 
 # %% [markdown] name="swim-break-answer" tags=["play"]
 # <details><summary>How many links does it take?</summary>
@@ -444,7 +444,7 @@ dslab.judge_runs("ask-helpers", HelpingServer, dslab.swim.steps, seeds=builtins.
 # and watch for suspects. Then set `helpers` to 0, run the cell, and play again. What changes?
 
 # %% name="swim-own" tags=["play"]
-Lab(swim.cluster(6, server=HelpingServer, helpers=2, loss=0.05), until=3_000, beside="suspects", title="Your servers")
+Lab(swim.cluster(6, server=HelpingServer, helpers=2, loss=0.05), until=3_000, title="Your servers")
 
 # %% [markdown] name="swim-own-answer" tags=["play"]
 # <details><summary>Answer</summary>

@@ -9,7 +9,7 @@
 # study methods of Amazon's store Dynamo. [How stale is a read?](how-stale.ipynb) shows how replicas fall behind, and
 # [rings](rings.ipynb#one-rack) chooses the servers that hold them.
 
-# %% name="repair-progress" tags=["explain"]
+# %% name="repair-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("repair")
@@ -223,7 +223,8 @@ from dslab.protocols.anti_entropy import cases, delete_steps
 # - If only one of them has an entry for a key, the other copies it.
 # - If both have an entry, they keep the one with the newer version.
 #
-# The lab shows under each replica which keys it has. A client is about to delete tea.
+# The lab shows under each replica which keys it has. Replicas with the same store have the same colour. A client is
+# about to delete tea.
 
 # %% name="repair-predict-deleted" tags=["predict"] fold=true
 Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, start=90, beside="has",
@@ -681,7 +682,7 @@ dslab.judge_runs("tell-others", MyPeer, dslab.anti_entropy.rumour_steps, seeds=(
 # %% name="rumour-own" tags=["play"]
 k = 1
 
-Lab(rumour_steps.peers(MyPeer, 12, k=k), until=2_000, beside="news", title="Your rumour")
+Lab(rumour_steps.peers(MyPeer, 12, k=k), until=2_000, title="Your rumour")
 
 # %% [markdown] name="rumour-reading" tags=["reading"]
 # ### Reading

@@ -4,7 +4,7 @@ import { dockPlaces, dockTiers } from "./dock.js";
 import { captionRoom, elbowRoom, footprintsFor } from "./footprints.js";
 import { gridFormation, ringFormation, rowFormation, tierFormation } from "./formations.js";
 import { SVG_NODES, passesRound } from "./geometry.js";
-import { isConsumer } from "./glyphs.js";
+import { isChainMaster, isConsumer } from "./glyphs.js";
 import { PAXOS_GROUPS, replicasOf, standsInGroups } from "./groups.js";
 import { ISLAND_TITLE, islandPlaces, mayStandInGrid } from "./islands.js";
 import { shoreAround, shoreMargins } from "./shores.js";
@@ -154,9 +154,13 @@ function wholePlaces(spec, ids, { sea, isColumn }, footprint, shape) {
   if (box.w < 0 || box.h < 0) return null;
   let points = null;
   const consumers = ids.filter((id) => isConsumer(spec, id));
+  const masters = ids.filter((id) => isChainMaster(spec, id));
   if (consumers.length) {
     ids = [...consumers, ...ids.filter((id) => !consumers.includes(id))];
     points = tierFormation(consumers.length, ids.length - consumers.length, box, footprint);
+  } else if (masters.length === 1 && !spec.places && ids.length <= FEW_SERVERS) {
+    ids = [...masters, ...ids.filter((id) => id !== masters[0])];
+    points = tierFormation(1, ids.length - 1, box, footprint);
   } else if (spec.places) {
     points = ids.map((id) => ({ x: box.x + spec.places[id][0] * box.w, y: box.y + spec.places[id][1] * box.h }));
     if (footprint.scale > 0.25 && elbowRoom(points, footprint) < 1) return null;

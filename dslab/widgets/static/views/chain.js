@@ -3,6 +3,7 @@
 import { h, valueText } from "../shared/format.js";
 import { insetTable, insetView, obstacleAlong, roleWords, rowHead, unseen } from "./insetpieces.js";
 import { parts } from "../shared/parts.js";
+import { tintClasses, valueTint } from "../stage/tints.js";
 
 const UPDATES_SHOWN = { wide: 6, small: 3 };
 
@@ -45,9 +46,10 @@ export function chainSentence({ rows, head, tail, obstacle }) {
   return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way to the tail. Clients see an update only once ${tail.id} has it.`;
 }
 
-/** A row per server, head first: filled is known to be at the tail, dashed may be sent again. */
+/** A row per server, head first: solid is known to be at the tail, dashed may be sent again. */
 export function createChainView(ctx) {
   const { doc, store, spec } = ctx;
+  const tinted = (update) => tintClasses(valueTint(store.trace, update.slice(update.indexOf("=") + 1)));
 
   function draw(model, frame) {
     const most = UPDATES_SHOWN[store.layout] ?? UPDATES_SHOWN.wide;
@@ -55,7 +57,7 @@ export function createChainView(ctx) {
     const numbers = Array.from({ length: model.length - first }, (_, k) => first + k);
     const table = insetTable(doc, `Head to tail${first ? `, ${first} earlier not shown` : ""}`, ["server", "place", ...numbers.map((k) => h(doc, "th", { scope: "col" }, unseen(doc, "update "), String(k + 1)))],
       model.rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame), h(doc, "td", {}, row.place ? roleWords(row, row.role) : row.role),
-        numbers.map((k) => h(doc, "td", {}, row.updates[k] !== undefined && h(doc, "span", { class: `ds-version ${k < row.acknowledged ? "is-newest" : "is-older"}` },
+        numbers.map((k) => h(doc, "td", {}, row.updates[k] !== undefined && h(doc, "span", { class: `ds-version ${k < row.acknowledged ? "is-newest" : "is-older"} ${tinted(row.updates[k])}` },
           h(doc, "code", { class: "ds-mono" }, row.updates[k].length > 10 ? `${row.updates[k].slice(0, 9)}…` : row.updates[k]), unseen(doc, k < row.acknowledged ? ", at the tail" : ", not known to be at the tail")))))), null, "ds-chain");
     return [[table], [chainSentence(model)]];
   }
