@@ -1,13 +1,14 @@
-"""Labs fit into the 600 px that a notebook shows and onto a phone, and the cluster stays where it is."""
+"""Labs fit into the 525 px that JupyterLab gives them on a laptop and onto a phone, and the cluster stays put."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
+from markdown_it import MarkdownIt
 from playwright.sync_api import Page, expect
 
 from dslab import Lab
@@ -15,12 +16,15 @@ from dslab.joiner import join
 from dslab.protocols import raft, shared_memory
 from dslab.widgets.bundle import STATIC, code, css, modules_of
 from dslab.widgets.charts.chart import Chart
+from tests.sections import shipped_sources
 
 from . import charts
-from .course_labs import course_charts, course_labs
+from .course_labs import course_charts, course_labs, course_questions
 from .tabs import open_tab
 
 MISFITS = Path(__file__).with_name("misfits.js").read_text("utf-8").partition("export ")[2]
+# What JupyterLab leaves for an output on a screen of 1366 x 650, and the highest lab that has air around it there.
+WIDTH, HEIGHT, MOST = 935, 525, 513
 # One lab for each view, one with a topology, and questions with and without threads.
 KINDS = ("raft-predict-commit", "liars-play", "chord-play-lookup", "quorum-predict-half-written", "chain-predict",
          "primary-play", "merging-play", "vector-break", "money-break", "tree-break", "forks-play", "forks-predict")
@@ -49,14 +53,31 @@ CLICK = """selector => {
   if (!find() && selector.startsWith('[data-control')) document.querySelector('[data-control=menu]').click();
   return find()?.dispatchEvent(new MouseEvent('click', { bubbles: true }));
 }"""
-# What counts as a control: neither servers, words of the glossary, answers, fault bars nor a view's own fields.
+# What counts as a control: not servers, words of the glossary, answers, the story, fault bars or a view's own fields.
 CONTROLS = """() => [...document.querySelectorAll(
     '.dslab-lab :is(button, select, input, [role=slider], [role=listbox])')]
-  .filter(el => el.checkVisibility({ visibilityProperty: true }) && !el.closest('.ds-predict, .ds-faults, .ds-side'))
+  .filter(el => el.checkVisibility({ visibilityProperty: true }))
+  .filter(el => !el.closest('.ds-predict, .ds-turns, .ds-faults, .ds-side'))
   .map(el => el.ariaLabel ?? el.textContent)"""
+# The boxes of the column that must be scrolled. More than a few pixels hide a line.
+CUT_OFF = """viewMayScroll => [...document.querySelectorAll('.ds-column *')]
+  .filter(el => el.clientHeight && el.scrollHeight > el.clientHeight + 8)
+  .filter(el => /auto|scroll/.test(getComputedStyle(el).overflowY) && !(viewMayScroll && el.closest('.ds-side')))
+  .map(el => `${el.className} shows ${el.clientHeight} of ${el.scrollHeight} px`)"""
+# These views end in a list or a detail that may be scrolled to, since what decides the question is in sight.
+LONG_EVIDENCE = {"causal-stamp", "placement-predict-modulo", "placement-predict-one-point", "fingers-predict",
+                 "kademlia-predict", "merging-predict-stock"}
+# Does what addSteps does in a notebook, for a lab with a prediction.
+ADD_TASK = """
+  const lab = document.querySelector(".dslab-lab");
+  const steps = stepsOf(element("div", { innerHTML: html }), true, conditions.length);
+  document.head.append(element("style", {}, STYLE));
+  for (const step of steps) linkTabs(lab, step);
+  if (steps.length) lab.prepend(createRow(lab, steps, { at: 0, done: new Set() }, conditions));
+"""
 
 
-def draw(page: Page, lab: Lab, width: int = 848, height: int = 600) -> None:
+def draw(page: Page, lab: Lab, width: int = 848, height: int = HEIGHT) -> None:
     state = {name: getattr(lab, name) for name in ("spec", "branches", "cursor", "prediction", "feedback")}
     state["chunks"] = {name: chunk.decode() for name, chunk in lab.chunks.items()}
     program = code(modules_of(lab._parts))
@@ -82,7 +103,7 @@ def moved(before: list[list[float]], after: list[list[float]]) -> float:
 
 def misfits(page: Page, but: tuple[str, ...] = ()) -> Iterator[str]:
     """What is wrong as the lab opens, with a server chosen, with each tool, at the end of the run, and in each tab."""
-    most = 588 if page.viewport_size["width"] > 600 else None
+    most = MOST if page.viewport_size["width"] > 600 else None
     yield from page.evaluate(MISFITS, most)
     places = page.evaluate(PLACES)
     on_stage = [".dslab-node", "[data-verb=inspect]", ".ds-inspector .ds-close", ".ds-tools [data-verb=request]"]
@@ -108,12 +129,58 @@ def test_a_lab_of_each_kind_fits(page: Page) -> None:
         for width in (848, 320):
             draw(page, lab, width)
             found += [f"{name} at {width} px: {fault}" for fault in misfits(page, but=ALIKE)]
-        if question := lab.spec.get("predict"):
-            lab.answer(next(option["id"] for option in question["options"] if option["id"] != lab._predict.right))
-            lab.seek(question["reveal_us"] / 1000)
-            draw(page, lab)
-            found += [f"{name}, answered: {fault}" for fault in page.evaluate(MISFITS, 588)]
     assert not found, "\n".join(found)
+
+
+def draw_outcome(page: Page, lab: Lab, task: str = "", conditions: Sequence[str] = ()) -> None:
+    """Shows the most that an outcome can have: the longest wrong answer, the count of earlier ones, and the steps."""
+    wrong = [option for option in lab._predict.options if option[0] != lab._predict.right]
+    lab.answer(max(wrong, key=lambda option: len(option[1] + option[2]))[0], confidence=2)
+    lab.seek(lab.spec["predict"]["reveal_us"] / 1000)
+    lab.feedback = {**lab.feedback, "count": [2, 5]}
+    draw(page, lab, WIDTH)
+    code = join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + ADD_TASK
+    page.evaluate(f"([html, conditions]) => {{ {code} }}", [MarkdownIt().enable("table").render(task), [*conditions]])
+
+
+def tasks_of_cells() -> Iterator[tuple[str, tuple[str, Sequence[str]]]]:
+    """For each code cell, the text above it and the conditions of its steps."""
+    for source in shipped_sources():
+        text = ""
+        for cell in source.cells:
+            if cell.kind == "markdown":
+                text = cell.text
+            else:
+                yield cell.name, (text, cell.keys.get("done", ()))
+
+
+@pytest.mark.thorough
+def test_each_outcome_shows_its_answer_and_its_evidence(page: Page) -> None:
+    tasks, found = dict(tasks_of_cells()), []
+    for name, lab in course_questions():
+        if isinstance(lab, Lab) and lab.spec["predict"]:
+            draw_outcome(page, lab, *tasks[name])
+            expect(page.locator(".ds-reply")).to_have_count(2)
+            found += [f"{name}: {fault}" for fault in page.evaluate(MISFITS, MOST)]
+            found += [f"{name}: {box}" for box in page.evaluate(CUT_OFF, name in LONG_EVIDENCE)]
+    assert not found, "\n".join(found)
+
+
+@pytest.mark.notebook("02-consensus")
+def test_an_outcome_that_is_cut_off_is_noticed(page: Page) -> None:
+    [(_, lab)] = course_questions("paxos-predict-own-mind")
+    draw_outcome(page, lab)
+    assert page.evaluate(MISFITS, MOST) + page.evaluate(CUT_OFF, False) == []
+    page.add_style_tag(content=".ds-reply { min-height: 250px }")
+    assert [box.split()[0] for box in page.evaluate(CUT_OFF, False)] == ["ds-predict", "ds-inset-scroll"]
+
+
+def test_only_steps_that_the_lab_judges_have_a_circle(page: Page) -> None:
+    for conditions, circles in ((["", ""], 0), (["did('crash')", ""], 1)):
+        draw(page, Lab(raft.cluster(3), until=100))
+        add_steps(page, dict(zip(["Crash n1.", "Watch n2."], conditions, strict=True)))
+        expect(page.locator(".ds-task-marks i:visible")).to_have_count(circles)
+        expect(page.get_by_role("button", name="Next instruction")).to_be_visible()
 
 
 def test_the_main_labs_open_with_few_controls_on_a_laptop_and_with_play_on_a_phone(page: Page) -> None:
@@ -137,12 +204,12 @@ def chart_misfits(page: Page, chart: Chart) -> Iterator[str]:
     """What is wrong as a chart opens, and at its end after a wrong answer, which has the longer reply."""
     def look(when: str, *widths: int) -> Iterator[str]:
         for width in widths:
-            page.set_viewport_size({"width": width, "height": 600})
+            page.set_viewport_size({"width": width, "height": HEIGHT})
             charts.settle(page)
-            yield from (f"{when} at {width} px: {fault}" for fault in page.evaluate(MISFITS, width > 600 and 588))
+            yield from (f"{when} at {width} px: {fault}" for fault in page.evaluate(MISFITS, width > 600 and MOST))
 
     assert not chart.problem
-    page.set_viewport_size({"width": 848, "height": 600})
+    page.set_viewport_size({"width": 848, "height": HEIGHT})
     charts.show(page, chart)
     yield from look("as it opens", 848, 320)
     if question := chart._predict:
@@ -163,7 +230,7 @@ def test_the_judge_sees_each_kind_of_fault(page: Page) -> None:
     draw(page, Lab(raft.cluster(3), seed=1, until=100))
     page.add_style_tag(content=""".ds-frame { min-height: 700px } .ds-tools { translate: -150px } html { width: 900px }
         .ds-stage::after { content: ""; position: absolute; inset: 0 }""")
-    found = " ".join(page.evaluate(MISFITS, 588))
+    found = " ".join(page.evaluate(MISFITS, MOST))
     assert all(fault in found for fault in ("px high", "sideways", '"Partition" is cut', "is covered")), found
 
 

@@ -46,10 +46,14 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     expect(root).to_have_attribute("data-time-us", str(lab.spec["predict"]["reveal_us"]))
     assert (lab.prediction["choice"], lab.prediction["confidence"]) == ("yes", 3)
 
+    expect(page.locator(".ds-question")).to_be_hidden()
+    expect(page.locator(".ds-headline")).to_be_hidden()
+    assert violations() == []
     press(page, "Why?")
+    expect(page.locator(".ds-question")).to_be_visible()
     expect(page.locator(".ds-causes")).to_contain_text("n5")
     assert violations() == []
-    press(page, "Show the moment")
+    page.get_by_role("button", name="The moment of the question").click()
     expect(root).to_have_attribute("data-time-us", start)
     expect(page.locator(".ds-asked")).to_be_visible()
     press(page, "Close the question")

@@ -55,7 +55,8 @@ def test_an_outcome_makes_room_for_the_story_of_a_replay(page: Page) -> None:
     lab.answer(lab.spec["predict"]["options"][0]["id"])
     draw(page, lab, 934, 523)
     use_control(page, "end")
-    page.get_by_role("button", name="Show the moment").click()
+    page.get_by_role("button", name="Why?").click()
+    page.get_by_role("button", name="The moment of the question").click()
     use_control(page, "play")
     expect(page.locator(".ds-outcome")).to_be_hidden()
     for part in (".ds-headline", ".ds-say p", ".ds-situation"):

@@ -22,6 +22,7 @@ const STYLE = `
 .ds-task-place { display: flex; flex: 1 0 auto; gap: .7em; align-items: center; min-height: 2em; font-size: .923em; color: var(--ds-ink2); white-space: nowrap; }
 .ds-task-marks { display: flex; gap: .2em; }
 .ds-task-marks i { width: 1.25em; height: 1.25em; border: 1px solid var(--ds-mark); border-radius: 50%; font: 700 .8em/1.05 sans-serif; text-align: center; forced-color-adjust: none; }
+.ds-task-marks i:not(.is-judged) { display: none; }      /* an empty circle promises a tick */
 .ds-task-marks .is-on { border-color: var(--ds-ink); box-shadow: 0 0 0 1px var(--ds-ink); }
 .ds-task-marks .is-done { border-color: var(--ds-ink); background: var(--ds-ink); color: var(--ds-bg); }
 .ds-task-marks .is-done::before { content: "✓"; }
@@ -74,7 +75,7 @@ function openTab(root, step) {
 export function createRow(root, steps, place, conditions = []) {
   const button = (name, sign, onclick) => element("button", { type: "button", className: "ds-btn", title: name, ariaLabel: name, onclick }, sign);
   const words = element("div", { className: "ds-task-words", ariaLive: "polite" }, ...steps);
-  const count = element("span", { ariaLive: "polite" }), marks = steps.map(() => element("i"));
+  const count = element("span", { ariaLive: "polite" }), marks = steps.map((_, i) => element("i", { className: conditions[i] ? "is-judged" : "" }));
   const back = button("Previous instruction", "‹", () => show(place.at - 1));
   const next = button("Next instruction", "Next ›", () => show(place.at + 1));
   const position = element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks));

@@ -12,6 +12,10 @@ const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
 const SLIM_COLUMN = 130; // px that presented lanes leave to the sentence
 const BESIDE_CODE = { lanes: 402, leastCode: 440 }; // px; at this width, up to seven lanes are legible
 const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
+const EVIDENCE = ".is-at-outcome:not([hidden]) ~ .ds-side, .is-at-outcome:not([hidden]) ~ .ds-side .ds-inset-scroll";
+
+/** @param {Element} el */
+const needsScrolling = (el) => el.scrollHeight > el.clientHeight + 2;
 
 /**
  * @param {Context} ctx
@@ -36,7 +40,7 @@ export function createBoxes(
   const observer = win.ResizeObserver && new win.ResizeObserver(measure);
   const known = new Map();
   let room = null;
-  let crowded = false; // the words did not fit the usual column
+  let crowded = false; // the words, or an outcome's evidence, did not fit the usual column
   for (const el of [stageArea, timeline.el, tabs.side]) observer?.observe(el);
 
   /**
@@ -84,6 +88,7 @@ export function createBoxes(
     const { labHeight, stacked, left: usual } = frameSizes(room, widens ? "words" : need);
     const presented = widthForLanes();
     const left = Math.max(usual, presented, widthBesideCode());
+    root.classList.toggle("is-crowded", crowded);
     root.classList.toggle("has-slim-column", presented > usual);
     for (const [name, px] of Object.entries({ left, height: labHeight, picture: stacked })) {
       root.style.setProperty(`--ds-${name}`, `${px / 13}em`);
@@ -118,7 +123,8 @@ export function createBoxes(
   // Words that do not fit get a wider column, and keep it while they are shown, or the picture would move to and fro.
   function measure() {
     if (!room || !root.offsetWidth) return;
-    crowded = words.some((el) => !el.hidden && (crowded || el.scrollHeight > el.clientHeight + 2));
+    const evidence = root.querySelectorAll(EVIDENCE);
+    crowded = words.some((el) => !el.hidden && (crowded || needsScrolling(el))) || [...evidence].some(needsScrolling);
     relayout();
     if (isNew("side", [tabs.side.clientWidth, room.mode === "small" || tabs.side.clientHeight])) redrawView();
   }

@@ -33,9 +33,10 @@ function outcomeRows(doc, said, feedback, confidence) {
  * @param {Pick<Context, "doc" | "store" | "spec" | "uid" | "say" | "noKernel" | "command">} ctx
  * @param {object} [host]
  * @param {() => void} [host.focusPlay] a widget without it has no time, and shows the outcome as soon as Python has the answer
+ * @param {HTMLElement} [host.link] follows the right answer's reason, in its line
  * @param {HTMLElement} [host.afterwards] stands under the outcome
  */
-export function createPredict(ctx, { focusPlay, afterwards } = {}) {
+export function createPredict(ctx, { focusPlay, link, afterwards } = {}) {
   const { doc, spec } = ctx;
   const { predict } = spec;
   const el = h(doc, "section", { class: "ds-predict", "aria-label": "Prediction", hidden: !predict });
@@ -102,9 +103,11 @@ export function createPredict(ctx, { focusPlay, afterwards } = {}) {
       return;
     }
     const rows = outcomeRows(doc, said, result, answer.confidence);
+    const spoken = rows.map((row) => row.textContent).join("");
     outcome.replaceChildren(...rows, afterwards ?? "");
+    if (link) [...outcome.querySelectorAll(".ds-reply p")].at(-1).append(link);
     // After the caption of the same moment, which would take its place.
-    if (!told) doc.defaultView.queueMicrotask(() => ctx.say(rows.map((row) => row.textContent).join("")));
+    if (!told) doc.defaultView.queueMicrotask(() => ctx.say(spoken));
     told = true;
   }
 
