@@ -1,19 +1,8 @@
 // The last turning points, which lead up to the heading. A click, or the arrow keys and Enter, go back to one.
 
 import { clockText, h, markup, plainText, setAttrs } from "../shared/format.js";
-import { violationsOf } from "../time/moments.js";
 /** @import { Context, Refresh, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
-
-/**
- * Whether a lab is where its cell opens it, before any failure. After a reload it may be anywhere.
- * @param {Context["store"]} store
- * @param {Context["spec"]} spec
- */
-function standsAtOpening({ branch, cursor, asking }, spec) {
-  const hasFailed = !asking && violationsOf(branch).some(({ event }) => event <= cursor.event);
-  return cursor.time_us === (spec.start_us ?? 0) && !branch.parent && !spec.failure && !hasFailed;
-}
 
 /**
  * The list stands still while the reader aims at it, with the pointer or with keys, as long as its rows are past.
@@ -21,7 +10,7 @@ function standsAtOpening({ branch, cursor, asking }, spec) {
  * @param {import("./narration.js").Narration} narration
  * @param {Refresh} refresh
  */
-export function createTurnList({ doc, store, spec, uid, seek }, narration, refresh) {
+export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   const id = uid("turn");
   const list = h(doc, "div", {
     onkeydown: onKey,
@@ -38,7 +27,6 @@ export function createTurnList({ doc, store, spec, uid, seek }, narration, refre
   let drawn = "";
   let active = 0;
   let wasPlaying = false;
-  let hasBegun = false; // a lab opens with few words and controls, so the list waits until there is news
 
   /** @param {"pointer" | "keys"} aim */
   function release(aim) {
@@ -110,9 +98,7 @@ export function createTurnList({ doc, store, spec, uid, seek }, narration, refre
     const movedElsewhere = !store.telling && (why === "seek" || why === "branch");
     if (startsPlaying || movedElsewhere) aims.clear();
     wasPlaying = Boolean(store.playing);
-    hasBegun ||= why === "play" || why === "seek" || !standsAtOpening(store, spec);
-    el.classList.toggle("has-begun", hasBegun);
-    latest = hasBegun && turns ? turns : [];
+    latest = turns ?? [];
     // A run that grows long is without its story for a moment, and keeps the room for it.
     if (!store.branch.pending) el.toggleAttribute("hidden", !turns || store.locked);
     draw();
