@@ -109,7 +109,7 @@ def playing(widget: Any) -> Iterator[tuple[str, str, str]]:
         elif isinstance(one, LiveLab):  # likewise
             svg, words = one._storyboard()
         else:
-            data = one._repr_mimebundle_()[0]
+            data = one._repr_mimebundle_(whole_run=True)[0]
             svg, words = data[SVG], data["text/plain"]
         if "not answered yet" in words or UNANSWERED in words:
             raise DslabError("it needs the answer to an exercise, which is not published")

@@ -1,4 +1,4 @@
-"""A run as lanes or in four to six pictures, and one paragraph: what a notebook shows without a browser."""
+"""A run as lanes or in up to six pictures, and one paragraph: what a notebook shows without a browser."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from .keyframes import key_frames
 from .lanes import Still, draw, lay_out, lay_out_disagreement
 from .linemap import line_map
 from .narrate import narrate
-from .picture import cluster
-from .scene import NodeScene, Reading, Scene, scenes_at
+from .picture import FRAME, cluster
+from .scene import NodeScene, Reading, Scene, scene_at, scenes_at
 from .strip import strip
 from .strippicture import strip_paragraph, strip_picture
 from .survey import survey
@@ -29,6 +29,7 @@ from .words import Said, broken_words, plain_text
 
 WIDTH, FRAME_W, FRAME_H, PAD, HEAD = 960, 306, 246, 14, 46
 LANES_WIDTH, LANES_WINDOW = 800, 640
+SINGLE_SCALE = 1.5
 
 
 class Storyboard(NamedTuple):
@@ -43,6 +44,7 @@ def storyboard(
     beside: str | None = None, broken: Sequence[str] = (),
     facts: dict[str, Any] | None = None, says: dict[int, Said] | None = None, system: System | None = None,
     picture: str | None = None, violations: Sequence[tuple[int, Violation]] = (), is_observed: bool = False,
+    only: int | None = None,
 ) -> Storyboard:
     """Draws the key moments of a run.
 
@@ -59,6 +61,7 @@ def storyboard(
         picture: "Lanes" draws lanes that end at the first violation, unless the run is too long for them.
         violations: each with its event. A disagreement about one index is drawn as lanes, whatever the picture.
         is_observed: the run has neither a seed nor a schedule.
+        only: an event whose frame takes the place of all key frames. The paragraph still tells the whole run.
 
     Returns:
         A Storyboard; equal traces give equal bytes.
@@ -86,6 +89,10 @@ def storyboard(
         shapes = f'<desc>{escape(lanes.text, quote=False)}</desc><g transform="translate(0 40)">{lanes.body}</g>'
         svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict)
         return Storyboard(svg, paragraph)
+    if only is not None:
+        frame = cluster(reading, scene_at(reading, only), only, reply_types(reading), "", beside, asking, declared)
+        shapes, height = _single_frame(frame, note if asking else "")
+        return Storyboard(_judged_sheet(WIDTH, height, paragraph, heading + shapes, verdict), paragraph)
     shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
     line, height = line_map(reading, facts, frames, bottom, width)
     return Storyboard(_judged_sheet(width, height, paragraph, heading + shapes + line, verdict), paragraph)
@@ -120,6 +127,15 @@ def _key_frames(reading: Reading, frames: list[int], scenes: list[Scene], captio
         body += [f'<g transform="translate({n(x)} {n(y)})">', _heading(number + 1, time, caption),
                  '<g transform="translate(0 74)">', picture, "</g></g>"]
     return "".join(body), width, HEAD + -(-len(frames) // columns) * (FRAME_H + 10)
+
+
+def _single_frame(frame: str, question: str) -> tuple[str, float]:
+    """Enlarges one frame, and writes a question beside it. Returns the shapes and their lower edge."""
+    left = 3 * PAD + FRAME_W * SINGLE_SCALE
+    lines = wrapped(question, WIDTH - left - 2 * PAD, 17)
+    shapes = [text(left, HEAD + 24 * row, line, 17) for row, line in enumerate(lines, 2)]
+    shapes.append(f'<g transform="translate({PAD} {HEAD}) scale({SINGLE_SCALE})">{frame}</g>')
+    return "".join(shapes), HEAD + FRAME.bottom * SINGLE_SCALE + PAD
 
 
 def _judged_sheet(width: float, height: float, paragraph: str, body: str, verdict: str) -> str:

@@ -546,6 +546,20 @@ def test_the_output_has_a_live_view_a_picture_and_a_paragraph(lab: Lab) -> None:
     assert repr(lab) == "Lab(raft.cluster(5), seed=7), branch A, 0 actions"
 
 
+def test_the_saved_picture_is_the_opening_unless_a_failure_has_to_be_explained() -> None:
+    def picture(lab: Lab, **options: bool) -> str:
+        return lab._repr_mimebundle_(exclude=["image/png"], **options)[0]["image/svg+xml"]
+
+    crash = [{"at": 400, "do": "crash", "node": "n1"}]
+    before, after = (Lab(raft.cluster(3), seed=7, schedule=crash, until=900, start=start) for start in (300, 500))
+    assert [">crashed<" in picture(lab) for lab in (before, after)] == [False, True]
+    assert picture(after).count(">n2<") == 1 < picture(after, whole_run=True).count(">n2<")
+    case = raft.cases.RESTARTED_VOTER
+    system = raft.cluster(case.nodes, clients=case.clients, server=raft.variants.ForgetfulVoter)
+    failed = Lab(system, seed=case.seed, schedule=case.schedule, until=case.until, start=case.until)
+    assert picture(failed) == picture(failed, whole_run=True)
+
+
 def test_the_state_at_the_cursor_can_be_asked_for(lab: Lab) -> None:
     """Python sees what the picture shows."""
     lab.crash("n1", at=1200)
