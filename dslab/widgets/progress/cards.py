@@ -63,7 +63,10 @@ class Cards:
         else:
             rows = self._course_rows(schedule or {}, coming)
         top = f'<div class="dc-line">{words(head, sentence)}{button("Go on" if latest else "Start", link)}</div>'
-        return Card(card("Your progress", f'{top}<div class="dc-rows">{"".join(rows)}</div>'), f"{head}. {sentence}")
+        listed = f'<div class="dc-rows">{"".join(rows)}</div>'
+        if self.here and any(part.number for part in self.here.parts):  # the text above the card lists these parts
+            listed = f'<details class="dc-parts"><summary>Exercises by part</summary>{listed}</details>'
+        return Card(card("Your progress", top + listed), f"{head}. {sentence}")
 
     def right(self, exercise: Exercise, tried: str, judged: str = "", closes: bool = True) -> str:
         """The card below a check that has passed.

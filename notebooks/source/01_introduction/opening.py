@@ -6,7 +6,7 @@
 #
 # <!-- parts -->
 
-# %% name="introduction-progress" tags=["explain"]
+# %% name="introduction-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("01-introduction")

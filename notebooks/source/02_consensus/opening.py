@@ -7,7 +7,7 @@
 #
 # <!-- parts -->
 
-# %% name="consensus-progress" tags=["explain"]
+# %% name="consensus-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("02-consensus")

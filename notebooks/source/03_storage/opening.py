@@ -7,7 +7,7 @@
 #
 # <!-- parts -->
 
-# %% name="storage-progress" tags=["explain"]
+# %% name="storage-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("03-storage")

@@ -6,7 +6,7 @@
 #
 # <!-- parts -->
 
-# %% name="fault-progress" tags=["explain"]
+# %% name="fault-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("04-fault-tolerance")

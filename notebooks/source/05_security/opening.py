@@ -7,7 +7,7 @@
 #
 # <!-- parts -->
 
-# %% name="security-progress" tags=["explain"]
+# %% name="security-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("05-security")

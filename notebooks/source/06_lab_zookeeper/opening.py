@@ -14,7 +14,7 @@
 # calls. Every cell that uses it says so, and tells you how to get the real ZooKeeper. Points are given only with the
 # real one.
 
-# %% name="zookeeper-progress" tags=["explain"]
+# %% name="zookeeper-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("06-lab-zookeeper")

@@ -13,7 +13,7 @@
 # to look at. Instead, you get the failing run with every message. The tab *Standard error* shows what you log, with the
 # server and the time.
 
-# %% name="any-language-progress" tags=["explain"]
+# %% name="any-language-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("any-language")

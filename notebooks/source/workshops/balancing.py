@@ -9,7 +9,7 @@
 # 2. [Bounded loads](#one-popular-video): many users want the same video at the same time.
 # 3. [Deep health checks](#checks-that-ask-for-more): the servers still run, but their database does not.
 
-# %% name="balancing-progress" tags=["explain"]
+# %% name="balancing-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("balancing")

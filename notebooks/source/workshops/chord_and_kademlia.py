@@ -7,7 +7,7 @@
 #
 # Work through [part 3.4](../03-storage.ipynb#placement), on consistent hashing, before you start.
 
-# %% name="chord-progress" tags=["explain"]
+# %% name="chord-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("chord-and-kademlia")

@@ -3,7 +3,7 @@
 #
 # These lessons follow [part 1.4](../01-introduction.ipynb#chat), on Lamport clocks.
 
-# %% name="clocks-progress" tags=["explain"]
+# %% name="clocks-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("clocks")

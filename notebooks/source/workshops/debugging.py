@@ -8,7 +8,7 @@
 # are ten times as long. Work through [part 1.2](../01-introduction.ipynb#lost-requests), on retries, before you start.
 # This guide helps most if you read it before you [build Raft](build-raft.ipynb).
 
-# %% name="debugging-progress" tags=["explain"]
+# %% name="debugging-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("debugging")

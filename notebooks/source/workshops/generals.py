@@ -7,7 +7,7 @@
 #
 # Work through [part 2.5](../02-consensus.ipynb#liars) before you start.
 
-# %% name="generals-progress" tags=["explain"]
+# %% name="generals-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("generals")

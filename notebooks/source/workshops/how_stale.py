@@ -9,7 +9,7 @@
 # [Repairing replicas](repair.ipynb) belong together, because both study Amazon's store Dynamo. Here replicas fall
 # behind, and there you help them to catch up.
 
-# %% name="how-stale-progress" tags=["explain"]
+# %% name="how-stale-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("how-stale")

@@ -5,7 +5,7 @@
 # First you will bring a message to every server in such a network. Then you will find out which crashes make this
 # impossible. Work through [part 1.5](../01-introduction.ipynb#rely) before you start.
 
-# %% name="networks-progress" tags=["explain"]
+# %% name="networks-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("networks")

@@ -6,7 +6,7 @@
 #
 # Before you start, work through [part 5.2](../05-security.ipynb#recording), on replays and forward secrecy.
 
-# %% name="attack-progress" tags=["explain"]
+# %% name="attack-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("protocols-under-attack")

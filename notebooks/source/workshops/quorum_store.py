@@ -12,7 +12,7 @@
 # When a failed check opens a lab, the tab *Code* shows which of your lines ran, with their variables. The workshop
 # [Debugging a protocol](debugging.ipynb) shows how to get from there to the faulty line.
 
-# %% name="quorum-store-progress" tags=["explain"]
+# %% name="quorum-store-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("quorum-store")

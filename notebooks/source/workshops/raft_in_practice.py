@@ -8,7 +8,7 @@
 # Work through [part 2.3](../02-consensus.ipynb#raft) and [part 2.4](../02-consensus.ipynb#raft-commit) before you
 # start. Labels such as R13 name the rules in the notes of part 2.4.
 
-# %% name="raft-in-practice-progress" tags=["explain"]
+# %% name="raft-in-practice-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("raft-in-practice")

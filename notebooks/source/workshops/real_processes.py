@@ -10,7 +10,7 @@
 #
 # The cells with real processes need Linux or macOS. On Windows, run the course in WSL, the Windows Subsystem for Linux.
 
-# %% name="real-processes-progress" tags=["explain"]
+# %% name="real-processes-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("real-processes")

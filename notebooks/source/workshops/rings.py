@@ -7,7 +7,7 @@
 # Work through [part 3.4](../03-storage.ipynb#placement) before you start. That part explains the ring, so this workshop
 # goes straight to the two problems.
 
-# %% name="rings-progress" tags=["explain"]
+# %% name="rings-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("rings")

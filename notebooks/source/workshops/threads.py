@@ -7,7 +7,7 @@
 # Both parts are about threads that share the memory of one computer. The rest of the course does not need this
 # workshop.
 
-# %% name="threads-progress" tags=["explain"]
+# %% name="threads-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("threads")

@@ -6,7 +6,7 @@
 #
 # Work through [part 5.3](../05-security.ipynb#tokens), on JSON Web Tokens, before you start.
 
-# %% name="tokens-progress" tags=["explain"]
+# %% name="tokens-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("tokens")

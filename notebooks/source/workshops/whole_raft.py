@@ -12,7 +12,7 @@
 # step. You may also follow Figure 2 and §8 of the Raft paper. We estimate ten hours for the code and the two written
 # pages.
 
-# %% name="whole-raft-progress" tags=["explain"]
+# %% name="whole-raft-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("whole-raft")
@@ -30,20 +30,19 @@ progress("whole-raft")
 
 # %% name="build-setup"
 import dslab.lessons.whole_raft.judge
-from dslab import ClientReply, Lab, Node, Prediction, message
+from dslab import ClientReply, Lab, Node, message
 from dslab.lessons.whole_raft.cluster import cluster
 from dslab.protocols import kv_store
 from dslab.protocols.kv_store import parse
 
-# %% [markdown] name="build-predict-task" tags=["predict"]
+# %% [markdown] name="build-predict-task" tags=["play"]
 # ### What you will build
 #
-# This lab runs the course's store. Yours must give its clients the same guarantees. Answer the question, and then
-# watch the run.
+# This lab runs the course's store. Yours must give its clients the same guarantees. As in the second stage, all three
+# servers lose their power. Press play, and watch them build their stores again from their logs.
 
-# %% name="build-predict" tags=["predict"] fold=true
-Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700,
-    predict=Prediction(**kv_store.questions.POWER_CUT), title="A power cut")
+# %% name="build-predict" tags=["play"] fold=true
+Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, until=700, title="A power cut")
 
 # %% [markdown] name="whole-raft-statement" tags=["exercise"]
 # ### Exercise: write the whole store (480 minutes)

@@ -7,7 +7,7 @@
 #
 # Work through [part 3.1](../03-storage.ipynb#histories), on linearizability, before you start.
 
-# %% name="write-a-checker-progress" tags=["explain"]
+# %% name="write-a-checker-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("write-a-checker")

@@ -11,7 +11,7 @@
 #
 # The cells with real processes need Linux or macOS. On Windows, run the course in WSL, the Windows Subsystem for Linux.
 
-# %% name="own-progress" tags=["explain"]
+# %% name="own-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("your-own-protocol")

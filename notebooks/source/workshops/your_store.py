@@ -10,7 +10,7 @@
 # The second half also builds on the sharding of [part 3.4](../03-storage.ipynb#placement). If your Raft is not
 # finished, you can use a ready one.
 
-# %% name="your-store-progress" tags=["explain"]
+# %% name="your-store-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("your-store")

@@ -11,7 +11,9 @@ const STYLE = `
 ${ANCHORS} { margin: 0; }
 ${ANCHORS} + :is(h1, h2, h3, h4) {
   margin-top: calc(0.5 * var(--jp-content-heading-margin-top));
-}`;
+}
+/* Text that touches a closed question would read as its answer. */
+.jp-RenderedMarkdown details:not(:last-child) { margin-bottom: 1.5em; }`;
 
 /** The answers of all open notebooks, as JSON. */
 const screen = (panels) => JSON.stringify(Object.fromEntries([...panels].flatMap(({ content }) => answersIn([...content.model?.cells ?? []]))));
