@@ -1,6 +1,7 @@
 """Gives every simulated lab random gestures, and checks what it then says against its trace.
 
     python -m tests.faults.sweep --runs 2000 --seed 1       # all labs in turn
+    python -m tests.faults.sweep --runs 500 --edits         # the labs on lanes, with edits of their past
     python -m tests.faults.sweep --seed 1 --show 17         # the sentences of one run
 
 Each module `*_claims.py` in this folder has `false_claims(truth, text)`, and may list labs in `WEAK`.
@@ -23,6 +24,7 @@ from typing import Any, NamedTuple
 from dslab import Lab, System
 from dslab.sim.simulation import Simulation
 
+from .edits import with_edits
 from .gestures import draw
 from .labs import Cell, Opened, cells, open_labs
 from .situations import false_situations
@@ -50,11 +52,19 @@ def cell_of(run: int) -> Cell:
     return cells()[run % len(cells())]
 
 
-def plan(opened: list[Opened], run: int, seed: int) -> tuple[Opened, Any, list[dict[str, Any]]]:
+def plan(opened: list[Opened], run: int, seed: int, edits: bool = False) -> tuple[Opened, Any, list[dict[str, Any]]]:
     """Returns the lab of a run, its branch with the gestures, and the gestures."""
     random = Random(f"{seed}/{cell_of(run).name}/{run // len(cells())}")
     chosen = random.choice(opened)
+    if edits:
+        branch, added = with_edits(chosen.lab, random)
+        return chosen, replace(branch, parent=None), added
     return chosen, *with_gestures(chosen.lab, random)
+
+
+def _labs_of(run: int, edits: bool) -> list[Opened]:
+    opened = open_labs(cell_of(run))
+    return [each for each in opened if each.lab.spec["picture"] == "Lanes"] if edits else opened
 
 
 def with_gestures(lab: Lab, random: Random) -> tuple[Any, list[dict[str, Any]]]:
@@ -65,12 +75,12 @@ def with_gestures(lab: Lab, random: Random) -> tuple[Any, list[dict[str, Any]]]:
     return replace(branch, actions=tuple(actions), until=until, parent=None), gestures
 
 
-def lab_of(run: int, seed: int = 1) -> Lab | None:
+def lab_of(run: int, seed: int = 1, edits: bool = False) -> Lab | None:
     """Opens a run of the sweep at its last gesture. None if the run's cell has no lab that takes faults."""
-    opened = open_labs(cell_of(run))
+    opened = _labs_of(run, edits)
     if not opened:
         return None
-    (lab, options), branch, gestures = plan(opened, run, seed)
+    (lab, options), branch, gestures = plan(opened, run, seed, edits)
     start = gestures[-1]["at"] if gestures else 0
     return Lab(lab._runs.system, **options | {"schedule": branch.actions, "until": branch.until, "start": start})
 
@@ -143,16 +153,16 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
             yield "unexplained red", f"{verdict['name']}: {verdict['text']}"
 
 
-def sweep(runs: Iterable[int], seed: int) -> Iterator[list[Fault]]:
+def sweep(runs: Iterable[int], seed: int, edits: bool = False) -> Iterator[list[Fault]]:
     """Yields the faults of each run that has a lab. A cell is opened once for all its runs."""
     by_cell: dict[str, list[int]] = {}
     for run in runs:
         by_cell.setdefault(cell_of(run).name, []).append(run)
     for name, numbers in by_cell.items():
         try:
-            opened = open_labs(cell_of(numbers[0]))
+            opened = _labs_of(numbers[0], edits)
             for run in numbers if opened else ():
-                (lab, _), branch, _ = plan(opened, run, seed)
+                (lab, _), branch, _ = plan(opened, run, seed, edits)
                 yield [Fault(run, name, *found) for found in judge(name, lab, branch)]
             for lab, _ in opened:
                 lab.close()
@@ -174,17 +184,20 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=300, help="at least so many, in whole rounds over all cells")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", default="", help="a regular expression for the names NOTEBOOK/CELL")
+    parser.add_argument("--edits", action="store_true", help="edit the past on lanes, in place of gestures")
     parser.add_argument("--show", type=int, metavar="RUN")
     options = parser.parse_args()
     if options.show is not None:
-        _show(lab_of(options.show, options.seed) or sys.exit("This run's cell has no lab that takes faults."))
+        lab = lab_of(options.show, options.seed, options.edits)
+        _show(lab or sys.exit("This run's cell has no lab that takes faults."))
         return 0
     chosen = [place for place, cell in enumerate(cells()) if re.search(options.only, cell.name)]
     counts: Counter[str] = Counter()
     rounds = range(0)
     while chosen and counts["runs"] < options.runs and (counts or not rounds):
         rounds = range(rounds.stop, rounds.stop + max(1, (options.runs - counts["runs"]) // len(chosen)))
-        for faults in sweep([turn * len(cells()) + place for turn in rounds for place in chosen], options.seed):
+        runs = [turn * len(cells()) + place for turn in rounds for place in chosen]
+        for faults in sweep(runs, options.seed, options.edits):
             first = {fault.kind: fault for fault in reversed(faults)}
             counts.update(["runs", *first])
             for fault in first.values():

@@ -24,6 +24,13 @@ def test_every_lab_stays_true_under_random_gestures():
 
 
 @pytest.mark.slow
+def test_every_lab_on_lanes_stays_true_under_random_edits():
+    runs = list(sweep(range(len(cells())), seed=1, edits=True))
+    assert [faults[0] for faults in runs if faults] == []
+    assert len(runs) > 60
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_every_protocol_of_the_playground_stays_true_at_its_smallest_and_largest_size(name):
     assert [fault for turn in (0, 1, 3, 4) for fault in faults_of(name, turn, seed=1)] == []

@@ -42,7 +42,7 @@ def split(time, *sides):
     ("rack-break", split(1, "n1 n4"), "know that it cannot reach n2 and n3", "that n4 cannot"),
     ("churn-break", [], "splits: n1 n2 | n4 n5 | Messages", "points .*whole again"),
     ("chord-never-mends-play", hit(451, "restart", "n2"), "n2 is told that n3 comes after", "n3 owns key 30"),
-    ("cache-search", hit(61, "crash", "cache"), "arrives at once | But cache is down", "fill to cache.*next message"),
+    ("cache-search", hit(61, "crash", "cache"), "arrives now | But cache is down", "fill to cache.*next message"),
     ("placement-own", [], "put of key1=value1 is acknowledged", "gets the reply"),
     ("chain-own", hit(681, "crash", "n1"), "n3 is now alone", "n3 is now the head"),
     ("lease-without", hit(1, "leave", "store"), "earlier, but store is absent", "last messages"),

@@ -329,7 +329,7 @@ def _message(event: Event, scene: Scene, reading: Reading) -> Said:
             f"It arrives {event.detail.get('by', 0):g} ms later; other messages may overtake it.",
         ),
         "duplicate": ("is duplicated", "Two copies of the message are now on their way."),
-        "deliver_now": ("arrives at once", "It is the next message to arrive."),
+        "deliver_now": ("arrives now", "It is the next message to arrive."),
     }[event.kind]
     if event.kind in ("release", "deliver_now", "delay") and (why := scene.condition(record.target)):
         reason = f"But {why}."
