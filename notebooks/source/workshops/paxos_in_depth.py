@@ -7,7 +7,7 @@
 # Work through [part 2.2](../02-consensus.ipynb#paxos) before you start. The labels R1 to R9 in this workshop name the
 # rules in that part's notes.
 
-# %% name="paxos-in-depth-progress" tags=["explain"]
+# %% name="paxos-in-depth-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("paxos-in-depth")

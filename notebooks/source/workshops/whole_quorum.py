@@ -9,7 +9,7 @@
 # Work through [A quorum store, step by step](quorum-store.ipynb) before you start. If you want to write a program and
 # not a `Node` class, also read the first part of [Servers in any language](any-language.ipynb).
 
-# %% name="whole-quorum-progress" tags=["explain"]
+# %% name="whole-quorum-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("whole-quorum")
