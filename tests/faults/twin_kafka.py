@@ -63,7 +63,7 @@ def main(seed, *numbers):
         comparison = twin_of(settings, schedule).compare()
         for question, answer in comparison.model.items():
             print(f"  {question} model: {answer}; real: {comparison.real[question]}")
-        for departure in comparison.departures:
+        for departure in [*comparison.departures, *comparison.swaps]:
             print(f"  {departure}")
         alike.append(not comparison.differences)
         print(f"  {'ALIKE' if alike[-1] else 'DIFFERENT'} after {time.monotonic() - start:.0f} s", flush=True)

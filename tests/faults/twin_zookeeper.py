@@ -11,9 +11,9 @@ import random
 import sys
 
 from dslab import simulate
-from dslab.lessons.zookeeper.twin.outcomes import MIXED
 from dslab.lessons.zookeeper.twin.run import ZooKeeperTwin
 from dslab.protocols import zookeeper
+from dslab.protocols.zookeeper.outcomes import outcome
 from dslab.sim.schedule import action, call
 
 DRAWS = 10
@@ -35,7 +35,7 @@ def draw(seed, number):
     """Return the twin of the run with this number."""
     rng = random.Random(f"{seed}/{number}")
     twin = random_twin(rng, number)
-    while number % 4 == 1 and twin.model_outcome()[MIXED] == "no":
+    while number % 4 == 1 and not outcome(twin.model).mixed:
         twin = random_twin(rng, number)
     return twin
 
@@ -69,9 +69,10 @@ def main(seed, *numbers):
         for question, answer in comparison.model.items():
             real = comparison.real[question]
             print(f"  {question} {answer}" + ("" if real == answer else f" in the model, but really {real}"))
-        print(*comparison.departures, "DIFFERENT" if comparison.differences else "alike", sep="\n", flush=True)
+        verdict = "DIFFERENT" if comparison.differences else "alike"
+        print(*comparison.departures, *comparison.swaps, verdict, sep="\n", flush=True)
         different += bool(comparison.differences)
-        mixed += comparison.real[MIXED] == "yes"
+        mixed += comparison.real["Jobs are not mixed"] == "broken"
     print(f"{len(numbers) - different} of {len(numbers)} end alike. The real file is mixed in {mixed}.")
     return int(different > 1)
 

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from dslab import Trace
+from dslab import Trace, check_trace, show_recording
 from dslab.lessons import kafka
 
 FOLDERS = Path(kafka.__file__).with_name("recorded"), Path(__file__).parents[1] / "inputs" / "recordings"
@@ -37,6 +37,27 @@ def broken(lab):
     assert {verdict.status for verdict in lab.verdicts()} <= {"held", "violated"}
     says = lab._run(None).says
     return {verdict.title: says[verdict.event][0] for verdict in lab.verdicts() if verdict.status == "violated"}
+
+
+def broken_by_judge(twin, comparison):
+    """What is broken according to the model's lab, the two columns of the table, and the lab of the saved real run."""
+    reopened = show_recording(Trace.from_json(comparison.trace.to_json()))
+    return {
+        "model": {verdict.title for verdict in check_trace(twin.model) if verdict.status == "violated"},
+        "table, model": {row for row, answer in comparison.model.items() if answer == "broken"},
+        "table, real": {row for row, answer in comparison.real.items() if answer == "broken"},
+        "real": set(broken(reopened)),
+    }
+
+
+def faults(trace):
+    """Whom each fault of a run hits."""
+    kinds = ("crash", "restart", "pause", "resume")
+    return [(event.kind, event.node) for event in trace.events if event.kind in kinds] + [
+        ("cut", min(map(sorted, event.detail["groups"]), key=len))
+        for event in trace.events
+        if event.kind == "partition"
+    ]
 
 
 def last_state(lab, headline=None):

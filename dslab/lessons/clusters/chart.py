@@ -6,12 +6,14 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dslab.check.invariants import title_of
 from dslab.lessons.kafka.replay import moments as kafka
-from dslab.lessons.kafka.replay.nodes import replay_cluster
+from dslab.lessons.kafka.replay.nodes import acknowledged_are_kept, replay_cluster
 from dslab.lessons.zookeeper.replay import moments as zookeeper
-from dslab.lessons.zookeeper.replay.nodes import replay_ensemble
+from dslab.lessons.zookeeper.replay.nodes import jobs_do_not_mix, replay_ensemble
 from dslab.limits import RECORDING_BYTES
 from dslab.outputs import replace_file
+from dslab.protocols.zookeeper.properties import one_holder
 from dslab.sim import Trace
 from dslab.sim.errors import TraceError
 from dslab.widgets.live import LiveLab, Replay
@@ -26,10 +28,19 @@ class View(NamedTuple):
     recording: Callable[..., Any]
     read: Callable[[Trace], Any]
     replay: Callable[..., Replay]
+    observable: tuple[Callable[..., Any], ...] = ()  # the model's properties that a recording can show
+
+    def play(self, trace: Trace, keeps_up: bool = False) -> Replay:
+        """Returns the run as a lab plays it. The repeat of a model is judged by that model's properties only."""
+        replay = self.replay(self.read(trace), keeps_up=keeps_up)
+        titles = (trace.events[0].detail or {}).get("judged_by")
+        if isinstance(titles, list):
+            replay.system.always = tuple(prop for prop in self.observable if title_of(prop) in titles)
+        return replay
 
 
-ZOOKEEPER = View(zookeeper.Recording, zookeeper.read_recording, replay_ensemble)
-KAFKA = View(kafka.Recording, kafka.read_recording, replay_cluster)
+ZOOKEEPER = View(zookeeper.Recording, zookeeper.read_recording, replay_ensemble, (jobs_do_not_mix, one_holder))
+KAFKA = View(kafka.Recording, kafka.read_recording, replay_cluster, (acknowledged_are_kept,))
 
 
 class LiveChart(LiveLab):
@@ -49,7 +60,7 @@ class LiveChart(LiveLab):
     def push(self, data: Trace, live: bool = True) -> None:
         """Shows the run so far. The last call says `live=False`."""
         self.trace = data
-        self._show(self._view.replay(self._view.read(data), keeps_up=bool(self.verbs)), live)
+        self._show(self._view.play(data, keeps_up=bool(self.verbs)), live)
 
     def wait(self, words: str) -> None:
         """Shows the picture before a run, with these words."""

@@ -27,8 +27,9 @@ _TWINS = {  # by the package of the model; imported late, because each needs its
 def repeat_for_real(lab: Lab) -> None:
     """Repeat the branch that a lab shows on real ZooKeeper or Kafka servers, and show both outcomes and the real run.
 
-    The actions keep their order and hit the servers with the same roles. If an action can't be carried over, or the
-    real program is missing, it says so and starts nothing. It does nothing while a notebook is built or graded.
+    The actions keep their order and hit the servers with the same roles, which are shown under the model's names. If
+    an action can't be carried over, or the real program is missing, it says so and starts nothing. It does nothing
+    while a notebook is built or graded.
 
     Raises:
         DslabError: `lab` is not a Lab of one of the two models.
@@ -54,7 +55,7 @@ def repeat_for_real(lab: Lab) -> None:
     except (DslabError, OSError) as error:
         say(f"The real run has failed, so there is nothing to compare: {error}")
     else:
-        say(_verdict(twin.title, comparison))
+        say(_verdict(twin, comparison))
         show_measured(_table(twin.title, comparison))
         if in_notebook:
             display(show_recording(comparison.trace))
@@ -85,19 +86,17 @@ def _refusal(twin: Twin) -> str:
     return ""
 
 
-def _verdict(title: str, comparison: Comparison) -> str:
+def _verdict(twin: Twin, comparison: Comparison) -> str:
+    departures = [*comparison.departures[:1], *comparison.swaps]
     if comparison.differences:
-        lines = [f"The real {title} ended differently from the model. The table marks where."]
-        lines += comparison.departures[:1]
-        lines.append("Real timing varies, and the model leaves things out. Play the real run to see what happened.")
-    else:
-        lines = [f"The real {title} ended as the model did."]
-        lines += [f"But it took another way. {departure}" for departure in comparison.departures[:1]]
-    return " ".join([*lines, "A real server may have another name than the model's server with the same role."])
+        opening = f"The real {twin.title} ended differently from the model. The table marks where."
+        return " ".join([opening, *departures, twin.caveat, "Play the real run to see what happened."])
+    opening = f"The real {twin.title} ended as the model did."
+    return " ".join([opening, "But it took another way.", *departures]) if departures else opening
 
 
 def _table(title: str, comparison: Comparison) -> list[list[str]]:
-    rows = [["", "model", f"real {title}", ""]]
+    rows = [["the whole run", "model", f"real {title}", ""]]
     for question, answer in comparison.model.items():
         mark = "differs" if question in comparison.differences else ""
         rows.append([question, answer, comparison.real[question], mark])

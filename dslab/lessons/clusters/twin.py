@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, ClassVar, NamedTuple
 
+from dslab.check.invariants import VIOLATED, check_trace, title_of
 from dslab.sim import System, Trace
 
-Outcome = dict[str, str]  # the answer to each question, as in {"Is the file mixed?": "yes"}
+from .chart import View
+from .roles import Roles
+
+Outcome = dict[str, str]  # the answer to each question, as in {"Whose sessions expired?": "c1"}
 
 
 class Step(NamedTuple):
@@ -20,12 +24,13 @@ class Step(NamedTuple):
 
 
 class Comparison(NamedTuple):
-    """How both runs ended, the real one's trace, and the sentences of the steps at which it left the model's way."""
+    """How both runs ended, the real one's trace, and sentences on where it left the model's way or swapped roles."""
 
     model: Outcome
     real: Outcome
     trace: Trace
     departures: list[str]
+    swaps: Sequence[str] = ()
 
     @property
     def differences(self) -> list[str]:
@@ -37,6 +42,9 @@ class Twin(ABC):
     """The real counterpart of one simulated run. Making one starts nothing."""
 
     title: ClassVar[str]
+    view: ClassVar[View]
+    caveat: ClassVar[str] = "Real timing varies, and the model leaves things out."
+    roles: Roles  # set by `running`
 
     def __init__(self, system: System, model: Trace) -> None:
         self.system, self.model = system, model
@@ -81,7 +89,7 @@ class Twin(ABC):
 
     def compare(self, progress: Callable[[str], object] = lambda _: None) -> Comparison:
         """Take the steps on the real cluster."""
-        progress(f"{self.title} is starting.")
+        progress(f"{self.title} is starting. This can take a minute or two.")
         departures = []
         with self.running():
             steps = self.steps()
@@ -90,4 +98,14 @@ class Twin(ABC):
                 if departure := step.run():
                     departures.append(departure)
             real = self.real_outcome()
-        return Comparison(self.model_outcome(), real, self.real_trace(), departures)
+        trace = self.roles.rename(self.real_trace(), judged_by=list(map(title_of, self.system.always)))
+        replay = self.view.play(trace)
+        observed, simulated = _judge(replay.trace, replay.system), _judge(self.model, self.system)
+        model = {title: simulated[title] for title in observed} | self.model_outcome()
+        return Comparison(model, observed | real, trace, departures, self.roles.swaps)
+
+
+def _judge(trace: Trace, system: System) -> Outcome:
+    """Return the verdicts that a lab shows, so that the table cannot contradict them."""
+    verdicts = check_trace(trace, system.always)
+    return {verdict.title: "broken" if verdict.status == VIOLATED else "holds" for verdict in verdicts}

@@ -35,7 +35,9 @@ def read_moves(model: Trace) -> list[Move]:
         if message.type == "Produce":
             orders.setdefault((message.source, message.fields["number"]), dict(message.fields))
         elif message.type == "Produced":
-            orders[message.target, message.fields["number"]].setdefault("acknowledged_by", message.source)
+            order = orders[message.target, message.fields["number"]]
+            order.setdefault("acknowledged_by", message.source)
+            order.setdefault("offset", message.fields["offset"])
     moves: list[Move] = []
     events = iter(model.events)
     next(events)
@@ -60,7 +62,8 @@ def _order_by_effect(moves: list[Move]) -> None:
         if first.kind == "order" and _catches(second, first):
             second.before = first.before
         elif first.kind == "heal" and second.kind == "order" and _is_taken_by_deposed_leader(second):
-            acknowledged = [*first.before.acknowledged, (second.detail["partition"], second.detail["value"])]
+            taken = second.detail["partition"], second.detail["offset"], second.detail["value"]
+            acknowledged = [*first.before.acknowledged, taken]
             second.before, first.before = first.before, replace(first.before, acknowledged=acknowledged)
         else:
             continue
@@ -71,7 +74,9 @@ def _catches(fault: Move, order: Move) -> bool:
     """Whether a fault comes before an order is stored. A cut also destroys the copies on their way to the followers."""
     if fault.kind not in _FAULTS or fault.node == order.node or fault.time_us > order.time_us + _COPIED_US:
         return False
-    copies = sum(order.detail["value"] in log for log in fault.before.logs[order.detail["partition"]].values())
+    value, partition = order.detail["value"], order.detail["partition"]
+    earlier = order.before.logs[partition]  # which may have an equal order already
+    copies = sum(log.count(value) > earlier[name].count(value) for name, log in fault.before.logs[partition].items())
     return copies < (2 if fault.kind == "partition" else 1)
 
 
@@ -96,7 +101,8 @@ def _note_changes(moves: list[Move]) -> None:
 def _snapshot(world: World) -> Snapshot:
     snapshot = Snapshot()
     for producer in world.nodes.values():
-        snapshot.acknowledged += [(partition, value) for partition, _, _, value in vars(producer).get("acked", ())]
+        for partition, offset, _, value in vars(producer).get("acked", ()):
+            snapshot.acknowledged.append((partition, offset, value))
     for name in BROKERS:
         broker = world.nodes[name]
         for partition, epoch in broker.epochs.items():

@@ -27,7 +27,7 @@ class RetryingProducer:
     def __init__(self, lab: KafkaLab, name: str, options: Mapping[str, Any]) -> None:
         self._lab, self._name = lab, name
         self._settings = _SETTINGS | {"acks": options["acks"], "enable.idempotence": options["idempotence"]}
-        self._acknowledged: list[tuple[int, str]] = []
+        self._acknowledged: list[tuple[int, int, str]] = []
         self._waiting: list[tuple[int, str, str]] = []
         self._is_sending = False
         self.restart()
@@ -56,8 +56,8 @@ class RetryingProducer:
         self._waiting.append((partition, key, value))
         self.poll()
 
-    def poll(self) -> list[tuple[int, str]]:
-        """Go on sending, and return the partition and value of all orders that were acknowledged."""
+    def poll(self) -> list[tuple[int, int, str]]:
+        """Go on sending, and return the partition, offset and value of all orders that were acknowledged."""
         from confluent_kafka import KafkaException
 
         try:
@@ -76,8 +76,8 @@ class RetryingProducer:
 
         self._real, self._is_sending = Producer(self._settings), False
 
-    def _delivered(self, error: object, _: object) -> None:
+    def _delivered(self, error: object, message: Any) -> None:
         self._is_sending = False
         if self._waiting and not error:
             partition, _, value = self._waiting.pop(0)
-            self._acknowledged.append((partition, value))
+            self._acknowledged.append((partition, message.offset(), value))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from dslab.lessons.clusters.twin import Outcome
-from dslab.protocols.kafka.metadata import replicas_of
 
 from .partition import Belief
 
@@ -15,9 +15,9 @@ BROKERS = ["b1", "b2", "b3"]
 
 @dataclass
 class Snapshot:
-    """Brokers have the model's names, and an order is given by its value."""
+    """Brokers have the model's names, and an order is identified by its offset and its value."""
 
-    acknowledged: list[tuple[int, str]] = field(default_factory=list)  # partition and order
+    acknowledged: list[tuple[int, int, str]] = field(default_factory=list)  # partition, offset and value
     logs: dict[int, dict[str, list[str]]] = field(default_factory=dict)  # by partition and broker
     beliefs: dict[int, dict[str, Belief]] = field(default_factory=dict)  # a broker that is starting has none
 
@@ -27,10 +27,13 @@ class Snapshot:
 
     def facts(self) -> set[str]:
         """List what a repeat can wait for. Epochs, offsets and retries are left out, because timing decides them."""
-        facts = {f"order {order} is acknowledged" for _, order in self.acknowledged}
+        acknowledged = Counter(order for _, _, order in self.acknowledged)
+        facts = {f"{order} is acknowledged" for order in _name_apart(acknowledged)}
         for partition, logs in self.logs.items():
             where = f" of partition {partition}" if len(self.logs) > 1 else ""
-            facts |= {f"{broker} has order {order}" for broker, log in logs.items() for order in log}
+            for broker, log in logs.items():  # a further copy is a retry, unless it was acknowledged too
+                stored = {order: min(log.count(order), acknowledged[order] or 1) for order in log}
+                facts |= {f"{broker} has {order}" for order in _name_apart(stored)}
             for broker, belief in self.beliefs[partition].items():
                 facts.add(f"{broker} takes {belief.leader or 'nobody'} for the leader{where}")
                 if belief.leader == broker:
@@ -44,19 +47,24 @@ class Snapshot:
         for partition, logs in self.logs.items():
             leader = self.newest(partition).leader
             kept[partition] = logs[leader] if leader else max(logs.values(), key=len)
-            if leader == replicas_of(partition, BROKERS)[0]:
-                leaders.append("the first leader")
-            else:
-                leaders.append("another broker" if leader else "nobody")
+            leaders.append(leader or "nobody")
         agree = all(log == kept[partition] for partition, logs in self.logs.items() for log in logs.values())
-        lost = [order for partition, order in self.acknowledged if order not in kept[partition]]
+        stored = [(partition, offset, order) for partition, log in kept.items() for offset, order in enumerate(log)]
+        lost = Counter(self.acknowledged) - Counter(stored)  # two leaders may acknowledge equal orders at one offset
         return {
-            "Which orders were acknowledged?": _list_orders(order for _, order in self.acknowledged),
-            "Which of them are lost?": _list_orders(lost),
+            "Which orders were acknowledged?": _list_orders(self.acknowledged),
+            "Which of them are lost?": _list_orders(lost.elements()),
             "Who leads at the end?": ", ".join(leaders),
             "Are the replicas equal?": "yes" if agree else "no",
         }
 
 
-def _list_orders(orders: Iterable[str]) -> str:
-    return ", ".join(sorted(orders, key=lambda order: (len(order), order))) or "none"
+def _name_apart(counts: Mapping[str, int]) -> Iterator[str]:
+    for order, count in counts.items():
+        yield f"order {order}"
+        yield from (f"order {order} (sent {times} times)" for times in range(2, count + 1))
+
+
+def _list_orders(orders: Iterable[tuple[int, int, str]]) -> str:
+    values = [value for _, _, value in orders]
+    return ", ".join(sorted(values, key=lambda value: (len(value), value))) or "none"

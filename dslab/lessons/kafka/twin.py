@@ -9,7 +9,9 @@ from functools import cached_property, partial
 from typing import Any
 
 from dslab import extras
+from dslab.lessons.clusters.chart import KAFKA
 from dslab.lessons.clusters.lab import MOST_CLIENTS
+from dslab.lessons.clusters.roles import Roles
 from dslab.lessons.clusters.twin import Outcome, Step, Twin
 from dslab.protocols.kafka.controller import SESSION
 from dslab.services.kafka.processes import SILENCE_MS
@@ -41,7 +43,7 @@ _WORDS = {
 class KafkaTwin(Twin):
     """Each of the model's brokers is played by the real one with its role. Sentences use the model's names."""
 
-    title = "Kafka"
+    title, view = "Kafka", KAFKA
 
     def why_not(self, action: Mapping[str, Any]) -> str:
         if action["do"] in ("pause", "resume") and action["node"] in self.system.clients:
@@ -73,7 +75,7 @@ class KafkaTwin(Twin):
                 lab.stage.closing.callback(lab.stage.brokers.resume, broker)
             active = lab.stage.wait_for("a controller", lambda: lab.stage.controllers.get("b1"))
             lab.stage.placement.sort(key=lambda broker: broker == active)  # as in the model, it is the last one
-            self._cast = dict(zip(BROKERS, lab.stage.placement, strict=True))
+            self.roles = Roles(dict(zip(BROKERS, lab.stage.placement, strict=True)))
             self._producers = {name: RetryingProducer(lab, name, options) for name in self.system.clients}
             settings = {
                 "min.insync.replicas": options["min_in_sync"],
@@ -100,7 +102,7 @@ class KafkaTwin(Twin):
         return self._moves[-1].before.outcome()
 
     def real_outcome(self) -> Outcome:
-        return self._observe().outcome()
+        return self._observe(self.roles.names).outcome()
 
     def real_trace(self) -> Trace:
         return self._lab.trace
@@ -117,7 +119,8 @@ class KafkaTwin(Twin):
         if move.kind == "order":
             self._producers[move.node].send(move.detail["partition"], move.detail["key"], move.detail["value"])
         elif move.kind == "partition":
-            self._lab.partition([[self._cast.get(name, name) for name in group] for group in move.detail["groups"]])
+            real = self.roles.real
+            self._lab.partition([[real.get(name, name) for name in group] for group in move.detail["groups"]])
         elif move.kind == "heal":
             self._lab.heal()
         elif move.kind == "end":
@@ -125,7 +128,7 @@ class KafkaTwin(Twin):
         elif move.node in self._producers:
             getattr(self._producers[move.node], move.kind)()
         else:
-            self._stage.fault(move.kind, self._cast[move.node])
+            self._stage.fault(move.kind, self.roles.real[move.node])
         self._last = move
         if len(self._stage.absent) < 2:
             self._stalled_since = None
@@ -138,10 +141,11 @@ class KafkaTwin(Twin):
         self._stage.brokers.wait_until_in_sync()
         self._stage.look(ask=True)
         self._recast(move.before, self._observe(), old=None)
+        self.roles = Roles(self.roles.real)  # no fault has named a broker yet, so a swap only changes the names
 
-    def _observe(self) -> Snapshot:
-        """Take the producers' acknowledgements, the brokers' disks, and what each broker says."""
-        snapshot, role = Snapshot(), {real: name for name, real in self._cast.items()}
+    def _observe(self, names: Mapping[str, str] | None = None) -> Snapshot:
+        """Take the acknowledgements, the disks, and what each broker says. Without `names`, brokers go by roles."""
+        snapshot, role = Snapshot(), names or {real: name for name, real in self.roles.real.items()}
         for producer in self._producers.values():
             snapshot.acknowledged += producer.poll()
         for partition in self._stage.topic(TOPIC):
@@ -186,9 +190,9 @@ class KafkaTwin(Twin):
         wanted, winner = model.newest(0).leader, real.newest(0).leader
         if len(model.logs) > 1 or not wanted or not winner or len({old, wanted, winner}) < 3:
             return False
-        if {self._cast[wanted], self._cast[winner]} & set(self._stage.absent):
+        if {self.roles.real[wanted], self.roles.real[winner]} & set(self._stage.absent):
             return False
-        self._cast[wanted], self._cast[winner] = self._cast[winner], self._cast[wanted]
+        self.roles.swap(wanted, self.roles.real[winner])
         return True
 
     def _let_timers_run_out(self, move: Move) -> None:

@@ -55,7 +55,7 @@ def jobs_are_not_mixed(world: World) -> Violation | None:
 @title("One holder")
 def one_holder(world: World) -> Violation | None:
     """At most one running client believes that it holds the lock."""
-    holders = [client.id for client in world.clients if client.status == "up" and client.holding]
+    holders = [client.id for client in world.clients if client.status == "up" and vars(client).get("holding")]
     if len(holders) > 1:
         return violation(f"{listed(holders)} each believe that they hold the lock", nodes=holders)
     return None

@@ -2,13 +2,14 @@
 
 import pytest
 
-from dslab import DslabError, KafkaLab, Lab, at, repeat_for_real, show_recording
+from dslab import DslabError, KafkaLab, Lab, at, check_trace, repeat_for_real
 from dslab.lessons.kafka import current, twin
 from dslab.lessons.kafka.moves import read_moves
 from dslab.lessons.kafka.partition import Partition
 from dslab.protocols import kafka
 from dslab.services.kafka import Entry
 from tests.faults.twin_kafka import draw, twin_of
+from tests.lessons import replays
 from tests.protocols.kafka_outcomes import outcome_of
 
 real = pytest.mark.needs("kafka")
@@ -52,8 +53,28 @@ def test_the_table_says_of_the_model_what_the_model_says(number):
 
 
 @pytest.mark.parametrize(
+    ("schedule", "lost"),
+    [
+        ([order(100, 13), CUT, order(400, 13)], "13"),
+        ([CUT, order(400, 13), at(2000, "heal"), order(3000, 13)], "13"),  # both are acknowledged at offset 0
+        ([order(100, 13), order(200, 13), CUT], "none"),
+    ],
+)
+def test_the_table_and_the_lab_tell_equal_orders_apart(schedule, lost):
+    made = twin_of({"acks": 1}, schedule)
+    is_broken = any(verdict.status == "violated" for verdict in check_trace(made.model))
+    assert (made.model_outcome()[LOST], is_broken) == (lost, lost != "none")
+
+
+def test_a_repeat_waits_for_the_second_of_two_equal_orders():
+    _, second, cut, _ = read_moves(twin_of({"acks": 1}, [order(100, 13), order(200, 13), CUT]).model)
+    assert len(cut.gained) == len(second.gained) == 4  # one acknowledgement and three copies
+
+
+@pytest.mark.parametrize(
     ("schedule", "kinds"),
     [
+        ([order(100, 1), order(290, 1), CUT], "order partition order"),
         ([order(200, 1), CUT], "order partition"),
         ([order(290, 1), CUT], "partition order"),
         ([CUT, at(2000, "heal"), order(2001, 1)], "partition order heal"),
@@ -82,11 +103,14 @@ def test_of_two_orders_with_one_offset_the_deposed_leaders_is_lost_once_its_succ
 def test_a_leader_that_is_cut_off_loses_the_same_orders_as_in_the_model(monkeypatch):
     """The producer is cut off with it, so that no timeout on a busy machine can lead it to the new leader."""
     monkeypatch.setattr(twin, "DEADLINE", 120)
-    schedule = [order(50, 1), at(300, "partition", groups=[["b1", "p1"]]), order(400, 2), order(1800, 3)]
-    comparison = twin_of({"acks": 1}, [*schedule, at(2000, "heal"), order(3500, 4)]).compare()
-    assert comparison.real[LOST] == comparison.model[LOST] == "2, 3"
-    assert comparison.real["Which orders were acknowledged?"] == "1, 2, 3, 4"
-    show_recording(comparison.trace)
+    schedule = [order(50, 1), at(300, "partition", groups=[["b1", "p1"]]), order(400, 1), order(1800, 3)]
+    made = twin_of({"acks": 1}, [*schedule, at(2000, "heal"), order(3500, 4)])
+    comparison = made.compare()
+    assert comparison.real[LOST] == comparison.model[LOST] == "1, 3"
+    assert comparison.real["Which orders were acknowledged?"] == "1, 1, 3, 4"
+    judges = replays.broken_by_judge(made, comparison)
+    assert judges == {judge: {"Acknowledged orders are kept"} for judge in judges}
+    assert replays.faults(comparison.trace) == replays.faults(made.model)
 
 
 @real

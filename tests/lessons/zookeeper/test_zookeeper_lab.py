@@ -79,7 +79,8 @@ def test_the_chart_tells_what_the_file_holds(paused):
     assert in_order(["c1 creates `/lock`", "c2 watches `/lock`", "c1 is paused", "c1's session ends",
                      "c2 is told that `/lock` is gone", "c2 creates `/lock`", "c1 wakes up", "The run has ended"],
                     replays.headlines(chart))
-    assert replays.broken(chart) == {"One client at work": "c2 begins its job", "Jobs do not mix": "c1 writes `line 2`"}
+    assert replays.broken(chart) == {"One client at work": "c2 begins its job",
+                                     "Jobs are not mixed": "c1 writes `line 2`"}
     assert chart.spec["system"] == "Stand-in, not ZooKeeper"
 
 

@@ -3,13 +3,14 @@
 import psutil
 import pytest
 
-from dslab import DslabError, Lab, ZooKeeperLab, raft, repeat_for_real, show_recording, simulate
+from dslab import DslabError, Lab, ZooKeeperLab, raft, repeat_for_real, simulate
 from dslab.lessons.clusters import repeat
 from dslab.lessons.clusters.twin import Comparison
 from dslab.lessons.zookeeper.observations import Observation
 from dslab.lessons.zookeeper.twin import outcomes, run
 from dslab.protocols import zookeeper
 from dslab.sim.schedule import action
+from tests.lessons import replays
 
 QUEUE = [action("request", "lock", at=100), action("request", "lock", client="c2", at=200)]
 PAUSE = action("pause", "c1", at=300)
@@ -64,6 +65,14 @@ def test_a_difference_is_said_and_marked(monkeypatch, capsys):
     assert first.split() == ["A?", "yes", "no", "differs"] and second.split() == ["B?", "no", "no"]
 
 
+def test_a_swap_of_roles_is_said_although_the_outcomes_are_equal(monkeypatch, capsys):
+    comparison = Comparison({"A?": "yes"}, {"A?": "yes"}, None, ["It left the way."], ["They swapped."])
+    monkeypatch.setattr(run, "why_standin", str)
+    monkeypatch.setattr(run.ZooKeeperTwin, "compare", lambda *_: comparison)
+    repeat_for_real(lab_with(PAUSE))
+    assert "It left the way. They swapped." in capsys.readouterr().out
+
+
 @pytest.mark.parametrize(
     ("kind", "detail", "two"),
     [("told", {}, "yes"), ("state", {"state": "SUSPENDED"}, "no"), ("pause", {}, "no"), ("done", {}, "no")],
@@ -111,6 +120,20 @@ def test_a_paused_holder_mixes_the_real_file_too_after_an_interrupted_run(monkey
         twin.compare(interrupt)
     assert not any(psutil.pid_exists(client.pid) for client in twin._clients.values())
     comparison = twin.compare()
-    assert comparison.real[outcomes.MIXED] == "yes" and comparison.real[outcomes.EXPIRED] == "c1"
+    assert comparison.real[outcomes.EXPIRED] == "c1"
     assert not comparison.differences and not comparison.departures
-    show_recording(comparison.trace)
+    judges = replays.broken_by_judge(twin, comparison)
+    assert judges == {judge: {"Jobs are not mixed"} for judge in judges}
+
+
+@pytest.mark.slow
+@pytest.mark.needs("zookeeper")
+def test_with_fencing_no_judge_sees_a_failure_and_the_faults_hit_the_names_of_the_model(monkeypatch):
+    monkeypatch.setattr(run, "SLACK_SECONDS", 60)
+    system = zookeeper.cluster(lines=None, session_timeout=800, fencing=True)
+    faults = [PAUSE, action("partition", [["z1"]], at=310), action("heal", at=1500), action("resume", "c1", at=1700)]
+    twin = run.ZooKeeperTwin(system, simulate(system, seed=1, schedule=[*QUEUE, *faults], until=2200))
+    comparison = twin.compare()
+    assert comparison.real[outcomes.REFUSED] == "yes"
+    assert not any(replays.broken_by_judge(twin, comparison).values())
+    assert replays.faults(comparison.trace) == replays.faults(twin.model)

@@ -8,7 +8,7 @@ from typing import Any
 
 from dslab.lessons.clusters.replay import ReplayWriter, States
 from dslab.sim import Node
-from dslab.sim.properties import Violation, World, violation
+from dslab.sim.properties import Violation, World, title, violation
 from dslab.sim.wording import count
 from dslab.widgets.live import Replay
 
@@ -57,6 +57,12 @@ def no_acknowledged_message_lost(world: World) -> Violation | None:
                 text = f"The leader of {partition} lacks {count(len(lost), 'acknowledged message')}."
                 return violation(text, nodes=[broker.newest_leaders[partition] or broker.id])
     return None
+
+
+@title("Acknowledged orders are kept")
+def acknowledged_are_kept(world: World) -> Violation | None:
+    """A partition's newest leader has every acknowledged order, at the offset that the producer was told."""
+    return no_acknowledged_message_lost(world)
 
 
 def each_order_once(world: World) -> str | None:

@@ -8,7 +8,7 @@ from typing import Any
 
 from dslab.lessons.clusters.replay import ReplayWriter, States
 from dslab.sim import Node
-from dslab.sim.properties import Violation, World, violation
+from dslab.sim.properties import Violation, World, title, violation
 from dslab.sim.wording import listed
 from dslab.widgets.live import Replay
 
@@ -44,9 +44,10 @@ def one_client_at_work(world: World) -> Violation | None:
     return violation(f"{listed(holders)} each believe that the lock is theirs.", nodes=holders) if holders[1:] else None
 
 
+@title("Jobs are not mixed")
 def jobs_do_not_mix(world: World) -> Violation | None:
     """No job goes on in the file after another client has written."""
-    if line := first_mixed([Line(*row) for row in getattr(world.nodes[FILE], "lines", ())]):
+    if line := first_mixed([Line(*row) for row in getattr(world.nodes.get(FILE), "lines", ())]):
         return violation(f"{line.client}'s job goes on in the file after another client's line.", nodes=[line.client])
     return None
 

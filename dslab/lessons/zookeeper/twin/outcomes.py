@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing, suppress
-from itertools import groupby
 from typing import Any
 
 from kazoo.exceptions import ZookeeperError
@@ -22,7 +21,6 @@ from ..observations import Observation
 
 HOLDERS = "Who got the lock?"
 TWO_HOLDERS = "Did two running clients hold it at once?"
-MIXED = "Is the file mixed?"
 REFUSED = "Did the file refuse a line?"
 EXPIRED = "Whose sessions expired?"
 ELECTED = "Was a leader elected anew?"
@@ -43,7 +41,6 @@ def simulated_outcome(trace: Trace) -> Outcome:
     return {
         HOLDERS: _names(found.holders),
         TWO_HOLDERS: _yes(found.two_holders),
-        MIXED: _yes(found.mixed),
         REFUSED: _yes(found.refused),
         EXPIRED: _names(found.expired),
         ELECTED: _yes(len(epochs) > 1),
@@ -55,18 +52,15 @@ def simulated_outcome(trace: Trace) -> Outcome:
 def observed_outcome(seen: Sequence[Observation], trees: list[Any], results: Mapping[str, Sequence[Any]]) -> Outcome:
     """Answer them from the observations, the servers' last trees, and the clients' results."""
     holders: list[str] = []
-    stored_jobs, epochs = [], set()
+    epochs = set()
     for _, kind, node, detail in seen:
         if kind == "work":
             holders.append(node)
-        elif kind == "write" and detail["stored"]:
-            stored_jobs.append((node, holders.count(node)))
         elif kind == "status" and detail["role"] == "leader":
             epochs.add(Status(**detail).epoch)
     return {
         HOLDERS: _names(holders),
         TWO_HOLDERS: _yes(_had_two_holders(seen)),
-        MIXED: _yes(len(list(groupby(stored_jobs))) > len(set(stored_jobs))),
         REFUSED: _yes(any(kind == "write" and not detail["stored"] for _, kind, _, detail in seen)),
         EXPIRED: _names(sorted({node for _, kind, node, _ in seen if kind == "expire"})),
         ELECTED: _yes(len(epochs) > 1),

@@ -10,7 +10,9 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import Any, cast
 
+from dslab.lessons.clusters.chart import ZOOKEEPER
 from dslab.lessons.clusters.lab import MOST_CLIENTS, LabError
+from dslab.lessons.clusters.roles import Roles
 from dslab.lessons.clusters.twin import Outcome, Step, Twin
 from dslab.protocols.zookeeper.client import BACK_OFF
 from dslab.protocols.zookeeper.properties import serves
@@ -33,9 +35,10 @@ _COMMAND = re.compile(r"lock|unlock|/?(?!(lock|line|zookeeper)\b)\w{1,40} *(=.{0
 
 
 class ZooKeeperTwin(Twin):
-    """Clients keep their names. `_real` says which real server has the role of each of the model's."""
+    """Each of the model's servers is played by the real one with its role. Clients keep their names."""
 
-    title = "ZooKeeper"
+    title, view = "ZooKeeper", ZOOKEEPER
+    caveat = "Real timing varies, and the repeat may cut a wait to half or less. So a close call can end otherwise."
 
     def why_not_system(self) -> str:
         options = self.system.options
@@ -74,7 +77,8 @@ class ZooKeeperTwin(Twin):
         with shared_ensemble() as ensemble:
             if not ensemble.version:
                 raise LabError(f"only the stand-in can run here, and it is not ZooKeeper. {why_standin()}")
-            self._ensemble, self._real = ensemble, dict(zip(_SERVERS, ensemble.members, strict=True))
+            self._ensemble, self.roles = ensemble, Roles(dict(zip(_SERVERS, ensemble.members, strict=True)))
+            self._has_faults = False
             self._clients: dict[str, PacedClient] = {}
             self._missed: set[str] = set()
             try:
@@ -105,7 +109,9 @@ class ZooKeeperTwin(Twin):
 
     def _step(self, action: Mapping[str, Any], before: Moment, after: Moment, least: float) -> str | None:
         self._act(action, before, after)
-        if least and (fact := self._catch_up(after, least)):
+        fact = self._catch_up(after, least) if least else None
+        self._bind_leader(after)
+        if fact:
             return f'After the step "{describe(action, before)}", {fact} in the model, but not in the real run.'
         return None
 
@@ -141,10 +147,11 @@ class ZooKeeperTwin(Twin):
 
     def _act(self, action: Mapping[str, Any], before: Moment, after: Moment) -> None:
         self._bind_leader(before)
+        self._has_faults |= action["do"] != "request"
         self._route(before)
         for name, client in self._clients.items():
             if before.clients[name].state == "CONNECTED" and action["do"] in ("crash", "pause", "partition"):
-                self._move(client, self._real[before.clients[name].server])
+                self._move(client, self.roles.real[before.clients[name].server])
         for name, client in self._clients.items():
             model = after.clients[name]
             is_writing = model.job == "working" and model.state == "CONNECTED"
@@ -153,11 +160,11 @@ class ZooKeeperTwin(Twin):
             self._route(after)
             self._request(self._clients[action["client"]], str(action["command"]))
         elif action["do"] == "partition":
-            self._stage.partition([[self._real.get(name, name) for name in group] for group in action["groups"]])
+            self._stage.partition([[self.roles.real.get(name, name) for name in group] for group in action["groups"]])
         elif action["do"] == "heal":
             self._stage.heal()
         else:
-            self._fault(action["do"], self._real.get(action["node"], action["node"]))
+            self._fault(action["do"], self.roles.real.get(action["node"], action["node"]))
         self._route(after)
 
     def _request(self, client: PacedClient, command: str) -> None:
@@ -193,16 +200,22 @@ class ZooKeeperTwin(Twin):
         return [member for member in self._ensemble.majority if roles[member] == "leader"]
 
     def _bind_leader(self, moment: Moment) -> None:
-        """If another server of the majority has won the real election, the two swap their parts."""
-        names = {real: name for name, real in self._real.items() if real in self._ensemble.majority}
-        wanted = [name for name in names.values() if moment.roles.get(name) == "leader"]
-        if len(wanted) == len(leaders := self._leaders()) == 1:
-            self._real[names[leaders[0]]], self._real[wanted[0]] = self._real[wanted[0]], leaders[0]
+        """Let the real leader play the model's. After the first fault, the names stay and only the roles change."""
+        connected = [name for name, real in self.roles.real.items() if real in self._ensemble.majority]
+        wanted, leaders = [name for name in connected if moment.roles.get(name) == "leader"], self._leaders()
+        if len(wanted) != 1 or len(leaders) != 1:
+            return
+        if self._has_faults:
+            self.roles.swap(wanted[0], leaders[0])
+        else:  # the followers keep their order, because the higher id wins an election between equal logs
+            names = sorted(_SERVERS, key=lambda name: name in wanted)
+            members = sorted(self._ensemble.members, key=lambda member: member in leaders)
+            self.roles = Roles(dict(zip(names, members, strict=True)))
 
     def _route(self, moment: Moment) -> None:
         """Let each client try first the server that it has in the model, and back off as it does there."""
         for name, client in self._clients.items():
-            first = self._real.get(moment.clients[name].server)
+            first = self.roles.real.get(moment.clients[name].server)
             order = sorted(self._ensemble.members, key=lambda member: member != first)
             awake = [*self._ensemble.running, *self._ensemble.crashed]  # a paused one would use up the session
             ports = {member: self._ensemble.ports[member] for member in order if member in awake}
@@ -242,10 +255,10 @@ class ZooKeeperTwin(Twin):
     def _milestones(self, moment: Moment) -> Iterator[tuple[str, bool]]:
         """Yield lasting facts of the model, each with whether the real run has it. A passing state could be missed."""
         roles, majority = self._stage.roles(), self._ensemble.majority
-        has_leader = any(role == "leader" and self._real[name] in majority for name, role in moment.roles.items())
+        has_leader = any(role == "leader" and self.roles.real[name] in majority for name, role in moment.roles.items())
         if has_leader:
             yield "the majority had one leader", len(self._leaders()) == 1
-        for name, real in self._real.items():
+        for name, real in self.roles.real.items():
             if has_leader and name in moment.roles and real in majority:
                 yield "a further server served clients", roles[real] != "looking"
             elif name not in moment.roles and real not in majority:
@@ -263,7 +276,7 @@ class ZooKeeperTwin(Twin):
             elif client.working and client.state == model.state == "CONNECTED":
                 lines = model.written if self.system.options["lines"] else min(model.written, 2)
                 yield f"{name} wrote line {lines}", len(client.writes) >= lines
-            if model.state == "CONNECTED" and has_leader and self._real[model.server] in side:
+            if model.state == "CONNECTED" and has_leader and self.roles.real[model.server] in side:
                 yield f"{name} was connected", client.state == "CONNECTED" and client.tap.member in side
             elif model.state == "SUSPENDED" and not side:
                 yield f"{name} was SUSPENDED", client.state != "CONNECTED"
