@@ -27,6 +27,7 @@ _SETTINGS = {
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEERS:PLAINTEXT",
     "controller.listener.names": "CONTROLLER",
     "auto.create.topics.enable": "false",
+    "auto.leader.rebalance.enable": "false",  # or every five minutes, a lead would move without any fault
     "broker.heartbeat.interval.ms": 500,
     "broker.session.timeout.ms": SILENCE_MS,
     # A controller without a majority resigns after about 1.5 times this. That should be before a session ends, or else

@@ -55,7 +55,8 @@ Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))
 #
 # c1 read 3, 6, 2, 5, 1, 4, so each customer's orders stayed in order. Kafka guarantees no order across partitions.
 #
-# Ann's orders stay in partition 0, which b2 now leads. b1 returns as a follower.
+# Ann's orders stay in partition 0, which b2 now leads. b1 returns as a follower. By default, Kafka would give it the
+# lead back within about five minutes, but our model and our brokers don't.
 #
 # </details>
 

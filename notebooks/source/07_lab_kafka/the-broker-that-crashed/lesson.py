@@ -63,6 +63,9 @@ model
 # With `acks="all"`, b1 waits for its followers in vain, and p1 tries again at b2. With `acks=1`, b1 acknowledges orders
 # that b2 lacks.
 #
+# With `acks="all"`, one *Restart without disk* loses no order. Together with a partition, it can lose one in our model,
+# because the controllers' log shares that disk.
+#
 # </details>
 #
 # ### A leader with a stale replica
@@ -533,7 +536,8 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 #
 # ### Repeat it for real
 #
-# This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works.
+# This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works, but real disks are
+# never lost. The table describes both runs to their end, so it may list orders that you have not yet seen.
 
 # %% name="broker-real" tags=["play"]
 repeat_for_real(model)
