@@ -20,7 +20,7 @@ from .still.islands import (
     Island,
     Needs,
     Spots,
-    chain_masters,
+    chain_of,
     columns_for,
     divide,
     in_column,
@@ -142,4 +142,4 @@ def _inhabit(scene: Scene, island: Island, needs: Needs) -> Spots:
     spots = in_row(clients, box._replace(bottom=box.bottom - BEACH))
     if clients:
         box = box._replace(bottom=box.bottom - CLIENT_ROW)
-    return spots | settle(servers, box, needs, alone=not island.tint, above=() if island.tint else chain_masters(scene))
+    return spots | settle(servers, box, needs, alone=not island.tint, chain=chain_of(scene))

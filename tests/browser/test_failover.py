@@ -17,7 +17,7 @@ def test_pause_the_primary_until_two_servers_answer(page: Page):
         expect(page.locator(".dslab-node[data-node=n1]")).to_have_attribute("data-status", status)
 
     def step_until(node: str, orders: str) -> None:
-        label = page.locator(f".ds-label[data-of={node}]", has_text=f"has: {orders}")
+        label = page.locator(f".dslab-node[data-node={node}][aria-label*='has {orders}']")
         for _ in range(20):
             before = page.locator(".dslab-lab").get_attribute("data-event")
             page.locator("[data-control=step]").click()

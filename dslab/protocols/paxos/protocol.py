@@ -86,7 +86,7 @@ class Acceptor(Node):
         "promised {promised}",
         "no promise",
     )
-    tint = "{accepted_value}"
+    tint: ClassVar[Texts] = "{accepted_value}"
     staging = Staging(role="acceptor")
 
     def on_prepare(self, sender, m):
@@ -134,7 +134,7 @@ class Proposer(Learner):
         "ballot {ballot}, wants {wish}",
         "wants {wish}",
     )
-    tint = ("{chosen}", "{value}", "{wish}")
+    tint: ClassVar[Texts] = ("{chosen}", "{value}", "{wish}")
     staging = Staging(role="proposer")
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not
     learners: Sequence[str] = ()   # names; of those who hear what is chosen

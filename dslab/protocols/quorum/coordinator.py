@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable
-from typing import Any
+from typing import Any, ClassVar
 
 from dslab.sim import Client, ClientReply, Node, message
-from dslab.sim.staging import Staging
+from dslab.sim.staging import Staging, Texts
 
 RESEND = 200                     # ms until those who have not answered are asked again; above a round trip and a write
 VERSION = "[{version.0}, '{version.1}']"                 # in a label: as in code, and as everywhere else in a lab
@@ -84,7 +84,7 @@ class Coordinator(Node):
     shows: tuple[str, ...] = ("versions", "reads", "writes")
     shown_as = ("quorum",)
     caption = with_quorums(*HOLDS)
-    tint = ("{#versions=1?}{versions.-1.1}", "{versions.x.1}")    # of several keys, the cases contest x
+    tint: ClassVar[Texts] = ("{#versions=1?}{versions.-1.1}", "{versions.x.1}")  # of several keys, x counts
     staging = Staging(picture="Lanes")
     N, R, W = 3, 2, 2
     resend = RESEND

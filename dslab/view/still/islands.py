@@ -99,20 +99,24 @@ def columns_for(servers: int) -> float:
     return max(1, math.ceil(servers / 2)) if servers <= MOST_IN_ROWS else 1.25 * math.sqrt(servers)
 
 
-def chain_masters(scene: Scene) -> list[str]:
-    """Returns the nodes that arrange a chain, and are no part of it."""
-    nodes = [scene.nodes[server] for server in scene.servers]
-    return [node.id for node in nodes if "chain" in node.shown_as and "silent" in node.fields]
+def chain_of(scene: Scene) -> list[str]:
+    """Returns the master of a chain, and then its servers from the head. The list is empty if there is no master."""
+    for node in scene.nodes.values():
+        if "chain" in node.shown_as and "silent" in node.fields and isinstance(node.fields.get("chain"), list):
+            members = [member[0] for member in node.fields["chain"] if isinstance(member, list) and member]
+            return [node.id, *(member for member in members if member in scene.servers)]
+    return []
 
 
-def settle(servers: list[str], box: Box, needs: Needs, alone: bool, above: Sequence[str] = ()) -> Spots:
+def settle(servers: list[str], box: Box, needs: Needs, alone: bool, chain: Sequence[str] = ()) -> Spots:
     """Places servers clockwise in a box. A cluster that is `alone` forms a circle unless its lines need room.
 
-    If some stand `above` the others, those form one row.
+    A `chain` is a row under its master. It is in its present order, so that no arrow passes through a server.
     """
     box = Box(box.left + BEACH / 2, box.top + BEACH, box.right - BEACH / 2, box.bottom - BEACH)
-    if above and len(above) < len(servers) <= MOST_IN_ROWS:
-        return _in_rows([list(above), [server for server in servers if server not in above]], box, needs)
+    if alone and chain and len(servers) <= MOST_IN_ROWS:
+        master, *row = dict.fromkeys([*chain, *servers])
+        return _in_rows([[master], row], box, needs)
     if len(servers) > MOST_IN_ROWS or (alone and len(servers) > 4 and needs.lines <= 1):
         return _on_ellipse(servers, box, needs)
     half = len(servers) // 2

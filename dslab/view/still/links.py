@@ -10,7 +10,7 @@ from ..scene import Scene
 from ..svg import DANGER, INK, INK2, MARK, n, path
 from ..waiting import wait_for_edges
 from .canvas import Box, Canvas
-from .islands import Island, Spots, chain_masters
+from .islands import Island, Spots, chain_of
 from .nodes import cross
 
 SHORTEST = 18
@@ -33,7 +33,7 @@ def draw_links(canvas: Canvas, scene: Scene, spots: Spots, islands: list[Island]
     ]
     successors = [(a, b) for a, b in _named_in(scene, "successor", spots) if scene.is_open(a, b)]
     parents = [(a, b) for a, b in _named_in(scene, "parent", spots) if scene.is_open(a, b)]
-    chain = [(a, b) for a, b in pairwise(_chain(scene)) if scene.is_open(a, b)]
+    chain = [(a, b) for a, b in pairwise(chain_of(scene)[1:]) if scene.is_open(a, b)]
     for chosen, shape, stroke, width, dash in [
         ([pair for pair in pairs if pair not in cut], _line, MARK, 0.8, ""),
         (cut, _line, DANGER, 1, "2 3"),
@@ -48,13 +48,6 @@ def draw_links(canvas: Canvas, scene: Scene, spots: Spots, islands: list[Island]
             x, y = (spots[a].x + spots[b].x) / 2, (spots[a].y + spots[b].y) / 2
             if canvas.claim(Box.around(x, y, 6, 6)):
                 canvas.lines.append(cross(x, y, 2.5))
-
-
-def _chain(scene: Scene) -> list[str]:
-    """Returns the servers of the chain that a master has arranged, from its head."""
-    chains = [scene.nodes[master].fields.get("chain") for master in chain_masters(scene)]
-    members = chains[0] if chains and isinstance(chains[0], list) else []
-    return [member[0] for member in members if isinstance(member, list) and member and member[0] in scene.servers]
 
 
 def _parted(a: str, b: str, islands: list[Island]) -> bool:
