@@ -38,7 +38,7 @@ def click_arrow(page: Page, arrow: Locator) -> None:
       const [length, toScreen] = [shaft.getTotalLength(), shaft.getScreenCTM()];
       const at = (share) => shaft.getPointAtLength(share * length).matrixTransform(toScreen);
       const isFree = ({ x, y }) => arrow.contains(document.elementFromPoint(x, y));
-      return [0.5, 0.7, 0.3, 0.85, 0.15, 0.95].map(at).filter(isFree).map(({ x, y }) => [x, y]);
+      return [0.44, 0.7, 0.3, 0.85, 0.15, 0.95].map(at).filter(isFree).map(({ x, y }) => [x, y]);
     }""")
     assert points, "the arrow is covered, or out of sight"
     page.mouse.click(*points[0])

@@ -143,6 +143,13 @@ def test_a_finger_crashes_and_restarts_a_node_on_its_lane_and_takes_that_away(pa
     assert verbs(page, lab) == []
 
 
+def test_a_lane_takes_the_click_where_an_arrow_leaves_it(page):
+    shown_bank(page)
+    x, y = centre(arrow(page, VOTE_OF_N2).locator("circle").first)
+    page.mouse.click(x + 2, y + 3)
+    expect(page.get_by_role("menuitem", name="Crash n2")).to_be_visible()
+
+
 def test_keys_drop_copy_and_delay_a_past_message_and_take_each_back(page):
     lab = shown_bank(page)
     page.locator(".ds-lane-window").press("ArrowLeft")
