@@ -71,7 +71,7 @@ GLOSSARY = {
     "dropped": Entry("dropped", "never arrives"),
     "link": Entry("link", "carries messages between two servers"),
     "one-way": Entry("arrow", "carries messages in one direction only"),
-    "chain": Entry("thick arrow", "points to the next server of the master's chain"),
+    "chain": Entry("thick arrow", "points to the next server of the chain"),
     "parent": Entry("thick arrow", "points to a server's parent"),
     "cut": Entry("cut link", "lets no message through"),
     "island": Entry("island", "holds servers that can talk to each other"),
