@@ -200,7 +200,7 @@ class LiveLab(Lab):
     def _page(self, **view: Any) -> str:
         return super()._page(**view, live=self._liveness() | {"growing": False, "steered": False, "buttons": []})
 
-    def _storyboard(self) -> Storyboard:
+    def _storyboard(self, whole_run: bool = True) -> Storyboard:
         return self._draw(self._runs, self._shown(self._tree[MAIN]))
 
     def _draw(self, runs: Runs, branch: Branch) -> Storyboard:

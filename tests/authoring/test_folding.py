@@ -27,6 +27,7 @@ ABOUT_CODE = re.compile(
 )
 # These words also stand in a folded cell, but the text explains them itself, or means another cell.
 NOT_THE_CELLS = {
+    "kafka-progress": {"in the last line"},
     "news-predict": {"at_random", "least_loaded"},
     "video-break": {"first_with_room"},
     "video-own": {"least_loaded", "bounded"},
