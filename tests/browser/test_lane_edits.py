@@ -305,10 +305,24 @@ def test_a_drag_turns_a_race_in_a_checks_run_of_a_students_class(page):
     assert lab.state()["n2"]["winner"] == ({"n1", "n3"} - {first.source}).pop()
 
 
-@pytest.mark.parametrize("lock", ["verbs", "prediction", "no kernel"])
+def test_an_edit_closes_the_outcome_of_a_prediction(page):
+    lab = shown_bank(page, predict=Prediction(**transfer.questions.MONEY))
+    lab.answer(lab.spec["predict"]["options"][0]["id"])
+    lab.seek(300)
+    show(page, lab)
+    expect(page.locator(".ds-outcome")).to_be_visible()
+    arrow(page, COMMIT_TO_N3).press("Enter")
+    choose(page, "Drop")
+    assert verbs(page, lab) == ["drop"]
+    expect(page.locator(".ds-outcome")).to_be_hidden()
+
+
+@pytest.mark.parametrize("lock", ["verbs", "prediction", "recording", "no kernel"])
 def test_a_locked_past_says_why(page, lock):
     options = {"verbs": {"verbs": ["request"]}, "prediction": {"predict": Prediction(**transfer.questions.MONEY)}}
     lab = shown_bank(page, **options.get(lock, {}))
+    if lock == "recording":
+        show(page, Lab.recorded(lab.trace(), system=transfer.bank(), start=60, picture="Lanes"))
     if lock == "no kernel":
         page.set_content(lab.export_html())
     x, y = centre(arrow(page, COMMIT_TO_N2).locator(".ds-lane-grip"))
