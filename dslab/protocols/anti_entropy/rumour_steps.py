@@ -38,7 +38,7 @@ class Peer(Node):
 
     shows = ("knows", "useless", "news")
     shown_as = ("anti_entropy",)
-    caption = ("{knows?}knows", "has not heard")
+    caption = ("{knows?}knows", "no news")
     tint = "{knows?}knows"
     k = 2
 
