@@ -105,7 +105,7 @@ class Participant(Node):
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
     shown_as = ("transfer",)
-    caption = "{state}, {balance} euros"
+    caption: str | tuple[str, ...] = "{state}, {balance} euros"
     tint = Coordinator.tint
     staging = Staging(role={PAYER: "payer", PAYEE: "payee"})
     balance: int

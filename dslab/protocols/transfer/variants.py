@@ -9,6 +9,8 @@ class Impatient(Patient):
     """Aborts alone if the decision does not come in time, even after it has voted yes."""
 
     catalogue = "T17"
+    # Lanes name only what changes, and here the unchanged balance is the point.
+    caption = ("{state=aborted?}aborted with {balance} euros", "{state}, {balance} euros")
 
     def inquire(self) -> None:
         if self.state == "prepared":

@@ -10,8 +10,8 @@
 # Each part opens with a model of Kafka, which needs no Java.
 #
 # The first cell that uses real Kafka starts three brokers on your computer. This takes about 15 seconds and 0.5 GB of
-# memory. The very first time, it also downloads 42 MB. If you will have no network in the lecture, run
-# `python3 -m dslab fetch kafka` beforehand.
+# memory. A busy computer can need a minute or two. The very first time, it also downloads 42 MB. If you will have no
+# network in the lecture, run `python3 -m dslab fetch kafka` beforehand.
 #
 # If your computer has little memory, you get only one broker. If Kafka can't run at all, a stand-in takes its place.
 # This is the mock broker of librdkafka, the C library inside our client. In both cases, a check in which a broker
@@ -23,7 +23,7 @@
 # delay or drop them. The lab also silences the client's log. In your own programs, that log reports each broken
 # connection.
 
-# %% name="kafka-progress" tags=["explain"]
+# %% name="kafka-progress" tags=["explain"] fold="Your progress"
 from dslab import progress
 
 progress("07-lab-kafka")
