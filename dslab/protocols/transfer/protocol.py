@@ -7,6 +7,8 @@ out: more than one transfer, and so transaction ids and locks.
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from dslab.protocols.argument_checks import checks_arguments
 from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Network, Node, System, message, title, violation
@@ -105,7 +107,7 @@ class Participant(Node):
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
     shown_as = ("transfer",)
-    caption: str | tuple[str, ...] = "{state}, {balance} euros"
+    caption: ClassVar[str | tuple[str, ...]] = "{state}, {balance} euros"
     tint = Coordinator.tint
     staging = Staging(role={PAYER: "payer", PAYEE: "payee"})
     balance: int
