@@ -104,6 +104,7 @@ def test_an_arrow_that_is_released_before_python_has_lifted_it_waits(page, escap
     page.mouse.move(x, y + 90, steps=3)
     page.mouse.up()
     page.mouse.move(x, y - 50)
+    page.evaluate("document.body.style.translate = '0 90px'")  # as if the reader had scrolled up meanwhile
     assert commands(page) == ["lift"]
     if escapes:
         page.keyboard.press("Escape")
