@@ -51,7 +51,7 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # waiting.
 #
 # The primary confirms each order at once, and its next heartbeat carries the order to the backup. After 250 ms of
-# silence, the backup takes over and stays a primary. Each order has a colour, and a server has that of its last order.
+# silence, the backup takes over and stays a primary. Each server has the colour of its last order.
 # n1 has just confirmed `b`.
 #
 # 1. Click n1 and choose *Crash*, without pressing play first. Which orders does n2 have when it takes over?

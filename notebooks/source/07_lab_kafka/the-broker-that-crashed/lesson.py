@@ -536,8 +536,8 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 #
 # ### Repeat it for real
 #
-# This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works, but real disks are
-# never lost. The table describes both runs to their end, so it may list orders that you have not yet seen.
+# This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works, but our brokers always
+# keep their disks. The table describes both runs to their end, so it may list orders that you have not yet seen.
 
 # %% name="broker-real" tags=["play"]
 repeat_for_real(model)
