@@ -25,9 +25,12 @@ def hits(lab):
     return [(action["do"], messages[action["message"]]) for action in named]
 
 
-def is_same_message(one, other):
-    same_kind = (one.source, one.target, one.type) == (other.source, other.target, other.type)
-    return same_kind and (one.fields == other.fields or one.sent_us == other.sent_us)
+def kind_of(message):
+    return message.source, message.target, message.type, message.copy_of is None
+
+
+def is_same_message(new, old):
+    return kind_of(new) == kind_of(old) and (new.fields == old.fields or new.sent_us == old.sent_us)
 
 
 def check_edit(lab, edit):

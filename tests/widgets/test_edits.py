@@ -35,8 +35,8 @@ class Writer(Node):
         self.notes.append(m.text)
 
 
-def lab_of(*schedule, until=1000, **options):
-    system = System(Writer, 2, network=Network(latency=10))
+def lab_of(*schedule, until=1000, node=Writer, **options):
+    system = System(node, 2, network=Network(latency=10))
     return Lab(system, schedule=schedule, until=until, picture="Lanes", **options)
 
 
@@ -83,6 +83,36 @@ def test_a_later_action_follows_its_message_or_is_reported():
     reply = edit(lab, add=[["crash", {"node": "n1"}]], us=250_000)
     assert reply["text"] == "n1 no longer sends that Note to n2, so its drop is gone."
     assert [action["do"] for action in lab.schedule()] == ["duplicate", "crash"]
+
+
+class Repeater(Writer):
+    """Its three notes are equal, as retries are."""
+
+    def on_write_timeout(self, text):
+        self.send("n2", Note("again"))
+
+
+def fates(lab):
+    return [(m.sent_us / 1000, m.end_us / 1000, m.fate) for m in lab.trace().messages]
+
+
+def test_an_action_on_an_equal_message_does_not_move_to_a_new_copy():
+    lab = lab_of(at(205, "drop", message=1), node=Repeater)
+    edit(lab, add=[["duplicate", {"message": 0}]], us=100_000)
+    assert [sent for sent, _, fate in fates(lab) if fate == "dropped"] == [200]
+
+
+def test_an_action_on_a_copy_goes_with_it_although_an_equal_message_follows():
+    lab = lab_of(at(100, "duplicate", message=0), at(100, "drop", message=1), node=Repeater)
+    assert "its drop is gone" in edit(lab, remove=[0])["text"]
+    assert lab.schedule() == []
+
+
+@pytest.mark.parametrize("ms", [102, 250])
+def test_a_message_that_was_duplicated_on_its_way_is_dragged_without_its_copy(ms):
+    lab = lab_of(at(105, "duplicate", message=0), at(106, "delay", message=1, by=50))
+    edit(lab, arrive=0, us=ms * 1000)
+    assert [end for _, end, _ in fates(lab)] == [ms, 160, 210, 310]
 
 
 def test_an_action_that_hit_nothing_does_not_hit_a_new_message():
