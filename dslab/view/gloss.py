@@ -93,9 +93,10 @@ def message_classes(reading: Reading, answers: frozenset[str]) -> Callable[[Mess
     telling = {node for node in words if "chat" in words[node] or "snapshot" in words[node]}
     if not answers and not reading.trace.clients:
         telling |= plain
+    with_log = {node for node in words if "log" in words[node] or "broker" in words[node]}  # its controller runs Raft
 
     def classify(record: MessageRecord) -> tuple[str, int]:
-        shape, term = message_class(record, answers, record.source in plain, "log" in words[record.source])
+        shape, term = message_class(record, answers, record.source in plain, record.source in with_log)
         if record.source in telling and shape in ("request", "reply"):
             shape = "marker" if record.type == "Marker" and "snapshot" in words[record.source] else "message"
         return shape, term

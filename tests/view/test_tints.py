@@ -8,7 +8,7 @@ import pytest
 
 from dslab import System, at, consistent_hashing, explore, paxos, pbft, quorum, simulate, total_order, transfer
 from dslab.check.invariants import check_trace, first_violation
-from dslab.protocols import anti_entropy, chain
+from dslab.protocols import anti_entropy, chain, kafka
 from dslab.sim import Node, NodeError, message
 from dslab.sim.staging import Staging
 from dslab.view.captions import Wording, wording
@@ -106,6 +106,12 @@ def test_a_saved_chain_is_a_row_under_its_master():
     spots, _ = draw_cluster(Canvas(FRAME), scene, [], Lettering(words, None, False))
     row = [spots[name] for name in ("n1", "n2", "n3")]
     assert row == sorted(row) and {spot.y > spots["m"].y for spot in row} == {True}
+
+
+def test_the_empty_appends_of_kafkas_controllers_are_heartbeats():
+    reading = read(simulate(kafka.cluster(), seed=1, until=300))
+    classify = message_classes(reading, frozenset())
+    assert {classify(m)[0] for m in reading.messages if m.fields.get("entries") == []} == {"heartbeat"}
 
 
 @message
