@@ -479,12 +479,12 @@ Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=p
 # | action | effect |
 # |---|---|
 # | `{"at": 5, "do": "cut", "source": "p2", "target": "a3"}` | Messages from p2 to a3 are lost. |
-# | `{"at": 10, "do": "delay", "message": 2, "by": 80}` | Message 2 arrives 80 ms later, as after a drag. |
+# | `{"at": 10, "do": "delay", "message": 2, "by": 80}` | Message 2 arrives 80 ms later. *Script* writes `lab.delay(2, by=80, at=10)`. |
 # | `{"at": 5, "do": "partition", "groups": [["p2", "a3"]]}` | p2 and a3 are cut off from all the others. |
 # | `{"at": 90, "do": "heal"}` | All cuts end. |
 #
-# Some messages may already be on their way between the two sides when a partition begins. They are not lost if you add
-# `"in_flight": "held"` to the partition. They then arrive after the `heal`.
+# A partition loses the messages on their way between its sides. With `"in_flight": "held"`, they arrive after the
+# `heal` instead.
 #
 # Any list that works earns 7 points. A list of at most two actions earns all 10. The checks add two actions that start
 # the proposers, so they count your two actions as four.

@@ -60,10 +60,13 @@ export function createEdits(
     store.editing = true;
     closePopover();
     showPending({ verb: "edit" });
-    const reply = await commands.ask("edit", { branch: store.branch.id, ...change });
-    showPending(null);
-    if (reply.ok && reply.branch === store.branch.id) showEdited(reply); // unless the reader has left meanwhile
-    store.editing = false;
+    try {
+      const reply = await commands.ask("edit", { branch: store.branch.id, ...change });
+      showPending(null);
+      if (reply.ok && reply.branch === store.branch.id) showEdited(reply); // unless the reader has left meanwhile
+    } finally {
+      store.editing = false;
+    }
   }
 
   /**

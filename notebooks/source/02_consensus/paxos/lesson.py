@@ -44,7 +44,7 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 # ### A second proposer
 #
 # Now a second proposer, p2, wants the value w. Two links are cut: p1 can't reach a3, and p2 can't reach a1. When the
-# lab opens, p1 has already finished, but p2 does not know that. Answer the question and press play.
+# lab opens, p1 has finished, but p2 does not know that. Answer, and press play.
 #
 # Afterwards, press *Start over*, and drag the `Accept` for a2 below "promised 1.p2".
 
@@ -62,8 +62,8 @@ Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
 #
 # ### Break it
 #
-# In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts its proposal. Does any
-# server know at that moment that w is chosen?
+# Answer the question above first. In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts
+# its proposal. Does any server know then that w is chosen?
 
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true
 case = paxos.cases.OWN_MIND
