@@ -101,6 +101,12 @@ def test_edits_keep_other_actions_and_can_be_undone_and_scripted(cell):
 
 
 @pytest.mark.slow
+def test_most_drawn_edits_change_a_run():
+    counts = sum((check_cell(cell, [0]) for cell in cells() if cell.name.startswith("02_consensus/paxos")), Counter())
+    assert counts["edits"] > counts["labs"] * EDITS / 2 > 0
+
+
+@pytest.mark.slow
 def test_an_editor_that_keeps_the_numbers_is_found_out(monkeypatch):
     monkeypatch.setattr(edits, "_may_lose_its_message", lambda action, old, since_us: False)
     paxos = [cell for cell in cells() if "paxos" in cell.name]
