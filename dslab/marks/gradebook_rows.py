@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any, cast
 
 from dslab.marks.identity.history import History
-from dslab.marks.lateness import Deadline, days_late, deadline_slips, extended, with_penalty
+from dslab.marks.lateness import Deadline, days_late, deadline_slips, extended, is_late_by, with_penalty
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_marks
 from dslab.marks.marking.combine import Combined
@@ -53,6 +53,7 @@ class Rules:
         times: by hand-in, when it came, as far as an earlier gradebook has told.
         granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
         proven: the tables that the last export could apply. A row of theirs that no longer fits stops nothing.
+        expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -67,6 +68,7 @@ class Rules:
     granted: Mapping[str, datetime | None] = field(default_factory=dict)
     proven: Collection[str] = ()
     history: History = field(default_factory=History)
+    expects_deadline: bool = False
 
 
 class Settled:
@@ -139,6 +141,8 @@ class Settled:
         on_time = dict(self.hand_ins)
         if rules.deadline:
             self._take_off(rules.deadline)
+        if rules.deadline or rules.expects_deadline:
+            self._note_disputed_lateness(rules.deadline)
         for row, names in self._claims.items():
             if row not in waiting:
                 self._count(row, [name for name in names if has_points(self.hand_ins[name])], rules.best)
@@ -450,10 +454,8 @@ class Settled:
 
     def _read_granted(self, due: datetime) -> None:
         """Adds the extensions and overrides of Moodle's worksheet to the instructor's. The latest time counts."""
-        usual = None
         for name, match in self.matches.items():
             worksheet, rows = self.roster.in_worksheet(name, match)
-            usual = usual or worksheet.usual_due
             if times := [time for row in rows for time in worksheet.deadlines(row)]:
                 self.granted[name] = max(filter(None, times), key=datetime.timestamp) if all(times) else None
             elif rows and worksheet.status is not None:
@@ -464,9 +466,45 @@ class Settled:
         if due.tzinfo and due.utcoffset() != due.astimezone().utcoffset() and self.roster.times():
             self._note_on_rules("the worksheet's times name no time zone, and were read in this machine's, but --due "
                                 "is in another; write --due as Moodle shows it to you, without a zone.")
-        elif usual and days_late(usual, due):
-            self._note_on_rules(f"in Moodle, nobody's work is due before {usual:%Y-%m-%d %H:%M}, but lateness counts "
-                                f"from {due:%Y-%m-%d %H:%M}; make sure that --due is right.")
+
+    def _disputed_lateness(self, name: str, deadline: Deadline | None) -> str:
+        """Says how late a hand-in is on the platform and here, unless grace or an extension explains both."""
+        worksheet, rows = self.roster.in_worksheet(name, self.matches[name])
+        theirs = [words for words in map(worksheet.lateness, rows) if words is not None]
+        if not deadline:  # with one, Canvas's LATE counts
+            theirs = ["LATE"] if self.origins[name].late else theirs
+            return f'"{visible(theirs[0], 60)}" there' if theirs and all(theirs) else ""
+        if not theirs or not (time := self.times.get(name)):
+            return ""
+        days = self.hand_ins[name].get("late", {}).get("days", 0)
+        ours = f"{days} day{'s' * (days > 1)} late here" if days else "on time here"
+        if not all(theirs):  # one member's extension counts for a team
+            return f"on time there, {ours}" if days else ""
+        dues = [deadline.due, self.granted.get(name)] if name in self.extended else [deadline.due]
+        is_same = any(due and is_late_by(words, time, due) for words in theirs for due in dues)
+        is_waived = not days and days_late(time, deadline.due, deadline.grace)
+        is_explained = name in self.extended if is_waived else is_same
+        return "" if is_explained else f'"{visible(theirs[0], 60)}" there, {ours}'
+
+    def _note_disputed_lateness(self, deadline: Deadline | None) -> None:
+        """Names the hand-ins whose lateness differs on the platform, because a deadline is typed in both places."""
+        disputed = [f"{self._called(name)} ({words})" for name, hand_in in self.hand_ins.items()
+                    if not hand_in.get("problem") and not hand_in.get("total_by_hand")
+                    and (words := self._disputed_lateness(name, deadline))]
+        if disputed:
+            todo = (f"Ours counts, from {deadline.due:%Y-%m-%d %H:%M}; correct --due, or give an extension" if deadline
+                    else "Nothing was taken off, because the work has no --due; add it")
+            self._note_on_rules(f"the platform sees lateness differently: {some(disputed)}. {todo}.")
+
+    def _on_later_time(self, name: str, before: datetime, time: datetime, due: datetime) -> list[str]:
+        """Returns a note if a later time came without a new file, or a new file has made a punctual student late."""
+        said = (f"{self._called(name)}: the submission's time was {before:%Y-%m-%d %H:%M} at the last export, and is "
+                f"{time:%Y-%m-%d %H:%M} now")
+        if not self._rules.history.has_new_file(self.hand_ins[name]):
+            return [f"{said}; make sure that the newer file was graded."]
+        if days_late(time, due) and not days_late(before, due):
+            return [f"{said}, which is late; if you allowed a second attempt, give an extension."]
+        return []
 
     def _take_off(self, deadline: Deadline) -> None:
         (own, lines, notes), listed, unknown = extended(deadline, self._scope), self.roster.times(), []
@@ -482,10 +520,8 @@ class Settled:
                 notes.append(f"{self._called(name)}: the file has changed, but its time is still "
                              f"{time:%Y-%m-%d %H:%M}, so its lateness may be wrong; unless you changed it yourself, "
                              "download the worksheet and the hand-ins again.")
-            is_new_file = self._rules.history.has_new_file(one)
-            if time and (before := self.times.get(name)) and days_late(time, before) and not is_new_file:
-                notes.append(f"{self._called(name)}: the submission's time was {before:%Y-%m-%d %H:%M} at the last "
-                             f"export, and is {time:%Y-%m-%d %H:%M} now; make sure that the newer file was graded.")
+            if time and (before := self.times.get(name)) and days_late(time, before):
+                notes += self._on_later_time(name, before, time, own.get(name, deadline.due) + deadline.grace)
             self.times |= {name: time} if time else {}
             # Canvas tells only that a hand-in is late, so the least is taken off.
             days = (days_late(time, own.get(name, deadline.due), deadline.grace) if time

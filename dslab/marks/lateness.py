@@ -23,6 +23,9 @@ _SHORT = {"d": "days", "h": "hours", "hour": "hours", "m": "minutes", "min": "mi
 _CLOCK = re.compile(r"(?i)\d\d?(:\d\d){1,2}( ?[a-z]{1,4})?|\d\d?(\.\d\d)? ?([ap]m|uhr)")
 _DATE = re.compile(r"(?<![\d\w])20\d\d(?![\d@])|\d[./-]\d+[./-]\d")
 
+# In seconds: two units, and the error from dropping the smaller ones and from a change of the clocks.
+_READINGS = ((86400, 3600, 7260), (3600, 60, 3720), (60, 1, 60), (1, 0, 60))
+
 
 @dataclass(frozen=True)
 class Deadline:
@@ -154,6 +157,16 @@ def days_late(time: datetime, due: datetime, grace: timedelta = timedelta()) -> 
     if time.timestamp() <= due.timestamp() + grace.total_seconds():
         return 0
     return max(1, math.ceil((_on_the_wall(time) - _on_the_wall(due) - grace) / timedelta(days=1)))
+
+
+def is_late_by(words: str, time: datetime, due: datetime) -> bool:
+    """Tells whether Moodle's words, such as "2 days 9 hours late", can mean the span from `due` to `time`.
+
+    They are translated, so the numbers are tried as days and hours, as hours and minutes, and so on.
+    """
+    first, second, *_ = [*map(int, re.findall(r"\d{1,3}", words)), 0]
+    span = time.timestamp() - due.timestamp()
+    return any(abs(first * large + second * small - span) <= slack for large, small, slack in _READINGS)
 
 
 def deadline_slips(deadline: Deadline, days: Sequence[int], times: Sequence[datetime]) -> list[str]:

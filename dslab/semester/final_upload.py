@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from dslab.marks.gradebook_column import Book
+from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
 from dslab.marks.uploads.record import RECORD, Cell, Download, Uploads, mark_in
 from dslab.semester.people import Class
@@ -38,11 +39,12 @@ class FinalUpload:
         if for_grades is not None:
             on_grades = Rulings(overrule=overruled, where=rulings.where, is_for_grades=True)
             grades = self._open(download._replace(place=for_grades), on_grades)
-        notes = []
+        notes, is_capped = [], is_moodles_gradebook(download.book)  # one total above 100 ends its whole import
         for row, mark in marks.items():
             if not mark.is_final or mark.total is None:
                 continue
-            totals.compare(row, mark_in(written(mark.total, plan.decimals)), 100)
+            total = min(mark.total, exact(100)) if is_capped else mark.total
+            totals.compare(row, mark_in(written(total, plan.decimals)), 100)
             if row in totals.accepted:
                 change = Decision("percent", plan.section, [], exact(totals.accepted[row]) - mark.total, ACCEPTED)
                 marks[row] = mark = mark_of(plan, mark.scores, [*mark.bonuses, change])

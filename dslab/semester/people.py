@@ -174,6 +174,7 @@ class Class:
 
     def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None) -> None:
         self._folders = folders or {}
+        self.has_late_penalty = bool(top.number("late_penalty"))
         self.notes: dict[str, str] = {}
         self.left_teams: set[str] = set()  # the keys of teams whose members have all left
         path = top.path("class")

@@ -242,7 +242,7 @@ class _Reports:
         excused |= self.comparison.excused
         self.people.owners = self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
-        self.deadline = rules.deadline
+        self.deadline, rules = rules.deadline, replace(rules, expects_deadline=course.has_late_penalty)
         with told_at(self.section):
             self.settled = Settled(results, self.people, rules, excused)
         self.settled.notes[:0] = self.notes

@@ -9,8 +9,10 @@ from typing import Any
 
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.class_list import Student
+from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.tables import GradebookError, csv_text, no_formula, read_bytes, text_in
+from dslab.marks.platforms.upload_file import refused_by_moodle
 from dslab.marks.text import some, visible
 from dslab.marks.uploads.record import DamagedRecordError, Download
 from dslab.semester.final_upload import FinalUpload
@@ -101,7 +103,8 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
         notes += book.doubts(place, column, totals, 100, is_compared=bool(uploads.platform) or not uploads.is_new)
         if for_grades is not None:
             notes += book.ignored(for_grades)
-    book.put_points(place, totals)
+    above = [at for at, total in totals.items() if total > 100 and is_moodles_gradebook(book.roster)]
+    book.put_points(place, totals | dict.fromkeys(above, 100))
     for at, mark in final.items():
         if for_grades is not None:
             book.table.put(at, for_grades, no_formula(mark.grade))
@@ -111,6 +114,8 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
                 book.table.put(at, cell, no_formula(value))
     listed = set(found.values())
     concerns = {
+        "Moodle refuses a file with a total above 100, so it gets 100; marks.csv keeps the total": [
+            found[at] for at in above],
         "no clear row, so the mark is not in the gradebook": [row for row in marks if row not in listed],
         "the mark is provisional, and the cell keeps what it had": [
             row for at, row in found.items() if at not in final and cell_of(book.rows[at], place) not in ("", "-")],
@@ -122,7 +127,8 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
     others = [book.roster.called(at) for at in book.roster.students if at not in found]
     if others and "gradebook" in plan.section:
         notes.append(f"{some(others)}: not in the class list, so they have no mark.")
-    return upload.text(book, found), notes
+    text = upload.text(book, found)
+    return text, notes + refused_by_moodle(text, book.roster, upload.comparisons)
 
 
 def record(plan: Plan, course: Class, marks: Marks) -> list[dict[str, Any]]:

@@ -99,6 +99,11 @@ def platform_of(book: Roster) -> str:
     return "moodle" if any(":" in heading and heading.endswith(_POINTS) for heading in headings) else ""
 
 
+def is_moodles_gradebook(book: Roster) -> bool:
+    """Tell whether a table has headings such as "Assignment: Lab 2 (Real)", in any language."""
+    return platform_of(book) in ("moodle", "") and any(re.search(r":.*\(\D+\)$", name) for name in book.headings)
+
+
 def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], most: float | None,
            theirs: float | None = None) -> list[str]:
     """Sentences on why a column may not be the one that was meant.

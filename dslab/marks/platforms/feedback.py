@@ -32,21 +32,26 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
         page, text: give a hand-in's feedback as HTML, and as plain text.
     """
     found, written = origins(hand_ins), []
+    named = {hand_in["name"]: hand_in for hand_in in hand_ins}
     graded = {found[one["name"]].student for one in hand_ins if not one.get("problem")}
     sent = [one for one in hand_ins if not one.get("problem") or found[one["name"]].student not in graded]
+    sent.sort(key=lambda hand_in: ("replaced_by" in hand_in, -hand_in.get("points", 0)))  # the one that counts first
     with reports_folder(out, assignment) as folder:
         for platform in PLATFORMS:
             name = f"{platform}-feedback.zip"
             theirs = [one for one in sent if found[one["name"]].platform == platform]
-            if platform == "moodle":  # its default group has no number, and takes no files from a zip
-                theirs = [hand_in for hand_in in theirs if found[hand_in["name"]].number]
+            if platform == "moodle":
+                # One page for each number, since a second would stay there for ever. The default group has none.
+                first = {found[hand_in["name"]].number: hand_in for hand_in in reversed(theirs)}
+                theirs = [hand_in for number, hand_in in sorted(first.items()) if number]
             if not theirs:
                 folder.remove(name)
                 continue
             count: Counter[str] = Counter()
             with folder.writing(name) as file, zipfile.ZipFile(file, "w") as archive:
                 for one in theirs:
-                    for stem, ending, data in _files(assignment, one, found[one["name"]], page, text):
+                    shown = named.get(one.get("replaced_by", ""), one) if platform == "moodle" else one
+                    for stem, ending, data in _files(assignment, shown, found[one["name"]], page, text):
                         count[stem] += 1
                         entry = zipfile.ZipInfo(stem + (f"-{count[stem]}" if count[stem] > 1 else "") + ending)
                         archive.writestr(entry, data, zipfile.ZIP_DEFLATED)  # with a fixed date

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from dslab.marks.platforms.headings import WHO, cell_of, how_read, is_sum, key, kind_of
 from dslab.marks.platforms.origins import Origin
-from dslab.marks.platforms.tables import Rows
+from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.platforms.times import time_of
 from dslab.marks.platforms.worksheet import Worksheet
 
@@ -26,7 +26,6 @@ _LOGIN = re.compile(r"[a-z][a-z\d._-]*")
 _WORDS = re.compile(r"(?=.*[^\W\d])\D+")
 _SUFFIX = re.compile(r"(?i:jr|sr|jun|sen|ph\.?d)\.?|II|III|IV")
 _FAMILY_FIRST = re.compile("[\u3040-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese and Korean
-_OF_GRADING = re.compile(r"\((grade|bewertung|note|calificación|valutazione|nota|cijfer|оценка)\)")
 _GROUP = re.compile(r"gr[ou]+[pe]|team|équipe|ryhmä|skupin|групп|グループ|小组")  # how that heading begins
 # Moodle escapes a group's name for HTML and then drops some signs, so "R&D 3/1" becomes "Ramp;D 31".
 _NOT_IN_FOLDERS = re.compile(r"""(amp|lt|gt|quot|#0?39);|[&<>"`|':\\/]""")
@@ -316,14 +315,14 @@ class Roster:
 
     def in_worksheet(self, name: str, match: Match) -> tuple[Worksheet, list[int]]:
         """The worksheet that lists the hand-in with this name, and the rows of its students there."""
+        if self.worksheet.is_reordered:
+            raise GradebookError("the worksheet's columns are not in Moodle's order, which alone tells them apart in "
+                                 "this language; download the worksheet again, and use it as it is")
         return self.worksheet, [row for row in match.rows if match.clear and row in self.participants]
 
     def time_column(self) -> int | None:
-        """Moodle's "Last modified (submission)": the first column of times with brackets in its heading."""
-        return next((at for at, name in enumerate(self.headings)
-                     if self.participants and "(" in name and not _OF_GRADING.search(name)
-                     and any(re.match(r"(?=.*20\d\d|\d+/\d+/).*\d:\d\d", cell_of(self.rows[row], at)[:80])
-                             for row in self.participants)), None)
+        """Moodle's "Last modified (submission)", if it has any time."""
+        return self.worksheet.submitted if any(map(self.worksheet.has_submission, self.participants)) else None
 
     def times(self) -> dict[int, datetime]:
         """By row, when Moodle got the hand-in."""

@@ -27,6 +27,7 @@ def time_of(text: str) -> datetime | None:
             return None
         day, month = (day, month) if month <= 12 else (month, day)
         text = f"{numbers[4]}-{month:02}-{day:02} {text[numbers.end():].lstrip(', ')}".strip()
+    text = re.sub(r"(20\d\d,? (?:\w+ )?\d\d?)[.h](\d\d)$", r"\1:\2", text)  # "2026, 23.10" in Finnish
     if not re.search(r"\d:\d\d", text):
         text += " 23:59"
     with suppress(ValueError):

@@ -8,9 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from dslab.marks.platforms.columns import BLACKBOARD_ID, platform_of
-from dslab.marks.platforms.roster import Roster
-from dslab.marks.platforms.tables import Record, Table
+from dslab.marks.platforms.columns import BLACKBOARD_ID, is_moodles_gradebook, platform_of
+from dslab.marks.platforms.headings import cell_of, column_name, number_of
+from dslab.marks.platforms.roster import Roster, fit_of_headings
+from dslab.marks.platforms.tables import Record, Table, table_of
+from dslab.marks.text import some, visible
 
 
 def _imported_columns(book: Roster) -> set[int]:
@@ -22,7 +24,7 @@ def _imported_columns(book: Roster) -> set[int]:
         return {at for at, name in enumerate(headings) if re.search(r" (grade|symbol|numerator|denominator)\b", name)}
     if platform == "blackboard":
         return {at for at, name in enumerate(headings) if BLACKBOARD_ID.search(name)}
-    return book.worksheet.empty_comments()
+    return book.worksheet.comments() if platform == "worksheet" else set()
 
 
 def upload_text(table: Table, book: Roster, rows: Collection[int], places: Collection[int]) -> str:
@@ -39,3 +41,18 @@ def upload_text(table: Table, book: Roster, rows: Collection[int], places: Colle
         if row not in untouched
     ]
     return Table(table.mark, table.delimiter, records).text
+
+
+def refused_by_moodle(text: str, book: Roster, places: Collection[int]) -> list[str]:
+    """Name the cells of a file to upload at which Moodle's gradebook gives up its whole import."""
+    rows = table_of(text, fit_of_headings, "").rows if is_moodles_gradebook(book) else []
+    notes = []
+    for place in places:
+        cells = {cell_of(row, place) for row in rows} - {"", "-", book.written[place]}
+        if refused := sorted(cell for cell in cells if (grade := number_of(cell)) is None or not 0 <= grade <= 100):
+            notes.append(
+                f"Moodle refuses the whole file if {column_name(book.written, place)} goes to an item with points, "
+                f"because it has {some(visible(cell, 40) for cell in refused)}; import that column into an item whose "
+                "scale has these values, or let the import ignore it."
+            )
+    return notes

@@ -3,7 +3,10 @@
 Moodle translates every heading, but keeps their order (mod/assign/gradingtable.php). Columns in brackets may be absent:
 
     identifier, [name, address], status, [opening date, due date, cut-off date], [group], [marker],
-    grade, maximum or scale, [workflow state], grade can be changed, last modified, ...
+    grade, maximum or scale, [workflow state], grade can be changed,
+    last modified (submission), [online text], last modified (grade), [feedback]
+
+So English columns are found by their headings, in any order, and those of other languages by this order.
 """
 
 from __future__ import annotations
@@ -13,7 +16,7 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from functools import cached_property
 
-from dslab.marks.platforms.headings import NO, YES, cell_of, kind_of, number_of, plain, row_text
+from dslab.marks.platforms.headings import NO, YES, cell_of, kind_of, kinds_in, number_of, plain, row_text
 from dslab.marks.platforms.times import time_of
 from dslab.marks.text import points_text
 
@@ -34,7 +37,7 @@ class Worksheet:
         personal: the columns that name a student or a group.
 
     Attributes:
-        grade, limit, changeable, status, due: the places of these columns, or None.
+        grade, limit, changeable, status, due, submitted: the places of these columns, or None.
         most: the maximum grade, unless there is a scale.
     """
 
@@ -42,33 +45,33 @@ class Worksheet:
         self._headings, self._rows = headings, rows
         free = [at for at in range(len(headings)) if rows and at not in personal]
         self._cells = {at: [cell_of(row, at) for row in rows.values()] for at in free}
-        modified = next(
-            (
-                at
-                for at in free
-                if "(" in headings[at]
-                and not any(map(number_of, self._cells[at]))
-                and any(cell == "-" or _CLOCK.search(cell) for cell in self._cells[at])
-            ),
-            len(headings),
-        )
-        self._modified = modified
+        self._stamps = [at for at in free if "(" in headings[at] and _are_times(self._cells[at])]
+        modified = min(self._stamps, default=len(headings))
         self.grade = self._grade_column(modified)
         between = [at for at in free if self.grade is not None and self.grade < at < modified]
-        self.limit = between[0] if between else None
-        self.changeable = between[-1] if len(between) > 1 and modified < len(headings) else None
+        self.limit = self._headed("maximum grade", "scale", otherwise=between[:1])
+        self.changeable = self._headed("grade can be changed", otherwise=between[1:] if self._stamps else [])
         self.most = number_of(self._cell(min(rows, default=0), self.limit))
-        self.status = self._status_column([at for at in free if at < (self.grade or modified)])
-        self.due = next((at for at in free if headings[at] == "due date"), None)
-        if self.due is None and self.status is not None and self.status + 3 < (self.grade or 0):
-            is_dated = any(map(_DATED.search, self._cells.get(self.status + 2, ())))
-            self.due = self.status + 2 if is_dated else None
+        self.status = self._headed(*_STATUS, otherwise=self._status_column(self.grade or modified))
+        self.due = self._headed("due date", "fälligkeitsdatum", otherwise=self._due_column())
+        of_grade = [at for at in self._stamps if self._is_of_grade(headings[at])] or self._stamps[1:]
+        self._graded = max(of_grade, default=None)
+        self.submitted = next((at for at in self._stamps if at != self._graded), None)
+
+    def _headed(self, *names: str, otherwise: Sequence[int]) -> int | None:
+        """Returns the column with one of these headings, or else the last of those that the order suggests."""
+        return next((at for at in self._cells if self._headings[at] in names), max(otherwise, default=None))
+
+    def _is_of_grade(self, heading: str) -> bool:
+        return "grade" in kinds_in(heading) or (self.grade is not None and f"({self._headings[self.grade]})" in heading)
 
     def _grade_column(self, modified: int) -> int | None:
         """Finds it by its heading, which "Last modified (grade)" repeats, or else as the one before the maximum."""
         headings, later = self._headings, " ".join(self._headings[modified:])
+        if self._rows and "grade" in headings and {"maximum grade", "grade can be changed"} & {*headings}:
+            return headings.index("grade")
         if not later:
-            return headings.index("grade") if self._rows and {"grade", "maximum grade"} <= {*headings} else None
+            return None
         before = [at for at in self._cells if at < modified]
         named = [at for at in before if kind_of(headings[at]) == "grade" or f"({headings[at]})" in later]
         maxima = [at for at in before[-3:] if len({*self._cells[at]}) == 1 and number_of(self._cells[at][0])]
@@ -76,8 +79,9 @@ class Worksheet:
             return named[0]
         return maxima[-1] - 1 if maxima else None
 
-    def _status_column(self, places: Sequence[int]) -> int | None:
-        """Finds it by its heading, by the dashes between its parts, or as the last full column before the dates."""
+    def _status_column(self, end: int) -> list[int]:
+        """Finds it by the dashes between its parts, or as the last full column before the dates."""
+        places = [at for at in self._cells if at < end]
 
         def fit(at: int) -> tuple[bool, int, int]:
             joined = [cell for cell in self._cells[at] if " - " in cell or "\n" in cell]
@@ -85,7 +89,25 @@ class Worksheet:
 
         dates = next((at for at in places if any(_CLOCK.search(_parts(cell)[0]) for cell in self._cells[at])), None)
         full = [at for at in places if at < (dates or self.grade or 0) and all(self._cells[at])]
-        return next((at for at in places if self._headings[at] in _STATUS), max(full, key=fit, default=None))
+        return sorted(full, key=fit)[-1:]
+
+    def _due_column(self) -> list[int]:
+        """Finds it as the second of three columns of dates after the status."""
+        if self.status is None or self.status + 3 >= (self.grade or 0) or "grade can be changed" in self._headings:
+            return []
+        return [self.status + 2] if any(map(_DATED.search, self._cells.get(self.status + 2, ()))) else []
+
+    @cached_property
+    def is_reordered(self) -> bool:
+        """Whether a translated worksheet has lost the order by which alone its columns are known."""
+        if len(self._stamps) < 2 or "last modified (grade)" in self._headings:
+            return False
+        if self.grade is None or self.limit is None or not (self.status or 0) < self.grade:
+            return True
+        is_alike = len({*self._cells[self.limit]}) == 1 or self.changeable is None
+        is_yes_or_no = all(re.fullmatch(r"\D+", cell) for cell in self._cells.get(self.changeable or -1, ()))
+        rest_is_free = all(at in self._cells for at in range(self.grade, len(self._headings)))
+        return not (is_alike and is_yes_or_no and rest_is_free and self._graded == self._stamps[-1])
 
     def _cell(self, row: int, at: int | None) -> str:
         return "" if at is None else cell_of(self._rows.get(row, []), at)
@@ -100,24 +122,24 @@ class Worksheet:
 
     def has_submission(self, row: int) -> bool:
         """Whether the row has a time at which its student uploaded something."""
-        return bool(_CLOCK.search(self._cell(row, self._modified))) and not self.is_reopened(row)
+        return bool(_CLOCK.search(self._cell(row, self.submitted))) and not self.is_reopened(row)
 
-    @cached_property
-    def _graded(self) -> int | None:
-        """The place of "Last modified (grade)"."""
-        if self.grade is None:
+    def lateness(self, row: int) -> str | None:
+        """Returns the status's words such as "2 days 9 hours late"; "" if on time, None if the row does not tell."""
+        if not self.has_submission(row) or not (status := self._cell(row, self.status)):
             return None
-        later = [at for at in self._cells if at > self._modified]
-        return next((at for at in later if f"({self._headings[self.grade]})" in self._headings[at]), None)
+        return next((part.strip() for part in _parts(status) if re.search(r"\d", part) and not _DATED.search(part)), "")
 
     def graded_at(self, row: int) -> str:
         """Returns when a row's grade was last changed, in ISO form; "" if that is not known."""
         time = None if self._graded is None else time_of(self._cell(row, self._graded))
         return time.isoformat() if time else ""
 
-    def empty_comments(self) -> set[int]:
-        """Returns the columns of feedback in which nothing is written. An upload would erase newer comments."""
-        return {at for at, cells in self._cells.items() if self._graded and at > self._graded and not any(cells)}
+    def comments(self) -> set[int]:
+        """Returns the columns of feedback. Moodle strips their markup in a download, and stores that in an upload."""
+        read = {self.grade, self.limit, self.changeable, self.status, self.due, *self._stamps}
+        later = {at for at in self._cells if self._graded and at > self._graded}
+        return (later | {at for at in self._cells if "remark" in kinds_in(self._headings[at])}) - read
 
     @cached_property
     def decimals(self) -> int:
@@ -165,6 +187,10 @@ class Worksheet:
         if changeable and plain(changeable) not in _YES:
             return f'if "{row_text([changeable])}" means that the grade cannot be changed, Moodle will skip these rows'
         return ""
+
+
+def _are_times(cells: Sequence[str]) -> bool:
+    return not any(map(number_of, cells)) and any(cell == "-" or _CLOCK.search(cell) for cell in cells)
 
 
 def _parts(status: str) -> list[str]:
