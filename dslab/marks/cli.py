@@ -30,7 +30,8 @@ from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
 from dslab.marks.text import some, visible
 from dslab.marks.uploads.comparison import Comparison, Rulings
-from dslab.marks.uploads.record import RECORD, Download, is_other_worksheet, uploads_of
+from dslab.marks.uploads.download import Download
+from dslab.marks.uploads.record import RECORD, is_other_worksheet, uploads_of
 from dslab.outputs import Output, OutputError, check_file, write_file
 
 __all__ = ["FIRST", "KINDS", "LAST", "GradebookError", "Record", "add_marks", "fill_gradebook", "main"]

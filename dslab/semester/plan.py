@@ -20,10 +20,11 @@ from dslab.pasted import parse_toml, pasted_hint
 
 _LATE = ("due", "late_penalty", "grace")
 _RULINGS = ("accept", "overrule", "accept_all")
+_OF_COLUMN = (*_RULINGS, "column")  # of a folder of reports, they are about its column on the platform
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
                "drop", "assignment", *_RULINGS, *_LATE)
-_OF_TABLE = ("column", "max_points")
-_SOURCE = ("reports", "table", *_OF_REPORTS, *_OF_TABLE)
+_OF_TABLE = ("max_points",)
+_SOURCE = ("reports", "table", *_OF_REPORTS, "column", *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
@@ -398,7 +399,8 @@ def _check_sources(works: list[Work]) -> None:
     seen: dict[tuple[Path, str], list[tuple[Source, set[str]]]] = {}
     for source in (source for work in works for source in work.sources):
         exercises = set(map(key, source.section.texts("exercises")))
-        others = seen.setdefault((source.path.resolve(), key(source.section.text("column"))), [])
+        column = source.section.text("column") if "table" in source.section else ""
+        others = seen.setdefault((source.path.resolve(), key(column)), [])
         for other, theirs in others:
             if not exercises or not theirs or exercises & theirs:
                 raise source.section.error(f"{quoted(other.name)} counts the same points from {source.path}; correct "
@@ -409,9 +411,9 @@ def _check_sources(works: list[Work]) -> None:
 def _share_rulings(plan: Plan) -> None:
     """Pieces of work that share a folder have one column on the platform, and the first has the rulings on it."""
     for (_, first), *others in plan.folders.values():
-        rulings = {name: first.section.values[name] for name in _RULINGS if name in first.section}
+        rulings = {name: first.section.values[name] for name in _OF_COLUMN if name in first.section}
         for _, source in others:
-            if misplaced := [name for name in _RULINGS if name in source.section]:
+            if misplaced := [name for name in _OF_COLUMN if name in source.section]:
                 raise source.section.error(f"its column is that of {quoted(first.name)}; move `{misplaced[0]}` there")
             source.section.values = {**source.section.values, **rulings}
 

@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from difflib import SequenceMatcher
 from pathlib import Path
 
 from dslab.marks.export_record import Export
 from dslab.marks.platforms.columns import column_of, platform_of
+from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.uploads.comparison import Comparison, Rulings
-from dslab.marks.uploads.record import Download, mark_in
+from dslab.marks.uploads.download import Download, is_same_mark, mark_in
+from dslab.marks.uploads.questions import in_toml
 from dslab.outputs import OutputError, is_same
 from dslab.semester.people import Class, People
-from dslab.semester.plan import Section
+from dslab.semester.plan import Section, Source
 
 
 def read_rulings(section: Section, course: Class, people: People, where: str) -> Rulings:
@@ -39,9 +42,15 @@ def read_rulings(section: Section, course: Class, people: People, where: str) ->
 
 
 def downloads(
-    section: Section, course: Class, people: People, export: Export, column: str, own: Roster | None
+    section: Section, course: Class, people: People, export: Export, names: Sequence[str], own: Roster | None
 ) -> Iterator[Download]:
-    """Yield the tables that show a folder's marks, apart from one that is being filled. `own` is that of `people`."""
+    """Yield the tables that show a folder's marks, apart from one that is being filled.
+
+    Args:
+        names: that its column may have, unless the key `column` gives one.
+        own: the table of `people`.
+    """
+    names = [section.text("column")] if "column" in section else names
     filled = [export.folder / export.last["gradebook"]["source"]] if export.last else []
     numbers = set(own.participants.values()) if own else set()
     paths = [*section.paths("worksheet"), *filled, *course.paths]
@@ -53,7 +62,8 @@ def downloads(
             if book.worksheet.grade is not None:  # another assignment's has other numbers
                 place = book.worksheet.grade if numbers & set(book.participants.values()) else None
             elif platform_of(book) or (is_filled and path in course.paths):
-                place = column_of(book.written, column)
+                places = (column_of(book.written, name) for name in names if name)
+                place = next((place for place in places if place is not None), None)
             else:
                 continue
             if place is not None:
@@ -61,13 +71,45 @@ def downloads(
                 yield Download(path, book, rows, place)
 
 
+def not_compared(source: Source, course: Class, comparison: Comparison) -> list[str]:
+    """Name a work whose marks no download of the platform shows, or only a worksheet although there is a gradebook."""
+    newest, section = comparison.uploads.newest, source.section
+    if newest.gradebook or ("column" in section and not section.text("column")):
+        return []
+    for path in reversed(course.paths):
+        with suppress(GradebookError):
+            if (book := course.table(path)) and platform_of(book) not in ("", "worksheet"):
+                title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
+                return [
+                    f"not compared with {path.name}, which has no column of this work's name, so marks that were typed "
+                    f"there are not seen. Below its `reports` line, name the column, perhaps as `column = {title}`, or "
+                    "give it an empty name if the platform has none."
+                ]
+    if comparison.uploads.platform and not (newest.latest or newest.locked):
+        return ["not compared with the platform, since no download has its column; download the table again."]
+    return []
+
+
+def _likeliest_column(download: Download, name: str, comparison: Comparison) -> str:
+    """Return the quoted heading of the column that has most of our marks, or else of the one most like a name."""
+    book = download.book
+    personal = {place for way, places in book.columns.items() if way != "other" for place in places}
+
+    def likeness(place: int) -> tuple[int, float]:
+        marks = download.marks(place).items()
+        agreeing = sum(is_same_mark(mark, comparison.own.get(download.rows[row], "")) for row, mark in marks if mark)
+        return agreeing, SequenceMatcher(None, key(name), key(book.written[place])).ratio()
+
+    places = [place for place in range(len(book.written)) if place not in personal]
+    return in_toml(book.written[max(places, key=likeness)] if places else "TITLE")
+
+
 def close_comparison(comparison: Comparison, export: Export) -> list[str]:
     """Return `semester`'s notes on a folder, and remember its new downloads, so that no older one hides them."""
     notes = [*comparison.unsettled.values(), *comparison.outdated]
     if export.last:
         notes += comparison.not_exported()
-    if comparison.uploads.platform:
-        notes += comparison.not_uploaded(also_empty=True)
+    notes += comparison.not_uploaded(also_empty=True) if comparison.uploads.newest.latest else []
     if export.last and comparison.uploads.has_news:
         with suppress(OutputError), reports_folder(export.folder, None) as out:  # it may be read-only, or in use
             comparison.uploads.save(out)

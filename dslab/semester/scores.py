@@ -15,7 +15,7 @@ from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions, join_pieces
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
-from dslab.semester.platform import close_comparison
+from dslab.semester.platform import close_comparison, not_compared
 from dslab.semester.sources import ABSENT, DOUBTS, EXCUSED, GRADED, OPEN, WHY, Filling, Points, Read, exact, read_source
 
 DIFFERS = "differs on the platform"
@@ -83,7 +83,9 @@ def read_scores(plan: Plan, course: Class) -> Scores:
         if found := settle_folder(plan, course, pieces, scores):
             settled, read = found
             assert read.export and read.comparison
-            scores.notes += [f"{pieces[0][1].name}: {note}" for note in close_comparison(read.comparison, read.export)]
+            source = pieces[0][1]
+            notes = [*close_comparison(read.comparison, read.export), *not_compared(source, course, read.comparison)]
+            scores.notes += [f"{source.name}: {note}" for note in notes]
             scores.notes += [f"{pieces[0][0].name}: {note}" for note in read.export.stale_marks(settled)]
     for work in plan.sittings:
         if work not in scores.of:
@@ -121,6 +123,8 @@ def settle_folder(plan: Plan, course: Class, pieces: Sequence[tuple[Work, Source
         return None
     shares = [(piece.points, piece.most or 0, set(piece.excused)) for piece in settled]
     comparison.settle(whole := join_pieces(settled))
+    if not filling:
+        comparison.check_newest()
     for row in comparison.accepted.keys() & course.students.keys():
         counted = [(work, source, exact(points.get(row, 0)), exact(most))
                    for (work, source), (points, most, excused) in zip(pieces, shares, strict=True)

@@ -27,7 +27,8 @@ from dslab.marks.reports import read_results
 from dslab.marks.results import MACHINE, Entry, by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.comparison import Comparison
-from dslab.marks.uploads.record import Download, is_other_worksheet, uploads_of
+from dslab.marks.uploads.download import Download
+from dslab.marks.uploads.record import is_other_worksheet, uploads_of
 from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
@@ -238,7 +239,7 @@ class _Reports:
         self.chosen = self._chosen(results)
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
         self.people = course.for_assignment(self.book, teams)
-        self.comparison = self._comparison(column if filling or self.export.last else source.name, filling)
+        self.comparison = self._comparison([column] * bool(filling or self.export.last) + [source.name], filling)
         excused |= self.comparison.excused
         self.people.owners = self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
@@ -256,7 +257,7 @@ class _Reports:
             for row in () if name in self.blank else match.rows:
                 self.hand_ins[row].append(name)
 
-    def _comparison(self, column: str, filling: Filling | None) -> Comparison:
+    def _comparison(self, names: Sequence[str], filling: Filling | None) -> Comparison:
         """What the platform has, with the file's rulings on it."""
         uploads, filled = uploads_of(self.export, self.people), None
         uploads.is_foreign = bool(self.book and is_other_worksheet(self.book, list(self.raw.values())))
@@ -264,7 +265,7 @@ class _Reports:
             book = filling.download.book
             rows = self.people.own_rows if book is self.book else self.course.rows_of(book)
             filled = filling.download._replace(rows=rows)
-        uploads.read(downloads(self.section, self.course, self.people, self.export, column, self.book), filled)
+        uploads.read(downloads(self.section, self.course, self.people, self.export, names, self.book), filled)
         where = f"Below the `reports` line of {quoted(self.source.name)} in the semester file"
         return Comparison(uploads, read_rulings(self.section, self.course, self.people, where))
 

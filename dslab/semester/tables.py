@@ -14,7 +14,8 @@ from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.tables import GradebookError, csv_text, no_formula, read_bytes, text_in
 from dslab.marks.platforms.upload_file import refused_by_moodle
 from dslab.marks.text import some, visible
-from dslab.marks.uploads.record import DamagedRecordError, Download
+from dslab.marks.uploads.download import Download
+from dslab.marks.uploads.record import DamagedRecordError
 from dslab.semester.final_upload import FinalUpload
 from dslab.semester.people import Class, told_at
 from dslab.semester.plan import Plan

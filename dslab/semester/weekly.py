@@ -15,7 +15,7 @@ from dslab.marks.platforms.tables import GradebookError, csv_text, read_rows
 from dslab.marks.reports import read_results
 from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
-from dslab.marks.uploads.record import Download
+from dslab.marks.uploads.download import Download
 from dslab.outputs import is_same, record_of
 from dslab.semester.people import Class, People, in_our_words, told_at
 from dslab.semester.plan import Plan, Source, Work, read_plan
@@ -36,6 +36,11 @@ class Week:
     assignment: Path | None = None
     files: list[Path] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+
+    @property
+    def named_column(self) -> str:
+        """The key `column`, which goes before flags like every rule of the file."""
+        return self.counted[0][1].section.text("column") if self.counted else ""
 
 
 def plain_name(text: str) -> str:

@@ -53,7 +53,8 @@ class WeeklyExport:
 
     def _gradebook_options(self, given: argparse.Namespace, marks: list[Path]) -> argparse.Namespace:
         """Return the options for `gradebook`."""
-        reports, column = self.week.reports, given.column or self.kept.last.get("column", self.week.column)
+        reports = self.week.reports
+        column = self.week.named_column or given.column or self.kept.last.get("column", self.week.column)
         table, filled = (self.table, FILLED) if self.table else (reports / _STUDENTS, "export/filled.csv")
         options = argparse.Namespace(**vars(given))
         options.reports, options.gradebook, options.column, options.out = reports, table, column, reports / filled

@@ -38,7 +38,8 @@ def test_a_late_hand_in_that_the_platforms_zero_for_missing_work_hides_is_named(
     upload(text := A + "accept_all = true")
     grade(9)
     download("0", "7")
-    assert totals(text)[0] == 0 and "the mark here is 9 now" in page("summary")
+    assert totals(text)[0] is None and "0 on the platform, 9 here" in page("summary")
+    assert totals(text + "\noverrule.anna = 0")[0] == 90
 
 
 def test_a_hand_in_whose_student_is_no_longer_found_takes_no_points_back():

@@ -1,5 +1,6 @@
 """Marks that were typed on the platform, in the cases that the played semesters lack. Anna has 4 points, and Ben 7."""
 
+import json
 import os
 import re
 from itertools import count
@@ -83,7 +84,7 @@ def test_an_export_that_a_later_download_lacks_is_named_and_sent_again(capsys):
     begin()
     os.utime("a/export.json", (next(DATES),) * 2)
     download("", "")
-    assert totals(A)[0] == 40 and "no points on the platform, 4 here; not uploaded" in capsys.readouterr().err
+    assert totals(A)[0] == 40 and "Anna Ek (4), Ben Roth (7): not uploaded" in capsys.readouterr().err
     assert "anna,DS,4" in upload()
 
 
@@ -93,11 +94,44 @@ def test_a_typed_mark_counts_on_the_platforms_scale():
     assert totals(A)[:2] == [None, 70] and totals(A + "accept.anna = 80")[:2] == [80, 70]
 
 
+def test_accept_all_keeps_what_an_earlier_export_took_on_another_scale():
+    begin(table := CANVAS.replace("10,10", "10,100"))
+    download("80", "7", table=table)
+    upload(A + "accept.anna = 80")
+    download("80", "90", table=table)
+    assert totals(A + "accept_all = true")[:2] == [80, None]
+
+
+@pytest.mark.parametrize(("anna", "total"), [("0", None), ("8", 80)])
+def test_a_record_of_the_last_edition_does_not_say_when_a_0_was_typed(anna, total):
+    begin()
+    download(anna, "7")
+    upload()
+    assert totals(A + "accept_all = true")[0] == float(anna) * 10
+    record = json.loads((path := Path("a/export/platform.json")).read_text("utf-8"))
+    for cell in record["cells"]:
+        del cell["is_early"], cell["is_doubtful"]
+    path.write_text(json.dumps(record), "utf-8")
+    assert totals(A + "accept_all = true")[0] == total
+
+
+def test_the_key_column_connects_a_work_or_says_that_the_platform_lacks_it(capsys):
+    grade()
+    download("8", "7", table=CANVAS.replace("a (2)", "First sheet (2)"))
+    top = 'gradebook = "book.csv"\n'
+    assert totals(top + A)[:2] == [40, 70]
+    line = re.search("`(column = .*?)`", capsys.readouterr().err)[1]
+    assert totals(top + A + line)[:2] == [None, 70]
+    assert totals(top + A + 'column = ""')[:2] == [40, 70] and "not compared" not in capsys.readouterr().err
+
+
 def test_a_typed_excuse_counts_and_ours_ends_with_its_entry():
     begin()
     assert "anna,DS,EX" in upload(A + '[[excused]]\nstudent = "anna"\nwork = "a"')
     download("EX", "EX")
-    assert upload().endswith("anna,DS,4\n") and totals(A)[:2] == [40, None]
+    assert upload().endswith("anna,DS,4\n") and totals(A)[:2] == [None, None]
+    download("4", "EX")
+    assert totals(A)[:2] == [40, None]
     assert "ben,DS,7" in upload(A + 'overrule.ben = "EX"')
 
 
@@ -108,7 +142,7 @@ def test_a_folder_without_a_record_knows_its_last_export():
     Path("a/export/platform.json").unlink()
     grade(6)
     download("4", "9")
-    assert upload().endswith("anna,DS,6\n") and totals(A)[:2] == [60, None]
+    assert upload().endswith("anna,DS,6\n") and totals(A + "overrule.anna = 4")[:2] == [60, None]
 
 
 def test_a_lost_hand_in_takes_no_points_back():

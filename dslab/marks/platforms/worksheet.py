@@ -120,6 +120,10 @@ class Worksheet:
         """Whether another attempt was allowed. The row then has the time of that decision, not of the hand-in."""
         return bool(_REOPENED.search(_parts(self._cell(row, self.status))[0]))
 
+    def is_locked(self, row: int) -> bool:
+        """Whether the grade can't be changed here. The gradebook may then have another one."""
+        return self.changeable is not None and plain(self._cell(row, self.changeable)) in _NO
+
     def has_submission(self, row: int) -> bool:
         """Whether the row has a time at which its student uploaded something."""
         return bool(_CLOCK.search(self._cell(row, self.submitted))) and not self.is_reopened(row)
@@ -175,7 +179,7 @@ class Worksheet:
     def refusal(self, row: int, points: float) -> str:
         """Says why Moodle would skip these points, and what to do; or "" (mod/assign/feedback/offline/locallib.php)."""
         changeable = self._cell(row, self.changeable)
-        if plain(changeable) in _NO:
+        if self.is_locked(row):
             return (
                 "Moodle will skip these rows, whose grades are locked, overridden in its gradebook, or in a "
                 "workflow state that you may not change; undo that before you upload, or enter the points there"

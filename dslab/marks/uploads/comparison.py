@@ -1,38 +1,31 @@
-"""Compares our marks with a platform's: which typed marks count, which wait for a decision, and what to upload."""
+"""Compares our marks with a platform's: which typed marks count, which wait for a decision, and what to upload.
+
+Each cell is one `Case`. The table in docs/gradebook.md, under "Marks typed on the platform", has the same cases.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from enum import Enum, auto
 
 from dslab.marks.gradebook_column import Book
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.platforms.headings import number_of
-from dslab.marks.text import points_text, visible
-from dslab.marks.uploads.record import EXCUSED, Cell, Uploads, is_same_mark
+from dslab.marks.text import points_text, some, visible
+from dslab.marks.uploads.download import EXCUSED, Shown, is_same_mark
+from dslab.marks.uploads.questions import Questions, Rulings
+from dslab.marks.uploads.record import ACCEPTED, Cell, Uploads
 
-ACCEPTED = "This is the mark that was entered on the learning platform. No bonus or deduction changes it."
-_WITHOUT_FILE = (
-    'To count theirs, give it as a "new total" in a table of --marks. To count ours, type it on the platform, and '
-    "download again."
-)
+__all__ = ["ACCEPTED", "Case", "Comparison", "Rulings"]
 
 
-def _in_toml(text: str) -> str:
-    """Quote a text for a line that is shown between backticks, copied and pasted."""
-    signs = (sign if visible(sign) == sign and sign not in '"\\`' else f"\\U{ord(sign):08X}" for sign in text)
-    return f'"{"".join(signs)}"'
+class Case(Enum):
+    """What a cell holds. The first that fits counts."""
 
-
-@dataclass(frozen=True)
-class Rulings:
-    """The lecturer's decisions on typed marks, by row. `where` says where they stand, if there is a semester file."""
-
-    accept: Mapping[int, str] = field(default_factory=dict)
-    overrule: Mapping[int, str] = field(default_factory=dict)
-    accept_all: bool = False
-    where: str = ""
-    is_for_grades: bool = False  # they follow from the total, so they cannot be accepted
+    OURS = auto()  # nothing, a mark that we uploaded, or one that is overruled
+    AGREES = auto()  # a typed mark that is the one which counts
+    DOUBTFUL = auto()  # a typed mark that the newest download does not prove
+    TYPED = auto()  # any other
 
 
 class Comparison:
@@ -41,31 +34,37 @@ class Comparison:
     Attributes:
         accepted: the platform's points that count in place of ours, on our scale.
         unsettled: a sentence on each difference that somebody must decide.
-        outdated: a sentence on each accepted mark that hides a later change of ours.
+        outdated: a sentence on each accepted mark that hides a later change of ours, or is older than our upload.
         to_upload: the marks that the platform may lack; "" takes one back. All other cells must stay as they are.
     """
 
     def __init__(self, uploads: Uploads, rulings: Rulings) -> None:
-        self.uploads, self._rulings, self._scale = uploads, rulings, 1.0
+        self.uploads, self._rulings = uploads, rulings
+        self._questions = Questions(uploads.roster, rulings)
         self.accepted: dict[int, float] = {}
         self.unsettled: dict[int, str] = {}
         self.outdated: list[str] = []
         self.to_upload: dict[int, str] = {}
+        self.own: dict[int, str] = {}  # our marks, capped as they are uploaded
+        self._counted: dict[int, str] = {}  # the same, with the accepted ones in their place
+        self._most: float | None = None
+
+    @property
+    def _scale(self) -> float:
+        return self.uploads.most / self._most if self.uploads.most and self._most else 1
 
     @property
     def excused(self) -> set[int]:
-        """The rows whose EX was typed. It counts without a ruling."""
+        """The rows whose EX was typed. It counts without a ruling, unless it is in doubt."""
         typed = {row for row, cell in self.uploads.cells.items() if cell.is_typed and cell.shown == EXCUSED}
-        return {row for row in typed if self._rulings.overrule.get(row) != EXCUSED}
+        return {row for row in typed if self._rulings.overrule.get(row) != EXCUSED and not self._is_doubtful(row)}
 
     def settle(self, settled: Settled) -> None:
         """Compare a graded class, and give it the accepted marks and the differences."""
-        uploads, points = self.uploads, settled.points
+        uploads = self.uploads
         if uploads.is_foreign:
             return
-        if uploads.platform == "worksheet" and uploads.most and uploads.most >= (settled.most or 0):
-            points = {row: min(given, uploads.most) for row, given in points.items()}  # Moodle takes no more
-        ours = {row: points_text(given) for row, given in points.items()} | dict.fromkeys(settled.excused, EXCUSED)
+        ours = self._as_uploaded(settled)
         claimed = {row for match in settled.matches.values() for row in match.rows}
         uploads.is_foreign = bool(settled.matches) and not (claimed or ours)
         placed = {name for name, match in settled.matches.items() if match.rows}
@@ -78,13 +77,123 @@ class Comparison:
         entry = {"remark": ACCEPTED, "accepted": True}
         settled.amend({row: [{"now": given, **entry}] for row, given in self.accepted.items()})
         settled.differences += self.unsettled.values()
-        settled.notes += [*self.unsettled.values(), *self.outdated]
-        settled.notes += self._excused_after_export()
-        if uploads.doubted and not self._rulings.where:
-            settled.notes.append(
-                f"{visible(uploads.doubted, 200)} looks like an earlier download, so marks that were typed since then "
-                f"stay; if it is new, delete {uploads.record} in the reports, and run this again."
-            )
+        settled.notes += [*self.unsettled.values(), *self.outdated, *self._excused_after_export()]
+        if unknown := sorted(self.unknown):
+            settled.notes.append(self._questions.on_locks(unknown))
+
+    def _as_uploaded(self, settled: Settled) -> dict[int, str]:
+        points, most = settled.points, self.uploads.most
+        if self.uploads.platform == "worksheet" and most and most >= (settled.most or 0):
+            points = {row: min(given, most) for row, given in points.items()}  # Moodle takes no more
+        return {row: points_text(given) for row, given in points.items()} | dict.fromkeys(settled.excused, EXCUSED)
+
+    def compare(self, row: int, ours: str, most: float | None, is_lost: bool = False) -> None:
+        """Compare one student's mark, which is out of `most`."""
+        cell, self._most, self.own[row] = self.uploads.cells[row], most, ours
+        theirs = cell.shown if cell.is_typed else cell.expected
+        case = self._case(row, theirs, ours, is_lost)
+        refusal = self._why_accept_all_refuses(row, theirs) if case is Case.TYPED and self._rulings.accept_all else None
+        self._counted[row] = counted = self._count(row, self._rulings.accept.get(row, theirs if refusal == "" else ""))
+        case = self._case(row, theirs, counted, is_lost)
+        if case is Case.OURS and (cell.pending or not is_same_mark(cell.shown, counted)):
+            self.to_upload[row] = self._in_platform_terms(cell, counted)
+        elif case in (Case.DOUBTFUL, Case.TYPED) and self.uploads.platform is not None:
+            reason = self._questions.on_doubt(self.uploads.record) if case is Case.DOUBTFUL else refusal or ""
+            self._ask(row, theirs, f"the upload leaves it.{reason}")
+
+    def _case(self, row: int, theirs: str, counted: str, is_lost: bool) -> Case:
+        if not (self.uploads.cells[row].is_typed or is_lost) or self._is_overruled(row, theirs):
+            return Case.OURS
+        if self._agrees(theirs, counted) or self._is_changed_by_moodle(row, theirs):
+            return Case.AGREES
+        return Case.DOUBTFUL if self._is_doubtful(row) else Case.TYPED
+
+    def _is_overruled(self, row: int, theirs: str) -> bool:
+        return is_same_mark(theirs, self._rulings.overrule.get(row, "-"))
+
+    def _is_doubtful(self, row: int) -> bool:
+        cell = self.uploads.cells[row]
+        return cell.is_typed and (cell.is_doubtful or self.uploads.newest.contradicts(row, cell.shown))
+
+    def _is_changed_by_moodle(self, row: int, theirs: str) -> bool:
+        """Whether a mark is ours in the worksheet, and the gradebook's is accepted, as after Moodle's own penalty."""
+        shown, accepted = self.uploads.newest.gradebook.get(row), self._rulings.accept.get(row)
+        return bool(shown and accepted and is_same_mark(shown.mark, accepted) and self._agrees(theirs, self.own[row]))
+
+    def _agrees(self, theirs: str, ours: str, decimals: int = 2) -> bool:
+        """No points count as 0, and a typed mark may be on the platform's own scale."""
+        if is_same_mark(theirs, ours, decimals):
+            return True
+        points = number_of(ours or "0")
+        return points is not None and is_same_mark(theirs, points_text(points * self._scale), decimals)
+
+    def _why_accept_all_refuses(self, row: int, theirs: str) -> str:
+        """Return a sentence if a typed mark may well be a slip or the platform's own, and otherwise ""."""
+        points, most = number_of(theirs) or 0, self.uploads.most or self._most
+        if most and points > most:
+            return f" `accept_all` takes no mark above the maximum of {most:g}."
+        if theirs == "0" and self.uploads.cells[row].is_early:
+            return " `accept_all` takes no 0 from before our first upload, since it may stand for missing work."
+        taken = self.uploads.accepted_before.get(row)
+        if self._scale != 1 and (taken is None or not self._agrees(theirs, points_text(taken))):
+            return " `accept_all` takes nothing new while the two maxima differ."
+        return ""
+
+    def _count(self, row: int, accepted: str) -> str:
+        """Return the mark that counts, which is the accepted one if that can be."""
+        cell, ours, points = self.uploads.cells[row], self.own[row], number_of(accepted)
+        if points is None or points < 0 or ours == EXCUSED:
+            self.uploads.has_news |= cell.is_typed and cell.ours != (ours or "0")
+            cell.ours = ours or "0"
+            return ours
+        self.accepted[row] = round(points / self._scale, 9)
+        if not cell.ours:
+            cell.ours, self.uploads.has_news = ours or "0", True
+        if cell.ours != (ours or "0") and not self._agrees(accepted, ours):
+            self.outdated.append(self._questions.on_outdated(row, accepted, cell.ours, ours or "0"))
+        elif cell.is_typed and cell.is_early and row not in self._rulings.accept:
+            self.outdated.append(self._questions.on_early(row, accepted, ours))
+        return accepted
+
+    def _in_platform_terms(self, cell: Cell, ours: str) -> str:
+        """Only Canvas erases a mark for an empty cell, so elsewhere a 0 takes points back."""
+        had_points = any(mark not in ("", EXCUSED) for mark in (cell.shown, *cell.pending))
+        return "0" if not ours and had_points and self.uploads.platform not in ("canvas", "", None) else ours
+
+    def _ask(self, row: int, theirs: str, advice: str) -> None:
+        maxima = (self.uploads.most, self._most) if self._scale != 1 else None
+        self.unsettled[row] = self._questions.on_difference(row, theirs, self._counted[row], advice, maxima)
+
+    @property
+    def unknown(self) -> set[int]:
+        """The locked rows whose grade neither a download nor a line of the semester file gives."""
+        return {row for row in self.uploads.newest.locked if not self._has_line_on_lock(row)}
+
+    def _has_line_on_lock(self, row: int) -> bool:
+        lines = [by_row[row] for by_row in (self._rulings.accept, self._rulings.overrule) if row in by_row]
+        shown = self.uploads.newest.gradebook.get(row)
+        return self.own.get(row) == EXCUSED or any(not shown or is_same_mark(shown.mark, mark) for mark in lines)
+
+    def check_newest(self) -> None:
+        """Ask about each mark that the newest downloads do not bear out, whatever the record says of their cells."""
+        for row in self._counted.keys() - self.unsettled.keys():
+            cells = self.uploads.newest.filled(row)
+            if other := next((cell for cell in cells if not self._is_settled(row, cell)), None):
+                self._ask(row, other.mark, self._questions.on_old_upload(other.file))
+        for row in self.unknown - self.unsettled.keys():
+            self.unsettled[row] = self._questions.on_locks([row])
+
+    def _is_settled(self, row: int, cell: Shown) -> bool:
+        counted = self._counted[row]
+        if counted == EXCUSED and self.uploads.platform != "canvas":  # no upload could show the excuse
+            return True
+        is_explained = self._is_overruled(row, cell.mark) or self._is_changed_by_moodle(row, cell.mark)
+        return is_explained or self._agrees(cell.mark, counted, cell.decimals)
+
+    @property
+    def is_unconfirmed(self) -> bool:
+        """Whether the upload rests on a download from before the last export, and may meet marks typed since."""
+        return bool(self.uploads.platform and self.to_upload) and self.uploads.downloaded < self.uploads.exported
 
     def _excused_after_export(self) -> list[str]:
         """Name the exported points that Moodle keeps despite an excuse, if the download is too old to show them."""
@@ -93,101 +202,41 @@ class Comparison:
             for row, ours in self.to_upload.items():
                 exported = dict.fromkeys(mark for mark in self.uploads.cells[row].pending if mark not in ("", EXCUSED))
                 if ours == EXCUSED and exported:
-                    name = visible(self.uploads.roster.display_name(row), 120)
+                    name = self._questions.name(row)
                     notes.append(f"{name}: excused, but Moodle may still show {' or '.join(exported)}.")
         return notes
-
-    def compare(self, row: int, ours: str, most: float | None, is_lost: bool = False) -> None:
-        """Compare one student's mark, which is out of `most`."""
-        rulings, cell = self._rulings, self.uploads.cells[row]
-        self._scale = self.uploads.most / most if self.uploads.most and most else 1
-        theirs = cell.shown if cell.is_typed else cell.expected
-        stays = (cell.is_typed or is_lost) and not is_same_mark(theirs, rulings.overrule.get(row, "-"))
-        accepted = rulings.accept.get(row, "")
-        if not accepted and rulings.accept_all and stays and not self._agrees(theirs, ours):
-            accepted = theirs
-        if accepted and ours != EXCUSED and (points := number_of(accepted)) is not None and points >= 0:
-            self._note_if_outdated(row, accepted, ours or "0")
-            self.accepted[row], ours = round(points / self._scale, 9), accepted
-        else:
-            self.uploads.has_news |= cell.is_typed and cell.ours != (ours or "0")
-            cell.ours = ours or "0"
-        if stays:
-            if theirs != ours and not self._agrees(theirs, ours) and self.uploads.platform is not None:
-                self.unsettled[row] = self._difference(row, theirs, ours)
-        elif cell.pending or not is_same_mark(cell.shown, ours):
-            self.to_upload[row] = self._in_platform_terms(cell, ours)
-
-    def _note_if_outdated(self, row: int, accepted: str, ours: str) -> None:
-        cell = self.uploads.cells[row]
-        if not cell.ours:
-            cell.ours, self.uploads.has_news = ours, True
-        if cell.ours != ours and not self._agrees(accepted, ours):
-            line = visible(f"overrule.{_in_toml(self.uploads.roster.called(row))} = {accepted}")
-            self.outdated.append(
-                f"{visible(self.uploads.roster.display_name(row), 120)}: the platform's {accepted} was accepted in "
-                f"place of {cell.ours}, and the mark here is {ours} now. The {accepted} still counts. To count the "
-                f"{ours}, write `{line}` in place of any `accept` for this student. To keep the {accepted}, confirm it "
-                "with an [[adjustment]] that gives the same mark."
-            )
-
-    def _in_platform_terms(self, cell: Cell, ours: str) -> str:
-        """Only Canvas erases a mark for an empty cell, so elsewhere a 0 takes points back."""
-        had_points = any(mark not in ("", EXCUSED) for mark in (cell.shown, *cell.pending))
-        return "0" if not ours and had_points and self.uploads.platform not in ("canvas", "", None) else ours
-
-    def _agrees(self, theirs: str, ours: str) -> bool:
-        """No points count as 0, and a typed mark may be on the platform's own scale."""
-        points = number_of(ours or "0")
-        is_scaled = points is not None and is_same_mark(theirs, points_text(points * self._scale))
-        return is_scaled or is_same_mark(theirs, ours)
-
-    def _both(self, row: int, theirs: str, where: str, ours: str) -> str:
-        name = visible(self.uploads.roster.display_name(row), 120)
-        return f"{name}: {visible(theirs, 60) or 'no points'} {where}, {ours or 'no points'} here"
-
-    def _difference(self, row: int, theirs: str, ours: str) -> str:
-        rulings, points = self._rulings, number_of(theirs)
-        out_of = "" if self._scale == 1 else f" of {self.uploads.most:g}"
-        said = f"{self._both(row, theirs + out_of, 'on the platform', ours)}; the upload leaves it."
-        if not rulings.where:
-            return f"{said} {_WITHOUT_FILE}"
-        student = _in_toml(self.uploads.roster.called(row))
-        line = visible(f"{student} = {_in_toml(theirs) if points is None else theirs}")
-        choices = f"`overrule.{line}` to upload ours"
-        if rulings.is_for_grades:
-            choices += f", or `accept.{visible(student)} = TOTAL` with a total that gets their grade"
-        elif ours == EXCUSED:
-            choices += ", or delete the excuse"
-        elif points is not None and points >= 0:
-            choices = f"`accept.{line}` to count theirs, or {choices}"
-        earlier = " Delete this student's earlier line." if row in rulings.accept or row in rulings.overrule else ""
-        return f"{said} {rulings.where}, paste {choices}.{earlier}"
-
-    @property
-    def is_unconfirmed(self) -> bool:
-        """Whether the upload rests on a download from before the last export, and may meet marks typed since."""
-        return bool(self.uploads.platform and self.to_upload) and self.uploads.downloaded < self.uploads.exported
 
     def not_exported(self) -> list[str]:
         """Name the marks that have changed since the last export."""
         return [
-            f"{self._both(row, exported, 'in the last export', ours)}; not uploaded yet, so run `week` or `gradebook` "
-            "again, and upload its file."
+            f"{self._questions.both(row, exported, 'in the last export', ours)}; not uploaded yet, so run `week` or "
+            "`gradebook` again, and upload its file."
             for row, ours in self.to_upload.items()
             if not is_same_mark((exported := self.uploads.cells[row].expected) or "0", ours or "0")
+            and row not in self.unsettled
         ]
 
     def not_uploaded(self, also_empty: bool = False) -> list[str]:
         """Name the exported marks that a later download lacks. Somebody may also have typed the earlier mark again."""
-        notes = []
+        notes = self._empty_cells() if also_empty else []
         for row, ours in self.to_upload.items() if self.uploads.downloaded > self.uploads.exported else ():
             cell = self.uploads.cells[row]
             is_sent = cell.expected == ours and (ours != EXCUSED or self.uploads.platform == "canvas")
-            if is_sent and (cell.shown or also_empty) and not is_same_mark(cell.shown or "0", ours or "0"):
-                both = self._both(row, cell.shown, "on the platform", ours)
+            is_open = row not in self.unsettled and row not in self.uploads.newest.locked
+            if is_sent and is_open and cell.shown and not is_same_mark(cell.shown, ours or "0"):
+                both = self._questions.both(row, cell.shown, "on the platform", ours)
                 notes.append(f"{both}; not uploaded yet, as of your last download.")
         return notes
+
+    def _empty_cells(self) -> list[str]:
+        newest = self.uploads.newest
+        empty = [row for row in newest.latest.keys() - self.unsettled.keys() if not newest.filled(row)]
+        rows = [row for row in sorted(empty) if number_of(self._counted.get(row, ""))]
+        if not rows:
+            return []
+        who = some(f"{self._questions.name(row)} ({self._counted[row]})" for row in rows)
+        file = visible(newest.latest[rows[0]].file, 200)
+        return [f"{who}: not uploaded yet, as of {file}. If you have uploaded since, download it again."]
 
     def export(self, book: Book, rows: Mapping[int, int], place: int) -> set[int]:
         """Restore the typed marks in a filled book, note ours as exported, and return the book's rows to upload.

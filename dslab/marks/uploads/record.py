@@ -2,6 +2,7 @@
 
 No platform reports an upload. So an exported mark is pending until a download shows it, and a cell that changes to
 anything else was typed. The record is saved before the file to upload, so a kill never makes our mark look typed.
+It can be mistaken, so it may spare a question about an upload, but a final mark must also agree with download.py.
 """
 
 from __future__ import annotations
@@ -18,15 +19,16 @@ from typing import Any, NamedTuple
 from dslab.marks.export_record import FILE, Export
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.columns import maximum_of, platform_of
-from dslab.marks.platforms.headings import cell_of, is_excused, key, number_of
+from dslab.marks.platforms.headings import cell_of, number_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import points_text
+from dslab.marks.uploads.download import EXCUSED, Download, Newest, is_same_mark, mark_in
 from dslab.outputs import Output, is_same
 
 RECORD = "export/platform.json"
-EXCUSED = "EX"
+ACCEPTED = "This is the mark that was entered on the learning platform. No bonus or deduction changes it."
 _ID, _LOGIN, _MAIL, _NAME = range(4)
 _FOUND_BY = (
     (_MAIL, ["mail", "login"]),
@@ -34,28 +36,10 @@ _FOUND_BY = (
     (_ID, ["id", "login", "mail", "mailbox", "name"]),
     (_NAME, ["name", "login", "mail"]),
 )
-_NO_MARK = ("-", "n/a", "needs grading", "needs marking", "in progress")
 
 
 class DamagedRecordError(GradebookError):
     """The record cannot be read, so an upload could undo typed marks."""
-
-
-def mark_in(cell: str) -> str:
-    """Return a cell's mark in one spelling: a number, EXCUSED, other text, or "" for none."""
-    if not cell or key(cell) in _NO_MARK:
-        return ""
-    if (number := number_of(cell)) is not None:
-        return points_text(number)
-    return EXCUSED if is_excused(cell) else " ".join(cell.split())
-
-
-def is_same_mark(shown: str, ours: str, decimals: int = 2) -> bool:
-    """Tell whether a platform that rounds to so many decimals may show our mark in this way."""
-    if shown == ours or not (shown and ours):
-        return shown == ours
-    left, right = number_of(shown), number_of(ours)
-    return left is not None and right is not None and abs(left - right) <= 0.500001 / 10**decimals
 
 
 def is_other_worksheet(book: Roster, hand_ins: Sequence[dict[str, Any]]) -> bool:
@@ -71,15 +55,6 @@ def is_other_worksheet(book: Roster, hand_ins: Sequence[dict[str, Any]]) -> bool
     return has_students
 
 
-class Download(NamedTuple):
-    """A table from the platform. `rows` maps its rows to those of the class, and `place` is the marks' column."""
-
-    path: Path
-    book: Roster
-    rows: Mapping[int, int]
-    place: int | None
-
-
 @dataclass
 class Cell:
     """What is known of one student's cell.
@@ -92,6 +67,8 @@ class Cell:
         graded_at: Moodle's time of that mark, in ISO form.
         hand_in: the name of the one that last had points for it.
         ours: our mark when the platform's was accepted in its place, or else our latest; "" if it is not known.
+        is_early: the typed mark came before our first upload to this cell.
+        is_doubtful: only a download that equals an earlier one has shown the typed mark.
     """
 
     student: list[str]
@@ -101,6 +78,8 @@ class Cell:
     graded_at: str = ""
     hand_in: str = ""
     ours: str = ""
+    is_early: bool = False
+    is_doubtful: bool = False
 
     @property
     def expected(self) -> str:
@@ -119,10 +98,35 @@ class Cell:
         elif mark and not is_unchanged:
             if self.is_typed and not self.pending:  # somebody has decided anew
                 self.ours = ""
+            self.is_early = not self.pending and (not self.shown or (self.is_typed and self.is_early))
             self.shown, self.is_typed, self.pending = mark, True, []
         elif not is_unchanged:  # an emptied cell is no mark, so ours is due again
             self.pending = self.pending if self.is_typed else [self.shown, *self.pending]
             self.shown, self.is_typed = "", False
+
+
+class _Age(NamedTuple):
+    """The signs that a download is not new.
+
+    Attributes:
+        is_older: by its date, than one that was read before.
+        is_unchanged: since it was last read under this name.
+        is_repeat: it equals an earlier download.
+        is_blank: its column is empty.
+    """
+
+    is_older: bool
+    is_unchanged: bool
+    is_repeat: bool
+    is_blank: bool
+
+    def is_stale(self, cell: Cell, mark: str) -> bool:
+        """Tell whether a mark may be out of date. An old file gets a new date when it is copied."""
+        if self.is_older or self.is_unchanged:
+            return True
+        if cell.is_typed:  # it stays, and the comparison asks if this download contradicts it
+            return self.is_repeat or self.is_blank
+        return self.is_repeat and not mark
 
 
 class Uploads:
@@ -138,7 +142,8 @@ class Uploads:
         downloaded, exported: the file times of the newest download and of the last export.
         is_new: nothing is known of earlier exports.
         is_foreign: the download is another assignment's, and must not be remembered.
-        doubted: a download with a new date that looks like an old one, and lacks a typed mark.
+        newest: what the downloads of this run show.
+        accepted_before: by row, the points that the last export took from the platform, on our scale.
         has_news: something was learnt about a cell that a later run cannot find out.
 
     Raises:
@@ -153,7 +158,8 @@ class Uploads:
         self.downloaded, self.is_foreign, self.has_news, self._heading = 0.0, False, False, ""
         self.exported = (folder / receipt).stat().st_mtime if (folder / receipt).is_file() else 0.0
         self._read: list[list[str]] = []  # the name and digest of each download; an upload has no name
-        self.doubted = ""
+        self.newest = Newest()
+        self.accepted_before: dict[int, float] = {}
         self._unlisted: list[Cell] = []  # they may be back in the next download
         try:
             self._load(json.loads((folder / record).read_text("utf-8")))
@@ -169,7 +175,8 @@ class Uploads:
         self.most, self.downloaded = record["most"] and float(record["most"]), float(record["downloaded"])
         self.platform, self._heading = record["platform"], str(record["heading"])
         self._read = [[str(name), digest] for name, digest in record["read"]]
-        cells = [Cell(**cell) for cell in record["cells"]]
+        # An earlier edition did not note when a mark was typed, so its 0 may be the platform's for missing work.
+        cells = [Cell(**{"is_early": cell["shown"] == "0", **cell}) for cell in record["cells"]]
         for cell in cells:
             "".join([*cell.student, cell.shown, *cell.pending, cell.graded_at, cell.hand_in, cell.ours])  # all is text
         self.restore(cells)
@@ -208,36 +215,41 @@ class Uploads:
                     cell.is_typed = cell.shown == EXCUSED
 
     def _take_in(self, download: Download) -> None:
-        path, book, rows, place = download
+        """Take in one download. Its cells change the record only if they are news."""
+        path, book, _, place = download
         digest, saved = hashlib.sha256(read_bytes(path)).hexdigest(), path.stat().st_mtime
         if place is None or (["", digest] in self._read and (path.parent / f".{path.name}.dslab").exists()):
             return  # our own file proves no upload
-        marks = {row: mark_in(cell_of(book.rows[row], place)) for row in rows}
+        marks = download.marks(place)
         is_copy = path.name.startswith(digest[:12])  # an export's copy, with that export's date
-        is_older = is_copy or saved < self.downloaded <= time.time()
-        is_unchanged = dict(self._read).get(path.name) == digest
-        is_repeat, is_blank = any(name and digest == known for name, known in self._read), not any(marks.values())
+        if not (is_copy and self.newest.latest):
+            self.newest.take_in(download, marks)
+        age = _Age(
+            is_older=is_copy or saved < self.downloaded <= time.time(),
+            is_unchanged=dict(self._read).get(path.name) == digest,
+            is_repeat=any(name and digest == known for name, known in self._read),
+            is_blank=not any(marks.values()),
+        )
         for row, mark in marks.items():
-            cell = self.cells[rows[row]]
-            graded_at = book.worksheet.graded_at(row) if mark and not is_unchanged else ""
-            if book.participants:
-                cell.student[_ID] = book.person(row)[_ID]
-            if graded_at and cell.graded_at and graded_at != cell.graded_at:
-                is_stale = graded_at < cell.graded_at
-            else:  # an old file gets a new date when it is copied or edited, which must not end a typed mark
-                looks_old = (is_repeat or is_blank) if cell.is_typed else (is_repeat and not mark)
-                is_stale = is_older or is_unchanged or looks_old
-                if looks_old and cell.is_typed and mark != cell.shown and not (is_older or is_unchanged):
-                    self.doubted = path.name
-            if not is_stale or not (cell.shown or cell.pending):
-                before = cell.shown
-                cell.observe(mark, book.worksheet.decimals, saved > self.exported)
-                cell.graded_at = graded_at or cell.graded_at
-                self.has_news |= cell.shown != before
-        if not is_unchanged:
+            self._observe(download, row, mark, age, saved > self.exported)
+        if not age.is_unchanged:
             self._read.append([path.name, digest])
-        if not is_older:
+        if not age.is_older:
             self.downloaded, self.most = saved, maximum_of(book, place) or self.most
+
+    def _observe(self, download: Download, row: int, mark: str, age: _Age, follows_export: bool) -> None:
+        book, cell = download.book, self.cells[download.rows[row]]
+        if book.participants:
+            cell.student[_ID] = book.person(row)[_ID]
+        graded_at = book.worksheet.graded_at(row) if mark and not age.is_unchanged else ""
+        is_dated = bool(graded_at and cell.graded_at and graded_at != cell.graded_at)
+        is_stale = graded_at < cell.graded_at if is_dated else age.is_stale(cell, mark)
+        if is_stale and (cell.shown or cell.pending):
+            return
+        before = cell.shown
+        cell.observe(mark, book.worksheet.decimals, follows_export)
+        cell.graded_at, cell.is_doubtful = graded_at or cell.graded_at, age.is_repeat and not is_dated
+        self.has_news |= cell.shown != before
 
     def export(self, marks: Mapping[int, str]) -> None:
         """Note the marks of a file to upload, by row."""
@@ -256,10 +268,20 @@ class Uploads:
 
 
 def uploads_of(export: Export, roster: Roster) -> Uploads:
-    """Return the record of a folder of reports. If an earlier version wrote it, its last export is all we know."""
-    uploads, last = Uploads(export.folder, roster, FILE), export.last
-    if not uploads.is_new or not last:
-        return uploads
+    """Return the record of a folder of reports."""
+    uploads = Uploads(export.folder, roster, FILE)
+    if uploads.is_new and export.last:
+        uploads.restore(_cells_of_last_export(export, uploads))
+    for student in export.last.get("students", ()):
+        if ACCEPTED in student.get("remarks", ()):
+            rows = roster.find(filter(None, (student[part] for part in ("mail", "login", "id", "name"))))
+            uploads.accepted_before |= dict.fromkeys(rows, student["points"])
+    return uploads
+
+
+def _cells_of_last_export(export: Export, uploads: Uploads) -> list[Cell]:
+    """Return what is known if an edition without a record has exported, and tell `uploads` the platform."""
+    last = export.last
     cells = []
     for student in last["students"]:
         points = "" if student.get("points") is None else points_text(student["points"])
@@ -276,5 +298,5 @@ def uploads_of(export: Export, roster: Roster) -> Uploads:
                     cell.pending = [points_text(most)]
                 cell.shown = mark_in(cell_of(book.rows[row], place))
                 cell.is_typed = cell.shown == EXCUSED or bool(cell.shown and uploads.platform and not cell.pending)
-    uploads.restore(cells)
-    return uploads
+                cell.is_early = not cell.pending
+    return cells

@@ -1,0 +1,105 @@
+"""The lecturer's rulings on a platform's marks, and the sentences that ask for them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from dslab.marks.platforms.headings import number_of
+from dslab.marks.platforms.roster import Roster
+from dslab.marks.text import points_text, some, visible
+from dslab.marks.uploads.download import EXCUSED
+
+_WITHOUT_FILE = (
+    'To count theirs, give it as a "new total" in a table of --marks. To count ours, type it on the platform, and '
+    "download again."
+)
+
+
+def in_toml(text: str) -> str:
+    """Quote a text for a line that is shown between backticks, copied and pasted."""
+    signs = (sign if visible(sign) == sign and sign not in '"\\`' else f"\\U{ord(sign):08X}" for sign in text)
+    return f'"{"".join(signs)}"'
+
+
+@dataclass(frozen=True)
+class Rulings:
+    """The lecturer's decisions on typed marks, by row. `where` says where they stand, if there is a semester file."""
+
+    accept: Mapping[int, str] = field(default_factory=dict)
+    overrule: Mapping[int, str] = field(default_factory=dict)
+    accept_all: bool = False
+    where: str = ""
+    is_for_grades: bool = False  # they follow from the total, so they cannot be accepted
+
+
+@dataclass(frozen=True)
+class Questions:
+    """Words the notes on one column."""
+
+    roster: Roster
+    rulings: Rulings
+
+    def name(self, row: int) -> str:
+        return visible(self.roster.display_name(row), 120)
+
+    def both(self, row: int, theirs: str, where: str, ours: str) -> str:
+        return f"{self.name(row)}: {visible(theirs, 60) or 'no points'} {where}, {ours or 'no points'} here"
+
+    def _line(self, verb: str, row: int, value: str) -> str:
+        return visible(f"`{verb}.{in_toml(self.roster.called(row))} = {value}`")
+
+    def on_difference(
+        self, row: int, theirs: str, ours: str, advice: str, maxima: tuple[float | None, float | None] | None
+    ) -> str:
+        """Name two marks, and the lines that settle them. `maxima` are the platform's and ours, if they differ."""
+        rulings, points = self.rulings, number_of(theirs)
+        their_most, our_most = maxima or (None, None)
+        out_of = f" of {their_most:g}" if their_most else ""
+        said = f"{self.both(row, theirs + out_of, 'on the platform', ours)}; {advice}"
+        if not rulings.where:
+            return f"{said} {_WITHOUT_FILE}"
+        choices = f"{self._line('overrule', row, in_toml(theirs) if points is None else theirs)} to upload ours"
+        if rulings.is_for_grades:
+            choices += f", or {self._line('accept', row, 'TOTAL')} with a total that gets their grade"
+        elif ours == EXCUSED:
+            choices += ", or delete the excuse"
+        elif points is not None and points >= 0:
+            scaled = their_most and our_most and f" as {points_text(points * our_most / their_most)} of {our_most:g}"
+            choices = f"{self._line('accept', row, theirs)} to count theirs{scaled or ''}, or {choices}"
+        earlier = " Delete this student's earlier line." if row in rulings.accept or row in rulings.overrule else ""
+        return f"{said} {rulings.where}, paste {choices}.{earlier}"
+
+    def on_doubt(self, record: str) -> str:
+        doubt = " The last download may be an old one, so it is not known whether that mark still stands."
+        return doubt if self.rulings.where else f"{doubt} If it is new, delete {record} in the reports."
+
+    def on_old_upload(self, file: str) -> str:
+        return f"upload ours if you have not, and download {visible(file, 200)} again. A line settles it too."
+
+    def on_early(self, row: int, accepted: str, ours: str) -> str:
+        return (
+            f"{self.both(row, accepted, 'on the platform', ours)}; theirs is older than our first upload, and counts "
+            f"by `accept_all`. Confirm it with {self._line('accept', row, accepted)}, or write `overrule` there."
+        )
+
+    def on_outdated(self, row: int, accepted: str, then: str, ours: str) -> str:
+        return (
+            f"{self.name(row)}: the platform's {accepted} was accepted in place of {then}, and the mark here is {ours} "
+            f"now. The {accepted} still counts. To count the {ours}, write {self._line('overrule', row, accepted)} in "
+            f"place of any `accept` for this student. To keep the {accepted}, confirm it with an [[adjustment]] that "
+            "gives the same mark."
+        )
+
+    def on_locks(self, rows: Sequence[int]) -> str:
+        said = (
+            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so the worksheet does not "
+            "show the grade that counts there."
+        )
+        if not self.rulings.where:
+            return f"{said} Look the grade up there."
+        line = self._line("accept", rows[0], "GRADE")
+        return (
+            f"{said} Export the course's gradebook over the file that `gradebook` or `class` names. Or look the grade "
+            f"up there. {self.rulings.where}, then write it as in {line}."
+        )
