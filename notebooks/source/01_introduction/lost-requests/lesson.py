@@ -40,8 +40,8 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 #
 # The client in this lab retries until it gets a reply. You can change a run even after it has happened.
 #
-# 1. Press play. Then hold the head of the reply's arrow, and drag it down, so that the reply arrives later. Let go just
-#    below "timer: retry". What is the counter now?
+# 1. Press play. Then hold the head of the reply's arrow, and drag it down, so that the reply arrives later. Let go
+#    below "timer: retry", which appears. What is the counter now?
 # 2. Press *Start over*. Click the reply and choose *Drop*. What is the counter at the end?
 
 # %% name="lost-play" tags=["play"] done=["did('delay' where type == 'Reply') then violated() then end", "did('drop' where type == 'Reply') then answered('add 5')"] fold=true

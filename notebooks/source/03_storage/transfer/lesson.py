@@ -24,7 +24,7 @@ from dslab.protocols import transfer
 #
 # ![](system.svg)
 #
-# Press play, and watch the states and the balances. Then try an `amount` that Ada can't pay.
+# Press play, and watch the balances. Then set `amount` above 100, and run the cell again.
 
 # %% name="transfer-play" tags=["play"]
 amount = 30  # each account has 100
