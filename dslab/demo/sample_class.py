@@ -37,6 +37,7 @@ class Student:
     mutants: Sequence[int] = ()
     written: str = ""
     truncated: bool = False
+    status: str = "Submitted for grading"
 
 
 def sample_files(section: Path = SECTION) -> dict[str, bytes]:
@@ -104,7 +105,7 @@ def _worksheet(students: Sequence[Student], max_points: float) -> bytes:
             "Identifier": f"Participant {number}",
             "Full name": student.name,
             "Email address": f"s{number}@example.org",
-            "Status": "Submitted for grading" if student.handed_in else "No submission",
+            "Status": student.status if student.handed_in else "No submission",
             "Grade": "",
             "Maximum grade": f"{max_points:.2f}",
             "Grade can be changed": "Yes",

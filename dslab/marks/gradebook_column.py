@@ -186,8 +186,8 @@ def fill(book: Book, column: str, settled: Settled, uploaded: Collection[int] | 
         book.table.put(row, place, "" if roster.participants else "EX")
     if entered:
         how = ("Moodle's worksheet has no sign for that, so the cell is empty; exclude the grade in Moodle's gradebook"
-               if roster.participants else "the cell says EX, which Canvas takes; on other platforms, enter it there, "
-               "and first delete this row, since Moodle refuses a whole file with EX")
+               if roster.participants else "the cell says EX, which Canvas takes; on other platforms, enter it there "
+               "(Moodle refuses the whole file until you delete that row)")
         settled.notes.append(f"{some(visible(roster.called(row), 120) for row in entered)}: excused; {how}.")
         settled.notes += [f"{visible(roster.display_name(row), 120)}: excused, but Moodle still shows {shown:g}."
                           for row in entered if roster.participants

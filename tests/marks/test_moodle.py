@@ -5,8 +5,10 @@ The usual run gives the hand-ins the points that grading gave them. The thorough
 
 import csv
 import json
+import random
 import shutil
 import zipfile
+from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 
@@ -19,6 +21,11 @@ from dslab.grading import cli as grade
 from dslab.marks import cli as gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
+from dslab.marks.lateness import is_late_by
+from dslab.marks.platforms.origins import Origin
+from dslab.marks.platforms.roster import Roster
+from dslab.marks.platforms.tables import GradebookError, csv_text
+from dslab.marks.platforms.times import time_of
 from dslab.marks.reports import write_reports
 from dslab.marks.results import result_for
 from dslab.semester import cli as semester
@@ -37,6 +44,12 @@ DOWNLOADS = {  # the notebook, its points, and those of the zip's folders in alp
 DUE = ("--due", "2026-12-15 23:59", "--late-penalty", "10")
 SOLO = {42: 34, 43: 7.2, 40: 10, 37: 9, 39: 14, 38: 14, 44: 14, 45: 14}
 EXTENSION = "Extension granted until: Sunday, 20 December 2026, 11:59 PM"
+GERMAN = (
+    "ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,"
+    "Bewertung,Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),"
+    "Zuletzt geändert (Bewertung),Feedback"
+)
+DISPUTED = "sees lateness differently"
 
 
 def report(folder, points, most):
@@ -199,9 +212,7 @@ def test_a_members_extension_counts_for_the_team(download, fill):
     ("headings", "extension"),
     [
         (
-            "ID,Vollständiger Name,E-Mail-Adresse,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,"
-            "Bewertung,Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),"
-            "Zuletzt geändert (Bewertung),Feedback",
+            GERMAN,
             "Erweiterung der Abgabe möglich bis: Sonntag, 20. Dezember 2026, 23:59",
         ),
         (
@@ -314,3 +325,117 @@ def test_exams_have_the_numbers_of_the_last_worksheet_and_never_those_of_one_wit
         assert write(name) == pages
         with zipfile.ZipFile(out / "moodle-exams.zip") as archive:
             assert {file.split("_")[1] for file in archive.namelist()} == {number}
+
+
+def disputed(notes):
+    """The students whom the note on a disputed lateness names."""
+    line = next((line for line in notes.splitlines() if DISPUTED in line), "")
+    return {f"s{number}" for number in range(1, 10) if f"s{number} (" in line}
+
+
+@pytest.mark.parametrize("late", ["1 day 9 hours late", "1 天 9 小时之后"])
+@pytest.mark.parametrize(
+    ("options", "named"),
+    [
+        ((), set()),
+        (("--grace", 3000), set()),
+        (("--extensions", "until.csv"), set()),
+        (("--due", "2026-12-16 23:59"), {"s2"}),
+        (("--due", "2026-12-18 23:59"), {"s2"}),
+        (("--due", "2026-12-15 19:00"), {"s1", "s2", "s7"}),
+    ],
+)
+def test_a_lateness_that_moodle_sees_differently_is_named_in_any_language(download, fill, late, options, named):
+    download("solo-slim")
+    Path("until.csv").write_text("student,extra days\ns2,1\n")
+    text = sheet("solo-worksheet").replace("1 day 9 hours late", late)
+    assert disputed(fill(text, *DUE, *options)) == named
+
+
+def test_moodles_words_for_a_span_fit_its_deadline_and_not_one_of_another_day():
+    """Moodle writes the largest unit and the next, unless that is 0. The worksheet's time has no seconds."""
+    due, chance = datetime(2026, 5, 4, 23, 59), random.Random(2)
+    for _ in range(500):
+        span = timedelta(seconds=chance.randrange(1, chance.choice([60, 3600, 86400, 20 * 86400])))
+        counts = [span.days, span.seconds // 3600, span.seconds // 60 % 60, span.seconds % 60]
+        first = next(at for at, count in enumerate(counts) if count)
+        words = " ".join(f"{count} units" for count in counts[first : first + 2] if count)
+        time = (due + span).replace(second=0)
+        assert is_late_by(words, time, due), span
+        assert not is_late_by(words, time, due + timedelta(days=span.days + 2)), span
+
+
+def test_seconds_within_the_deadlines_minute_are_no_dispute(download, fill):
+    download("solo-slim")
+    text = sheet("solo-worksheet").replace("1 day 9 hours late", "41 secs late")
+    assert not disputed(fill(text.replace("Thursday, 17 December 2026, 9:00 AM", "15 December 2026, 11:59 PM"), *DUE))
+
+
+@pytest.mark.parametrize("top", ["late_penalty = 10", ""])
+def test_canvass_late_without_a_deadline_is_named_if_lateness_costs_anything(fill, capsys, top):
+    report(Path("R"), {"ekanna_LATE_1_7_hw": 5, "liben_2_8_hw": 5}, 9)
+    Path("class.csv").write_text("Student,ID,SIS Login ID,Section\nAnna Ek,1,s1,A\nBen Li,2,s2,A\n")
+    Path("semester.toml").write_text(f'class = "class.csv"\n{top}\n[[work]]\nname = "W"\nreports = "R"\nweight = 1')
+    assert semester.main(["--out", "OUT"]) == 0
+    assert disputed(capsys.readouterr().err) == ({"s1"} if top else set())
+
+
+@pytest.mark.parametrize("text", ["30. lokakuuta 2026, 23.10", "30 octobre 2026, 23h10", "30.10.2026 23.10"])
+def test_a_time_of_day_needs_no_colon(text):
+    assert time_of(text) == datetime(2026, 10, 30, 23, 10)
+
+
+def facts(table):
+    """What is read from a worksheet, without the places of its columns."""
+    roster = Roster(table, 0)
+    worksheet, _ = roster.in_worksheet("", roster.match({"name": ""}, Origin("", "")))
+    each = [
+        (worksheet.deadlines(row), worksheet.lateness(row), worksheet.refusal(row, 9), worksheet.graded_at(row))
+        for row in roster.students
+    ]
+    left_out = {table[0][at] for at in worksheet.comments()}  # an upload needs no dates but those with brackets
+    needed = {heading for heading in left_out if "(" in heading or "Feedback" in heading}
+    return each, roster.times(), worksheet.most, table[0][worksheet.grade], needed
+
+
+@pytest.mark.parametrize("headings", ["", GERMAN], ids=["english", "german"])
+def test_columns_in_another_order_are_read_alike_or_refused(headings):
+    table = list(csv.reader(sheet("solo-worksheet-after-import").splitlines()))
+    table[0] = headings.split(",") if headings else table[0]
+    table[1][9], table[2][-1] = "Yes", "Well done."
+    expected, chance = facts(table), random.Random(1)
+    for _ in range(150):
+        order = list(range(len(table[0])))
+        for _ in range(chance.choice([1, 1, 9])):
+            order.insert(chance.randrange(len(order)), order.pop(chance.randrange(len(order))))
+        try:
+            assert facts([[row[at] for at in order] for row in table]) == expected, order
+        except GradebookError:
+            assert headings
+
+
+@pytest.mark.parametrize("headings", ["", GERMAN, "a,b,c,d,e,f,g,h,i,j,k (x),k (y),l"])
+def test_no_comment_is_uploaded(download, fill, headings):
+    download("solo-slim")
+    table = list(csv.reader(sheet("solo-worksheet").splitlines()))
+    table[0] = headings.split(",") if headings else table[0]
+    table[2][-1] = "See this."
+    fill(csv_text(table))
+    assert list(rows()[0]) == table[0][:-1]
+
+
+@pytest.mark.parametrize("points", ["Real", "Rzeczywisty"])
+def test_the_final_file_has_no_total_that_moodle_refuses_and_its_letters_are_named(fill, capsys, points):
+    report(Path("R"), {"a@example.org": 9, "b@example.org": 0}, 9)
+    Path("class.csv").write_text(f"Email address,Quiz: Q ({points})\na@example.org,-\nb@example.org,-\n")
+    Path("semester.toml").write_text(
+        'class = "class.csv"\ngrade_column = "G"\n[scale]\nA = 50\n5 = 0\n'
+        '[[work]]\nname = "W"\nreports = "R"\nweight = 1\n'
+        '[[adjustment]]\nstudent = "a@example.org"\npercent = 3\nreason = "Bonus."\n'
+        '[[adjustment]]\nstudent = "b@example.org"\npercent = -3\nreason = "Deduction."\n'
+    )
+    assert semester.main(["--out", "OUT"]) == 0
+    notes = capsys.readouterr().err
+    assert [float(row["Semester total"]) for row in rows("OUT/gradebook.csv")] == [100, 0]
+    assert [float(row["total"]) for row in rows("OUT/marks.csv")] == [103, 0]
+    assert "a@example.org: Moodle refuses" in notes and "it has A;" in notes

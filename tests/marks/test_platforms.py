@@ -169,6 +169,18 @@ def test_the_feedback_zip_has_the_names_that_its_platform_reads(tmp_path, platfo
     assert data == b"page" or json.loads(data)["cells"][0]["source"] == "<b>text"
 
 
+def test_moodle_gets_one_page_for_each_student_and_it_is_the_one_that_counts(tmp_path):
+    """Also before any export has chosen, and for a member of a team whose file another member's has replaced."""
+    a, b, c = (f"{name}_assignsubmission_file" for name in ("A_1", "B_2", "C_3"))
+    hand_ins = [{"name": f"{a}/1", "points": 2}, {"name": f"{a}/2", "points": 7},
+                {"name": f"{b}/1", "points": 9, "replaced_by": f"{b}/2"}, {"name": f"{b}/2", "points": 5},
+                {"name": c, "points": 1, "replaced_by": f"{b}/2"}]
+    (path,) = write_feedback(tmp_path, "hw1", hand_ins, lambda hand_in: b"%d" % hand_in["points"], str)
+    with zipfile.ZipFile(path) as archive:
+        assert {name: archive.read(name) for name in archive.namelist()} == {
+            f"{a}_feedback.html": b"7", f"{b}_feedback.html": b"5", f"{c}_feedback.html": b"5"}
+
+
 @pytest.mark.parametrize(("book", "name", "heading", "says"), [
     ("Student,ID,Section,Lab (5)\nWei Li,1,A,N/A\n", "liwei_1_2_hw", "Lab", "Wei Li (7): Canvas will skip"),
     ("Student,ID,Section\nWei Li,1,A\n", "liwei_1_2_hw", "Final Grade", "ignores the column"),

@@ -369,9 +369,8 @@ def test_moodle_finds_the_student_of_each_page_in_the_feedback_zip(assignment, t
         "class/李雷_502_assignsubmission_file_": ("502", "feedback.html"),
         f"{'Long ' * 30}_503_assignsubmission_file_x_501_assignsubmission_file": ("503", "feedback.html"),
         "Dan_504_assignsubmission_file/a": ("504", "feedback.html"),
-        "Dan_504_assignsubmission_file/b": ("504", "feedback-2.html"),
     }
-    results = {name: hand_in(name, passed()) for name in [*wanted, "eve"]}
+    results = {name: hand_in(name, passed()) for name in [*wanted, "Dan_504_assignsubmission_file/b", "eve"]}
     write_reports(assignment, list(results.values()), tmp_path, isolation="full")
     with zipfile.ZipFile(tmp_path / "moodle-feedback.zip") as archive:
         got = {tuple(name.split("_", 4)[1:]): archive.read(name).decode() for name in archive.namelist()}

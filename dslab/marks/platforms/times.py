@@ -21,13 +21,13 @@ def time_of(text: str) -> datetime | None:
     text = " ".join(unicodedata.normalize("NFKC", text).split())
     if len(text) > _LONGEST or not re.search(r"(?<!\d)20\d\d(?!\d)", text):
         return None
+    text = re.sub(r"(20\d\d,? (?:\w+ )?\d\d?)[.h](\d\d)$", r"\1:\2", text)  # "2026, 23.10" in Finnish
     if numbers := _NUMBERS.search(text):
         day, month = int(numbers[1]), int(numbers[3])
         if numbers[2] != "." and day != month and max(day, month) <= 12:
             return None
         day, month = (day, month) if month <= 12 else (month, day)
         text = f"{numbers[4]}-{month:02}-{day:02} {text[numbers.end():].lstrip(', ')}".strip()
-    text = re.sub(r"(20\d\d,? (?:\w+ )?\d\d?)[.h](\d\d)$", r"\1:\2", text)  # "2026, 23.10" in Finnish
     if not re.search(r"\d:\d\d", text):
         text += " 23:59"
     with suppress(ValueError):

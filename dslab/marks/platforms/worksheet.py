@@ -53,7 +53,7 @@ class Worksheet:
         self.changeable = self._headed("grade can be changed", otherwise=between[1:] if self._stamps else [])
         self.most = number_of(self._cell(min(rows, default=0), self.limit))
         self.status = self._headed(*_STATUS, otherwise=self._status_column(self.grade or modified))
-        self.due = self._headed("due date", "fälligkeitsdatum", otherwise=self._due_column())
+        self.due = self._headed("due date", "fälligkeitsdatum", "fecha de entrega", otherwise=self._due_column())
         of_grade = [at for at in self._stamps if self._is_of_grade(headings[at])] or self._stamps[1:]
         self._graded = max(of_grade, default=None)
         self.submitted = next((at for at in self._stamps if at != self._graded), None)
@@ -100,14 +100,19 @@ class Worksheet:
     @cached_property
     def is_reordered(self) -> bool:
         """Whether a translated worksheet has lost the order by which alone its columns are known."""
-        if len(self._stamps) < 2 or "last modified (grade)" in self._headings:
+        takes_grades = any(number_of(cells[0]) or "\n" in cells[0] for cells in self._cells.values())
+        if len(self._stamps) < 2 or not takes_grades or "last modified (grade)" in self._headings:
             return False
-        if self.grade is None or self.limit is None or not (self.status or 0) < self.grade:
+        if self.grade is None or self.changeable is None or (self.status or 0) > self.grade:
             return True
-        is_alike = len({*self._cells[self.limit]}) == 1 or self.changeable is None
-        is_yes_or_no = all(re.fullmatch(r"\D+", cell) for cell in self._cells.get(self.changeable or -1, ()))
-        rest_is_free = all(at in self._cells for at in range(self.grade, len(self._headings)))
-        return not (is_alike and is_yes_or_no and rest_is_free and self._graded == self._stamps[-1])
+        named = [at for at in self._cells if f"({self._headings[at]})" in self._headings[self._stamps[-1]]]
+        return not (
+            named in ([], [self.grade])
+            and self._graded == self._stamps[-1]
+            and (self.most is not None or "\n" in self._cell(min(self._rows), self.limit))  # a maximum or a scale
+            and all(re.fullmatch(r"\D+", cell) for cell in self._cells[self.changeable])
+            and all(at in self._cells for at in range(self.grade, len(self._headings)))
+        )
 
     def _cell(self, row: int, at: int | None) -> str:
         return "" if at is None else cell_of(self._rows.get(row, []), at)

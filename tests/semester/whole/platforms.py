@@ -85,7 +85,11 @@ class Moodle(Folders):
             status, time = "No submission", "-"
             if one in handing_in(work):
                 at = handed_in_at(one, work)
-                status = "Submitted for grading"
+                status, late = "Submitted for grading", at - DUE[work]
+                if late.total_seconds() > 0:
+                    units = {"days": late.days, "hours": late.seconds // 3600, "mins": late.seconds // 60 % 60}
+                    words = [f"{count} {unit}" for unit, count in units.items() if count]
+                    status += f" - {' '.join(words[:1 if late.days and not units['hours'] else 2])} late"
                 time = f"{at:%A}, {at.day} {at:%B %Y}, {at.hour % 12 or 12}:{at:%M} {'AM' if at.hour < 12 else 'PM'}"
             rows.append([f"Participant {self.participant(one, work)}", one.name, one.mail, status,
                          *[one.team] * (work == "Project"), "", "100.00", "Yes", time, "-"])
