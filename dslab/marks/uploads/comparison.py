@@ -90,6 +90,7 @@ class Comparison:
     def compare(self, row: int, ours: str, most: float | None, is_lost: bool = False) -> None:
         """Compare one student's mark, which is out of `most`."""
         cell, self._most, self.own[row] = self.uploads.cells[row], most, ours
+        self._forget_slip(row)
         theirs = cell.shown if cell.is_typed else cell.expected
         case = self._case(row, theirs, ours, is_lost)
         refusal = self._why_accept_all_refuses(row, theirs) if case is Case.TYPED and self._rulings.accept_all else None
@@ -100,6 +101,13 @@ class Comparison:
         elif case in (Case.DOUBTFUL, Case.TYPED) and self.uploads.platform is not None:
             reason = self._questions.on_doubt(self.uploads.record) if case is Case.DOUBTFUL else refusal or ""
             self._ask(row, theirs, f"the upload leaves it.{reason}")
+
+    def _forget_slip(self, row: int) -> None:
+        """Believe a last download that has our mark in place of an overruled one. No upload is needed then."""
+        cell, latest = self.uploads.cells[row], self.uploads.newest.latest.get(row)
+        is_overruled = cell.is_typed and self._is_overruled(row, cell.shown)
+        if is_overruled and latest and latest.mark != cell.shown and self._agrees(latest.mark, self.own[row]):
+            cell.shown, cell.is_typed, cell.pending, self.uploads.has_news = latest.mark, False, [], True
 
     def _case(self, row: int, theirs: str, counted: str, is_lost: bool) -> Case:
         if not (self.uploads.cells[row].is_typed or is_lost) or self._is_overruled(row, theirs):
