@@ -15,8 +15,9 @@ import pytest
 from tests.semester.played import events
 from tests.semester.played.lecturer import Lecturer
 from tests.semester.played.ledger import EXCUSED, HALF, RIGHT, WRONG, Work
+from tests.semester.played.moodle import Moodle
 from tests.semester.played.oracle import lines_on
-from tests.semester.played.platforms import Canvas, Moodle, read_table, write_table
+from tests.semester.played.platforms import Canvas, read_table, write_table
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform == "win32", reason="Windows grades no class")]
 in_canvas = pytest.mark.parametrize("platform", [Canvas])
@@ -72,16 +73,23 @@ def final(lecturer):
     return [float(cell) if cell[0].isdigit() else cell for cell in cells]
 
 
+def final_after_download(lecturer):
+    lecturer.download_table(lecturer.works[-1])
+    return final(lecturer)
+
+
 def attention(lecturer):
     return lecturer.last.said.partition("needs your attention")[2]
 
 
 @in_both
 def test_a_week_without_events_gets_no_warning(lecturer, hw1):
-    for _ in ("with the download from before the upload", "with a new one"):
-        assert week(lecturer) == [10, 4, 9, 0, None] and not attention(lecturer)
-        assert final(lecturer) == [100, 40, 90, 0, MISSING] and not lecturer.last.warnings
-        lecturer.download(hw1)
+    """Only with the download from before the upload, `semester` has to name the empty cells."""
+    assert week(lecturer) == [10, 4, 9, 0, None] and not attention(lecturer)
+    assert final(lecturer) == [100, 40, 90, 0, MISSING] and "not uploaded" in lecturer.last.warnings
+    lecturer.download(hw1)
+    assert week(lecturer) == [10, 4, 9, 0, None] and not attention(lecturer)
+    assert final(lecturer) == [100, 40, 90, 0, MISSING] and not lecturer.last.warnings
 
 
 @in_both
@@ -152,7 +160,8 @@ def test_decisions_in_the_file(lecturer, hw1, platform):
     hw1.excused[4], hw1.adjustment[2] = "Ill.", 3
     lecturer.download(hw1)
     assert week(lecturer) == [10, 7, 9, EXCUSED if platform is Canvas else 0, None]
-    assert final(lecturer)[1] == 70 and lecturer.semester()[4]["hw1 (%)"] == "excused"
+    assert final(lecturer)[1] == OPEN  # the last download still has the 4
+    assert final_after_download(lecturer)[1] == 70 and lecturer.semester()[4]["hw1 (%)"] == "excused"
 
 
 def test_excused_with_the_worksheet_from_before_the_upload(lecturer, hw1):
@@ -214,14 +223,16 @@ def test_old_worksheet(lecturer, hw1):
         lecturer.run("week", "hw1", "hw1.zip")
         assert "Student B" in attention(lecturer) and "worksheet" in attention(lecturer)
     lecturer.download(hw1)
-    assert week(lecturer)[1] == 3 and final(lecturer)[1] == 30
+    assert week(lecturer)[1] == 3 and final_after_download(lecturer)[1] == 30
 
 
 def test_new_worksheet_by_flag(lecturer, hw1):
     lecturer.hand_in(hw1, 2, RIGHT, 5)
     lecturer.download_hand_ins(hw1)
     lecturer.download_table(hw1, path="hw1 (1).csv")
-    assert week(lecturer, "--gradebook", "hw1 (1).csv")[1] == 5 and final(lecturer)[1] == 50
+    assert week(lecturer, "--gradebook", "hw1 (1).csv")[1] == 5 and final(lecturer)[1] == OPEN
+    lecturer.download_table(hw1, path="hw1 (1).csv")
+    assert final(lecturer)[1] == 50
 
 
 @in_both
@@ -403,7 +414,7 @@ def test_entries_follow_the_id_to_a_new_name_and_address(lecturer, hw1, monkeypa
     lecturer.platform.mails[2] = "y@example.org"
     lecturer.download_class()
     lecturer.download(hw1)
-    assert week(lecturer)[1] == 7 and final(lecturer)[1] == 70
+    assert week(lecturer)[1] == 7 and final_after_download(lecturer)[1] == 70
 
 
 @in_canvas

@@ -6,9 +6,12 @@ from textwrap import dedent
 
 import pytest
 
+from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.history import History
 from dslab.marks.platforms import upload_file
 from dslab.marks.uploads.comparison import Comparison
+from dslab.marks.uploads.download import Newest
+from dslab.marks.uploads.questions import Questions
 from dslab.marks.uploads.record import Cell
 from dslab.outputs import Output
 from dslab.semester import rules
@@ -20,9 +23,16 @@ from tests.thorough import only_thorough
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform == "win32", reason="Windows grades no class")]
 BUGS = [  # each with the kind of failure, and a seed that shows it early
     (upload_file.upload_text, "_imported_columns(book) - set(places)", "()", "another column is changed", 1),
-    (Comparison.compare, "elif cell.pending or", "if cell.pending or", "typed mark is lost", 0),
-    (Comparison.compare, "rulings.accept_all and", "False and", "false alarm", 1),
-    (Comparison._difference, "theirs + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 1),
+    (upload_file._imported_columns, "book.worksheet.comments()", "set()", "a comment is changed", 0),
+    (Comparison.compare, "case is Case.OURS and (", "(", "typed mark is lost", 0),
+    (Comparison.compare, "self._rulings.accept_all", "False", "false alarm", 1),
+    (Comparison.check_newest, "self.uploads.newest.filled(row)", "()", "final despite the last download", 0),
+    (Comparison.check_newest, "self.unknown -", "set() -", "final despite the last download", 0),
+    (Comparison._why_accept_all_refuses, 'theirs == "0"', "False", "unnamed difference", 0),
+    (Comparison._is_doubtful, "return cell.is_typed", "return False", "wrong final mark", 0),
+    (Newest.filled, "self.gradebook.get(row), ", "None, ", "final despite the last download", 0),
+    (Settled._disputed_lateness, "{ours}\" if days", "\" if False", "unnamed lateness", 0),
+    (Questions.on_difference, "theirs + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 1),
     (Comparison.not_exported, "if not is_same_mark", "if False and is_same_mark", "unnamed difference", 2),
     (Cell.observe, "first, False", "first, True", "wrong cell", 0),
     (Comparison.not_uploaded, "downloaded > self.uploads.exported", "downloaded", "false alarm", 18),

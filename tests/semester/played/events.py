@@ -7,12 +7,22 @@ from random import Random
 from string import ascii_uppercase
 from tempfile import TemporaryDirectory
 
+from tests.semester.played import platform_events
 from tests.semester.played.lecturer import SEMESTER, Lecturer
 from tests.semester.played.ledger import EXCUSED, HALF, RIGHT, WRONG, Work
-from tests.semester.played.oracle import BrokenPromiseError, check_final_mark, is_disputed, lines_on, require
-from tests.semester.played.platforms import Canvas, Moodle
+from tests.semester.played.moodle import Moodle
+from tests.semester.played.oracle import (
+    BrokenPromiseError,
+    check_final_mark,
+    check_last_downloads,
+    is_disputed,
+    lines_on,
+    require,
+)
+from tests.semester.played.platforms import Canvas
 
 RULES = {"extension": (1, 2, 7), "excused": ("Ill.",), "adjustment": (-2, 1, 3), "bonus": (1, 6), "new_total": (3, 9)}
+TITLES = ({"hw1": "Homework 1", "hw2": "Exercises hw2"}, {"hw1": "hw1", "hw2": "Quorums"}, {"hw1": "hw1", "hw2": "hw2"})
 
 
 def grade(lecturer, work, random, *flags):
@@ -35,8 +45,10 @@ def next_work(lecturer, _work, _student, random):
         for student in random.sample(students, len(students) - 1):
             days_late = random.randint(1, 3) if student == late else 0
             lecturer.hand_in(work, student, random.choice([RIGHT, HALF, WRONG]), days_late)
+        if work.has_zeros:
+            platform_events.enter_zeros(lecturer, work)
         lecturer.download_hand_ins(work)
-        if lecturer.is_moodle or random.random() < 0.5:
+        if lecturer.is_moodle or work.has_zeros or random.random() < 0.5:
             lecturer.download_table(work)
         grade(lecturer, work, random)
 
@@ -105,7 +117,7 @@ def type_mark(lecturer, work, student, random):
         lecturer.type_mark(work, student, mark)
         lecturer.log.append(f"typed {mark}")
         if random.random() < 0.7:
-            lecturer.download_table(work)
+            random.choice([lecturer.download_class, lambda: lecturer.download_table(work)])()
 
 
 def settle(lecturer, work, _student, random):
@@ -166,13 +178,15 @@ def repeat_week(lecturer, work, _student, random):
 
 def kill_and_go_on(lecturer, work, student, random):
     """`week` is killed after one decision, and repeated only after another. In between, no wrong mark is final."""
+    lecturer.connect_columns()
     decide(lecturer, work, student, random)
     lecturer.kill(random.randrange(45), "week", work.name, f"{work.name}.zip")
     for other in lecturer.platform.names:
         work.exported[other] = lecturer.platform.shown(work, work.mark(other))  # or the kill came first
         work.maybe_ours[other].add(work.exported[other])
     if lecturer.run(*SEMESTER, may_refuse=True).status == 0:
-        for other, row in lecturer.final_rows().items():
+        check_last_downloads(lecturer, rows := lecturer.final_rows())
+        for other, row in rows.items():
             if row["status"] == "final":
                 check_final_mark(lecturer, other, row, may_be_exported=True)
     take_back(lecturer, work, student, random)
@@ -189,7 +203,9 @@ def older_download(lecturer, work, student, random):
     grade(lecturer, work, random)
     shutil.copy2("older.csv", table)
     lecturer.log.append("put the older table back")
+    work.in_doubt = {student} & work.seen.keys()
     grade(lecturer, work, random)
+    work.in_doubt = set()
     lecturer.download_table(work)
 
 
@@ -202,15 +218,19 @@ def fill_gradebook(lecturer, work, _student, _random):
 def final_marks(lecturer, _work, _student, random):
     if random.random() < 0.3:
         lecturer.kill(random.randrange(12), *SEMESTER)
+    if random.random() < 0.5:
+        lecturer.download_class()
     rows = lecturer.semester()
-    if not lecturer.is_moodle and random.random() < 0.5:
+    if (not lecturer.is_moodle or lecturer.platform.titles) and random.random() < 0.5:
         lecturer.upload_totals(rows)
 
 
 def finish(lecturer, random):
-    """Settle and upload everything. The platform then shows the marks that count, and no difference is named."""
+    """Settle, upload and download everything. Every mark is then final."""
+    lecturer.connect_columns()
     for work in lecturer.works:
         lecturer.download(work)
+        lecturer.download_class()
         settle(lecturer, work, None, random)
         lecturer.week(work)
         lecturer.upload(work)
@@ -219,22 +239,31 @@ def finish(lecturer, random):
             if cell is not None and lecturer.platform.shown(work, work.mark(student)) is None:
                 lecturer.platform.put(work.name, student, None)  # by hand, since Moodle's import cannot
                 work.typed.pop(student, None)
-                lecturer.download_table(work)
-        if random.random() < 0.5:
-            lecturer.download_table(work)
-    lecturer.semester()
+    if random.random() < 0.5:
+        lecturer.semester()  # with the downloads from before the upload
+    for work in lecturer.works:
+        lecturer.download_table(work)
+    lecturer.download_class()
+    for student, row in lecturer.semester().items():
+        require(row["status"] == "final" or not row["total"], "never final", f"s{student}: {row['remarks']}")
 
 
-ROUTINE = {next_work: 3, repeat_week: 4, final_marks: 3, fill_gradebook: 1}
+ROUTINE = {next_work: 3, repeat_week: 4, final_marks: 4, fill_gradebook: 1, platform_events.comment: 2}
 EVENTS = ROUTINE | {decide: 7, take_back: 3, strike_or_restore: 2, form_team: 2, type_mark: 5, settle: 2}
 EVENTS |= {hand_in_again: 3, repair_check: 1, wrong_zip: 1, rename: 1, join: 1, leave: 1}
-EVENTS |= {kill_and_go_on: 1, older_download: 1}
+EVENTS |= {kill_and_go_on: 1, older_download: 1, platform_events.override: 3, platform_events.move_deadline: 2}
+EVENTS |= {platform_events.slip: 2, platform_events.penalise: 2}
+
+
+def is_routine(seed):
+    """Tell whether a semester is one without differences."""
+    return seed % 20 >= 18
 
 
 def draw(seed):
     """Return a semester's events, each with a seed of its own, so that it stays the same when others are left out."""
     random = Random(seed)
-    weights, length = (ROUTINE, 5) if seed % 20 >= 18 else (EVENTS, 16)
+    weights, length = (ROUTINE, 5) if is_routine(seed) else (EVENTS, 18)
     return [(event, random.getrandbits(32)) for event in random.choices(list(weights), weights.values(), k=length)]
 
 
@@ -242,7 +271,9 @@ def play(seed, events=None, keep=None):
     """Play a semester, on Moodle if the seed is even. Return its lecturer, and its first failure or None."""
     random, events = Random(f"class {seed}"), draw(seed) if events is None else events
     works = [Work(name, has_text=random.random() < 0.35) for name in ("hw1", "hw2")]
-    lecturer = Lecturer(Canvas(works) if seed % 2 else Moodle(works))
+    for work in works:
+        work.has_zeros = random.random() < 0.3 and not is_routine(seed)
+    lecturer = Lecturer(Canvas(works) if seed % 2 else Moodle(works, random.choice([*TITLES, *TITLES, None])))
     for student, letter in enumerate("ABCD", 1):
         lecturer.enrol(student, f"Student {letter}")
     with TemporaryDirectory() as folder, chdir(folder):
@@ -256,7 +287,7 @@ def play(seed, events=None, keep=None):
                 event(lecturer, work, student, own)
             lecturer.log.append("== finish")
             finish(lecturer, random)
-            if all(event in ROUTINE for event, _ in events):
+            if is_routine(seed):
                 require(not lecturer.last.warnings, "false alarm", lecturer.last.warnings)
         except BrokenPromiseError as failure:
             if keep:

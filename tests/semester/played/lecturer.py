@@ -4,13 +4,16 @@ import json
 import re
 from collections import Counter, defaultdict
 from copy import deepcopy
+from datetime import timedelta
 from itertools import count
 from pathlib import Path
 
 from tests.semester.played import commands, oracle
+from tests.semester.played.downloads import LastDownloads
 from tests.semester.played.ledger import HandIn
+from tests.semester.played.moodle import Moodle
 from tests.semester.played.oracle import require
-from tests.semester.played.platforms import DUE, TOTAL, Moodle, notebook, read_table, write_table
+from tests.semester.played.platforms import DUE, TOTAL, notebook, read_table, write_table
 
 SEMESTER = ("semester", "semester.toml", "--out", "marks")
 
@@ -21,7 +24,10 @@ class Lecturer:
         self.works = []  # those in the semester file
         self.tables_by_flag = False
         self.pasted = defaultdict(dict)  # by work and student, the lines that settle differences
-        self.downloaded = {}  # by work, the cells of the last download
+        self.top_lines = []  # of the semester file
+        self.columns = {}  # by work, the title that she has given under `column`
+        self.last_downloads = defaultdict(LastDownloads)  # by work
+        self.downloaded = defaultdict(dict)  # by work, each cell as the last download that could show it had it
         self.in_zip = {}  # by work, the hand-ins of the last download
         self.serials, self.log, self.counts = count(1), [], Counter()
 
@@ -38,18 +44,45 @@ class Lecturer:
         self.platform.put(work.name, student, mark)
         work.typed[student] = mark
 
+    def override(self, work, student, mark):
+        self.platform.override(work.name, student, mark)
+        work.typed[student] = mark
+
+    def has_column(self, work):
+        """Tell whether the class list has the work's cells under a heading that the semester file gives."""
+        if not self.is_moodle:
+            return True
+        return bool(self.platform.titles) and self.platform.titles[work.name] == self.columns.get(work.name, work.name)
+
     def download_class(self):
-        self._note_download(self.platform.download_class())
+        for work in self.platform.download_class():
+            last, cells = self.last_downloads[work.name], self.platform.cells[work.name]
+            last.gradebook = {student: cells.get(student) for student in self.platform.names}
+            last.is_worksheet_newer = False
+            self.log.append(f"downloaded the gradebook, with {work.name}: {last.gradebook}")
+            if self.has_column(work):
+                self._note_download(work, self.platform.names)
 
     def download_table(self, work, **options):
-        self._note_download(self.platform.download_table(work, **options))
+        """Download the table that `week` fills."""
+        if not self.is_moodle:
+            self.download_class()
+            return
+        moodle, last = self.platform, self.last_downloads[work.name]
+        moodle.download_table(work, **options)
+        last.worksheet = {student: moodle.grades.get((work.name, student)) for student in moodle.names}
+        last.locked = {student for student in moodle.names if moodle.is_locked(work, student)}
+        last.is_worksheet_newer = True
+        self.log.append(f"downloaded {work.name}: {last.worksheet}, locked: {last.locked}")
+        self._note_download(work, [student for student in moodle.names if not moodle.is_hidden(work, student)])
 
-    def _note_download(self, works):
-        for work in works:
-            cells = self.platform.cells[work.name]
-            self.downloaded[work.name] = {student: cells.get(student) for student in self.platform.names}
-            work.seen, work.is_download_newer = dict(work.typed), True
-            self.log.append(f"downloaded {work.name}: {self.downloaded[work.name]}")
+    def _note_download(self, work, students):
+        work.is_download_newer = True
+        for student in students:
+            self.downloaded[work.name][student] = self.platform.cells[work.name].get(student)
+            work.seen.pop(student, None)
+            if student in work.typed:
+                work.seen[student] = work.typed[student]
 
     def download_hand_ins(self, work, only=None):
         students = [student for student in only or self.platform.names if student in work.handed_in]
@@ -61,7 +94,7 @@ class Lecturer:
         self.download_table(work)
 
     def write_files(self):
-        lines = ['class = "class.csv"']
+        lines = ['class = "class.csv"', *self.top_lines]
         for work in self.works:
             Path(f"{work.name}.ipynb").write_text(notebook(work), "utf-8")
             lines += [*self._work_entry(work), *self._decisions(work)]
@@ -71,7 +104,11 @@ class Lecturer:
         name, mails = work.name, self.platform.mails
         yield f'[[work]]\nname = "{name}"\nweight = 1\nreports = "reports/{name}"'
         yield from self.pasted[name].values()
-        yield f'assignment = "{name}.ipynb"\ndue = "{DUE:%Y-%m-%d %H:%M}"\nlate_penalty = {work.late_penalty}'
+        if name in self.columns:
+            yield f'column = "{self.columns[name]}"'
+        yield f'assignment = "{name}.ipynb"'
+        if work.days_moved is not None:
+            yield f'due = "{DUE + timedelta(days=work.days_moved):%Y-%m-%d %H:%M}"\nlate_penalty = {work.late_penalty}'
         if self.is_moodle:
             yield f'worksheet = "{name}.csv"'
         if work.is_struck:
@@ -112,6 +149,7 @@ class Lecturer:
     def week(self, work, *flags):
         self.run("week", work.name, f"{work.name}.zip", *flags)
         work.graded |= self.in_zip[work.name]
+        oracle.check_locked_rows(self, work)
         self._note_export(work)
 
     def gradebook(self, work):
@@ -126,6 +164,8 @@ class Lecturer:
             ours = self.platform.shown(work, work.mark(student))
             if cell == work.exported.get(student) == ours == self.platform.cells[work.name].get(student):
                 work.maybe_ours[student].clear()  # the download has confirmed the last upload
+                if cell is not None and student not in work.seen:
+                    work.confirmed.add(student)
             if work.typed.get(student, "") == ours != work.seen.get(student):
                 del work.typed[student]  # the next download cannot tell it from this export
             work.maybe_ours[student].add(ours)
@@ -152,10 +192,11 @@ class Lecturer:
         work.marked |= points
 
     def upload(self, work, path=None):
-        before = deepcopy(self.platform.cells)
+        before, comments = deepcopy(self.platform.cells), dict(self.platform.comments)
         self.platform.upload(path or f"reports/{work.name}/gradebook.csv", work)
         cells = self.platform.cells[work.name]
         self.log.append(f"uploaded {work.name}: {cells}")
+        require(self.platform.comments == comments, "a comment is changed", str(self.platform.comments))
         oracle.check_other_columns(self, before, work.name)
         oracle.check_upload(self, work, before[work.name])
         work.typed = {student: mark for student, mark in work.typed.items() if cells[student] == mark}
@@ -164,10 +205,23 @@ class Lecturer:
         rows = {row["email"] or row["login"]: row for row in read_table("marks/marks.csv")}
         return {student: rows[self.platform.mails[student]] for student in self.platform.names}
 
+    def connect_columns(self):
+        """Give Moodle's titles where `semester` asks for them, and export the gradebook again."""
+        titles = self.platform.titles if self.is_moodle else None
+        if not (works := [work for work in self.works if titles and not self.has_column(work)]):
+            return
+        lines = [line for line in self.run(*SEMESTER).warnings.splitlines() if '`column = "' in line]
+        for work in works:
+            require(any(work.name in line for line in lines), "not compared, and not named", work.name)
+            self.columns[work.name] = titles[work.name]
+        self.download_class()
+
     def semester(self):
         """Make the final marks, and return each student's row."""
+        self.connect_columns()
         self.run(*SEMESTER)
         rows = self.final_rows()
+        oracle.check_last_downloads(self, rows)
         on_totals = []  # a total that is not uploaded yet may be named too
         for student, row in rows.items():
             if row["total"] and float(row["total"]) != self.platform.cells[TOTAL].get(student):
@@ -179,18 +233,25 @@ class Lecturer:
 
     def upload_totals(self, rows):
         before = deepcopy(self.platform.cells)
-        self.platform.upload("marks/gradebook.csv")
+        self.platform.upload_totals("marks/gradebook.csv")
         oracle.check_other_columns(self, before, TOTAL)
         for student, row in rows.items():
             wanted = float(row["total"]) if row["status"] == "final" else before[TOTAL].get(student)
+            if self.is_moodle and wanted:
+                wanted = min(wanted, 100)
             require(self.platform.cells[TOTAL].get(student) == wanted, "wrong cell", f"the total of s{student}")
 
-    def settle(self, work, student, verb):
+    def settle(self, work, student, verb, mark=None):
         """Paste the line that the last command has offered to "accept" or to "overrule" a typed mark."""
-        offered = re.search(rf"`({verb}\.[^`]*)`", "".join(oracle.lines_on(self, student, work.seen[student])))
-        require(offered, "no line to settle it", f"s{student} in {work.name}")
-        self.log.append(f"pasted into {work.name}: {offered[1]}")
-        self.pasted[work.name][student] = offered[1]
-        work.accept.pop(student, None)
-        work.overrule.pop(student, None)
-        getattr(work, verb)[student] = work.seen[student]
+        mark = work.seen[student] if mark is None else mark
+        lines = "".join(oracle.lines_on(self, student))
+        offered = [line for line in re.findall(rf"`({verb}\.[^`]*)`", lines) if oracle.mark_of_line(line) == mark]
+        require(offered, "no line to settle it", f"the {mark} of s{student} in {work.name}")
+        self.log.append(f"pasted into {work.name}: {offered[0]}")
+        self.delete_line(work, student)
+        self.pasted[work.name][student] = offered[0]
+        getattr(work, verb)[student] = mark
+
+    def delete_line(self, work, student):
+        for lines in (self.pasted[work.name], work.accept, work.overrule):
+            lines.pop(student, None)

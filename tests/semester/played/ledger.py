@@ -16,6 +16,7 @@ class HandIn(NamedTuple):
     days_late: int
     text: str  # the written answer, if the work asks for one
     serial: int  # every upload has its own
+    first_try: str = ""  # a worse answer, in a file beside it
 
 
 @dataclass
@@ -24,7 +25,9 @@ class Work:
 
     name: str
     has_text: bool = False
+    has_zeros: bool = False  # which the platform enters for all who miss the deadline
     late_penalty: int = 10
+    days_moved: int | None = 0  # the deadline in the semester file; None if it has none
     handed_in: dict = field(default_factory=dict)
     graded: dict = field(default_factory=dict)  # the last hand-in that `week` was given
     marked: dict = field(default_factory=dict)  # points by text
@@ -40,11 +43,13 @@ class Work:
 
     typed: dict = field(default_factory=dict)  # on the platform, until the package's own mark takes its place
     seen: dict = field(default_factory=dict)  # those of them in the last download
+    in_doubt: set = field(default_factory=set)  # those of these that the table on the disk lacks
     accept: dict = field(default_factory=dict)
     overrule: dict = field(default_factory=dict)
     accept_all: bool = False
     exported: dict = field(default_factory=dict)  # the marks at the last export
     is_download_newer: bool = False  # than that export
+    confirmed: set = field(default_factory=set)  # a command has seen an upload of ours in their cells
     maybe_ours: dict = field(default_factory=lambda: defaultdict(set))  # what a cell may hold without any typing
 
     @property
@@ -55,7 +60,7 @@ class Work:
         """Return the mark that counts."""
         if student in self.accept:
             return self.accept[student]
-        if student in self.seen and (self.accept_all or self.seen[student] == EXCUSED):
+        if student in self.seen and self._counts_unasked(self.seen[student], student):
             return self.seen[student]
         if student in self.excused:
             return EXCUSED
@@ -63,6 +68,12 @@ class Work:
         if student in self.adjustment:
             return max(0, (points or 0) + self.adjustment[student])
         return points
+
+    def _counts_unasked(self, typed, student):
+        """In these semesters, a 0 that is not ours is the platform's own, from before the first upload."""
+        if typed == self.overrule.get(student):
+            return False
+        return typed == EXCUSED or (self.accept_all and 0 < typed <= self.most)
 
     def _from_hand_in_and_tables(self, student):
         bonus, author = self.bonus.get(student, 0), self.partner.get(student, student)
@@ -73,9 +84,16 @@ class Work:
         points = 0 if hand_in.answer == WRONG else 4
         if self.is_struck or hand_in.answer == RIGHT or (self.is_repaired and hand_in.answer == HALF):
             points += 6
+        penalty = self.days_late(author) * self.most * self.late_penalty / 100
+        return max(0, points + self.marked.get(hand_in.text, 0) + bonus - penalty)
+
+    def days_late(self, author):
+        """Return the days that cost a graded hand-in points."""
+        if self.days_moved is None:
+            return 0
         team = [author, *(member for member, partner in self.partner.items() if partner == author)]
-        days = max(0, hand_in.days_late - max(self.extension.get(member, 0) for member in team))
-        return max(0, points + self.marked.get(hand_in.text, 0) + bonus - days * self.most * self.late_penalty / 100)
+        granted = self.days_moved + max(self.extension.get(member, 0) for member in team)
+        return max(0, self.graded[author].days_late - granted)
 
     def unmarked(self):
         """Return the written answers that nobody has marked."""

@@ -5,6 +5,7 @@ the upload has to change by all that the download shows. A killed `week` counts 
 """
 
 import re
+import tomllib
 from statistics import mean
 
 from tests.semester.played.ledger import EXCUSED
@@ -30,10 +31,52 @@ def lines_on(lecturer, student, *marks):
     return [line for line in lines if numbers <= set(map(float, re.findall(r"\b\d+(?:\.\d+)?\b", line)))]
 
 
+def mark_of_line(line):
+    """Return the mark of a line such as `accept."s2" = 8`, or None if it has only a placeholder."""
+    try:
+        return tomllib.loads("mark =" + line.rpartition("=")[2])["mark"]
+    except tomllib.TOMLDecodeError:
+        return None
+
+
+def differing_cells(lecturer, work, student, mark):
+    """Return the filled cells of the last downloads that differ from a mark, and that no line settles."""
+    if student in work.excused and lecturer.is_moodle:
+        return []  # its import cannot empty a cell
+    agreeing = (None, lecturer.platform.shown(work, mark) or 0, work.overrule.get(student))
+    return [cell for cell in lecturer.last_downloads[work.name].cells(student) if cell not in agreeing]
+
+
+def check_last_downloads(lecturer, rows):
+    """Hold the final marks to the last downloads and the lines of the semester file, without the ledger."""
+    for work in lecturer.works:
+        for student, row in rows.items():
+            if row["status"] != "final":
+                continue
+            cell = row[f"{work.name} (%)"]
+            words = {"not handed in": None, "excused": EXCUSED}
+            mark = words[cell] if cell in words else round(float(cell) * work.most / 100, 2)
+            differing = differing_cells(lecturer, work, student, mark)
+            details = f"s{student} in {work.name}: {mark} is final"
+            require(not differing, "final despite the last download", f"{details} beside {differing}")
+            has_line = work.accept_all or student in work.accept | work.overrule | work.excused
+            is_unknown = lecturer.last_downloads[work.name].is_unknown(student)
+            require(has_line or not is_unknown, "final despite the last download", f"{details} in a locked row")
+            lecturer.counts["final marks beside a download"] += 1
+
+
+def check_locked_rows(lecturer, work):
+    """`week` names each row whose grade it cannot know, unless a line says what counts."""
+    for student in lecturer.platform.names.keys() - (work.accept | work.overrule | work.excused).keys():
+        if lecturer.last_downloads[work.name].is_unknown(student):
+            require(lines_on(lecturer, student), "unnamed locked row", f"s{student} in {work.name}")
+            lecturer.counts["locked rows named"] += 1
+
+
 def is_disputed(lecturer, work, student):
     """Tell whether the last download has a typed mark that differs from ours, and that no line settles."""
     ours = lecturer.platform.shown(work, work.mark(student))
-    return work.seen.get(student) not in (None, ours, work.overrule.get(student))
+    return work.seen.get(student) not in (None, ours or 0, work.overrule.get(student))
 
 
 def is_named(lecturer, work, student, theirs):
@@ -41,23 +84,31 @@ def is_named(lecturer, work, student, theirs):
     return any(lines_on(lecturer, student, theirs, mark) for mark in (ours, lecturer.platform.shown(work, ours)))
 
 
-def is_in_step(lecturer, work, student):
-    """Tell whether the platform and the last export have the mark that counts."""
+def is_in_step(lecturer, work, student, is_final):
+    """Tell whether the platform and the last export have the mark that counts, and for `semester` the downloads too."""
     ours = lecturer.platform.shown(work, work.mark(student))
     if ours is None and work.mark(student) == EXCUSED:
         return False  # Moodle has no sign for it, so the lecturer may be reminded
+    is_unasked = work.accept_all and student in work.seen and student not in work.accept
+    if is_unasked and student not in work.confirmed:
+        return False  # the mark may be older than our first upload
+    last = lecturer.last_downloads[work.name]
+    if student in last.locked | work.in_doubt or (is_final and any(cell != ours for cell in last.cells(student))):
+        return False
     return ours == work.exported.get(student) == lecturer.platform.cells[work.name].get(student)
 
 
-def check_differences(lecturer, works, on_totals=()):
+def check_differences(lecturer, works, on_totals=None):
+    """`on_totals` are the lines of `semester` that speak of totals; other commands have None."""
+    is_final = on_totals is not None
     for student in lecturer.platform.names:
         disputed = [work for work in works if is_disputed(lecturer, work, student)]
         for work in disputed:
             details = f"s{student} in {work.name}: typed {work.seen[student]}, ours {work.mark(student)}"
             require(is_named(lecturer, work, student, work.seen[student]), "unnamed difference", details)
             lecturer.counts["differences named"] += 1
-        said = "\n".join(line for line in lines_on(lecturer, student) if line not in on_totals)
-        if not disputed and all(is_in_step(lecturer, work, student) for work in works):
+        said = "\n".join(line for line in lines_on(lecturer, student) if line not in (on_totals or ()))
+        if not disputed and all(is_in_step(lecturer, work, student, is_final) for work in works):
             require(not DIFFERENCE.search(said), "false alarm", said)
 
 
@@ -72,6 +123,8 @@ def check_upload(lecturer, work, before):
         cell, typed = lecturer.platform.cells[work.name].get(student), work.typed.get(student)
         ours = lecturer.platform.shown(work, work.mark(student))
         details = f"s{student} in {work.name}: {before.get(student)} became {cell}, and ours is {ours}"
+        if lecturer.platform.is_locked(work, student):
+            continue  # no import changes it
         if typed is not None and typed != work.seen.get(student):
             must_change = work.maybe_ours[student] != {downloaded[student]} and not is_disputed(lecturer, work, student)
             require(cell == typed or (must_change and (cell or 0) == (ours or 0)), "typed mark is lost", details)
@@ -96,9 +149,14 @@ def check_final_mark(lecturer, student, row, may_be_exported=False):
             must_wait = True
             continue
         ours = lecturer.platform.shown(work, mark)
-        if ours is None and lecturer.downloaded[work.name].get(student) is not None:  # a mark that was withdrawn
+        differing = differing_cells(lecturer, work, student, mark)
+        if differing and not may_be_exported:
+            require(
+                any(is_named(lecturer, work, student, theirs) for theirs in differing), "unnamed difference", details
+            )
+        if differing or lecturer.last_downloads[work.name].is_unknown(student):
             may_wait = True
-            if cell == "differs on the platform":
+            if row["status"] != "final" and not cell[0].isdigit():
                 continue
         if mark in (None, EXCUSED):
             require(cell == {None: "not handed in", EXCUSED: "excused"}[mark], "wrong final mark", details)

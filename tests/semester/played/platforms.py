@@ -1,4 +1,4 @@
-"""Imitations of Moodle and Canvas: what they give out, and what an import does to their cells."""
+"""What platforms give out and what an import does to their cells, and an imitation of Canvas."""
 
 import csv
 import json
@@ -6,7 +6,7 @@ import os
 import time
 import zipfile
 from collections import defaultdict
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 
 from tests.semester.played.ledger import EXCUSED, RIGHT
@@ -62,66 +62,23 @@ class Platform:
         self.works = works
         self.names, self.mails = {}, {}  # the first has only those who are in the class
         self.cells = defaultdict(dict)  # by column and student
-        self.now, self.changed_at = DUE + timedelta(days=10), {}
+        self.comments = {}
 
     def put(self, column, student, mark):
         if self.cells[column].get(student) != mark:
-            self.now += timedelta(minutes=7)
-            self.cells[column][student], self.changed_at[column, student] = mark, self.now
+            self.cells[column][student] = mark
+
+    def is_locked(self, work, student):
+        return False
 
     def download_hand_ins(self, work, students, path):
         with zipfile.ZipFile(path, "w") as archive:
             for student in students:
-                archive.writestr(self.file_name(work, student), notebook(work, work.handed_in[student]))
-
-
-class Moodle(Platform):
-    """Participants are numbered anew for each work. An import skips an empty cell and a grade above the maximum."""
-
-    most_days_late = 7
-
-    def participant(self, work, student):
-        return 100 * int(work.name[-1]) + student
-
-    def file_name(self, work, student):
-        return f"{self.names[student]}_{self.participant(work, student)}_assignsubmission_file/{work.name}.ipynb"
-
-    def shown(self, work, mark):
-        """Return the cell in which the platform shows a mark."""
-        return None if mark in (None, EXCUSED) else min(mark, work.most)
-
-    def download_class(self):
-        """Return the pieces of work whose cells came with it, as `download_table` does."""
-        rows = [[name, self.mails[student]] for student, name in self.names.items()]
-        write_table("class.csv", [["Name", "Email"], *rows])
-        return []
-
-    def download_table(self, work, path=None, most=None):
-        rows = [self._row(work, student, most or work.most) for student in self.names]
-        write_table(path or f"{work.name}.csv", [rows[0], *(row.values() for row in rows)])
-        return [work]
-
-    def _row(self, work, student, most):
-        hand_in, graded = work.handed_in.get(student), self.changed_at.get((work.name, student))
-        came = hand_in and DUE + timedelta(days=hand_in.days_late, hours=-12, minutes=hand_in.serial)
-        return {
-            "Identifier": f"Participant {self.participant(work, student)}",
-            "Full name": self.names[student],
-            "Email address": self.mails[student],
-            "Status": "Submitted for grading" if hand_in else "No submission",
-            "Grade": cell_for(self.cells[work.name].get(student)),
-            "Maximum grade": cell_for(most),
-            "Grade can be changed": "Yes",
-            "Last modified (submission)": f"{came:%Y-%m-%d %H:%M}" if came else "-",
-            "Last modified (grade)": f"{graded:%Y-%m-%d %H:%M}" if graded else "-",
-            "Feedback comments": "",
-        }
-
-    def upload(self, path, work):
-        students = {f"Participant {self.participant(work, student)}": student for student in self.names}
-        for row in read_table(path):
-            if row["Identifier"] in students and row["Grade"] and 0 <= float(row["Grade"]) <= work.most:
-                self.put(work.name, students[row["Identifier"]], float(row["Grade"]))
+                name, hand_in = self.file_name(work, student), work.handed_in[student]
+                if hand_in.first_try:
+                    archive.writestr(name, notebook(work, hand_in._replace(answer=hand_in.first_try)))
+                    name = name.replace(".ipynb", " (1).ipynb")
+                archive.writestr(name, notebook(work, hand_in))
 
 
 class Canvas(Platform):
@@ -138,6 +95,7 @@ class Canvas(Platform):
         return mark
 
     def download_class(self):
+        """Return the pieces of work whose cells came with it."""
         columns = {work.name: work.most for work in self.works} | {TOTAL: 100}
         headings = [f"{column} ({number})" for number, column in enumerate(columns, 71)]
         rows = [
@@ -150,11 +108,10 @@ class Canvas(Platform):
         write_table("class.csv", rows)
         return self.works
 
-    def download_table(self, work):
-        return self.download_class()
-
     def upload(self, path, work=None):
         for row in read_table(path):
             if row["ID"] and (student := int(row["ID"]) - 100) in self.names:
                 for heading in list(row)[5:]:
                     self.put(heading.partition(" (")[0], student, mark_in(row[heading]))
+
+    upload_totals = upload
