@@ -253,6 +253,36 @@ def test_a_long_run_stays_in_place_and_scrolls_only_under_a_lifted_arrow(page):
     assert window.evaluate("el => el.scrollTop") == top
 
 
+@pytest.mark.parametrize("is_held", [True, False])
+def test_a_window_that_grows_shows_again_what_a_drag_has_scrolled_away(page, is_held):
+    page.set_viewport_size(SIZE | {"height": 430})
+    lab = shown_bank(page)
+    window = page.locator(".ds-lane-window")
+    box = window.bounding_box()
+    x = lift_head(page, arrow(page, COMMIT_TO_N3), lambda: answer(page, lab))
+    page.mouse.move(x, box["y"] + box["height"] - 2)
+    page.wait_for_function("el => el.scrollTop > el.scrollHeight - el.clientHeight - 2", arg=window.element_handle())
+    if not is_held:
+        page.mouse.up()
+        assert verbs(page, lab) == ["delay"]
+    assert window.evaluate("el => el.scrollTop") > 0
+    page.set_viewport_size(SIZE)
+    page.wait_for_function("([el, low]) => el.clientHeight > low + 50", arg=[window.element_handle(), box["height"]])
+    page.mouse.up()
+    assert verbs(page, lab) == ["delay"]
+    page.evaluate(PAINTED)
+    assert window.evaluate("el => el.scrollTop") == 0
+
+
+def test_a_lifted_run_has_a_caveat_while_events_lie_below_the_pointer(page):
+    lab = shown_bank(page)
+    caveat = page.locator(".ds-lane-lifted .ds-lane-hint")
+    x = lift_head(page, arrow(page, VOTE_OF_N2), lambda: answer(page, lab))
+    expect(caveat).to_be_visible()
+    page.mouse.move(x, centre(caveat)[1])
+    expect(caveat).to_be_hidden()
+
+
 def test_a_presenter_drags_and_escape_does_not_leave_the_mode(page):
     lab = shown_bank(page)
     page.locator(".dslab-lab").press("w")

@@ -1,13 +1,15 @@
 // Draws a lifted arrow over the run in which its message has not arrived yet. Its effects vanish and timeouts appear,
 // so all that stands above the pointer stays true when it is put down.
 
-import { s } from "../shared/format.js";
+import { s, setAttrs } from "../shared/format.js";
 import { createLaneGround } from "./ground.js";
 import { laneMoment, laneRing } from "./points.js";
 import { LANE_SHAPES } from "./shapes.js";
 /** @import { LaneFit, LaneFlight, LaneMark, LaneRow } from "./types.js" */
 
 const LIFTED_TAIL = 70; // px below the last event, where an arrow can be put after everything
+const LIFTED_CAVEAT = "The pale part may change when you let go.";
+const CAVEAT_BELOW = 45; // px below the last event, clear of its box
 const LEAST_FALL = 4; // px, since an arrow never points back in time
 
 /**
@@ -37,8 +39,9 @@ export function liftedArrival(rows, { flight, target, sentUs, dueUs }, height) {
 export function createLiftedLayer(doc) {
   const run = s(doc, "g", { class: "ds-lane-words" });
   const veil = s(doc, "rect", { class: "ds-lane-veil", width: "100%", height: "100%" });
+  const caveat = s(doc, "text", { class: "ds-lane-hint", x: "52%" }, LIFTED_CAVEAT);
   const hand = s(doc, "g", { class: "ds-lane-words" });
-  const el = s(doc, "g", { class: "ds-lane-lifted", "aria-hidden": "true" }, run, veil, hand);
+  const el = s(doc, "g", { class: "ds-lane-lifted", "aria-hidden": "true" }, run, veil, caveat, hand);
 
   /**
    * Draws the run, and returns its length.
@@ -68,6 +71,8 @@ export function createLiftedLayer(doc) {
     const arrow = { kind: "arrow", e, x1, y1, x2, y2: arrival.y, tint, style: "selected" };
     const label = { ...arrow, x: (x1 + x2) / 2, y: (y1 + arrival.y) / 2 - 8, w: w + 8, h: 16, lines: [text] };
     veil.setAttribute("y", String(arrival.y));
+    const lastY = fit.layout.rows.at(-1).y;
+    setAttrs(caveat, { y: lastY + CAVEAT_BELOW, display: arrival.y < lastY ? null : "none" });
     hand.replaceChildren(laneRing(doc, fit, target, arrival), LANE_SHAPES.arrow(doc, arrow, fit));
     if (text) hand.append(LANE_SHAPES.label(doc, { ...label, kind: "label" }, fit));
   }
