@@ -17,11 +17,10 @@ def words(text):
     return sorted(re.findall(r"\w+", text))
 
 
-@pytest.mark.parametrize("name", replays.FILES)
+@pytest.mark.parametrize("name", [name for name in replays.FILES if name != "crashed_reader"])  # it has one broker
 def test_a_renamed_recording_tells_the_same_story_of_the_other_names(name):
     trace, roles = replays.recording(name), Roles(ROTATED)
-    if len(set(trace.servers) & set(ROTATED)) < 3:
-        pytest.skip("a repeat has three servers")
+    assert len(set(trace.servers) & set(ROTATED)) == 3
     before, after = (replays.said(show_recording(run)) for run in (trace, roles.rename(trace)))
     expected = [re.sub(r"\b[bz][123]\b", lambda real: roles.names[real[0]], " ".join(said)) for said in before]
     assert [words(" ".join(said)) for said in after] == list(map(words, expected))
