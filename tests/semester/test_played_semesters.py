@@ -24,8 +24,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform == "win32", reas
 BUGS = [  # each with the kind of failure, and a seed that shows it early
     (upload_file.upload_text, "_imported_columns(book) - set(places)", "()", "another column is changed", 1),
     (upload_file._imported_columns, "book.worksheet.comments()", "set()", "a comment is changed", 0),
-    (Comparison.compare, "case is Case.OURS and (", "(", "typed mark is lost", 0),
-    (Comparison.compare, "self._rulings.accept_all", "False", "false alarm", 1),
+    (Comparison.compare, "self._ask(", "self.to_upload[row] = counted; self._ask(", "typed mark is lost", 0),
+    (Comparison.compare, "self._rulings.accept_all", "False", "wrong final mark", 3),
     (Comparison.check_newest, "self.uploads.newest.filled(row)", "()", "final despite the last download", 0),
     (Comparison.check_newest, "self.unknown -", "set() -", "final despite the last download", 0),
     (Comparison._why_accept_all_refuses, 'theirs == "0"', "False", "unnamed difference", 0),

@@ -98,7 +98,8 @@ def slip(lecturer, work, student, random):
     del work.typed[student]
     _download_both(lecturer, work)
     _end_doubt(lecturer, work, student, mark)
-    work.typed[student] = work.seen[student] = ours  # somebody has typed it, so it stays if our mark changes
+    if student not in work.overrule:  # somebody has typed it, so it stays if our mark changes
+        work.typed[student] = work.seen[student] = ours
     lecturer.counts["slips taken back"] += 1
 
 
