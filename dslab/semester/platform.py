@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 from pathlib import Path
 
 from dslab.marks.export_record import Export
-from dslab.marks.platforms.columns import column_of, platform_of
+from dslab.marks.platforms.columns import column_of, is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError
@@ -72,13 +72,17 @@ def downloads(
 
 
 def not_compared(source: Source, course: Class, comparison: Comparison) -> list[str]:
-    """Name a work whose marks no download of the platform shows, or only a worksheet although there is a gradebook."""
+    """Name a work whose marks no download of the platform shows, or which the newest gradebook lacks."""
     newest, section = comparison.uploads.newest, source.section
-    if newest.gradebook or ("column" in section and not section.text("column")):
+    if "column" in section and not section.text("column"):
         return []
     for path in reversed(course.paths):
         with suppress(GradebookError):
-            if (book := course.table(path)) and platform_of(book) not in ("", "worksheet"):
+            if not (book := course.table(path)) or path.stat().st_mtime <= newest.saved:
+                continue
+            if not platform_of(book) and comparison.uploads.platform == "worksheet" and is_moodles_gradebook(book):
+                return [f"not compared with {path.name}; export it from Moodle in English, with Real grades."]
+            if platform_of(book) not in ("", "worksheet"):
                 title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
                 return [
                     f"not compared with {path.name}, which has no column of this work's name, so marks that were typed "

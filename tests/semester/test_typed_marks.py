@@ -105,6 +105,8 @@ def test_accept_all_keeps_what_an_earlier_export_took_on_another_scale():
 @pytest.mark.parametrize(("anna", "total"), [("0", None), ("8", 80)])
 def test_a_record_of_the_last_edition_does_not_say_when_a_0_was_typed(anna, total):
     begin()
+    download("4", "7")
+    upload()
     download(anna, "7")
     upload()
     assert totals(A + "accept_all = true")[0] == float(anna) * 10

@@ -99,7 +99,7 @@ class Comparison:
         if case is Case.OURS and (cell.pending or not is_same_mark(cell.shown, counted)):
             self.to_upload[row] = self._in_platform_terms(cell, counted)
         elif case in (Case.DOUBTFUL, Case.TYPED) and self.uploads.platform is not None:
-            reason = self._questions.on_doubt(self.uploads.record) if case is Case.DOUBTFUL else refusal or ""
+            reason = self._doubt(row, theirs) if case is Case.DOUBTFUL else refusal or ""
             self._ask(row, theirs, f"the upload leaves it.{reason}")
 
     def _forget_slip(self, row: int) -> None:
@@ -112,7 +112,7 @@ class Comparison:
     def _case(self, row: int, theirs: str, counted: str, is_lost: bool) -> Case:
         if not (self.uploads.cells[row].is_typed or is_lost) or self._is_overruled(row, theirs):
             return Case.OURS
-        if self._agrees(theirs, counted) or self._is_changed_by_moodle(row, theirs):
+        if self._is_counted(row, theirs, counted) or self._is_changed_by_moodle(row, theirs):
             return Case.AGREES
         return Case.DOUBTFUL if self._is_doubtful(row) else Case.TYPED
 
@@ -122,6 +122,12 @@ class Comparison:
     def _is_doubtful(self, row: int) -> bool:
         cell = self.uploads.cells[row]
         return cell.is_typed and (cell.is_doubtful or self.uploads.newest.contradicts(row, cell.shown))
+
+    def _doubt(self, row: int, theirs: str) -> str:
+        """Word a doubt. The last download may have a third mark, which an upload of ours would destroy."""
+        last = cell.mark if (cell := self.uploads.newest.latest.get(row)) else ""
+        is_third = not (is_same_mark(last, theirs) or self._agrees(last, self.own[row]))
+        return self._questions.on_doubt(row, self.uploads.record, last if is_third else "")
 
     def _is_changed_by_moodle(self, row: int, theirs: str) -> bool:
         """Whether a mark is ours in the worksheet, and the gradebook's is accepted, as after Moodle's own penalty."""
@@ -135,15 +141,20 @@ class Comparison:
         points = number_of(ours or "0")
         return points is not None and is_same_mark(theirs, points_text(points * self._scale), decimals)
 
+    def _is_counted(self, row: int, theirs: str, counted: str, decimals: int = 2) -> bool:
+        """An accepted mark is on the platform's scale already, so no other number agrees with it."""
+        agrees = is_same_mark if row in self.accepted else self._agrees
+        return agrees(theirs, counted, decimals)
+
     def _why_accept_all_refuses(self, row: int, theirs: str) -> str:
         """Return a sentence if a typed mark may well be a slip or the platform's own, and otherwise ""."""
         points, most = number_of(theirs) or 0, self.uploads.most or self._most
         if most and points > most:
             return f" `accept_all` takes no mark above the maximum of {most:g}."
         if theirs == "0" and self.uploads.cells[row].is_early:
-            return " `accept_all` takes no 0 from before our first upload, since it may stand for missing work."
+            return " `accept_all` takes no 0 that may be older than our first upload, and stand for missing work."
         taken = self.uploads.accepted_before.get(row)
-        if self._scale != 1 and (taken is None or not self._agrees(theirs, points_text(taken))):
+        if self._scale != 1 and (taken is None or not is_same_mark(theirs, points_text(taken * self._scale))):
             return " `accept_all` takes nothing new while the two maxima differ."
         return ""
 
@@ -178,9 +189,12 @@ class Comparison:
         return {row for row in self.uploads.newest.locked if not self._has_line_on_lock(row)}
 
     def _has_line_on_lock(self, row: int) -> bool:
-        lines = [by_row[row] for by_row in (self._rulings.accept, self._rulings.overrule) if row in by_row]
-        shown = self.uploads.newest.gradebook.get(row)
-        return self.own.get(row) == EXCUSED or any(not shown or is_same_mark(shown.mark, mark) for mark in lines)
+        shown, accepted = self.uploads.newest.gradebook.get(row), self._rulings.accept.get(row, "")
+        if self.own.get(row) == EXCUSED:
+            return True
+        if shown and shown.mark:
+            return is_same_mark(shown.mark, accepted) or self._is_overruled(row, shown.mark)
+        return bool(accepted)  # an `overrule` is about one mark, and says nothing of an unknown one
 
     def check_newest(self) -> None:
         """Ask about each mark that the newest downloads do not bear out, whatever the record says of their cells."""
@@ -196,7 +210,7 @@ class Comparison:
         if counted == EXCUSED and self.uploads.platform != "canvas":  # no upload could show the excuse
             return True
         is_explained = self._is_overruled(row, cell.mark) or self._is_changed_by_moodle(row, cell.mark)
-        return is_explained or self._agrees(cell.mark, counted, cell.decimals)
+        return is_explained or self._is_counted(row, cell.mark, counted, cell.decimals)
 
     @property
     def is_unconfirmed(self) -> bool:

@@ -60,6 +60,7 @@ class Newest:
     Attributes:
         latest: each cell as the very last download has it.
         locked: the worksheet's locked rows, unless a later gradebook shows them.
+        saved: the file time of the newest gradebook that has the column.
     """
 
     def __init__(self) -> None:
@@ -67,6 +68,7 @@ class Newest:
         self.worksheet: dict[int, Shown] = {}
         self.latest: dict[int, Shown] = {}
         self.locked: set[int] = set()
+        self.saved = 0.0
 
     def take_in(self, download: Download, marks: Mapping[int, str]) -> None:
         """Take in a download that is newer than all before it."""
@@ -76,10 +78,12 @@ class Newest:
             return
         self.latest |= cells
         if platform == "worksheet":
-            self.worksheet = cells
-            self.locked = set(download.rows.values()) - cells.keys()
+            listed = set(download.rows.values())  # it may be one group's, and says nothing of the others
+            self.worksheet = {row: cell for row, cell in self.worksheet.items() if row not in listed} | cells
+            self.locked = (self.locked | listed) - cells.keys()
         else:
             self.gradebook |= cells
+            self.saved = download.path.stat().st_mtime
             self.locked -= cells.keys()
             # An empty cell replaces nothing, because Moodle's gradebook lacks the grades that are not released.
             replaced = {row for row, cell in cells.items() if cell.mark}

@@ -70,9 +70,14 @@ class Questions:
         earlier = " Delete this student's earlier line." if row in rulings.accept or row in rulings.overrule else ""
         return f"{said} {rulings.where}, paste {choices}.{earlier}"
 
-    def on_doubt(self, record: str) -> str:
+    def on_doubt(self, row: int, record: str, last: str) -> str:
+        """Word a doubt. `last` is the mark in the last download, if it is neither of the two that were named."""
         doubt = " The last download may be an old one, so it is not known whether that mark still stands."
-        return doubt if self.rulings.where else f"{doubt} If it is new, delete {record} in the reports."
+        if not self.rulings.where:
+            return f"{doubt} If it is new, delete {record} in the reports."
+        if number_of(last) is None or self.rulings.is_for_grades:
+            return doubt
+        return f"{doubt} It has {last}; to count that, write {self._line('accept', row, last)} beside the `overrule`."
 
     def on_old_upload(self, file: str) -> str:
         return f"upload ours if you have not, and download {visible(file, 200)} again. A line settles it too."

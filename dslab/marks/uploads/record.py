@@ -67,7 +67,7 @@ class Cell:
         graded_at: Moodle's time of that mark, in ISO form.
         hand_in: the name of the one that last had points for it.
         ours: our mark when the platform's was accepted in its place, or else our latest; "" if it is not known.
-        is_early: the typed mark came before our first upload to this cell.
+        is_early: the typed mark came before our first upload to this cell, or it is a 0 that may have.
         is_doubtful: only a download that equals an earlier one has shown the typed mark.
     """
 
@@ -98,7 +98,9 @@ class Cell:
         elif mark and not is_unchanged:
             if self.is_typed and not self.pending:  # somebody has decided anew
                 self.ours = ""
-            self.is_early = not self.pending and (not self.shown or (self.is_typed and self.is_early))
+            # A pending export may not be uploaded yet, and the platform enters its 0 for missing work at any time.
+            is_first = not self.shown or (self.is_typed and self.is_early)
+            self.is_early = is_first and (mark == "0" or not self.pending)
             self.shown, self.is_typed, self.pending = mark, True, []
         elif not is_unchanged:  # an emptied cell is no mark, so ours is due again
             self.pending = self.pending if self.is_typed else [self.shown, *self.pending]
