@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from difflib import SequenceMatcher
 from pathlib import Path
@@ -13,8 +13,9 @@ from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports_folder import reports_folder
+from dslab.marks.text import some, visible
 from dslab.marks.uploads.comparison import Comparison, Rulings
-from dslab.marks.uploads.download import Download, is_same_mark, mark_in
+from dslab.marks.uploads.download import Download, Newest, is_same_mark, mark_in
 from dslab.marks.uploads.questions import in_toml
 from dslab.outputs import OutputError, is_same
 from dslab.semester.people import Class, People
@@ -92,6 +93,23 @@ def not_compared(source: Source, course: Class, comparison: Comparison) -> list[
     if comparison.uploads.platform and not (newest.latest or newest.locked):
         return ["not compared with the platform, since no download has its column; download the table again."]
     return []
+
+
+def table_beside_platform(name: str, course: Class, points: Mapping[int, str]) -> list[str]:
+    """Name the cells that differ from a work with a `table`. Nothing uploads it, so they block nothing."""
+    newest = Newest()
+    for path in sorted(filter(Path.is_file, course.paths), key=lambda path: path.stat().st_mtime):
+        with suppress(GradebookError):
+            if (book := course.table(path)) and (place := column_of(book.written, name)) is not None:
+                download = Download(path, book, course.rows_of(book), place)
+                newest.take_in(download, download.marks(place))
+    others = [
+        f"{course.shown(row)} ({visible(cell.mark, 60)} there, {ours} here)"
+        for row, ours in points.items()
+        for cell in newest.filled(row)
+        if not is_same_mark(cell.mark, ours)
+    ]
+    return [f"{some(others)}: the platform has other points; those of your `table` count."] if others else []
 
 
 def _likeliest_column(download: Download, name: str, comparison: Comparison) -> str:

@@ -15,7 +15,7 @@ from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions, join_pieces
 from dslab.semester.people import Class
 from dslab.semester.plan import Decision, Plan, Source, Work, quoted
-from dslab.semester.platform import close_comparison, not_compared
+from dslab.semester.platform import close_comparison, not_compared, table_beside_platform
 from dslab.semester.sources import ABSENT, DOUBTS, EXCUSED, GRADED, OPEN, WHY, Filling, Points, Read, exact, read_source
 
 DIFFERS = "differs on the platform"
@@ -90,6 +90,9 @@ def read_scores(plan: Plan, course: Class) -> Scores:
     for work in plan.sittings:
         if work not in scores.of:
             scores.of[work] = _read_work(plan, work, course, scores)
+        if all("table" in source.section for source in work.sources):
+            points = {row: text_of(score.points) for row, score in scores.of[work].items() if score.state == GRADED}
+            scores.notes += [f"{work.name}: {note}" for note in table_beside_platform(work.name, course, points)]
     scores.notes += course.notes.values()
     sittings, scores.of = scores.of, {}
     for work in plan.works:

@@ -87,3 +87,18 @@ def test_the_worksheet_of_one_group_hides_no_lock_in_another():
     download_another(LOCKED.format("4.00", "7.00"))
     download("7.00", table=HEADINGS + BEN)
     assert totals(A + 'worksheet = "other.csv"')[:2] == [None, 70]
+
+
+def test_an_accept_on_a_locked_row_counts_but_is_named(capsys):
+    begin(WORKSHEET)
+    download("8", "7", table=LOCKED)
+    assert totals(A + "accept.anna = 8")[0] == 80 and "`accept` counts unchecked" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("shown", "is_named"), [("8", True), ("4.00", False), ("", False)])
+def test_a_table_counts_but_its_differences_from_the_gradebook_are_named(shown, is_named, capsys):
+    write("oral.csv", "student,points\nanna,4\nben,7\n")
+    download_another(CANVAS.format(shown, "7"))
+    file = 'gradebook = "other.csv"\n[[work]]\nname = "a"\nweight = 1\ntable = "oral.csv"\nmax_points = 10'
+    assert totals(file)[:2] == [40, 70]
+    assert ("the platform has other points" in capsys.readouterr().err) == is_named

@@ -204,6 +204,10 @@ class Comparison:
                 self._ask(row, other.mark, self._questions.on_old_upload(other.file))
         for row in self.unknown - self.unsettled.keys():
             self.unsettled[row] = self._questions.on_locks([row])
+        # The line may be older than the lock, and no worksheet can tell.
+        unseen = [row for row in sorted(self.uploads.newest.locked) if not self.uploads.newest.filled(row)]
+        if trusted := [row for row in unseen if row in self.accepted and row not in self.unsettled]:
+            self.outdated.append(self._questions.on_accepted_locks(trusted))
 
     def _is_settled(self, row: int, cell: Shown) -> bool:
         counted = self._counted[row]

@@ -108,3 +108,9 @@ class Questions:
             f"{said} Export the course's gradebook over the file that `gradebook` or `class` names. Or look the grade "
             f"up there. {self.rulings.where}, then write it as in {line}."
         )
+
+    def on_accepted_locks(self, rows: Sequence[int]) -> str:
+        return (
+            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your `accept` counts "
+            "unchecked. An export of the course's gradebook would confirm it."
+        )
