@@ -106,7 +106,7 @@ class Questions:
         line = self._line("accept", rows[0], "GRADE")
         return (
             f"{said} Export the course's gradebook over the file that `gradebook` or `class` names. Or look the grade "
-            f"up there. {self.rulings.where}, then write it as in {line}."
+            f"up. {self.rulings.where}, write it as {line}."
         )
 
     def on_accepted_locks(self, rows: Sequence[int]) -> str:
