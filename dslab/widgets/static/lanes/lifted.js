@@ -39,7 +39,7 @@ export function liftedArrival(rows, { flight, target, sentUs, dueUs }, height) {
 export function createLiftedLayer(doc) {
   const run = s(doc, "g", { class: "ds-lane-words" });
   const veil = s(doc, "rect", { class: "ds-lane-veil", width: "100%", height: "100%" });
-  const caveat = s(doc, "text", { class: "ds-lane-hint", x: "52%" }, LIFTED_CAVEAT);
+  const caveat = s(doc, "text", { class: "ds-lane-hint", x: "52%" });
   const hand = s(doc, "g", { class: "ds-lane-words" });
   const el = s(doc, "g", { class: "ds-lane-lifted", "aria-hidden": "true" }, run, veil, caveat, hand);
 
@@ -72,6 +72,7 @@ export function createLiftedLayer(doc) {
     const label = { ...arrow, x: (x1 + x2) / 2, y: (y1 + arrival.y) / 2 - 8, w: w + 8, h: 16, lines: [text] };
     veil.setAttribute("y", String(arrival.y));
     const lastY = fit.layout.rows.at(-1).y;
+    caveat.textContent = LIFTED_CAVEAT;
     setAttrs(caveat, { y: lastY + CAVEAT_BELOW, display: arrival.y < lastY ? null : "none" });
     hand.replaceChildren(laneRing(doc, fit, target, arrival), LANE_SHAPES.arrow(doc, arrow, fit));
     if (text) hand.append(LANE_SHAPES.label(doc, { ...label, kind: "label" }, fit));
@@ -79,6 +80,7 @@ export function createLiftedLayer(doc) {
 
   function clear() {
     run.replaceChildren();
+    caveat.replaceChildren();
     hand.replaceChildren();
   }
 
