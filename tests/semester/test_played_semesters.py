@@ -31,7 +31,7 @@ BUGS = [  # each with the kind of failure, and a seed that shows it early
     (Comparison._why_accept_all_refuses, 'theirs == "0"', "False", "unnamed difference", 15),
     (Comparison._is_doubtful, "return cell.is_typed", "return False", "no line to settle it", 1),
     (Newest.filled, "self.gradebook.get(row), ", "None, ", "final despite the last download", 0),
-    (Settled._disputed_lateness, "{ours}\" if days", "\" if False", "unnamed lateness", 20),
+    (Settled._disputed_lateness, '{ours}" if days', '" if False', "unnamed lateness", 20),
     (Questions.on_difference, "theirs + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 2),
     (Comparison.not_exported, "if not is_same_mark", "if False and is_same_mark", "unnamed difference", 2),
     (Cell.observe, "first, False", "first, True", "wrong cell", 0),
