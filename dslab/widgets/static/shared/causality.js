@@ -1,4 +1,4 @@
-// Happened-before by walking the graph of causes; dslab/view/causality.py has the same sets by vector clocks.
+// Happened-before by walking the graph of causes; tests/view/clocks.py has the same sets by vector clocks.
 //
 // An event is after the earlier events of its lane, after its cause, and after the sending of its message. What befalls
 // a message on its way (a loss, a delay) is no event of the receiver: it has no lane.
