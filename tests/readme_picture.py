@@ -9,6 +9,7 @@ from dslab import Lab, at
 from dslab.protocols import chord, kafka, raft, transfer
 from tests.browser.beside_python import answer, show
 from tests.browser.conftest import CHROMIUM, FLAGS
+from tests.browser.edits import LIFTING, lift_head, message_on_lanes
 from tests.places import ROOT
 
 PICTURE = ROOT / ".readme/lab.gif"
@@ -18,6 +19,13 @@ DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationF
 SLIDING = ".ds-stage.is-sliding"
 # Islands slide in real time, which would pass while a frame is taken.
 STOP_THE_CLOCK = "() => { window.filmTime = performance.now(); performance.now = () => window.filmTime; }"
+# A screenshot leaves out the mouse.
+SHOW_THE_MOUSE = """() => {
+  document.body.insertAdjacentHTML("beforeend", `<svg id=mouse width=20 height=28 style="position: fixed; z-index: 9999;
+    pointer-events: none"><path d="M1 1v21l5-5 4 9 4-2-4-8h7z" stroke=white stroke-width=1.5 /></svg>`);
+  const follow = ({ x, y }) => Object.assign(mouse.style, { left: `${x}px`, top: `${y}px` });
+  addEventListener("pointermove", follow, true);
+}"""
 
 
 def election():
@@ -35,12 +43,6 @@ def lookup():
               tabs=["Put and get", "Lookup"], title="A lookup round a dead server")
     done = lab.trace().history[-1]["completed_us"] // 1000
     return lab, [*range(2005, 2045, 3), *range(2045, done - 80, 25), *range(done - 80, done + 3, 2)]
-
-
-def blocked_commit():
-    lab = Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, until=200, picture="Lanes",
-              title="Two-phase commit blocks")
-    return lab, [*range(18, 46), *range(50, 160, 12)]
 
 
 def lost_orders():
@@ -66,13 +68,47 @@ def poses(page, lab, time):
         yield
 
 
+def photograph(page):
+    return Image.open(io.BytesIO(page.screenshot(animations="disabled"))).convert("RGB")
+
+
+def glide(page, start, end, steps):
+    """Moves the mouse in a straight line, and yields how long to show each step."""
+    for step in range(1, steps + 1):
+        page.mouse.move(*(old + (new - old) * step / steps for old, new in zip(start, end, strict=True)))
+        yield FRAME_MS
+
+
+def late_commit(page):
+    """Drags a decision below its receiver's timeout, and yields how long to show each moment."""
+    lab = Lab(transfer.bank(transfer.variants.Impatient), start=60, until=300, title="Drag a message, and lose money")
+    show(page, lab)
+    page.evaluate(SHOW_THE_MOUSE)
+    commit = message_on_lanes(page, "n1", "n3", "Commit")
+    grip = commit.locator(".ds-lane-grip").bounding_box()
+    x, y = grip["x"] + grip["width"] / 2, grip["y"] + grip["height"] / 2
+    page.mouse.move(x + 90, y + 60)
+    yield 2 * READING_MS
+    yield from glide(page, (x + 90, y + 60), (x, y), 6)
+    lift_head(page, commit, lambda: answer(page, lab))
+    yield READING_MS
+    aborted = page.locator(".ds-lane-lifted [data-of=n3]", has_text="aborted").first.bounding_box()
+    yield from glide(page, (x, y + LIFTING), (x, aborted["y"] + aborted["height"] + 12), 14)
+    yield READING_MS
+    page.mouse.up()
+    answer(page, lab)
+    page.locator(".ds-lane-sheet.is-lifted").wait_for(state="detached")
+    assert any(verdict.violation for verdict in lab.verdicts())
+    yield 2 * LAST_MS
+
+
 def film(page, lab, times):
     """Returns the frames for these simulated times, and how long to show each: longer where the heading is new."""
     frames, durations, heading = [], [], None
     show(page, lab)
     page.evaluate(STOP_THE_CLOCK)
     for _ in (pose for time in times for pose in poses(page, lab, time)):
-        frames.append(Image.open(io.BytesIO(page.screenshot(animations="disabled"))).convert("RGB"))
+        frames.append(photograph(page))
         before, heading = heading, page.locator(".ds-headline").inner_text()
         durations.append(FRAME_MS if heading == before else READING_MS)
     durations[-1] = LAST_MS
@@ -96,7 +132,11 @@ def main():
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=[*FLAGS, "--disable-lcd-text"])
         page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT})
-        for scene in (election, lookup, blocked_commit, lost_orders):
+        for duration in late_commit(page):
+            page.evaluate(DRAWN)
+            frames.append(photograph(page))
+            durations.append(duration)
+        for scene in (election, lookup, lost_orders):
             filmed, lengths = film(page, *scene())
             frames += filmed
             durations += lengths
