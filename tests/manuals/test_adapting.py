@@ -141,7 +141,7 @@ def write_next_edition(edition: Path) -> None:
 
 
 def take_the_corrections(clone: Path) -> None:
-    (*save, pull, build), finish, _ = steps(MERGE)
+    (*save, pull, build), finish = steps(MERGE)
     choice = read(clone, "course.toml")
     run(clone, *save)
     run(clone, pull, status=1)
@@ -191,7 +191,8 @@ def test_an_edited_section_in_one_file_counts_until_it_is_removed(tmp_path):
         write(edition, f"03_storage/{part}/lesson.py", lesson)
     commit(edition)
 
-    (*save, pull, _), finish, (show, remove) = steps(MERGE)
+    (*save, pull, _), finish = steps(MERGE)
+    ((show, remove),) = steps(PAGES["dslab/docs/changelog.md"].partition("### An edited section in one file")[2])
     run(clone, *save)
     run(clone, pull, status=1)
     assert course.read_course(clone / "notebooks").sources == [clone / SOURCE / "03_storage.py"]
