@@ -9,6 +9,7 @@ from functools import lru_cache
 from .truth import Truth
 
 WEAK = {        # labs that open green, and whose text asks the student to find the flaw
+    "histories-predict-other-client": "its replicas are only sequentially consistent, and a slow reply hides that",
     "transfer-break": "its accounts give up, and a late Commit then loses money",
     "chat-play": "it shows messages in the order of arrival",
     "lost-predict": "the server does not recognise a duplicate",
