@@ -92,7 +92,22 @@ def test_the_worksheet_of_one_group_hides_no_lock_in_another():
 def test_an_accept_on_a_locked_row_counts_but_is_named(capsys):
     begin(WORKSHEET)
     download("8", "7", table=LOCKED)
-    assert totals(A + "accept.anna = 8")[0] == 80 and "`accept` counts unchecked" in capsys.readouterr().err
+    assert totals(A + "accept.anna = 8")[0] == 80 and "counts unchecked" in capsys.readouterr().err
+
+
+def test_a_line_on_a_gradebook_that_is_older_than_the_lock_is_named(capsys):
+    begin(WORKSHEET)
+    download_another(TABLES["moodle"].format("9.00", "7.00"))
+    download("4.00", "7.00", table=LOCKED)
+    assert totals(WITH_GRADEBOOK + "overrule.anna = 9")[0] == 40 and "counts unchecked" in capsys.readouterr().err
+
+
+def test_an_overruled_slip_is_replaced_even_if_the_last_download_is_an_old_one():
+    begin()
+    for anna in ("4", "9", "4"):
+        download(anna, "7")
+        upload()
+    assert "anna,DS,4" in upload(A + "overrule.anna = 9")
 
 
 @pytest.mark.parametrize(("shown", "is_named"), [("8", True), ("4.00", False), ("", False)])

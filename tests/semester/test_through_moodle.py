@@ -77,7 +77,7 @@ def connect(lecturer):
 
 
 def is_lateness_named(lecturer, student):
-    return any("late" in line for line in lines_on(lecturer, student))
+    return any(re.search(r"\blate\b", line) for line in lines_on(lecturer, student))
 
 
 def test_two_good_weeks(lecturer, moodle, hw1):

@@ -103,11 +103,12 @@ class Comparison:
             self._ask(row, theirs, f"the upload leaves it.{reason}")
 
     def _forget_slip(self, row: int) -> None:
-        """Believe a last download that has our mark in place of an overruled one. No upload is needed then."""
+        """Believe a last download that has our mark in place of an overruled one."""
         cell, latest = self.uploads.cells[row], self.uploads.newest.latest.get(row)
         is_overruled = cell.is_typed and self._is_overruled(row, cell.shown)
         if is_overruled and latest and latest.mark != cell.shown and self._agrees(latest.mark, self.own[row]):
-            cell.shown, cell.is_typed, cell.pending, self.uploads.has_news = latest.mark, False, [], True
+            cell.shown, cell.is_typed, self.uploads.has_news = latest.mark, False, True
+            cell.pending = [latest.mark]  # so it is uploaded once more, in case that download is old
 
     def _case(self, row: int, theirs: str, counted: str, is_lost: bool) -> Case:
         if not (self.uploads.cells[row].is_typed or is_lost) or self._is_overruled(row, theirs):
@@ -198,15 +199,15 @@ class Comparison:
 
     def check_newest(self) -> None:
         """Ask about each mark that the newest downloads do not bear out, whatever the record says of their cells."""
+        locked = self.uploads.newest.locked
         for row in self._counted.keys() - self.unsettled.keys():
             cells = self.uploads.newest.filled(row)
             if other := next((cell for cell in cells if not self._is_settled(row, cell)), None):
-                self._ask(row, other.mark, self._questions.on_old_upload(other.file))
+                self._ask(row, other.mark, self._questions.on_old_cell(other.file, row in locked))
         for row in self.unknown - self.unsettled.keys():
             self.unsettled[row] = self._questions.on_locks([row])
         # The line may be older than the lock, and no worksheet can tell.
-        unseen = [row for row in sorted(self.uploads.newest.locked) if not self.uploads.newest.filled(row)]
-        if trusted := [row for row in unseen if row in self.accepted and row not in self.unsettled]:
+        if trusted := [row for row in sorted(locked - self.unsettled.keys()) if self.own.get(row) != EXCUSED]:
             self.outdated.append(self._questions.on_accepted_locks(trusted))
 
     def _is_settled(self, row: int, cell: Shown) -> bool:

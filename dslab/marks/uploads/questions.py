@@ -79,7 +79,9 @@ class Questions:
             return doubt
         return f"{doubt} It has {last}; to count that, write {self._line('accept', row, last)} beside the `overrule`."
 
-    def on_old_upload(self, file: str) -> str:
+    def on_old_cell(self, file: str, is_locked: bool) -> str:
+        if is_locked:
+            return f"the row is locked in a later worksheet, so download {visible(file, 200)} again before you decide."
         return f"upload ours if you have not, and download {visible(file, 200)} again. A line settles it too."
 
     def on_early(self, row: int, accepted: str, ours: str) -> str:
@@ -111,6 +113,6 @@ class Questions:
 
     def on_accepted_locks(self, rows: Sequence[int]) -> str:
         return (
-            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your `accept` counts "
-            "unchecked. An export of the course's gradebook would confirm it."
+            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line counts "
+            "unchecked. A new export of the course's gradebook would confirm it."
         )

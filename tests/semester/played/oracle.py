@@ -59,7 +59,9 @@ def check_last_downloads(lecturer, rows):
             differing = differing_cells(lecturer, work, student, mark)
             details = f"s{student} in {work.name}: {mark} is final"
             require(not differing, "final despite the last download", f"{details} beside {differing}")
-            has_line = work.accept_all or student in work.accept | work.overrule | work.excused
+            shown = lecturer.last_downloads[work.name].gradebook.get(student)
+            is_overruled = shown is not None and work.overrule.get(student) == shown
+            has_line = student in work.accept | work.excused or is_overruled
             is_unknown = lecturer.last_downloads[work.name].is_unknown(student)
             require(has_line or not is_unknown, "final despite the last download", f"{details} in a locked row")
             lecturer.counts["final marks beside a download"] += 1

@@ -1,5 +1,7 @@
 """Events that begin on the platform: its own zeros and penalties, overrides, comments, moved deadlines and slips."""
 
+import re
+
 from tests.semester.played.ledger import EXCUSED
 from tests.semester.played.oracle import check_final_mark, check_last_downloads, lines_on, require
 
@@ -50,7 +52,7 @@ def move_deadline(lecturer, work, _student, random):
     alone = work.graded.keys() - work.partner.values()  # a team is named by its hand-in
     for student in (alone & lecturer.platform.names.keys()) - decided.keys():
         if work.days_late(student) and work.graded[student].days_late <= moved:
-            is_named = any("late" in line for line in lines_on(lecturer, student))
+            is_named = any(re.search(r"\blate\b", line) for line in lines_on(lecturer, student))
             require(is_named, "unnamed lateness", f"s{student} in {work.name}")
             lecturer.counts["latenesses named"] += 1
     work.days_moved = moved
