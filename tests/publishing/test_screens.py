@@ -72,6 +72,19 @@ def test_a_box_may_have_a_stray_row_and_rules_right_below_its_state():
     text = "**Algorithm.**\n\n**State.**\n\n| a | b |\n|-|-|\n| `x` | c |\n\n| `y` | d |\n\n- **R1.** Raise `y`."
     state, rule = passages(SimpleNamespace(recalled=[], boxes=[SimpleNamespace(text=text)]), ["State", "R1"])
     assert "`x`" in state.text and new_state([rule], []) == "| `y` | d |"
+    assert rule.event == ""
+
+
+@pytest.mark.parametrize("proved", [["Proposition 1.5.1"], ["Proposition 1.5.1", "Theorem 1.5.1"]])
+def test_a_false_line_is_never_the_step_of_another_proof(parts, proved):
+    part = parts["1.5"]
+    proofs = [Slide("Proof", 1, {"proof": [name]}, f"4. A step of {name}.") for name in proved]
+    without = Slide("Without", 2, {"without": ["M2"]})
+    lecture = Lecture(part, Plan(Path("slides.md"), [*proofs, without]), {"M2": RUNS["prints"]})
+    *_, last = Heading(lecture, without, lambda text: text).screens()
+    in_notes = part.claims["Theorem 1.5.1"].steps[4].rstrip(" ∎")
+    assert ("A step of Theorem 1.5.1." if "Theorem 1.5.1" in proved else in_notes) in last.text
+    assert "Proposition" not in last.text
 
 
 def test_the_speaker_explains_an_event_and_each_rule_has_its_own_card(parts):

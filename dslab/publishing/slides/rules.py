@@ -73,6 +73,8 @@ def _all_passages(part: Part) -> Iterator[Passage]:
                 state |= _facts(opening.removeprefix("**State.**").strip())
             if box in part.boxes:
                 yield Passage(_label(opening), opening)
+            if _label(opening) == "State":
+                opening = ""  # rules right below a State have no event
             found = _EVENT.fullmatch(opening)
             event, explanation = found.groups() if found else (opening, "")
             for rule in rules:

@@ -207,11 +207,15 @@ class Heading:
 
     def _false_line(self, line: str) -> str:
         """Quotes the claim or the step, if only one can be meant. The room knows a step in the plan's short words."""
-        texts = {claim.text for label, claim in self._part.claims.items() if label == self._part.claim_label(line)}
-        texts |= {text.rstrip(" ∎") for claim in self._part.claims.values() for at, text in claim.steps.items()
-                  if line == f"step {at}"}
-        shown = {" ".join(text.split()) for slide in self._plan.slides if "proof" in slide.uses
-                 for at, text in _STEP.findall(slide.text) if line == f"step {at}"}
+        claims = self._part.claims
+        steps = {name: text.rstrip(" ∎") for name, claim in claims.items() for at, text in claim.steps.items()
+                 if line == f"step {at}"}
+        texts = {claim.text for label, claim in claims.items() if label == self._part.claim_label(line)}
+        texts.update(steps.values())
+        # A plan may number the steps of another proof, which has none in the notes.
+        proofs = [slide for slide in self._plan.slides if steps.keys() & slide.uses.get("proof", ())]
+        shown = {" ".join(text.split()) for slide in proofs for at, text in _STEP.findall(slide.text)
+                 if line == f"step {at}"}
         if len(texts) == 1:
             return self._card("false fragment", f"First false line: {line}", min(shown if len(shown) == 1 else texts))
         return self._card("false fragment", "First false line", line)
