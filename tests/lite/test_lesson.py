@@ -25,7 +25,8 @@ IS_WIDE = "() => document.querySelector('.jp-Notebook').clientWidth > 350"
 NOTE_REVEAL = """let app;
 Object.defineProperty(window, "jupyterapp", { get: () => app, set(started) {
   (app = started).commands.commandExecuted.connect((_, { id, result }) => {
-    if (id === "docmanager:show-in-file-browser") result.then(() => { window.revealed = true; });
+    if (id === "router:tree") result.then(() => { window.routed = true; });
+    if (id === "docmanager:show-in-file-browser") window.reveal = result;
   });
 } });"""
 IS_SAVED = "() => !window.jupyterapp.shell.currentWidget.context.model.dirty"
@@ -165,8 +166,9 @@ def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publi
         page.add_init_script(NOTE_REVEAL)
         part = next(part for part in parts_in() if part.number == "2.3")
         page.goto(server.url + part.in_lab)
-        page.wait_for_function("window.revealed")
+        page.wait_for_function("window.routed")
         expect(page.get_by_role("heading", name=re.compile(r"^2\.3 Raft"))).to_be_in_viewport()
+        page.evaluate("window.reveal")      # none has begun, if the notebook was open before JupyterLite read the link
         assert page.evaluate(IS_WIDE)
         page.evaluate("jupyterapp.commands.execute('docmanager:show-in-file-browser')")     # as the tab's menu does
         expect(page.locator(".jp-DirListing")).to_be_visible()

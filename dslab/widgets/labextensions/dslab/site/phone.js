@@ -32,11 +32,15 @@ export function activate({ app, panels, addStyle }) {
   app.shell.currentChanged.connect(makeRoom);
   app.commands.commandExecuted.connect((_, { id }) => ["docmanager:open", "dslab:go-to"].includes(id) && makeRoom());
 
-  // JupyterLite reveals the file of `?path=` by itself, which opens the file browser twice. Later the student asks for that.
-  let isRevealDue = /[?&]path=/.test(performance.getEntriesByType("navigation")[0]?.name ?? location.href);
+  // After a link with `?path=`, JupyterLite opens the file browser twice while the current tab next changes. That may be
+  // much later, if the notebook was already open. At any other moment, it is the student who asks for the file browser.
+  let isTabChanging = false;
+  app.shell.currentChanged.connect(() => {
+    isTabChanging = true;
+    queueMicrotask(() => (isTabChanging = false));
+  });
   app.commands.commandExecuted.connect((_, { id, result }) => {
-    if (!isRevealDue || id !== "docmanager:show-in-file-browser") return;
-    isRevealDue = false;
+    if (!isTabChanging || id !== "docmanager:show-in-file-browser") return;
     makeRoom();
     result.then(makeRoom);
   });
