@@ -211,6 +211,8 @@ def test_play_follows_the_present_and_animates_only_if_motion_is_welcome(page, m
     before = window.evaluate("el => { el.onanimationstart = () => { window.animated = true; }; return el.scrollTop; }")
     window.press(" ")
     page.wait_for_function(f"el => el.scrollTop > {before} + 60", arg=window.element_handle())
+    if motion != "reduce":
+        page.wait_for_function("window.animated")  # on a busy machine, one frame can scroll that far
     window.press(" ")
     assert window.evaluate(AT_PRESENT)
     assert lane_faults(page) == []

@@ -12,6 +12,7 @@ def check(site, page):
     reads_the_book(site)
     page.goto((site / "index.html").as_uri())
     page.get_by_role("link", name="2.4 Raft").click()
+    page.wait_for_url("**/2.4.html")
     follows_a_proof(page)
     plays_a_run(page)
     searches(page)
