@@ -172,6 +172,9 @@ def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publi
         assert page.evaluate(IS_WIDE)
         page.evaluate("jupyterapp.commands.execute('docmanager:show-in-file-browser')")     # as the tab's menu does
         expect(page.locator(".jp-DirListing")).to_be_visible()
+        page.evaluate(OPEN, FIRST)      # a reveal that was left over comes now
+        page.evaluate("window.reveal")
+        expect(page.locator(".jp-DirListing")).to_be_hidden()
 
 
 @pytest.mark.thorough
