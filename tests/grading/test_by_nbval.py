@@ -45,7 +45,9 @@ def failed(notebook, folder):
 
 
 def checks(notebook):
-    return [cell.id for cell in notebook.cells if "check" in cell.metadata.get("tags", ())]
+    """The ids of the checks that count. nbval skips an elective's check when it fails."""
+    compulsory = [cell for cell in notebook.cells if not cell.metadata.get("dslab", {}).get("elective")]
+    return [cell.id for cell in compulsory if "check" in cell.metadata.get("tags", ())]
 
 
 @pytest.mark.timeout(1800)
