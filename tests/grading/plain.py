@@ -55,15 +55,20 @@ def plainly(assignment: Assignment, answers: Mapping[str, str], exercise: str, b
     return [cell.id for cell, outcome in ran if cell.role == "check" and outcome.what == "passed"]
 
 
+def run_as_kernel(text: str, filename: str, names: dict[str, object]) -> None:
+    """Runs a cell of Python, or builds the program of a `%%program` cell."""
+    linecache.cache[filename] = (0, None, text.splitlines(keepends=True), filename)  # some checks read the source
+    if program := program_cell(text):
+        names[program.name] = build(read_cell(text))
+    else:
+        exec(compile(text, filename, "exec"), names)
+
+
 def run_cell(cell: Cell, answers: Mapping[str, str], names: dict[str, object]) -> Outcome:
     text = answers.get(cell.exercise, cell.text) if cell.role == "answer" else cell.text
-    linecache.cache[f"<{cell.id}>"] = (0, None, text.splitlines(keepends=True), cell.id)  # as a kernel does
     try:
         with contextlib.redirect_stdout(io.StringIO()):
-            if program := program_cell(text):
-                names[program.name] = build(read_cell(text))
-            else:
-                exec(compile(text, f"<{cell.id}>", "exec"), names)
+            run_as_kernel(text, f"<{cell.id}>", names)
     except Exception as error:
         return Outcome("error", type(error).__name__, str(error))
     return Outcome("passed")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import builtins
-import linecache
 import re
 import sys
 from typing import Any
@@ -17,12 +16,9 @@ from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.source import read_source
 from dslab.grading.reading.cell_code import names_in
-from dslab.grading.reading.program_cells import program_cell
-from dslab.programs.build import build
 from tests.authoring.support_files import copy_beside
-from tests.grading.plain import among
+from tests.grading.plain import among, run_as_kernel
 from tests.notebooks import strict
-from tests.programs.cell_text import read_cell
 from tests.sections import shipped
 from tests.thorough import each_notebook
 
@@ -95,15 +91,6 @@ def of_the_student(*_, **__):
     raise AssertionError("a check called a function of the student's")
 
 
-def run_as_kernel(cell, names):
-    """Runs a cell of Python, or builds the program of a `%%program` cell."""
-    if program := program_cell(cell.text):
-        names[program.name] = build(read_cell(cell.text))
-        return
-    linecache.cache[cell.name] = (0, None, cell.text.splitlines(keepends=True), cell.name)  # for threads
-    exec(compile(cell.text, cell.name, "exec"), names)
-
-
 @pytest.fixture
 def _among_its_files(source):
     with among(files_beside(read_source(source))):
@@ -127,7 +114,7 @@ def test_a_right_answer_is_right_whatever_else_a_student_has_defined(source, cap
             if cell.is_code("exercise"):
                 needed |= set.union(*names_in(cell.text))
             if cell.kind == "code" and (cell.is_code("exercise") or not cell.tags):
-                run_as_kernel(cell, names)
+                run_as_kernel(cell.text, cell.name, names)
             if not (cell.is_code("check") or cell.is_code("hidden")):
                 continue
             common = {*dir(builtins), *dslab.__all__, *dslab.moved.PROTOCOLS, "case", "check"}
