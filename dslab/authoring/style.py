@@ -13,7 +13,7 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.sections import ELECTIVE
 
 MOST_ADVICE = 5  # sentences for one notebook
-LONGEST_SENTENCE = 25  # words
+LONGEST_SENTENCE = 35  # words
 LONGEST_STEP = 190  # characters, which fill two lines of a lab
 CODE = "CODE"  # stands for a piece of code in a sentence, where it counts as one word
 
@@ -24,8 +24,6 @@ _WARM_UPS = ("raft-majority", "vector-clock")  # each prepares the main exercise
 
 _MARKDOWN = MarkdownIt().enable("table")
 _END = re.compile(r"""(?:(?<=[.?!])|(?<=[.?!]["”’)*]))(?<!e\.g\.)(?<!i\.e\.)(?<! al\.)\s+""")
-_FORM = re.compile(r"(Given|Goal|Whoever|Whatever)\b")
-_NO_SUBJECT = re.compile(r"(Who|What)\b[^?]*\.\W*$")  # as in "Who misses the leader starts an election."
 
 
 def advice(source: Source) -> list[str]:
@@ -102,8 +100,6 @@ def sentence_faults(markdown: str) -> Iterator[str]:
     for sentence in sentences(markdown):
         if count_words(sentence) > LONGEST_SENTENCE:
             yield f"split this sentence of {count_words(sentence)} words: {sentence}"
-        if _FORM.match(sentence.lstrip("*")) or _NO_SUBJECT.match(sentence.lstrip("*")):
-            yield f"begin with the thing that acts or is to be made: {sentence}"
 
 
 def step_faults(markdown: str) -> Iterator[str]:

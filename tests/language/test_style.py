@@ -12,12 +12,13 @@ from dslab.authoring.style import MOST_ADVICE, advice
 from tests.places import ROOT
 from tests.sections import SHIPPED, section, shipped, shipped_sources
 
-OWN = '''\
+TOO_LONG = "Given `n` euros, we must decide" + " and wait" * 15 + "."
+OWN = f'''\
 # %% [markdown] name="a-lecturers-why" tags=["why"]
 # ## How many servers do we buy?
 #
 # We keep our files in S3.
-# Given `n` euros, we must decide.
+# {TOO_LONG}
 '''
 
 
@@ -31,8 +32,8 @@ def test_advice_names_the_file_and_the_line(tmp_path):
     shape, sentence = advice(own_section(tmp_path, OWN))
     assert shape.startswith("11_own/spares/lesson.py, line 1: ")
     assert "`Prediction`" in shape and "one exercise" in shape and '"reading"' in shape and '"why"' not in shape
-    assert sentence.startswith("11_own/spares/lesson.py, line 5: begin with")
-    assert sentence.endswith(': "Given … euros, we must decide."')
+    assert sentence.startswith("11_own/spares/lesson.py, line 5: split this sentence of 36 words")
+    assert sentence.endswith(': "Given … euros, we must decide and wait and wait and wait …"')
 
 
 def test_a_step_that_does_not_fit_its_lab_gets_advice(tmp_path):
@@ -41,7 +42,7 @@ def test_a_step_that_does_not_fit_its_lab_gets_advice(tmp_path):
 
 
 def test_advice_is_no_flood(tmp_path):
-    found = advice(own_section(tmp_path, OWN + "# Whoever asks gets one.\n" * 20))
+    found = advice(own_section(tmp_path, OWN + f"# {TOO_LONG}\n" * 20))
     assert len(found) == MOST_ADVICE and "17 more" in found[-1]
 
 
