@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import DslabError, System, Trace, simulate
 from dslab.sim.case import Case
+from dslab.sim.plans import PLANS, message_phrase
 from dslab.sim.verbs import VERB_TABLE, VERBS
 from dslab.sim.wording import count, listed
 
@@ -59,6 +60,8 @@ def action_text(action: Mapping[str, Any], trace: Trace | None = None) -> str:
         return f"{given['node']}'s oldest timer runs out"
     if "message" in given:
         given["message"] = _message_text(int(given["message"]), trace)
+    elif verb in PLANS:
+        given["message"] = message_phrase(action)
     elif verb == "crash_after":
         given["messages"] = count(given["messages"], "more message")
     elif verb == "partition":
@@ -99,6 +102,10 @@ def _details(verb: str, given: Mapping[str, Any]) -> str:
         return f" to {given['to']}" if verb == "request" else f" through {given['to']}"
     if verb == "partition" and given["in_flight"] == "held":
         return ", and messages between them wait"
+    if verb == "delay_next" and not given["fifo"]:
+        return ", even if that breaks the link's order"
+    if verb == "duplicate_next" and given["latency"] is not None:
+        return f", and the copy will take {given['latency']:g} ms"
     if verb == "link":
         return " " + _link_text(given) + (", even for what is sent at that moment" if given["early"] else "")
     if verb == "turn_traitor":

@@ -54,7 +54,7 @@ def _links_leave(setting: str) -> Callable[[Trace, list[Event]], bool]:
 
 
 def _order_is_kept(trace: Trace, faults: list[Event]) -> bool:
-    return all(fault.kind == "link" and fault.detail.get("fifo") is not False for fault in faults)
+    return all(fault.kind in ("link", "delay_next") and fault.detail.get("fifo") is not False for fault in faults)
 
 
 def under_a_third(trace: Trace, faults: list[Event]) -> bool:
@@ -66,7 +66,8 @@ CONNECTED = Assumption("the running servers can reach each other", ("partition",
 RELIABLE = Assumption("no message is lost", ("partition", "cut", "drop", "link"), _links_leave("loss"))
 TIMELY = Assumption("a running server answers in time",
                     ("pause", "delay", "delay_next", "hold", "link", "timeout", "skew"), _links_leave("latency"))
-FIFO = Assumption("each link keeps its messages in order", ("delay", "hold", "deliver_now", "link"), _order_is_kept)
+FIFO = Assumption("each link keeps its messages in order", ("delay", "delay_next", "hold", "deliver_now", "link"),
+                  _order_is_kept)
 ONCE = Assumption("no message arrives twice", ("duplicate", "link"), _links_leave("duplicate"))
 NO_CRASH = Assumption("no server crashes or leaves", ("crash", "leave"))
 CRASH_STOP = Assumption("a server that has stopped never returns", ("restart", "join"), _nobody_returns)

@@ -14,6 +14,7 @@ from .client import Client
 from .dice import LoadedDice
 from .host import ABSENT, CRASHED, PAUSED, UP, Host
 from .node import Node
+from .plans import PLANS, Plan
 from .schedule import VERBS, Action, to_us
 from .snapshot import keep
 from .timers import split_timer
@@ -36,7 +37,10 @@ class Actions(Traffic):
     def _act(self, _: None, act: Action, __: None) -> None:
         arguments = {name: act.get(name, default) for name, (default, _check) in VERBS[act["do"]].items()}
         self.current = None
-        getattr(self, "_do_" + act["do"])(**arguments)
+        if act["do"] in PLANS:
+            self.link(act["source"], act["target"]).plan(Plan(act))
+        else:
+            getattr(self, "_do_" + act["do"])(**arguments)
         self.handling = None
 
     def _note(self, verb: str, node: str | None, detail: dict[str, Any] | None = None) -> None:
@@ -240,12 +244,6 @@ class Actions(Traffic):
 
     # ---- single messages
 
-    def _do_drop_next(self, source: str, target: str) -> None:
-        self.link(source, target).plan(None)
-
-    def _do_delay_next(self, source: str, target: str, latency: float) -> None:
-        self.link(source, target).plan(to_us(latency))
-
     def _in_flight(self, verb: str, number: int) -> Entry | None:
         """Takes a message out of the air, or notes that it is not there."""
         if number in self.held:
@@ -286,11 +284,14 @@ class Actions(Traffic):
 
     def _do_duplicate(self, message: int) -> None:
         if entry := self._in_flight("duplicate", message):
-            self._note("duplicate", entry[2].id, {"message": message})
             heapq.heappush(self.heap, entry)
-            number = self.next_message()
-            if self.recorder:
-                source, target = entry[3], entry[2].id
-                truth = next(iter(self.recorder.messages[message][10:]), None)
-                self.recorder.sent(source, target, entry[4], self.current, self.now_us, entry[0], message, truth)
-            self._push(entry[0], entry[2], entry[3], entry[4], number)
+            self._copy(None, entry, entry[0])
+
+    def _copy(self, _: None, entry: Entry, due: int) -> None:
+        _, _, host, source, m, original = entry
+        self._note("duplicate", host.id, {"message": original})
+        number = self.next_message()
+        if self.recorder:
+            truth = next(iter(self.recorder.messages[original][10:]), None)
+            self.recorder.sent(source, host.id, m, self.current, self.now_us, due, original, truth)
+        self._push(due, host, source, m, number)

@@ -154,7 +154,7 @@ class Link:
         self.low, self.spread = network.range_us if sender is not host or sender.sim.by_hand else (0, 0)
         self.plain = network.plain and not sender.treason and sender.sends_left is None
         self.cut, self.last_due = False, 0
-        self.planned: tuple[int | None, ...] = ()       # for each of the next messages: microseconds, or None for lost
+        self.planned: tuple[Any, ...] = ()      # the plans that wait for a message, oldest first; see plans.py
         self.random: Random | None = None
 
     @property
@@ -181,9 +181,9 @@ class Link:
         faulty = self.sender.treason or self.sender.sends_left is not None
         self.plain = self.network.plain and not (cut or faulty or self.planned)
 
-    def plan(self, latency_us: int | None) -> None:
-        """Decides how long the next message without a plan takes; None loses it."""
-        self.planned += (latency_us,)
+    def plan(self, plan: Any) -> None:
+        """Adds a `Plan` to those that wait for a message."""
+        self.planned += (plan,)
         self.plain = False
 
     def draw_us(self) -> int:

@@ -4,7 +4,8 @@ A new verb has its effect in sim/faults.py, its button in widgets/static/panels/
 view/sentences/faults.py and widgets/static/panels/events.js, and its method for processes in live/running.py. A fault
 is also in live/supervisor.py, told by view/story/standing.py, and drawn by view/survey.py and
 widgets/static/shared/trace.js. A random one is in check/random_faults.py, and in nemesis.py, styles.py and tried.py of
-check/random_search.
+check/random_search. A verb that waits for a message has its effect in sim/traffic.py, and the menu that takes it back
+is in widgets/static/lab/pastverbs.js.
 """
 
 from __future__ import annotations
@@ -133,10 +134,21 @@ def _count(value: Any, system: Any) -> str | None:
     return None if type(value) is int and value >= 0 else "a whole number, 0 or more"
 
 
+def _rank(value: Any, system: Any) -> str | None:
+    return None if type(value) is int and value >= 1 else "a whole number, 1 or more"
+
+
+def _message_type(value: Any, system: Any) -> str | None:
+    return None if isinstance(value, str) and value else 'the name of a message class, such as "Vote"'
+
+
+_duration = _number(0, 86_400_000, "ms")
 _message = _number(0, 2**53, "a message's number")
 _probability = _number(0, 1, "a probability")
 
 Arguments = dict[str, tuple[Any, Callable[[Any, Any], str | None]]]
+_LINK: Arguments = {"source": (REQUIRED, _node), "target": (REQUIRED, _node)}
+_WHICH: Arguments = {"type": (None, _optional(_message_type)), "rank": (1, _rank)}
 
 
 class Lasting(NamedTuple):
@@ -156,7 +168,8 @@ class Verb(NamedTuple):
         arguments: name -> (default or REQUIRED, check), in the order of positional arguments everywhere.
         positional: how many of them a printed call gives without their names; None for all.
         statuses: the lab offers it only for a node that has one of them; None for any node.
-        waits: it takes effect when a message is sent, at its own time or later, and leaves no event until then.
+        waits: if it takes effect only when a message is sent, at its own time or later, the kind of the event that
+            it leaves then; otherwise empty.
         happened: names its event where that has broken an assumption; empty if it is never blamed.
         lasts: None if it needs no repair. A system may tolerate crashes and treason, so they need none.
     """
@@ -167,7 +180,7 @@ class Verb(NamedTuple):
     arguments: Arguments
     positional: int | None = None
     statuses: tuple[str, ...] | None = None
-    waits: bool = False
+    waits: str = ""
     happened: str = ""
     lasts: Lasting | None = None
 
@@ -180,7 +193,7 @@ class Verb(NamedTuple):
 VerbName = Literal[     # the keys of VERB_TABLE, for editors
     "crash", "restart", "join", "leave", "pause", "resume", "lose_disk", "skew", "timeout", "load_dice", "turn_traitor",
     "turn_loyal", "partition", "heal", "cut", "mend", "link", "drop", "hold", "release", "delay", "duplicate",
-    "deliver", "request", "drop_next", "delay_next", "crash_after",
+    "deliver", "request", "drop_next", "delay_next", "duplicate_next", "crash_after",
 ]
 VERB_TABLE = {
     "crash": Verb(
@@ -331,22 +344,28 @@ VERB_TABLE = {
         {"command": (REQUIRED, _plain), "to": (None, _optional(_server)), "client": ("c1", _client)},
         positional=1, statuses=("up",), happened="{node} made a request"),
     "drop_next": Verb(
-        "Loses the next message that `source` sends to `target`.",
-        "dropped the next message to {target}",
-        "the next message from {source} to {target} will be lost",
-        {"source": (REQUIRED, _node), "target": (REQUIRED, _node)},
-        waits=True),
+        "Loses the next message from `source` to `target`, or the `rank`-th from now. Only `type` counts, if given.",
+        "dropped {message} to {target}",
+        "{message} from {source} to {target} will be lost",
+        {**_LINK, **_WHICH},
+        positional=2, waits="drop"),
     "delay_next": Verb(
-        "Lets the next message that `source` sends to `target` take `latency` ms.",
-        "delayed the next message to {target}",
-        "the next message from {source} to {target} will take {latency:g} ms",
-        {"source": (REQUIRED, _node), "target": (REQUIRED, _node), "latency": (REQUIRED, _number(0, 86_400_000, "ms"))},
-        positional=2, waits=True, happened="a message to {target} was delayed"),
+        "Lets a message, chosen as in `drop_next`, take `latency` ms. With fifo=False it may break a link's order.",
+        "delayed {message} to {target}",
+        "{message} from {source} to {target} will take {latency:g} ms",
+        {**_LINK, "latency": (REQUIRED, _duration), **_WHICH, "fifo": (True, _choice(True, False))},
+        positional=2, waits="delay_next", happened="a message to {target} was delayed"),
+    "duplicate_next": Verb(
+        "Copies a message, chosen as in `drop_next`. The copy arrives with the original, or takes `latency` ms.",
+        "duplicated {message} to {target}",
+        "{message} from {source} to {target} will be duplicated",
+        {**_LINK, "latency": (None, _optional(_duration)), **_WHICH},
+        positional=2, waits="duplicate"),
     "crash_after": Verb(
         "Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send.",
         "planned a crash of {node}",
         "{node} will crash after it has sent {messages}",
         {"node": (REQUIRED, _node), "messages": (REQUIRED, _count)},
-        positional=1, waits=True),
+        positional=1, waits="crash"),
 }
 VERBS: dict[str, Arguments] = {name: verb.arguments for name, verb in VERB_TABLE.items()}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dslab.sim.plans import PLANS, message_phrase
 from dslab.sim.schedule import Action
 from dslab.sim.verbs import VERB_TABLE
 
@@ -34,6 +35,8 @@ def announce(
     number = cause.get("message")
     known = isinstance(number, int) and 0 <= number < len(reading.messages)
     words["message"] = short_name(reading.messages[number]) if known else "a message"  # type: ignore[index]
+    if cause["do"] in PLANS:
+        words["message"] = message_phrase(cause)
     did = f"You {VERB_TABLE[cause['do']].did.format(**words)}."
     reason = fit(
         REASON,

@@ -54,9 +54,14 @@ class Actions:
         """Makes a message arrive now."""
     def request(self, command: Any, to: str | None = None, client: str = "c1", *, at: float | None = None) -> None:
         """Lets a client send a command to a server, or to the one it used last."""
-    def drop_next(self, source: str, target: str, *, at: float | None = None) -> None:
-        """Loses the next message that `source` sends to `target`."""
-    def delay_next(self, source: str, target: str, latency: float, *, at: float | None = None) -> None:
-        """Lets the next message that `source` sends to `target` take `latency` ms."""
+    def drop_next(self, source: str, target: str, type: str | None = None, rank: int = 1, *,
+                  at: float | None = None) -> None:
+        """Loses the next message from `source` to `target`, or the `rank`-th from now. Only `type` counts, if given."""
+    def delay_next(self, source: str, target: str, latency: float, type: str | None = None, rank: int = 1,
+                   fifo: bool = True, *, at: float | None = None) -> None:
+        """Lets a message, chosen as in `drop_next`, take `latency` ms. With fifo=False it may break a link's order."""
+    def duplicate_next(self, source: str, target: str, latency: float | None = None, type: str | None = None,
+                       rank: int = 1, *, at: float | None = None) -> None:
+        """Copies a message, chosen as in `drop_next`. The copy arrives with the original, or takes `latency` ms."""
     def crash_after(self, node: str, messages: int, *, at: float | None = None) -> None:
         """Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send."""

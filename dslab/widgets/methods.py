@@ -10,6 +10,7 @@ from typing import Any
 from dslab.sim import ScheduleError
 from dslab.sim.commands import warn_of_commands
 from dslab.sim.numpy_numbers import accepts_numpy
+from dslab.sim.plans import PLANS, warn_of_types
 from dslab.sim.schedule import Action, action, check_schedule
 from dslab.sim.verbs import REQUIRED, VERB_TABLE, VERBS
 
@@ -52,6 +53,8 @@ def verb_method(verb: str) -> Callable[..., None]:
         self._act(verb, args, kwargs, at)
         if verb == "request":
             warn_of_commands([{"command": args[0]} if args else kwargs], self._runs.system)
+        elif verb in PLANS:
+            warn_of_types([action(verb, *args, at=0, **kwargs)])
 
     kind = inspect.Parameter
     parameters = [

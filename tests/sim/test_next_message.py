@@ -87,3 +87,77 @@ def test_such_a_run_is_told_stored_and_the_same_without_a_trace():
 def test_messages_are_counted_in_whole_numbers(messages):
     with pytest.raises(ScheduleError, match="a whole number, 0 or more"):
         run(at(0, "crash_after", node="n1", messages=messages))
+
+
+@message
+class Noise:
+    pass
+
+
+class Noisy(Counter):
+    """Sends a `Noise` before each number."""
+
+    def on_count_timeout(self):
+        self.broadcast(Noise())
+        super().on_count_timeout()
+
+    def on_noise(self, sender, m):
+        pass
+
+
+def noisy(*schedule, **network):
+    return simulate(System(Noisy, 4, network=Network(latency=10, **network)), seed=1, schedule=schedule, until=99)
+
+
+def arrivals(trace):
+    """When n2 gets which number from n3."""
+    on_link = [m for m in trace.messages if (m.source, m.target, m.type, m.fate) == ("n3", "n2", "Count", "delivered")]
+    return sorted((m.end_us // 1000, m.fields["number"]) for m in on_link)
+
+
+COUNT = {**LINK, "type": "Count"}
+USUAL = [(10, 0), (30, 1), (50, 2), (70, 3), (90, 4)]
+
+
+@pytest.mark.parametrize(("schedule", "gone", "new"), [
+    ([at(0, "drop_next", **COUNT)], [0], []),
+    ([at(1, "drop_next", **COUNT, rank=2)], [2], []),
+    ([at(0, "drop_next", **LINK, rank=4)], [1], []),
+    ([at(0, "drop_next", **COUNT)] * 2, [0, 1], []),
+    ([at(0, "drop_next", **COUNT, rank=3), at(0, "drop_next", **COUNT, rank=2)], [1, 2], []),
+    ([at(0, "drop_next", **COUNT), at(0, "drop_next", **LINK)], [0], []),
+    ([at(0, "drop_next", **COUNT, rank=6)], [], []),
+    ([at(0, "delay_next", **COUNT, rank=2, latency=35)], [1], [(55, 1)]),
+    ([at(0, "duplicate_next", **COUNT, rank=2)], [], [(30, 1)]),
+    ([at(0, "duplicate_next", **COUNT, latency=0), at(0, "duplicate_next", **COUNT, latency=5)], [], [(0, 0), (5, 0)]),
+    ([at(0, "duplicate_next", **COUNT), at(0, "delay_next", **COUNT, latency=25)], [0], [(25, 0), (25, 0)]),
+    ([at(0, "duplicate_next", **COUNT, latency=45), at(0, "drop_next", **COUNT)], [0], [(45, 0)]),
+    ([at(1, "duplicate_next", **COUNT), at(15, "cut", **LINK), at(25, "heal")], [1], []),
+])
+def test_a_plan_counts_the_messages_of_its_type_from_its_own_time(schedule, gone, new):
+    trace = noisy(*schedule)
+    assert arrivals(trace) == sorted([arrival for arrival in USUAL if arrival[1] not in gone] + new)
+    assert narrate(read(Trace.from_json(trace.to_json())))
+
+
+@pytest.mark.parametrize(("fifo", "order"), [(True, [0, 1, 2, 3, 4]), (False, [1, 0, 2, 3, 4])])
+def test_a_delay_breaks_the_order_of_a_link_only_if_it_is_told_to(fifo, order):
+    trace = noisy(at(0, "delay_next", **COUNT, latency=35, fifo=fifo), fifo=True)
+    assert [number for _, number in arrivals(trace)] == order
+
+
+def test_the_defaults_leave_no_mark_in_the_trace():
+    trace = run(at(0, "delay_next", **LINK, latency=40, type=None, rank=1, fifo=True))
+    assert trace.schedule == [{"at": 0, "do": "delay_next", **LINK, "latency": 40}]
+    assert [e.detail for e in trace.events if e.kind == "delay_next"] == [{**LINK, "latency": 40}]
+
+
+def test_a_misspelt_type_is_pointed_out():
+    with pytest.warns(UserWarning, match='no message class is called "Noize". Did you mean "Noise"'):
+        noisy(at(0, "drop_next", **LINK, type="Noize"))
+
+
+@pytest.mark.parametrize("wrong", [{"rank": 0}, {"rank": 1.5}, {"rank": True}, {"type": Count}, {"type": ""}])
+def test_a_wrong_type_or_rank_is_refused(wrong):
+    with pytest.raises(ScheduleError, match=f"{next(iter(wrong))} must be"):
+        run(at(0, "drop_next", **LINK, **wrong))

@@ -27,6 +27,7 @@ EVERY_VERB = [
     action("hold", 4, at=18), action("release", 4, at=19), action("delay", 5, by=20, at=20),
     action("duplicate", 6, at=21), action("deliver", 7, at=22.125), action("request", "x=1", to="n3", at=23),
     action("drop_next", "n1", "n2", at=24), action("delay_next", "n1", "n2", latency=40, at=25),
+    action("duplicate_next", "n1", "n2", type="RequestVote", rank=2, at=25.5),
     action("crash_after", "n1", messages=2, at=26),
 ]
 

@@ -245,6 +245,7 @@ FAULTS = [
     ("delayed: hi", [at(12, "delay", message=0, by=50)]),
     ("delayed: hi", [at(1, "delay_next", **LINK, latency=50)]),
     ("duplicate: hi", [at(12, "duplicate", message=0)]),
+    ("duplicate: hi", [at(1, "duplicate_next", **LINK)]),
     ("early: hi", [at(12, "deliver", message=0)]),
 ]
 

@@ -73,7 +73,7 @@ def test_the_browser_gets_the_lie_and_the_truth() -> None:
 
 
 def test_every_verb_can_be_told_of_a_branch() -> None:
-    assert all(verb.did.format(**dict.fromkeys(verb.arguments)) for verb in VERB_TABLE.values())
+    assert all(verb.did.format(**dict.fromkeys([*verb.arguments, "message"])) for verb in VERB_TABLE.values())
 
 
 def test_a_picture_shows_who_is_faulty_and_what_is_forged_while_somebody_lies() -> None:

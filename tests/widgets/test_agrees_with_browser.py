@@ -61,6 +61,7 @@ ACTIONS: list[tuple[str, tuple[Any, ...], dict[str, Any]]] = [
     ("deliver", (304,), {"at": 1790}),
     ("drop_next", ("n2", "n1"), {"at": 1792}),
     ("delay_next", ("n2", "n1"), {"latency": 40, "at": 1794}),
+    ("duplicate_next", ("n2", "n1"), {"type": "AppendEntries", "rank": 2, "at": 1795}),
     ("crash_after", ("n2",), {"messages": 2, "at": 1796}),
     ("request", ([1, {"k": None}, True, 0.25],), {"at": 1800}),
 ]

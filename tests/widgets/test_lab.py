@@ -51,6 +51,7 @@ CALLS: dict[str, tuple[list[Any], dict[str, Any], float]] = {
     "request": (['x=say "hé" \\ 1'], {"to": "n2", "client": "c1"}, 400.125),
     "drop_next": (["n1", "n2"], {}, 600),
     "delay_next": (["n1", "n2"], {"latency": 40.0}, 600),
+    "duplicate_next": (["n1", "n2"], {"rank": 2}, 600),
     "crash_after": (["n1"], {"messages": 2}, 600),
 }
 NEEDS = {

@@ -219,9 +219,9 @@ class StepReader:
             step.flying.append(self._flying[number])
 
     def _delay_next(self, event: Event, step: Step) -> None:
-        """The event names only a link. Its message is the first on that link that its cause has sent."""
+        """Unless the event names its message, that is the first on its link that its cause has sent."""
         for number in self._sent_at[event.cause]:
-            message = self._flying.get(number)
+            message = self._flying.get(number) if event.detail.get("message", number) == number else None
             if message and message.target == event.detail["target"] and "duplicate" not in message.faults:
                 self._sent_at[event.cause].remove(number)
                 if fault := self._latencies.fault_of(event.detail["latency"]):
