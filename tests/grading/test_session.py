@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import io
+import operator
 import random
 import sys
 import textwrap
@@ -187,10 +188,13 @@ def test_a_class_where_a_function_is_wanted_decides_nothing(given):
         def seen(): return told
         """
     f, seen = given(text, "f", "seen", classes=False)
-    assert f(2) != 58210937 and f(2) != f(2)
+    assert f(2) != 58210937
     with pytest.raises(TypeError):
         assert f(2) < 58210937
     assert list(f(2)) == [1] and seen() == []
+    for compare in (operator.eq, operator.ne, operator.lt):
+        with pytest.raises(TypeError):
+            compare(f(2), f(2))
 
 
 def test_an_object_is_equal_to_no_plain_value(given):

@@ -28,3 +28,11 @@ def not_carried(why: object) -> str:
         f"the grader can't carry a value between the check and the answer ({why}). Use plain data, or a message, "
         "dataclass or enum that a given cell defines or imports"
     )
+
+
+def not_comparable(name: str) -> str:
+    """Returns the reason for two returned objects that claim to be equal, where the exercise does not ask for that."""
+    return (
+        f"the answer returned two objects of class {name:.100} that claim to be equal, but the model answer defines no "
+        "comparisons for a class of that name. Compare their attributes, or define `__eq__` in the model's class"
+    )

@@ -14,6 +14,7 @@ from dslab.check.exercises.modules import NO_MODULES, Modules, as_python, import
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.cell_names import defined_classes, defined_names, import_statements, imports_no_library
+from dslab.grading.reading.comparable_classes import comparable_classes
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell
 from dslab.grading.reading.program_answers import Folders, described, names_program
 from dslab.grading.scoring.shipped_solutions import watched_in
@@ -352,6 +353,8 @@ def _answer(assignment: Assignment, cell: Cell, text: str, modules: Modules, own
     arguments = [repr(cell.id), repr(as_python(text) if modules.packages else text), f"names={tuple(sorted(names))!r}"]
     if classes:
         arguments.append(f"classes={classes!r}")
+    if comparable := comparable_classes(assignment, cell.exercise):
+        arguments.append(f"comparable={comparable!r}")
     if imports := _trusted_imports(assignment, cell.exercise, modules):
         arguments.append(f"imports={imports!r}")
     return f"{_loading(assignment, cell.exercise)}dslab_grade.answer({', '.join(arguments)})"

@@ -30,6 +30,7 @@ from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import Modules, find_modules, module_name, starred, top_level
 from dslab.check.exercises.tripwire import MARK, Tripwire
 from dslab.grading.reading.cell_code import NoShell, Printed, names_in, whole, without_magics
+from dslab.grading.reading.comparable_classes import COMPARISONS
 from dslab.grading.scoring.shipped_solutions import OFFERED
 from dslab.grading.student_process import wire_format
 from dslab.grading.student_process.change_detection import ATOMS, MISSING, fingerprint
@@ -89,6 +90,7 @@ class Student:
         self.told: set[str] = set()
         self.described = 0  # how often something has crossed as a number, not as a value
         self.class_named = cache(class_named)
+        self.comparable: list[str] = []  # the classes whose comparisons the current exercise asks for
         self.own: list[str] = []  # texts of cells that are run if an answer needs what they define
         self.own_modules: list[str] = []  # the names of those that answers import
         self.import_failure: list[Any] | None = None  # of one of the `own` cells, as `_raised` gives it
@@ -122,7 +124,7 @@ class Student:
         is_copied = given and is_data(kind)
         if self.run.handling is not None and not is_copied and (found := packed(value)):  # as a node's, it is a value
             return {"packed": [*found[:2], walk(found[2])]}
-        if id(value) in self.known:
+        if id(value) in self.known or self._compares_itself(kind):
             return self._described(value)
         if given and is_copied:
             return self._copied(given, value, walk)
@@ -136,6 +138,12 @@ class Student:
         if root in ("fractions", "decimal", "datetime", "numpy", "networkx") and not isinstance(value, type):
             return NotImplemented if not callable(value) else self._described(value)
         return self._described(value)
+
+    def _compares_itself(self, cls: type) -> bool:
+        """Whether a class has comparisons that the checks need, which a copy as a plain dict or tuple would lose."""
+        if cls.__name__ not in self.comparable or self.run.handling is not None or self._given_reference(cls):
+            return False
+        return any(isinstance(getattr(cls, name), types.FunctionType) for name in COMPARISONS)
 
     def _given_reference(self, cls: type) -> str | None:
         return self.given.reference(cls) if cls.__module__ in self.graders_modules else None
@@ -370,6 +378,10 @@ class Student:
     def do_watch(self, places: list[str]) -> None:
         """Notes where the solution of the exercise that comes now ships."""
         self.tripwire.watch(places)
+
+    def do_comparable(self, names: list[str]) -> None:
+        """Notes the classes whose comparisons the next exercise asks for."""
+        self.comparable = names
 
     def do_modules(self, files: dict[str, str], problems: dict[str, str]) -> None:
         """Lets answers import the student's modules. None replaces a loaded one, or one of the assignment."""

@@ -1,7 +1,7 @@
 """Proxies, in the grader's process, for what a student's process holds: functions, classes, objects.
 
-A proxy never lets an object of the student's take part in a comparison: `f(x) == 9` is decided here, by a plain
-value, and the 9 does not leave this process.
+A student's object is never asked whether it equals a plain value: `f(x) == 9` is decided here, and the 9 does not
+leave this process. Two of the student's objects compare themselves only if the exercise asks for their class.
 """
 
 from __future__ import annotations
@@ -13,10 +13,10 @@ from functools import partial
 from typing import Any, NamedTuple, Protocol
 
 from dslab import moved
-from dslab.check.exercises.ungradable import not_carried
+from dslab.check.exercises.ungradable import not_carried, not_comparable
 from dslab.grading.student_process.connection import Connection, Owner, number_in
 from dslab.grading.student_process.node_proxies import Lent, apply
-from dslab.grading.student_process.operators import BINARY
+from dslab.grading.student_process.operators import BINARY, SPECIAL
 from dslab.services.student.launch import Server
 from dslab.sim.node import Node
 
@@ -38,6 +38,7 @@ class Answers(Owner, Protocol):
 
     connections: dict[str, Connection]
     classes: set[str]
+    comparable: tuple[str, ...]
     named: dict[tuple[str, ...], Any]
     calls: list[Call]
 
@@ -199,6 +200,9 @@ class RemoteObject(Remote):
     Only such an object takes part in operations with values of the grader's: another one came back where a plain
     value is due, and what it says about itself counts for nothing. With a plain value it is equal only if its class is
     derived from list, int and the like, by what it holds as one: never by an `__eq__` of its own.
+
+    Returned objects of the session's `comparable` classes can also be compared with each other and hashed. They do not
+    count as `made`, because a method could then return one in place of a number and pass `abs(x - 9) < 0.1`.
     """
 
     made = False
@@ -207,27 +211,62 @@ class RemoteObject(Remote):
     def __class__(self) -> type:
         return self._heir or type(self)
 
+    def _is_comparable(self) -> bool:
+        # A node's process is left out, because the simulator compares its attributes after every event.
+        return self.__name__ in self.session.comparable and not self.connection.runs_nodes
+
+    def _shares_process(self, other: RemoteObject) -> bool:
+        if self.connection.runs_nodes or other.connection.runs_nodes:
+            return False
+        return all(proxy.home is not None or proxy.connection is self.place() for proxy in (self, other))
+
+    def _may_decide(self, other: Any) -> bool:
+        """Whether the student's code may decide the result of an operator with this other operand."""
+        if not isinstance(other, RemoteObject):
+            return self.made
+        if self.made or other.made:
+            return True
+        return self._is_comparable() and other._is_comparable() and self._shares_process(other)
+
+    def _plain_part(self) -> list[Any]:
+        """Returns a list with the value that it holds as a list, an int or the like. It is empty for other objects."""
+        part = self._special("plain")
+        return part if type(part) is list and len(part) == 1 and not isinstance(part[0], RemoteObject) else []
+
     def _both(self, name: str, other: Any) -> Any:
-        if self.made or (isinstance(other, RemoteObject) and other.made):
+        if self._may_decide(other):
             return self._special(name, other)
+        if self._is_comparable() and not isinstance(other, RemoteObject) and (part := self._plain_part()):
+            return SPECIAL[name](part[0], other)
         raise TypeError(f"the answer returned an object of class {self.__name__} where a plain value is needed")
 
     def __eq__(self, other: object) -> bool:
         if other is self:
             return True
         if not isinstance(other, RemoteObject):
-            part = self._special("plain")  # in a list; none if its class is derived from nothing plain
-            return type(part) is list and len(part) == 1 and not isinstance(part[0], RemoteObject) and part[0] == other
-        return (self.made or other.made) and self._special("eq", other) is True
+            part = self._plain_part()
+            return bool(part) and part[0] == other
+        if self._may_decide(other):
+            return bool(self._special("eq", other))
+        if self._shares_process(other) and self._special("eq", other):
+            # True would trust the object, and False would let it pass `!=`, which it fails in a notebook.
+            self.session.note_ungradable(reason := not_comparable(self.__name__))
+            raise TypeError(reason)
+        return False
 
     def __ne__(self, other: object) -> bool:
-        return not self == other
+        # An object must not be both equal and unequal, so its own `__ne__` can only confirm a difference.
+        if self == other:
+            return False
+        return not (isinstance(other, RemoteObject) and self._may_decide(other)) or bool(self._special("ne", other))
 
     def __hash__(self) -> int:
+        if self._is_comparable():
+            return int(self._special("hash"))
         return hash((id(self.connection), self.handle))
 
     def __repr__(self) -> str:
-        return str(self._special("repr")) if self.made else super().__repr__()
+        return str(self._special("repr")) if self.made or self._is_comparable() else super().__repr__()
 
     def __bool__(self) -> bool:
         return self._special("bool") is True
