@@ -17,6 +17,7 @@ from tqdm import tqdm
 from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.check.exercises.ungradable import ALWAYS_TRUE
 from dslab.grading.reading import regions
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
@@ -182,6 +183,17 @@ def _run_all(assignment: Assignment, runs: Sequence[_Run], beside: Beside, worke
     return [future.result() for future in futures]
 
 
+def _ungradable(assignment: Assignment, done: Sequence[Ran]) -> dict[str, str]:
+    """Return why checks cannot be graded. It takes a wrong answer to reveal that one tests a result for truth."""
+    revealed = {
+        check: reason
+        for ran in done[1:]
+        for check, reason in ungradable_checks(assignment, [ran]).items()
+        if reason.startswith(ALWAYS_TRUE)
+    }
+    return revealed | ungradable_checks(assignment, done[:1])
+
+
 def prove(
     source: Source,
     student: NotebookNode,
@@ -216,7 +228,7 @@ def prove(
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
         return [*problems, f"the proofs could not be run: {error or 'their process ended'}"]
-    if reasons := always_true(assignment, beside) | ungradable_checks(assignment, done[:1]):
+    if reasons := always_true(assignment, beside) | _ungradable(assignment, done):
         return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
     right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]
     for run, ran in zip(calling, done[len(runs) :], strict=True):

@@ -44,12 +44,35 @@ class Verdict(NamedTuple):
     violation: Violation | None = None
 
 
-class _Verdicts(list[Verdict]):
-    """A list that warns if it has a violation and is taken as a truth value."""
+class _FailedVerdict(Verdict):
+    """A verdict that has not passed. It warns if it is tested for truth before anybody has read its outcome.
+
+    Whoever picks a verdict by its outcome, as `first_violation` does, tests it only to ask whether there is one.
+    """
+
+    examined = False
+    _make = Verdict._make  # type: ignore[assignment]  # so `_replace` returns a plain verdict, whose status may differ
+
+    def __getattribute__(self, name: str) -> Any:
+        if name in ("status", "violation"):
+            self.examined = True
+        return super().__getattribute__(name)
 
     def __bool__(self) -> bool:
-        failed = [place for place, verdict in enumerate(self) if verdict.status in (VIOLATED, NOT_EVALUABLE)]
-        return warn_if_failed(True, "check_trace", f"[{failed[0]}].status") if failed else len(self) > 0
+        return warn_if_failed(not self.examined, "check_trace", "status", self)
+
+    def __repr__(self) -> str:
+        return repr(Verdict(*self))
+
+
+class _Verdicts(list[Verdict]):
+    """A list that warns if it contains a failed verdict and is tested for truth."""
+
+    def __bool__(self) -> bool:
+        for place, verdict in enumerate(self):
+            if isinstance(verdict, _FailedVerdict):
+                return warn_if_failed(True, "check_trace", f"[{place}].status", verdict)
+        return len(self) > 0
 
 
 def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None,
@@ -94,7 +117,8 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     if after_faults:
         calm = Calm(trace)
         verdicts += [_judge_recovery(trace, goal, calm) for goal in after_faults]
-    return _Verdicts(verdicts)
+    return _Verdicts(verdict if verdict.status in (HELD, REACHED) else _FailedVerdict(*verdict)
+                     for verdict in verdicts)
 
 
 def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],

@@ -135,6 +135,14 @@ def test_a_text_of_several_lines_stays_as_it_is(tmp_path):
         ("found = explore(system)\nassert found", True),
         ("def legal(h):\n    return check_history(h)\nassert all(legal(h) for h in one())", True),
         ("from dslab import explore_threads as orders\nassert orders(system)", True),
+        ("assert all(check_trace(run))", True),
+        ("assert any(verdict for verdict in check_trace(run))", True),
+        ("for verdict in check_trace(run):\n    print(verdict.status)\n    assert verdict", True),
+        ("first = check_trace(run)[0]\nassert first.status", True),
+        ("assert check_history(one()).verdict", True),
+        ("for v in check_trace(run):\n    assert v.status == 'held'\nfor v in one():\n    assert v", False),
+        ("assert any(verdict for verdict in check_trace(run) if verdict.status == 'violated')", False),
+        ("assert check_trace(run)[0].violation", False),
         ("assert check_history(one()).verdict == 'ok'", False),
         ("found = explore(system)\nassert found.passed", False),
         ("assert find_failure(system)", False),
@@ -157,6 +165,14 @@ def test_what_cannot_be_graded_is_built_and_released_with_a_warning_but_not_prov
         assert command(list(map(str, arguments))) == status
         said = capsys.readouterr().err
         assert '"hello-check" cannot be graded' in said and "find_failure" in said
+
+
+@pytest.mark.slow
+def test_a_mutant_reveals_a_result_that_is_tested_for_truth(tmp_path, capsys):
+    written(tmp_path, "not [v for v in dslab.check_trace(dslab.simulate(dslab_cluster(Greeter), seed=1)) if not v]")
+    assert cli.main(["--notebooks", str(tmp_path)]) == 0
+    assert cli.main(["--notebooks", str(tmp_path), "--check"]) == 1
+    assert '"hello-check" cannot be graded, because the check tests a result for truth' in capsys.readouterr().err
 
 
 @pytest.mark.slow

@@ -180,6 +180,15 @@ def test_the_failed_verdicts_of_a_trace_are_true_and_warn():
         assert judged(always=[lambda world: False])
 
 
+@pytest.mark.filterwarnings("error")
+def test_a_failed_verdict_warns_until_its_outcome_is_read():
+    [verdict] = judged(always=[lambda world: False])
+    with pytest.warns(UserWarning, match="result.status"):
+        assert verdict
+    assert verdict._replace(status="held") and repr(verdict).startswith("Verdict(name=")
+    assert verdict.status == "violated" and verdict and pickle.loads(pickle.dumps(verdict))
+
+
 @pytest.mark.parametrize(
     "wrong",
     [

@@ -20,6 +20,12 @@ TWO_RUNS = (
     "two runs or harnesses use a student's node of the same name in turns, and the sandbox holds only the newer one. "
     "Finish with one before you start the next"
 )
+ALWAYS_TRUE = "the check tests a result for truth, and that result is true even though it has failed"
+
+
+def tested_for_truth(call: str, instead: str) -> str:
+    """Returns the reason for a check that has passed after it took a failed result of `call` for a pass."""
+    return f"{ALWAYS_TRUE}. For `{call}`, test `{instead}`, or `result is not None` to ask whether there is one"
 
 
 def not_carried(why: object) -> str:

@@ -12,7 +12,7 @@ from dslab.marks.assignment import Assignment
 # The functions of `check/truth.py`, each with what to test instead.
 _INSTEAD = {
     "check_history": '`check_history(...).verdict == "ok"`',
-    "check_trace": "the `status` of each of its verdicts",
+    "check_trace": 'each verdict, as in `verdict.status == "held"`',
     "explore": "`explore(...).passed`",
     "explore_threads": "`explore_threads(...).passed`",
 }
@@ -28,9 +28,7 @@ def always_true(assignment: Assignment, beside: Beside) -> dict[str, str]:
         known = _with_names(text, known)
     found = {}
     for check in assignment.checks:
-        names = _with_names(check.text, known)
-        tests = [node.test for node in ast.walk(syntax_tree(check.text)) if isinstance(node, ast.Assert)]
-        for call in (call for test in tests for call in _calls_behind(test, names)):
+        for call in _asserted_calls(syntax_tree(check.text), _with_names(check.text, known)):
             found[check.id] = f"a result of `{call}` is true even if it has failed. Test {_INSTEAD[call]}"
     return found
 
@@ -50,6 +48,23 @@ def _with_names(text: str, known: dict[str, str]) -> dict[str, str]:
     return names
 
 
+def _asserted_calls(node: ast.AST, names: dict[str, str]) -> Iterator[str]:
+    """Yields those functions whose result decides an `assert` in this code."""
+    if isinstance(node, ast.Assert):
+        yield from _calls_behind(node.test, names)
+    elif not isinstance(node, ast.expr):
+        inside = _in_loop(node, names) if isinstance(node, ast.For) else names
+        for child in ast.iter_child_nodes(node):
+            yield from _asserted_calls(child, inside)
+
+
+def _in_loop(loop: ast.For | ast.comprehension, names: dict[str, str]) -> dict[str, str]:
+    """Adds the variable of a loop over the verdicts of `check_trace`."""
+    if isinstance(loop.target, ast.Name) and "check_trace" in _calls_behind(loop.iter, names):
+        return names | {loop.target.id: "check_trace"}
+    return names
+
+
 def _calls_behind(test: ast.expr, names: dict[str, str]) -> Iterator[str]:
     """Yields those functions whose result decides the truth of an expression."""
     match test:
@@ -58,6 +73,13 @@ def _calls_behind(test: ast.expr, names: dict[str, str]) -> Iterator[str]:
                 yield from _calls_behind(value, names)
         case ast.Call(ast.Name("all" | "any") | ast.Attribute(attr="all" | "any"), [argument]):
             if isinstance(argument, ast.GeneratorExp | ast.ListComp):
-                yield from _calls_behind(argument.elt, names)
+                loop = argument.generators[-1]
+                yield from _calls_behind(argument.elt, names if loop.ifs else _in_loop(loop, names))
+            else:
+                yield from _calls_behind(argument, names)
+        case ast.Subscript(result, ast.Constant(int())) if "check_trace" in _calls_behind(result, names):
+            yield "check_trace"
+        case ast.Attribute(result, "verdict" | "status"):  # a string, and "violation" is as true as "ok"
+            yield from _calls_behind(result, names)
         case ast.Name(name) | ast.Call(ast.Name(name) | ast.Attribute(attr=name)) if name in names:
             yield names[name]

@@ -8,7 +8,8 @@ from typing import Any
 
 from dslab.check.exercises.advice import given_advice
 from dslab.check.exercises.stubs import NotCheckedHere
-from dslab.check.exercises.ungradable import METHOD
+from dslab.check.exercises.ungradable import METHOD, tested_for_truth
+from dslab.check.truth import forget_tests, mistaken_test
 from dslab.grading.scoring.partial_credit import Value
 from dslab.grading.student_process.connection import OUT_OF_MEMORY, StudentGone
 from dslab.grading.student_process.node_proxies import is_missed_method
@@ -26,6 +27,26 @@ class Feedback:
         self.explain: Callable[[BaseException, str], dict[str, Any]] = say_nothing  # why this cell has stopped
         self.refused: set[str] = set()
         self.solutions: set[str] = set()  # ready solutions that this cell has reached
+
+    def begin_cell(self) -> None:
+        """Forgets what the previous cell has noted."""
+        self.solutions.clear()
+        self.ungradable = ""
+        forget_tests()
+
+    def end_check(self, value: Value) -> None:
+        """Notes that a check has run to its end, with the value of its last line.
+
+        Raises:
+            TypeError: it cannot be graded, and the check did not mind.
+        """
+        # Only points are put in doubt. A check that fails or gives 0 has judged the answer, so that verdict stands.
+        gives_points = value is False or value != 0  # as in nbgrader, False is not a number of points
+        if gives_points and (mistake := mistaken_test()):
+            self.ungradable = self.ungradable or tested_for_truth(*mistake)
+        if self.ungradable:
+            raise TypeError(self.ungradable)
+        self.checked, self.value = True, value
 
     def line(self, cell: str, gone: str, result: Any) -> dict[str, Any]:
         """Describes a cell that has ended with IPython's `result`."""
