@@ -252,8 +252,7 @@ class Session:
     def _begin_cell(self) -> None:
         self._cell_used, self._received, self._printed = 0.0, 0, 0
         self.calls.clear()
-        self._feedback.solutions.clear()
-        self._feedback.ungradable = ""
+        self._feedback.begin_cell()
         for name in (FAILED_RUN, HIDDEN_CHECK):
             os.environ.pop(name, None)
 
@@ -269,10 +268,7 @@ class Session:
         """
         if self.gone:
             raise StudentGone(f"the answer's process is gone: {self.gone}")
-        if self._feedback.ungradable:
-            raise TypeError(self._feedback.ungradable)
-        self._feedback.checked = True
-        self._feedback.value = plain_value(value)
+        self._feedback.end_check(plain_value(value))
 
     def next_hand_in(self, folder: str) -> None:
         """Makes a kernel that has graded a hand-in as good as new.
