@@ -23,6 +23,7 @@ from .history import (
 from .levels import LEVELS, level_named
 from .objects import MODELS, model_named
 from .recording import Recording
+from .successes import never_succeeded, tally
 from .transactional import judged as judged_transactions
 from .transactions import READS, WRITES
 
@@ -73,7 +74,7 @@ def judged(found: Recording, operations: Sequence[Operation], form: str, model: 
         steps: most steps of the search; None: as the judge has it.
 
     Returns:
-        "unknown" also where nothing was answered, or where nobody noted the order that is asked for.
+        "unknown" also where a type of operation never succeeded, or where nobody noted the order that is asked for.
 
     Raises:
         HistoryError: there is no such model or consistency, or it knows no such operation.
@@ -117,8 +118,11 @@ def _key_by_key(operations: Sequence[Operation],
 
 def _answered(verdict: HistoryVerdict, operations: Sequence[Operation]) -> HistoryVerdict:
     """The verdict; where nothing was answered, nothing was kept."""
-    if verdict.verdict != LEGAL or any(one.status == OK for one in operations):
+    if verdict.verdict != LEGAL:
         return verdict
+    if any(one.status == OK for one in operations):
+        why = never_succeeded(tally(operations))
+        return verdict._replace(verdict=UNKNOWN, witness=None, why=f"{why}, so it shows too little") if why else verdict
     failed = sum(one.status == FAILED for one in operations)
     why = f"nothing was answered, so nothing can be judged: {failed:,} failed, {len(operations) - failed:,} open"
     return verdict._replace(verdict=UNKNOWN, witness=None,

@@ -14,26 +14,27 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dslab.check.consistency.history import LEGAL, UNKNOWN, VIOLATION
+from dslab.check.consistency.successes import ENOUGH_ATTEMPTS, MAY_ALWAYS_FAIL, never_succeeded, tally, type_of
 from dslab.limits import PROGRAM_EVENTS
 from dslab.sim import DslabError, Network, NodeError, System, Trace
 from dslab.sim.collector import uncollected
 from dslab.sim.simulation import Simulation
+from dslab.sim.system import PATIENCE
 
 from ..build import build, folder
 from ..limits import COMMAND_THREADS
 from ..node import Notices
 from ..source import MOST_BYTES, SUFFIXES, Source
 from ..workloads import answered, cluster, judge, until
-from ..workloads.judges import flush_hint, models, too_few
+from ..workloads.judges import flush_hint, models, operations_of, too_few
 from ..workloads.system import SHORTEST_MS
 from . import progress
-from .measures import History, by_operation, operation
+from .measures import History, operation
 from .monitor import Monitor
 from .nemesis import Fault, restarts, schedule
 
 ERROR = "error"
 AVAILABILITY = "availability"
-FEW = 5                 # an operation that was asked so often must have been answered once
 INTERPRETERS = {".py": sys.executable, ".js": "node", ".mjs": "node", ".rb": "ruby"}     # run beside their modules
 
 
@@ -213,7 +214,7 @@ def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
         return trial
     if flags.availability and (missed := _unavailable(trial, flags.availability)):
         return missed
-    if why := _too_little(trial):
+    if why := _too_little(flags.workload, trial):
         return replace(trial, verdict=UNKNOWN, why=why)
     if flags.workload == "echo" and flags.availability is None:
         due = [entry for entry in trial.history if answered([entry]) or not _is_excused(flags, trial, entry)]
@@ -241,15 +242,34 @@ def _unavailable(trial: Trial, share: float, demander: str = "--availability") -
                    find=lambda: _one_too_many(trial, share, why))
 
 
-def _too_little(trial: Trial) -> str:
+def _too_little(workload: str, trial: Trial) -> str:
     """Why a run without a violation shows nothing."""
     if why := too_few(trial.history):
         return why + flush_hint(trial.history)
-    for name, entries in by_operation(trial.history).items():
-        if len(entries) >= FEW and name != "cas" and not answered(entries):      # a quorum store has no cas
-            return (f"none of the {len(entries):,} requests of type {name} was answered, so the run shows too little"
-                    + flush_hint(entries))
-    return ""
+    operations = operations_of(workload, trial.history)
+    if why := never_succeeded(tally(operations)):
+        return f"{why}, so the run shows too little" + flush_hint([e for e in trial.history if not answered([e])])
+    by_type: dict[str, list[dict[str, Any]]] = {"request": []}
+    for entry, name in zip(trial.history, map(type_of, operations), strict=True):
+        if name != MAY_ALWAYS_FAIL or answered([entry]):
+            by_type["request"].append(entry)
+            by_type.setdefault(name, []).append(entry)
+    return next(filter(None, (_outage(name, entries, trial.inputs.faults) for name, entries in by_type.items())), "")
+
+
+def _outage(name: str, requests: History, faults: Sequence[Fault]) -> str:
+    """Says that these requests stopped succeeding for good, although the program had time to recover."""
+    last = max((entry["completed_us"] / 1000 for entry in requests if answered([entry])), default=0)
+    failed = [entry for entry in requests if entry["invoked_us"] / 1000 > last and entry["completed_us"] is not None]
+
+    def was_due(entry: dict[str, Any]) -> bool:
+        ends = [fault.end for fault in faults if fault.start <= entry["completed_us"] / 1000]
+        return bool(entry["invoked_us"] / 1000 >= max([last, *ends]) + PATIENCE)
+
+    if len(failed) < ENOUGH_ATTEMPTS or not any(map(was_due, failed)):
+        return ""
+    return (f"no {name} has succeeded since {last:,.0f} ms, not even after {PATIENCE / 1000:g} s without a fault, so "
+            "the program seems stuck")
 
 
 def _up_to(history: History, event: int) -> list[dict[str, Any]]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from dslab.check.consistency import transactional
@@ -45,6 +46,12 @@ def too_few(history: Sequence[Entry]) -> str:
     if not count:
         return "no request was answered"
     return f"only {count:,} of {len(history):,} requests were answered, which is too few to judge"
+
+
+def operations_of(workload: str, history: Sequence[Entry]) -> list[Operation]:
+    """Returns the requests as operations, under the names that the program knows."""
+    found = [_operation(workload, entry) for entry in history]
+    return [replace(op, do="broadcast") if (workload, op.do) == ("broadcast", "add") else op for op in found]
 
 
 def flush_hint(history: Sequence[Entry]) -> str:
