@@ -14,7 +14,7 @@ from dslab.sim.wording import count
 from ..invariants import AFTER_FAULTS, Verdict
 from ..steps_text import numbered_steps, trace_of
 from ..truth import warn_if_failed
-from .caveats import bounds_text, clock_caveats, idle_timers, omissions
+from .caveats import bounds_text, clock_caveats, idle_timers, omissions, unanswered_request
 from .dead_ends import Goal, missed_goals
 from .space import Space
 from .steps import Deed
@@ -86,6 +86,12 @@ class Exploration:
         return bool(self.result == EXHAUSTED and self.transitions and all(self.goals.values())
                     and not self.not_evaluable)
 
+    @property
+    def silence(self) -> str:
+        """Names a request that no run within the bounds answers; "" if there is none, or the search ended early."""
+        request = unanswered_request(self.space) if self.result == EXHAUSTED else ""
+        return f"No run answered {request}." if request else ""
+
     def where(self, goal: str) -> Stage:
         """The states where a goal was met, as the start of another search.
 
@@ -113,6 +119,7 @@ class Exploration:
                 "histories": self.histories, "depth": self.depth, "handler_runs": self.handler_runs,
                 "memory_bytes": self.memory_bytes, "cpu_seconds": round(self.cpu_seconds, 3), "goals": self.goals,
                 "not_evaluable": self.not_evaluable, "bounds": self.bounds, "violation": broken,
+                "silence": self.silence,
                 "replay_on": self.system.code if self.system else None,
                 "schedule": self.case.schedule if self.case else None}
 
@@ -152,6 +159,9 @@ class Exploration:
                 return [*self._timing, "No client made a request. If the goal needs one, give the search `requests`."]
             return list(self._timing)
         lines = [bounds_text(self.space), *omissions(self.space), *clock_caveats(self.space.judge)]
+        if self.silence:
+            lines.insert(0, f"Warning: {self.silence} A silent server violates no safety property, so check that the "
+                            "servers reply and that the bounds let them.")
         for name, met in self.goals.items():
             if met and name in self._missed:
                 lines.append(f"The goal {name} was reached in some run, but there are runs that end without it. "
@@ -233,6 +243,8 @@ class Exploration:
             told = f"exhausted: there is no property to check, and no handler fails in {seen}"
         else:
             told = f"exhausted: every property holds in all {seen}"
+        if self.silence:
+            told += f", but no run answered {unanswered_request(self.space)}"
         if reached := [name for name, met in self.goals.items() if met]:
             told += f"; reached in some run: {', '.join(reached)}"
         if self.space.judge.left_out:

@@ -47,6 +47,7 @@ class Handlers:
         attempt: the step whose handler ran last.
         handling: what runs now, for the watchdog.
         records: all that steps were for clients, by number.
+        answers: for each client that has made a request, the numbers of those that some step answers.
     """
 
     def __init__(self, system: System, hosts: Sequence[ExplorerRuntime], bounds: Bounds, locals_: Locals,
@@ -60,6 +61,7 @@ class Handlers:
         self.attempt: Step | None = None
         self.handling: Any = None
         self.records: list[Records] = [()]
+        self.answers: dict[str, set[int]] = {}
         self._record_numbers: dict[Any, int] = {(): 0}
         self._tried: set[tuple[str, int]] = set()      # by a naive search
 
@@ -201,6 +203,8 @@ class Handlers:
         sent = tuple([self.flights.number(self.names[i], to, m) for to, m in effect.sends])
         changed = self.locals[i][after].view_key != local.view_key
         delta = (number ^ after) << i * WIDTH
+        for kind, client, request, _ in effect.records:
+            self.answers.setdefault(client, set()).update([request] if kind == "complete" else [])
         if effect.records and self.record_shift is not None:
             changed = True
             delta |= self._recorded(effect.records) << self.record_shift
