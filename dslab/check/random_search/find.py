@@ -41,6 +41,7 @@ def find_failure(
 
     The first run has no faults. A run that goes wrong outside the protocol's declared assumptions is no failure.
     Each `eventually` goal must be reached in some run, and each `after_faults` property must hold in every run.
+    A system with neither must answer every request of the first run, or the search is "inconclusive".
 
     Args:
         system: what runs, with its properties. A protocol of the course also gets those of its offer.

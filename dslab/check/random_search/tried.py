@@ -15,9 +15,11 @@ def kinds_tried(system: System, trace: Trace) -> set[str]:
     """Returns the kinds of a search that took effect, among the names of other events."""
     happened, drops = set(), set()
     for _, kind, _, _, _, detail in trace._events:
+        if isinstance(detail, dict) and "ignored" in detail:
+            continue
         if kind == "drop":
             drops.add(detail)
-        elif not (isinstance(detail, dict) and "ignored" in detail):
+        else:
             happened.add(kind)
     if "cut" not in drops:
         happened -= {"partition", "cut", "heal"}

@@ -8,6 +8,7 @@ from random import Random
 from typing import cast
 
 from dslab.check.consistency.history import UNKNOWN
+from dslab.check.consistency.successes import Tally, never_succeeded, tally
 from dslab.check.failure import Failure
 from dslab.check.invariants import NOT_YET, Verdict
 from dslab.check.progress import BENEFIT_OF_DOUBT, calmed
@@ -16,6 +17,7 @@ from dslab.check.random_search.display import Progress
 from dslab.check.random_search.judge import Judge
 from dslab.check.random_search.nemesis import Nemesis, Pace
 from dslab.check.random_search.runs import Driver, Run, Search
+from dslab.check.random_search.silence import silent_run
 from dslab.check.random_search.styles import cued_phases, quick_phases, steady, swarm
 from dslab.check.random_search.workload import Workload, read_workload
 from dslab.check.shrink import without_faults
@@ -28,7 +30,7 @@ from dslab.sim.wording import listed
 from .. import workloads
 from ..limits import START_EVENTS
 from ..workloads.clients import Asker
-from ..workloads.judges import answered, too_few
+from ..workloads.judges import answered, operations_of, too_few
 from ..workloads.properties import EACH_ANSWER
 from .nemesis import ProgramNemesis, Requests, handovers, without_services
 from .timers import periods
@@ -66,6 +68,7 @@ class ProgramSearch(Search):
         commands = Requests(self.client.mix, Random(0)) if workload is None else read_workload(workload)
         super().__init__(Judge(system), [kind for kind in chosen if kind not in useless], commands, until, events)
         self.servers, self.spare_events = servers, events or SHORTENING_EVENTS
+        self.outcomes = Tally()  # of all runs
         self.longest_silence = BENEFIT_OF_DOUBT * system.patience
         self.real_time = getattr(system.classes[servers[0]], "real_time", False)
         if self.real_time:
@@ -74,6 +77,17 @@ class ProgramSearch(Search):
     def _cost(self, trace: Trace) -> int:
         starts = len(self.servers) + sum(action["do"] == "restart" for action in trace.schedule)
         return len(trace) + START_EVENTS * starts
+
+    def _note_requests(self, run: Run) -> None:
+        self.outcomes += tally(operations_of(self.workload, run.trace.history))
+
+    def _look_for_silence(self, control: Run) -> None:
+        """Applies the rule for histories. A client never retries, so a correct program may fail single requests."""
+        if why := never_succeeded(self.outcomes):
+            self.silence = silent_run(control.case, f"With or without faults, {why}.")
+
+    def _is_unjudged(self, run: Run) -> bool:
+        return super()._is_unjudged(run) or bool(too_few(run.trace.history))
 
     def _measure_pace(self, run: Run) -> Pace:
         """Also watches servers that hear nothing of each other, because only then do their timeouts run out."""

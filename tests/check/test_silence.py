@@ -1,0 +1,241 @@
+"""A server that answers nothing violates no safety property, and no judge may take that for a pass."""
+
+import json
+
+import pytest
+
+from dslab import (
+    Case,
+    Client,
+    ClientReply,
+    Network,
+    Node,
+    System,
+    at,
+    every_request_is_answered,
+    explore,
+    find_failure,
+    judge_search,
+    linearizable,
+    simulate,
+)
+from dslab.check import expected_replies
+from dslab.check.exercises.feedback import CheckFailed
+from dslab.commands import check as check_command
+from dslab.commands import explore as explore_command
+
+
+class Register(Node):
+    durable = {"value": None, "replies": {}}
+
+    def on_client_request(self, sender, m):
+        if (sender, m.number) not in self.replies:
+            if "=" in m.command:
+                self.value = m.command.partition("=")[2]
+            self.replies[sender, m.number] = self.value
+        self.send(sender, ClientReply(m.number, True, self.replies[sender, m.number]))
+
+
+def ignoring(is_ignored):
+    class Server(Register):
+        def on_client_request(self, sender, m):
+            if not is_ignored(sender, m):
+                super().on_client_request(sender, m)
+
+    return Server
+
+
+Deaf = ignoring(lambda sender, m: True)
+ReadsOnly = ignoring(lambda sender, m: "=" in m.command)
+StarvesOneClient = ignoring(lambda sender, m: sender == "c2")
+
+
+class Refuses(Node):
+    def on_client_request(self, sender, m):
+        self.send(sender, ClientReply(m.number, False))
+
+
+class DeafUntilItRaises(Deaf):
+    def on_start(self):
+        self.set_timer("bomb", after=3_500)
+
+    def on_bomb_timeout(self):
+        raise ValueError
+
+
+class DeadAfterRestart(Register):
+    durable = {**Register.durable, "starts": 0}
+
+    def on_start(self):
+        self.starts += 1
+
+    def on_client_request(self, sender, m):
+        if self.starts == 1:
+            super().on_client_request(sender, m)
+
+
+def store(server, **options):
+    return System(server, nodes=1, clients=2, always=[linearizable()], **options)
+
+
+def search(system, runs=10, **options):
+    return find_failure(system, runs, progress=False, **options)
+
+
+def test_a_server_that_answers_passes_without_a_warning():
+    found = search(store(Register))
+    assert found.passed and not found.silence and "Warning" not in found.text
+
+
+@pytest.mark.parametrize(
+    ("server", "words"),
+    [
+        (Deaf, "was never answered"),
+        (Refuses, "only ever refused"),
+        (ReadsOnly, "`x="),
+        (StarvesOneClient, "c2's request"),
+        (DeafUntilItRaises, "was never answered"),
+        (Node, "No client made a request"),
+    ],
+)
+def test_a_silent_server_leaves_a_search_inconclusive(server, words):
+    found = search(store(server), runs=3)
+    assert found.result == "inconclusive" and words in found.silence
+    assert found.text.splitlines()[1] == found.silence
+
+
+def test_the_case_shows_the_unanswered_request():
+    found = search(store(ReadsOnly), runs=1)
+    trace = simulate(found.system, seed=found.case.seed, schedule=found.case.schedule, until=found.case.until)
+    waiting = next(request for request in trace.history if request["completed"] is None)
+    assert f"{waiting['client']}'s request `{waiting['command']}`" in found.silence
+    assert found.lab().trace().history == trace.history
+
+
+@pytest.mark.parametrize("server", [Deaf, Refuses, ReadsOnly])
+def test_a_check_that_requires_replies_fails_a_silent_answer(server, monkeypatch):
+    monkeypatch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
+    with pytest.raises(CheckFailed, match="In the run without faults"):
+        judge_search("store", server, lambda answer: search(store(answer), 3))
+
+
+def test_silence_that_does_not_count_is_still_reported():
+    with expected_replies.in_check(required=False) as replies:
+        found = search(store(Deaf), runs=3)
+    assert found.passed and replies.silences == [found.silence]
+    assert found.text.splitlines()[1] == f"Warning: requests went unanswered. {found.silence}"
+
+
+def test_a_system_with_goals_decides_for_itself():
+    def has_started(world):
+        return True
+
+    found = search(store(Deaf, eventually=[has_started]), runs=3)
+    assert found.passed and found.silence in found.text.splitlines()[1]
+
+
+def test_a_command_that_the_first_run_lacks_is_tried_too():
+    def workload(random, number):
+        return "x=1" if number > 8 else "x"
+
+    assert not search(store(ReadsOnly), runs=1, workload=workload).silence
+    assert "`x=1`" in search(store(ReadsOnly), workload=workload).silence
+
+
+def test_a_slow_server_is_not_silent():
+    class Slow(Register):
+        def on_start(self):
+            self.ready = False
+            self.set_timer("ready", after=12_000)
+
+        def on_ready_timeout(self):
+            self.ready = True
+
+        def on_client_request(self, sender, m):
+            if self.ready:
+                super().on_client_request(sender, m)
+
+    assert search(store(Slow), runs=1).passed
+
+
+def test_a_client_that_keeps_asking_is_not_kept_waiting():
+    class Eager(Client):
+        def complete(self, result):
+            super().complete(result)
+            self.invoke("x", None)
+
+    class Constant(Node):
+        def on_client_request(self, sender, m):
+            self.send(sender, ClientReply(m.number, True))
+
+    system = store(Constant, client=Eager, network=Network(latency=50))
+    assert search(system, runs=1, workload=["x"]).passed
+
+
+def test_a_lossy_network_is_no_run_without_faults():
+    class Impatient(Client):
+        def on_retry_timeout(self):
+            pass
+
+    options = {"client": Impatient, "network": Network(loss=0.5)}
+    assert search(store(Register, **options), runs=1).passed
+    assert search(store(Deaf, **options), runs=1).result == "inconclusive"
+
+
+def test_a_prepared_case_may_withhold_an_answer():
+    case = Case("down", "", [at(0, "crash", node="n1"), at(10, "request", command="y")], until=100)
+    found = search(store(Register), runs=0, cases=[case])
+    assert found.passed and found.text.splitlines()[1].startswith("No request was ever answered")
+
+
+def test_a_server_that_never_recovers_gets_a_warning_whose_advice_works():
+    found = search(store(DeadAfterRestart))
+    assert found.passed and found.text.splitlines()[1].startswith("Warning: the system did not recover")
+    assert search(store(DeadAfterRestart, after_faults=[every_request_is_answered])).result == "violated"
+
+
+def test_servers_that_stay_down_need_not_recover():
+    assert "Warning" not in search(store(Register), kinds=["request", "crash"]).text
+
+
+@pytest.mark.parametrize(("server", "command"), [(Deaf, "x"), (Refuses, "x"), (ReadsOnly, "x=1"), (Register, None)])
+def test_explore_names_a_request_that_no_run_answers(server, command):
+    found = explore(store(server), requests=[{"command": "x"}, {"command": "x=1"}], timeouts=1)
+    assert found.to_json()["silence"] == (f"No run answered c1's request `{command}`." if command else "")
+    for text in (repr(found), found.text.splitlines()[1], explore_command.report(found)):
+        assert (f"run answered c1's request `{command}`" in text) == bool(command)
+
+
+def history(tmp_path, outcomes):
+    """Writes operations, each a type, a value and an outcome, as a history of Jepsen."""
+    events = [
+        {"process": process, "type": kind, "f": name, "value": value}
+        for process, (name, value, outcome) in enumerate(outcomes)
+        for kind in ("invoke", outcome)
+    ]
+    (tmp_path / "history.json").write_text(json.dumps(events))
+    return str(tmp_path / "history.json")
+
+
+READ = ("read", None, "ok")
+
+
+@pytest.mark.parametrize(
+    ("model", "outcomes", "verdict"),
+    [
+        ("cas-register", [READ, *[("write", 1, "fail")] * 5], "unknown"),
+        ("cas-register", [READ, *[("write", 1, "info")] * 5], "unknown"),
+        ("cas-register", [READ, *[("write", 1, "fail")] * 4], "ok"),
+        ("cas-register", [READ, *[("write", 1, "fail")] * 20, ("write", 1, "ok")], "ok"),
+        ("cas-register", [READ, *[("cas", [1, 2], "fail")] * 20], "ok"),
+        ("cas-register", [("read", 7, "ok"), *[("write", 1, "fail")] * 5], "violation"),
+        (
+            "serializable",
+            [("txn", [["r", 1, None]], "ok"), *[("txn", [["append", 1, n]], "fail") for n in range(5)]],
+            "unknown",
+        ),
+    ],
+)
+def test_a_history_needs_one_success_for_each_type_of_operation(tmp_path, capsys, model, outcomes, verdict):
+    check_command.main([model, history(tmp_path, outcomes), "--json"])
+    assert json.loads(capsys.readouterr().out)["verdict"] == verdict
