@@ -212,6 +212,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         waiting += download.waiting if download else []
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
+    for sentence in graded.empty_tests:
+        _note(options, f"{options.source}: {sentence}")
     if not download:
         _print_points(graded)
     for name, why in sorted(graded.unmarked.items()):
@@ -225,6 +227,14 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         print(f"{graded.stopped}: {len(graded.results)} of {len(found)} hand-ins are in the reports", file=sys.stderr)
         return 130 if graded.interrupted else 1
     return 0
+
+
+def _note(options: argparse.Namespace, note: str) -> None:
+    """Tells the lecturer now or, under `week`, among the things that need attention."""
+    if download := getattr(options, "download", None):
+        download.notes.append(note)
+    else:
+        print(note, file=sys.stderr)
 
 
 def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
@@ -287,10 +297,7 @@ def _class(options: argparse.Namespace) -> int:
         found = find_hand_ins(options.hand_ins, unread.append, assignment=name, exercises=exercises)
         found = for_assignment(found, name, exercises)
         for note in [*notes_on_unread(unread), *notes_on_versions(found)]:
-            if download := getattr(options, "download", None):
-                download.notes.append(note)
-            else:
-                print(note, file=sys.stderr)
+            _note(options, note)
         if not found:
             raise UsageError("there is no .ipynb file in what was given: name the hand-ins' folder")
         return _graded(options, found)

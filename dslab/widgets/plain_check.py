@@ -11,7 +11,9 @@ from IPython.core.getipython import get_ipython
 
 from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
 from dslab.check.exercises.search_results import failure_of
+from dslab.check.exercises.silence import with_silence
 from dslab.check.exercises.stubs import not_answered, stub_digest
+from dslab.check.expected_replies import in_check
 from dslab.check.grading_mode import is_in_grader
 from dslab.check.truth import tested_in
 from dslab.sim import DslabError
@@ -34,7 +36,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
     """
     refuse_failed_answer(name)
     try:
-        with held_outcomes() as outcomes:
+        with in_check() as replies, held_outcomes() as outcomes:
             try:
                 yield
             except Exception as error:
@@ -50,7 +52,8 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
         outcomes = [not_answered(name, minutes)]
     # A judge in the same cell may have had no verdict, and then the cell has none.
     undecided = [text for text in outcomes if not text.startswith(f"{name}: right")]
-    show_outcome(name, (undecided or outcomes or [f"{name}: right. Every test of this check has passed."])[0])
+    passed = outcomes[0] if outcomes else f"{name}: right. Every test of this check has passed."
+    show_outcome(name, undecided[0] if undecided else with_silence(name, passed, replies))
 
 
 def _is_untouched(name: str, stub: str) -> bool:

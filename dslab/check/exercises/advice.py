@@ -17,8 +17,13 @@ def with_advice(verdict: str, trial: Callable[[], object]) -> str:
     try:
         trial()
     except CheckFailed as failed:
-        advice = f"{ADVICE}\n{failed}"
-        if is_in_grader():
-            given_advice.append(advice)
-        return f"{verdict}\n\n{advice}"
+        return advised(verdict, str(failed))
     return verdict
+
+
+def advised(verdict: str, text: str) -> str:
+    """Returns the text for a right answer followed by advice, which the grader's feedback repeats."""
+    advice = f"{ADVICE}\n{text}"
+    if is_in_grader():
+        given_advice.append(advice)
+    return f"{verdict}\n\n{advice}"

@@ -16,6 +16,8 @@ from dslab.sim.simulation import Simulation
 from dslab.sim.wording import count, listed
 
 from ..assumptions import excuses
+from ..emptiness import note_case, note_empty
+from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
 from ..grading_mode import is_hidden_check
@@ -24,6 +26,7 @@ from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
 from ..shrink import Minimiser, Spent
+from .advice import advised
 from .calls import try_calls
 from .divergence import limits_of_hint
 from .earlier import is_ready_made
@@ -39,6 +42,7 @@ from .feedback import (
 from .printed import Printed, held_back
 from .retry import timed_retry
 from .search_results import failure_of
+from .silence import try_without_faults, with_silence
 from .stubs import not_answered as not_answered
 from .stubs import stub_used as stub_used
 
@@ -117,24 +121,35 @@ def verify(
     try:
         model = like or partial(cluster, answer, clients=1)
         runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
-        _try_runs(name, answer, cluster, like, runs, properties)
+        with in_check() as replies:
+            excused = _try_runs(name, answer, cluster, like, runs, properties)
+            try_without_faults(name, runs, [case for case in excused if case in cases], like,
+                               lambda case: _system(cluster, case, properties, answer))
         if hasattr(cluster, "small_inputs"):
             _try_small_inputs(name, answer, *cluster.small_inputs)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
-    return f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
+    verdict = f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
+    if runs or hasattr(cluster, "small_inputs"):
+        return with_silence(name, verdict, replies)
+    note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
+    return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
 
 
 def _try_runs(name: str, answer: Callable[..., Any], cluster: Callable[..., System], like: Callable[..., System] | None,
-              cases: list[Case], properties: Sequence[Callable[..., Any]]) -> None:
+              cases: list[Case], properties: Sequence[Callable[..., Any]]) -> list[Case]:
+    """Raises the first failure. Returns the cases that passed only because `like` leaves a request unanswered too."""
     systems: dict[tuple[int, int], Pair] = {}  # classes are inspected once each, so they are made once
+    excused = []
     with held_back() as printed:
         for case in cases:
             size, build = (case.nodes, case.clients), partial(_system, cluster, case, properties)
             if size not in systems:
                 systems[size] = Pair(build(answer), _system(like, case, properties) if like else None)
-            _try_with_retry(name, case, systems[size], build, printed)
+            if not _try_with_retry(name, case, systems[size], build, printed):
+                excused.append(case)
     _try_goals(name, systems, cases)
+    return excused
 
 
 def _try_goals(name: str, systems: dict[tuple[int, int], Pair], cases: list[Case]) -> None:
@@ -156,7 +171,9 @@ def _has_own_goals(systems: Pair) -> bool:
     """Whether a system has goals, and either these or the servers that do it right are not the course's."""
     system, right = systems
     goals = [*system.eventually, *system.after_faults]
-    servers = [right.classes[name] for name in right.servers] if right else [Node]
+    if right is None:  # a general goal, such as `every_request_is_answered`, is one that the lecturer chose
+        return not all(str(goal.__module__).startswith("dslab.protocols.") for goal in goals)
+    servers = [right.classes[name] for name in right.servers]
     is_ours = all(part is not Node and str(part.__module__).startswith("dslab.") for part in [*goals, *servers])
     return bool(goals) and not is_ours
 
@@ -188,16 +205,17 @@ def _system(make: Callable[..., System], case: Case, properties: Sequence[Callab
     return system.expecting(*properties) if properties else system
 
 
-def _try_with_retry(name: str, case: Case, systems: Pair, build: Callable[[Any], System], printed: Printed) -> None:
+def _try_with_retry(name: str, case: Case, systems: Pair, build: Callable[[Any], System], printed: Printed) -> bool:
     try:
-        _try(name, case, systems, printed)
+        return _try(name, case, systems, printed)
     except CheckFailed as failed:
         failed.retry = timed_retry(systems.mine, case, build,
                                    lambda edited, output: _try(name, case, Pair(edited, systems.right), output))
         raise
 
 
-def _try(name: str, case: Case, systems: Pair, printed: Printed) -> None:
+def _try(name: str, case: Case, systems: Pair, printed: Printed) -> bool:
+    """Raises the failure of a case. Otherwise returns whether the run was flawless, and not merely excused."""
     system = systems.mine
     printed.begin()
     try:
@@ -211,7 +229,7 @@ def _try(name: str, case: Case, systems: Pair, printed: Printed) -> None:
     if broken is not None and broken.verdict.status == NOT_EVALUABLE:
         raise _unjudged(name, case, system, broken)
     if broken is None or (broken.verdict.kind != "always" and systems.right and find(systems.right, case) is not None):
-        return  # what the right system does not manage either is nobody's fault
+        return broken is None  # what the right system does not manage either is nobody's fault
     raise _failure(name, case, systems, broken, printed)
 
 
@@ -337,7 +355,8 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
         run = Simulation(system, case.seed, case.schedule, budget=LONG).run(case.until, rest)
         if rest.reached:
             run.run(run.now_us / 1000)  # as at every end, it looks for objects that nodes share
-            if not printed.characters and _not_held(run.trace(), system) is None:
+            if not printed.characters and _not_held(trace := run.trace(), system) is None:
+                note_case(case, trace)
                 run.discard()
                 return None
             run.run(case.until)
@@ -351,6 +370,7 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
 
 def _wrong_with(trace: Trace, system: System, case: Case) -> Broken | None:
     verdict = _not_held(trace, system) or (unanswered(trace) if case.progress else None)
+    note_case(case, trace)
     return Broken(trace, verdict) if verdict else None
 
 

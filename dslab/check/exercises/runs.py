@@ -10,6 +10,7 @@ from dslab.sim import DslabError, Node, System, Trace, simulate
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError, DeterminismError
 
+from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
 from .feedback import CheckFailed, folded, without_place, wrong_answer
 from .printed import held_back
@@ -71,8 +72,11 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
     if not (isinstance(answer, type) and issubclass(answer, Node)):
         raise wrong_answer(name, "the answer must be a server class: keep the line that begins with `class` "
                            "as the cell gives it.")
+    cases = [*exercise.CASES, *map(exercise.random_case, seeds)]
+    if not cases:
+        note_empty("`judge_runs` makes no run, so every answer passes. Add to `CASES`, or pass `seeds`.")
     with held_back() as printed:
-        for case in [*exercise.CASES, *map(exercise.random_case, seeds)]:
+        for number, case in enumerate(cases):
             printed.begin()
             try:
                 attempt = _attempt(name, answer, exercise, case)
@@ -80,6 +84,8 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
                 return not_answered(name, minutes, stub_used(error, answer))
             if attempt.failure:
                 raise attempt.failure
+            if number < len(exercise.CASES):  # random faults may miss
+                note_case(case, attempt.trace())
     return folded(f"{name}: right. {exercise.RIGHT}")
 
 

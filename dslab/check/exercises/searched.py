@@ -6,6 +6,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
+from dslab.check.expected_replies import in_check
 from dslab.check.grading_mode import is_grading
 from dslab.sim import BudgetError, DslabError, simulate
 from dslab.sim.debuggers import no_breakpoints
@@ -15,6 +16,7 @@ from .feedback import CheckFailed, folded, student_line, wrong_answer
 from .printed import Printed, held_back
 from .retry import Attempt, Retry
 from .search_results import failure_of
+from .silence import with_silence
 
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
@@ -53,10 +55,14 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
                 simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
         if not system.by_hand or hasattr(found, "broken"):     # an exploration that has passed names no system
             failed.retry = Retry(Attempt(system, case),
-                                 lambda edited, _, output: attempt(search(edited, **options), output, case), "searched")
+                                 lambda edited, _, output: attempt(search_again(edited), output, case), "searched")
         return Attempt(system, case, failed)
 
-    with held_back() as printed:
+    def search_again(edited: Any) -> Any:
+        with in_check(replies.required):
+            return search(edited, **options)
+
+    with in_check() as replies, held_back() as printed:
         try:
             found = search(answer, **options)
             if not (hasattr(found, "broken") or hasattr(found, "passed")):
@@ -73,7 +79,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         if failed:
             raise failed
     summary = found.text if hasattr(found, "broken") else repr(found).partition("\n")[0]
-    return folded(f"{name}: right. {summary}")
+    return with_silence(name, folded(f"{name}: right. {summary}"), replies)
 
 
 def _failure(name: str, found: Any) -> CheckFailed | None:

@@ -23,6 +23,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from dslab.check.expected_replies import DIRECTIVE
 from dslab.grading.reading.program_cells import program_cell
 
 BEGIN, STUB, END = "### BEGIN SOLUTION", "### STUB", "### END SOLUTION"
@@ -228,5 +229,6 @@ def without_mark_scheme(text: str) -> str:
 
 def fingerprint(text: str) -> str:
     """A short hash of `text` that ignores white space at line ends and around the cell."""
+    text = DIRECTIVE.sub("", text)  # a later build may add that line to a check which students already have
     lines = [line.rstrip() for line in text.strip().split("\n")]
     return hashlib.sha256("\n".join(lines).encode("utf-8", "replace")).hexdigest()[:16]

@@ -19,6 +19,7 @@ from dslab.grading.running import worker
 from dslab.grading.running.executors import DIED, Answer, ClassroomError, Machine
 from dslab.grading.scoring.points import unreadable
 from dslab.grading.scoring.regrade import joined, part_for
+from dslab.grading.trial import empty_tests
 from dslab.marks.assignment import Assignment
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Finished, Journal, kept_result
@@ -42,6 +43,7 @@ class Graded:
         interrupted: it was Ctrl-C.
         unmarked: why the machine could not judge a hand-in, by name.
         before: the earlier points of the hand-ins that were graded again, by name.
+        empty_tests: a sentence for each check that tests less than it seems to.
     """
 
     results: list[Result] = field(default_factory=list)
@@ -50,6 +52,7 @@ class Graded:
     interrupted: bool = False
     unmarked: dict[str, str] = field(default_factory=dict)
     before: dict[str, int | float] = field(default_factory=dict)
+    empty_tests: list[str] = field(default_factory=list)
 
 
 def _answer(future: Future[Answer]) -> Answer:
@@ -105,7 +108,9 @@ class _Class:
             checks = [check for check in answer.result["json"]["checks"] if check["id"] not in by_hand]
             points, most = sum(check["points"] for check in checks), sum(check["max_points"] for check in checks)
             raise OwnAnswersError(f"Your own answers get {points:.10g} of {most:.10g}: {answer.result['why']}")
-        self.journal.keep_passed(key)
+        self.graded.empty_tests = empty_tests(self.assignment, answer.result.get("notes", {}))
+        if not self.graded.empty_tests:  # otherwise the next run must name them again
+            self.journal.keep_passed(key)
 
     def start(self, found: Found, machine: Machine, timeout: float, layers: tuple[str, ...]) -> None:
         """Takes what was finished before, or hands over to the machine."""

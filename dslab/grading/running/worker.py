@@ -57,10 +57,11 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
         hand_in = notebook_of(task.data)
     except HandInError as error:
         return points.unreadable(task.assignment, task.name, str(error))
-    if not is_placed(task.beside, task.layers):
+    if task.own or not is_placed(task.beside, task.layers):
         if task.beside and beside is None:
             return None
-        place(beside or NOTHING, task.layers)
+        beside = beside or NOTHING
+        place(beside.for_answers(task.assignment.solutions.values()) if task.own else beside, task.layers)
     ran: list[Ran] = []
 
     def run(*arguments: Any, **named: Any) -> Ran:
@@ -82,6 +83,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
     if task.own:
         result["why"] = why_not_all(task.assignment, result["json"], ran)
         result["ungradable"] = ungradable_checks(runnable, ran)
+        result["notes"] = ran[0].feedback if ran else {}
     return result
 
 

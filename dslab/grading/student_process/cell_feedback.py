@@ -6,6 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from dslab.check.emptiness import take_notes
 from dslab.check.exercises.advice import given_advice
 from dslab.check.exercises.stubs import NotCheckedHere
 from dslab.check.exercises.ungradable import METHOD, tested_for_truth
@@ -56,6 +57,7 @@ class Feedback:
         if given_advice:
             line["advice"] = given_advice[0]
             given_advice.clear()
+        line |= take_notes()
         line["checked"] = self.checked  # without it a check has not passed, whatever the kernel could tell of its end
         error = result.error_in_exec or result.error_before_exec
         if reason := self.ungradable or is_missed_method(error) and METHOD:
