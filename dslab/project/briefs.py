@@ -169,6 +169,14 @@ class Stock(Poll):
             return f"sells piece {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
         return "says sold out, but a piece is left" * (sum(take["result"] is not False for take in takes) < IN_STOCK)
 
+    def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
+        if why := super().missed(read, earlier, history):
+            return why
+        for take in earlier:
+            if take["result"] is False and (found := read["result"].get(_about(take), 0)) < IN_STOCK:
+                return f"counts {found} for {_about(take)}, but the answer to {told(take)} had said that it is sold out"
+        return ""
+
 
 class ShoppingList(Brief):
     """"add i7" and "remove i7" return "ok"; no item is added twice. "read" lists the items, in any order."""

@@ -89,7 +89,7 @@ def _explain(team: Team, scenario: Scenario, options: argparse.Namespace, sandbo
     """Prints what the code did in a failed run, and the call that opens it. Neither enters the report."""
     if team.program or team.platform != "simulator":
         return
-    if text := diagnosis_of(team, scenario, sandbox):
+    if text := diagnosis_of(team, team.as_marked(scenario), sandbox):
         print(f'\nIn the run "{scenario.name}":', visible(text, LONGEST_DIAGNOSIS, keep="\n"), sep="\n")
     arguments = [repr(str(options.folder.resolve())), repr(scenario.name)]
     arguments += [f"service_file={str(file.resolve())!r}" for file in options.service if file.stem == team.brief.name]
@@ -149,7 +149,8 @@ def _as_processes(options: argparse.Namespace) -> int:
         raise ProjectError("a program runs only in the simulator; leave out --processes")
     server, failed = loaded_here(team), False
     for scenario in PUBLISHED:
-        runs = [broken_in(as_processes(server, team.brief, scenario), team.brief) for _ in range(REPEATS)]
+        runs = [broken_in(as_processes(server, team.brief, team.as_marked(scenario)), team.brief)
+                for _ in range(REPEATS)]
         broken = {name: ones for name in team.stated if (ones := [run[name] for run in runs if name in run])}
         print(f"{scenario.name}: {'BROKEN' if broken else f'survived {REPEATS} of {REPEATS} runs'}", flush=True)
         for name, ones in broken.items():

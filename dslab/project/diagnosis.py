@@ -87,7 +87,9 @@ def _senders(recording: Recording, answers: Sequence[Operation]) -> Iterator[tup
 def _last_handler(recording: Recording, run: Run, guarantee: str, broken: Broken) -> Iterator[tuple[str, Step]]:
     """How far a request gets that is owed an answer."""
     clients = list(VIEWERS)
-    if guarantee in AVAILABLE:
+    if broken.customer:
+        clients = [broken.customer]
+    elif guarantee in AVAILABLE:
         clients = [client for fault in run.scenario.faults if fault.end == broken.ms
                    for client in served(fault, guarantee)]
     waiting = {(request["client"], request["number"]) for request in recording.trace.history

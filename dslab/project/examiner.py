@@ -131,9 +131,10 @@ class Examiner(ExitStack):
             if (key := (team.platform, brief.name)) not in self._usual:  # first, because a new cluster is slow
                 usual = reference.serving(design, brief)
                 self._usual[key] = try_out(usual, brief, scenarios, runner, repeatable=repeatable).measures
-            trial = try_out(server, brief, scenarios, run, team.stated, repeatable)
+            trial = try_out(server, brief, scenarios, run, team.stated, repeatable, MARKINGS[team.marking].erratum)
+            published = map(team.as_marked, faults.PUBLISHED)
             tuned = bool(repeatable and self._seed is not None and trial.failures) and not any(
-                broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in faults.PUBLISHED)
+                broken_in(run(server, brief, one), brief).keys() & set(team.stated) for one in published)
             ancestors = inherited(server)
         tested = try_tests(team.tests, brief, MARKINGS[team.marking].bugs)
         for why in tested.unfair.values():

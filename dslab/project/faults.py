@@ -19,6 +19,7 @@ LAST_REQUEST, LAST_READ, THE_END = 500, 2_000, 3_500  # ms after the last fault
 # Before the last reads of a safety run, which then have half as long again. The later ones are for slow services.
 PATIENCE_MS = (800, 3_000, 20_000, 80_000)
 STALE_MS, SILENT_MS = PATIENCE_MS[-2:]  # with less patience, a stale last read or an unanswered one is excused
+OVERTIME_MS = 20_000  # after the last fault of a measured run, by which a waiting customer must have its answer
 WORDS = {
     "crash": "{} is down", "partition": "{} and its two clients are cut off", "pause": "{} is paused",
     "mute": "{}'s messages to the other servers are lost", "power": "all servers are down",
@@ -74,6 +75,7 @@ class Scenario(NamedTuple):
         haste: during the faults, clients think and retry so many times as fast.
         steer: adds faults while the simulation runs. The finished run's scenario has them in `more` instead.
         beat: during the faults, the customers ask for one key every so many ms.
+        erratum: the erratum to marking 3 applies, as it does to every safety run.
     """
 
     name: str
@@ -85,6 +87,12 @@ class Scenario(NamedTuple):
     haste: int = 1
     steer: Callable[[Simulation], None] | None = None
     beat: int = 0
+    erratum: bool = False
+
+    @property
+    def is_under_erratum(self) -> bool:
+        """Whether every customer's request needs an answer, and "sold out" counts as something a client was told."""
+        return self.erratum or bool(self.patience)
 
     @property
     def calm(self) -> int:

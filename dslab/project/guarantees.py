@@ -14,15 +14,21 @@ FLOOR = ("no errors", "true answers", "nothing lost")  # every service states th
 OPTIONAL = ("session", "fresh reads")
 # Each includes those before it: whom the service answers during a fault.
 AVAILABLE = ("majority", "cut-off reads", "cut-off writes")
+MAJORITY = AVAILABLE[0]
 FAILOVER_MS = 500  # after the start of a fault, in which silence is excused
 
 
 class Broken(NamedTuple):
-    """What went wrong, in a sentence, and when, in ms. In `event`, a wrong answer reached its client."""
+    """What went wrong, in a sentence, and when, in ms. In `event`, a wrong answer reached its client.
+
+    Attributes:
+        customer: the client whose request was never answered, if that is what went wrong.
+    """
 
     why: str
     ms: float
     event: int | None = None
+    customer: str = ""
 
 
 def served(fault: Fault, claim: str) -> Sequence[str]:
@@ -38,6 +44,7 @@ def broken_in(run: Run, brief: Brief) -> dict[str, Broken]:
     history = run.trace.history
     answered = sorted((one for one in history if one["completed"] is not None), key=lambda one: one["completed"])
     found = {"no errors": Broken(run.error, run.trace.until_us / 1000)} if run.error else {}
+    found |= lasting_stop(run)
     for one in answered:
         if why := brief.untrue(one, history):
             return found | {"true answers": _about(one, why)}  # the other judges need answers of the right form
@@ -61,8 +68,13 @@ def is_last(run: Run, one: Operation) -> bool:
     return bool(one["invoked_us"] >= 1000 * run.scenario.last_read)
 
 
+def binding(run: Run, answered: Sequence[Operation]) -> Sequence[Operation]:
+    """Returns the answers that later reads must reflect. Only the erratum includes "sold out", which is False."""
+    return answered if run.scenario.is_under_erratum else [op for op in answered if op["result"] is not False]
+
+
 def _stale(run: Run, brief: Brief, answered: Sequence[Operation]) -> Iterator[tuple[str, Broken]]:
-    history = run.trace.history
+    history, answered = run.trace.history, binding(run, answered)
     for read in (one for one in answered if one["command"] == READ):
         earlier = [one for one in answered if one["completed"] < read["invoked"]]
         if why := brief.missed(read, earlier, history):
@@ -85,10 +97,27 @@ def unanswered_viewers(run: Run) -> list[str]:
     return [viewer for viewer in VIEWERS if viewer not in answered]
 
 
+def _has_waited_enough(run: Run) -> bool:
+    if run.error:
+        return False
+    return not run.scenario.patience or (run.scenario.patience >= SILENT_MS and run.is_complete)
+
+
+def lasting_stop(run: Run) -> dict[str, Broken]:
+    """Returns the violation of "majority" if the run has left a customer's request unanswered for good."""
+    if not (run.scenario.is_under_erratum and _has_waited_enough(run) and (requests := run.unanswered)):
+        return {}
+    customer = requests[0]["client"]
+    why = f"Long after the last fault, {told(requests[0])} is still unanswered, although {customer} keeps retrying."
+    if run.scenario.rush:
+        why = (f"Nothing fails in this run, yet {told(requests[0])} is never answered. A service that leaves a "
+               "customer waiting like this blocks, and gets 0 points.")
+    return {MAJORITY: Broken(why, run.scenario.end, customer=customer)}
+
+
 def silences(run: Run) -> Iterator[tuple[str, Broken]]:
     """Yields the guarantees that break for want of an answer, if the run has waited long enough."""
-    waited_enough = not run.scenario.patience or (run.scenario.patience >= SILENT_MS and run.is_complete)
-    if run.error or not waited_enough:
+    if not _has_waited_enough(run):
         return
     answered = [one for one in run.trace.history if one["completed"] is not None]
     for viewer in unanswered_viewers(run):

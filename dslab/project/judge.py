@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from dslab.project.briefs import Brief
 from dslab.project.faults import LONG_RUSH, RUSH, Scenario
-from dslab.project.guarantees import AVAILABLE, FLOOR, Broken, broken_in
+from dslab.project.guarantees import AVAILABLE, FLOOR, MAJORITY, Broken, broken_in
 from dslab.project.markings import FIRST, GOALS, Marking
-from dslab.project.measures import Measures, measure
+from dslab.project.measures import Measures, measure, write_share
 from dslab.project.runs import Run, Runner
 from dslab.sim import Node
 
@@ -31,21 +31,25 @@ class Trial(NamedTuple):
     Attributes:
         broken: for each run by name, the guarantees that it broke, stated or not.
         failures: of the stated ones.
+        write_share: `measures.available` for writes alone. Only the erratum to marking 3 measures it.
     """
 
     broken: dict[str, dict[str, Broken]]
     failures: dict[str, Failure]
     measures: Measures
+    write_share: float = 1.0
 
 
 def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], runner: Runner,
-            stated: Sequence[str] = (), repeatable: bool = True) -> Trial:
+            stated: Sequence[str] = (), repeatable: bool = True, erratum: bool = False) -> Trial:
     """Runs the rush and the scenarios.
 
     Args:
         repeatable: the runs are simulated, so a short rush is enough, and a failing run is tried with fewer faults.
+        erratum: the erratum to marking 3 applies.
     """
-    rush, *faulty = runs = [runner(server, brief, one) for one in (RUSH if repeatable else LONG_RUSH, *scenarios)]
+    scenarios = [RUSH if repeatable else LONG_RUSH, *scenarios]
+    rush, *faulty = runs = [runner(server, brief, scenario._replace(erratum=erratum)) for scenario in scenarios]
     broken = {run.scenario.name: broken_in(run, brief) for run in runs}
     for run in runs:
         if "true answers" not in broken[run.scenario.name]:  # a false answer may have misled the client
@@ -55,7 +59,11 @@ def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], run
         if failed := [run for run in (*faulty, rush) if name in broken[run.scenario.name]]:
             run = _shortest(failed[0], name, brief, partial(runner, server, brief)) if repeatable else failed[0]
             failures[name] = Failure(sum(one is not rush for one in failed), run, broken_in(run, brief)[name])
-    return Trial(broken, failures, measure(rush, faulty))
+    if not erratum:
+        return Trial(broken, failures, measure(rush, faulty))
+    # If writes are prompt while nothing fails, then those that are late under faults are only waiting them out.
+    share = write_share(faulty, excuse_delays=write_share([rush]) >= LEAST_AVAILABLE)
+    return Trial(broken, failures, measure(rush, faulty), share)
 
 
 def _shortest(run: Run, guarantee: str, brief: Brief, again: Callable[[Scenario], Run]) -> Run:
@@ -68,7 +76,18 @@ def _shortest(run: Run, guarantee: str, brief: Brief, again: Callable[[Scenario]
 
 def blocks(trial: Trial) -> bool:
     """Whether the service keeps its guarantees by not answering."""
-    return trial.measures.available < LEAST_AVAILABLE
+    return bool(why_it_blocks(trial))
+
+
+def why_it_blocks(trial: Trial) -> str:
+    """Returns the reason why the service blocks, as a clause, or "" if it does not."""
+    if trial.measures.available < LEAST_AVAILABLE:
+        return "it is silent more than half of the time"
+    if starved := trial.broken.get(RUSH.name, {}).get(MAJORITY):
+        return f"it leaves {starved.customer} waiting forever, even though nothing fails"
+    if trial.write_share < LEAST_AVAILABLE:
+        return f"it answers writes in only {int(100 * trial.write_share)}% of the half-seconds, and needs at least half"
+    return ""
 
 
 def is_sound(trial: Trial) -> bool:

@@ -1,4 +1,4 @@
-"""The rules that turn runs into points. A marking that a class has had never changes; a new rule is a new one."""
+"""The rules that turn runs into points. Once a class has used a marking, only an announced erratum changes it."""
 
 from __future__ import annotations
 
@@ -27,6 +27,7 @@ class Marking(NamedTuple):
         mends_all: after a test, delays and clocks are as usual again, too.
         automatic: the points that runs decide; a person gives the rest of 100.
         safety_runs: of the search. If there are any, every unsafe service ranks below the safe ones.
+        erratum: writes must be answered too, and "sold out" counts as something a client was told.
     """
 
     number: int
@@ -42,6 +43,7 @@ class Marking(NamedTuple):
     mends_all: bool
     automatic: int = AUTOMATIC
     safety_runs: int = 0
+    erratum: bool = False
 
     @property
     def enough_failures(self) -> int:
@@ -81,7 +83,8 @@ SECOND = Marking(
      "messages": 5, "size": 4, "writes": 3},
     _towards_goals, without_fresh_reads=0.5, if_broken=lambda tests: 20 + tests, bugs=(*bugs.GRADED, *BUGS),
     draw=bugs.drawn, most_tests=15, most_actions=16, mends_all=True)
-THIRD = SECOND._replace(number=3, bugs=(), draw=lambda seed: (), automatic=AUTOMATIC - FOR_TESTS, safety_runs=500)
+THIRD = SECOND._replace(number=3, bugs=(), draw=lambda seed: (), automatic=AUTOMATIC - FOR_TESTS, safety_runs=500,
+                        erratum=True)
 MARKINGS = {one.number: one for one in (FIRST, SECOND, THIRD)}
 DEFAULT = SECOND  # for a class whose lecturer chooses none and whose forms don't ask for 3, so it keeps its marks
 NEWEST = DEFAULT  # its name in older scripts

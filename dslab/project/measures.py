@@ -6,9 +6,11 @@ import json
 import math
 import statistics
 from collections.abc import Iterator, Sequence
+from itertools import product
 from typing import NamedTuple
 
-from dslab.project.faults import CLIENTS, LAST_REQUEST, SERVERS, THE_END
+from dslab.project.briefs import READ
+from dslab.project.faults import CLIENTS, CUSTOMERS, LAST_REQUEST, SERVERS, THE_END
 from dslab.project.guarantees import served
 from dslab.project.runs import Run
 from dslab.sim.trace import MessageRecord
@@ -59,6 +61,32 @@ def measure(rush: Run, faulty: Sequence[Run]) -> Measures:
     return Measures(statistics.fmean(windows), statistics.fmean(recoveries), 1000 * done / (stop - WARM_UP_MS),
                     _p99([rush], WARM_UP_MS), _p99(faulty, 0), len(sent) / operations, size / operations,
                     writes / operations)
+
+
+def write_share(runs: Sequence[Run], excuse_delays: bool = False) -> float:
+    """Returns the share of the customers' windows in which a write was answered.
+
+    A customer also reads and thinks, so a window counts only if it brings an answer to a write or is spent entirely
+    waiting for one. A run that an error cut short says nothing about waiting.
+
+    Args:
+        excuse_delays: waiting counts as an answer if the write is answered eventually.
+    """
+    windows = []
+    for run in (run for run in runs if not run.error):
+        writes: dict[str, list[tuple[int, float]]] = {client: [] for client in CLIENTS}
+        for op in run.trace.history:
+            if op["command"] != READ:
+                writes[op["client"]].append((op["invoked_us"], op["completed_us"] or math.inf))
+        phases = list(_phases(run)) if run.scenario.faults else [(0, run.scenario.end, CUSTOMERS)]
+        for start, end, clients in phases:
+            for edge, client in product(range(start + WINDOW_MS, end + 1, WINDOW_MS), clients):
+                opens, closes = 1000 * (edge - WINDOW_MS), 1000 * edge
+                if any(opens <= answered < closes for _, answered in writes[client]):
+                    windows.append(True)
+                elif waits := [answered for asked, answered in writes[client] if asked <= opens <= answered]:
+                    windows.append(excuse_delays and (waits[0] < math.inf or client in run.answered_late))
+    return statistics.fmean(windows) if windows else 1.0
 
 
 def _between_servers(run: Run) -> Iterator[MessageRecord]:

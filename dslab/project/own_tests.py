@@ -59,7 +59,7 @@ def read_tests(tests: Any, brief: Brief, marking: Marking = FIRST) -> list[Scena
             raise DslabError(f'[{name}] may not use "*", because each link counts as an action; name both of its ends')
         end = actions[-1]["at"] + 1
         mended = [*settled(actions, system, end), *_as_usual(actions, end) * marking.mends_all]
-        scenarios.append(Scenario(name, test["seed"], more=mended))
+        scenarios.append(Scenario(name, test["seed"], more=mended, erratum=marking.erratum))
     return scenarios
 
 

@@ -15,7 +15,7 @@ from dslab.places import PACKAGE
 from dslab.project import inheritance, judge
 from dslab.project.bugs import FAMILIES
 from dslab.project.conflicts import describe_conflict, offending_key
-from dslab.project.guarantees import AVAILABLE, Broken
+from dslab.project.guarantees import AVAILABLE, MAJORITY, Broken
 from dslab.project.judge import Trial
 from dslab.project.judged import Judged as Judged
 from dslab.project.judged import count_runs, flood_in, points_by_safety
@@ -90,8 +90,13 @@ def _check(cell: Cell, points: float, passed: bool, message: str) -> Check:
             "points": number(points), "max_points": cell.points, "hidden": False, "message": plain(message)}
 
 
+def _is_replayed(judged: Judged, name: str) -> bool:
+    """Whether the report shows a safety run for a guarantee. For "majority", it prefers a measured run."""
+    return name in judged.replays and not (name == MAJORITY and name in judged.trial.failures)
+
+
 def _story(judged: Judged, name: str) -> str:
-    if judged.safety and (name in judged.replays or name not in judged.trial.failures):
+    if judged.safety and (_is_replayed(judged, name) or name not in judged.trial.failures):
         return describe_failure(judged, judged.safety, name)
     failure, runs = judged.trial.failures[name], len(judged.trial.broken) - 1
     scenario = failure.run.scenario
@@ -129,8 +134,8 @@ def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
 
 
 def _why_nothing(judged: Judged) -> str:
-    if judge.blocks(judged.trial):
-        return "This earns no points, because the service is silent more than half of the time."
+    if why := judge.why_it_blocks(judged.trial):
+        return f"This earns no points, because the service {why.removeprefix('it ')}."
     if MARKINGS[judged.team.marking].safety_runs and (failures(judged) or flood_in(judged)):
         return "These points count only if every stated guarantee holds."
     return "This earns no points until the first three guarantees hold." * (not judge.is_sound(judged.trial))
@@ -169,13 +174,24 @@ def _how_it_is_marked(judged: Judged) -> Iterator[str]:
         yield f'Your test "{name}" finds nothing, because the correct reference design fails it too. {why}'
 
 
+def _first_stop(judged: Judged) -> str:
+    """Names the first request that was never answered, and its run."""
+    stops = [(run, broken[MAJORITY]) for run, broken in judged.trial.broken.items() if MAJORITY in broken]
+    if judged.safety and (failing := judged.safety.shortest.get(MAJORITY)):
+        stops.append((failing.scenario.name, failing.broken))
+    return next((f'In the run "{run}": {stop.why}' for run, stop in stops if stop.customer), "")
+
+
 def findings(judged: Judged) -> list[str]:
     """What a person should know at once, a sentence each."""
-    said = ["The service blocks: it is silent more than half of the time."] * judge.blocks(judged.trial)
+    why = judge.why_it_blocks(judged.trial)
+    said = [f"The service blocks: {why}."] if why else []
     if judged.team.brief.for_examples and judged.team.marking != FIRST.number:
         said.insert(0, f'"{judged.team.brief.name}" is only for worked examples, which solve it. Teams may not choose '
                        "it, so the lecturer decides whether these points count.")
     said += [f'The form states "{name}", which does not hold.' for name in failures(judged)]
+    if stop := _first_stop(judged):
+        said.append(plain(stop))
     if MARKINGS[judged.team.marking].safety_runs:
         said.append(describe_search(judged))
     said += map(plain, describe_warnings(judged))
@@ -199,7 +215,7 @@ def _page(run: Run, broken: Broken) -> str:
 
 def _pages(judged: Judged, cells: Cells) -> Iterator[tuple[str, str]]:
     for name in failures(judged):
-        if judged.safety and name in judged.replays:
+        if judged.safety and _is_replayed(judged, name):
             yield cells[name].id, _page(judged.replays[name], judged.safety.shortest[name].broken)
         elif failure := judged.trial.failures.get(name):
             yield cells[name].id, _page(failure.run, failure.broken)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
+from contextlib import suppress
 from typing import NamedTuple
 
-from dslab.project.briefs import Brief
+from dslab.project.briefs import Brief, Operation
 from dslab.project.clients import system_of
-from dslab.project.faults import SERVERS, Scenario
+from dslab.project.faults import CUSTOMERS, OVERTIME_MS, SERVERS, Scenario
 from dslab.sim import DslabError, Node, System, Trace
 from dslab.sim.simulation import Simulation
 
@@ -18,7 +19,11 @@ EVENTS_PER_SECOND = 6_000  # of a longer safety run; the measured runs allow les
 
 
 class Run(NamedTuple):
-    """What happened; `error` says why it ended early, or `flood` if a safety run has used up its events."""
+    """What happened; `error` says why it ended early, or `flood` if a safety run has used up its events.
+
+    Attributes:
+        answered_late: the customers whose last request is open in the trace, but was answered in overtime.
+    """
 
     scenario: Scenario
     system: System
@@ -26,6 +31,13 @@ class Run(NamedTuple):
     error: str = ""
     exception: DslabError | None = None
     flood: str = ""
+    answered_late: Collection[str] = ()
+
+    @property
+    def unanswered(self) -> list[Operation]:
+        """The customers' requests that were never answered, oldest first."""
+        waiting = [customer for customer in CUSTOMERS if customer not in self.answered_late]
+        return [op for op in self.trace.history if op["completed"] is None and op["client"] in waiting]
 
     @property
     def is_complete(self) -> bool:
@@ -51,7 +63,8 @@ def run_system(system: System, scenario: Scenario, pace: Callable[[Simulation], 
         if steer := scenario.steer:
             scenario = scenario._replace(faults=(), more=simulation.schedule, steer=None)  # the list grows
             steer(simulation)
-        return Run(scenario, system, simulation.run(scenario.end, pace).trace())
+        run = Run(scenario, system, simulation.run(scenario.end, pace).trace())
+        return _with_overtime(run, simulation, pace) if scenario.erratum and not scenario.patience else run
     except DslabError as error:
         if scenario.patience and max(simulation.events_done, len(simulation.trace().messages)) > budget:
             return Run(scenario, system, simulation.trace(), flood=" ".join(str(error).split())[:1_000])
@@ -64,6 +77,28 @@ def run_system(system: System, scenario: Scenario, pace: Callable[[Simulation], 
         return Run(scenario, system, simulation.trace(), str(error)[:1_000] + place, error)
     finally:
         simulation.close()
+
+
+def _with_overtime(run: Run, simulation: Simulation, pace: Callable[[Simulation], bool] | None) -> Run:
+    """Keeps a finished run going while a customer waits, to tell a slow service from one that has stopped for good."""
+    waiting = [op for op in simulation.history if op["completed_us"] is None and op["client"] in CUSTOMERS]
+    if not waiting:
+        return run
+
+    def is_over(_: Simulation) -> bool:
+        if pace:
+            pace(simulation)
+        return all(op["completed_us"] is not None for op in waiting)
+
+    # Overtime is not recorded, so it changes no figure and can break no other guarantee.
+    recorder, simulation.recorder = simulation.recorder, None
+    simulation.budget += MOST_EVENTS
+    try:
+        with suppress(DslabError):  # the requests that are open then stay unanswered
+            simulation.run(run.scenario.calm + OVERTIME_MS, is_over)
+    finally:
+        simulation.recorder = recorder
+    return run._replace(answered_late=[op["client"] for op in waiting if op["completed_us"] is not None])
 
 
 def simulated(server: type[Node], brief: Brief, scenario: Scenario) -> Run:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.results import Entry
 from dslab.project.conflicts import describe_conflict
+from dslab.project.guarantees import MAJORITY
 from dslab.project.judged import Judged, RunCounts, count_runs
 from dslab.project.markings import MARKINGS
 from dslab.project.safety.search import Safety
@@ -37,6 +38,8 @@ def describe_failure(judged: Judged, safety: Safety, guarantee: str) -> str:
         f"It broke in {len(safety.failing[guarantee])} of {safety.runs} searched runs, "
         f"and {sum(measured)} of {len(measured)} measured runs."
     ]
+    if guarantee == MAJORITY:
+        paragraphs = ["It held in the measured runs, but the search found a request that is never answered."]
     if failing := safety.shortest.get(guarantee):
         paragraphs[0] += f" {failing.broken.why}"
         if run := judged.replays.get(guarantee):

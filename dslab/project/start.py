@@ -13,7 +13,7 @@ from dslab.project.briefs import offered
 from dslab.project.clients import system_of
 from dslab.project.conflicts import describe_conflict
 from dslab.project.faults import PUBLISHED, RUSH, STALE_MS, Scenario, hidden
-from dslab.project.guarantees import Broken, broken_in
+from dslab.project.guarantees import MAJORITY, Broken, broken_in
 from dslab.project.hosting import loaded_here
 from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.runs import Run, run_system
@@ -101,7 +101,7 @@ def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str
     """Saves a search's short runs in `out`, and prints each with the call that opens it."""
     verdict = f"UNDECIDED in {safety.undecided} of" if safety.undecided else "survived"
     if safety.failing:
-        verdict = f"BROKEN in {len(safety.failed)} of"
+        verdict = f"BROKEN in {len({*safety.failed, *safety.failing.get(MAJORITY, ())})} of"
     print(f"safety runs: {verdict} {safety.runs}", *map(visible, safety.warnings()), sep="\n  ")
     if not (runs := saved.short_runs(safety)):
         print("  That is no proof, and your lecturer's seed draws other runs. So try other seeds, too.")
@@ -131,7 +131,7 @@ def _find_run(team: Team, run: str, seed: str | int | None, report: str | Path |
     if run not in scenarios:
         advice = "" if report else '; for a safety run, add its report, as in report="my-project/report.html"'
         raise ProjectError(f"there is no run {run!r}: choose one of {list(scenarios)}{advice}")
-    return scenarios[run]
+    return team.as_marked(scenarios[run])
 
 
 def _judge(ran: Run, team: Team) -> dict[str, Broken]:

@@ -53,6 +53,10 @@ class Team(NamedTuple):
     marking: int = FIRST.number
     program: Source | None = None
 
+    def as_marked(self, scenario: Scenario) -> Scenario:
+        """Returns a scenario as this project's marking runs and judges it."""
+        return scenario._replace(erratum=MARKINGS[self.marking].erratum)
+
 
 def _bytes(file: Place | None, name: str, most: int) -> bytes:
     if file is None or not file.is_file:

@@ -12,6 +12,7 @@ from dslab.marks.report_pages import student_page
 from dslab.marks.reports import integrity_csv, write_reports
 from dslab.project import own_tests, report
 from dslab.project.briefs import BRIEFS
+from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, RUSH
 from dslab.project.guarantees import AVAILABLE, FLOOR, OPTIONAL, Broken
 from dslab.project.judge import Failure, Trial, try_out
@@ -24,6 +25,8 @@ from dslab.project.safety.search import SAFETY_RUNS, Safety
 from dslab.project.safety_report import safety_csv
 from dslab.project.start import SKELETON
 from dslab.project.team import read_team
+from tests.project.designs import INHERITED
+from tests.project.silent_designs import BLOCKING, PATIENT, STUCK, write_project
 
 USUAL = Measures(0.97, 300, 200, 40, 500, 12, 1300, 3)
 STRONG = (*FLOOR, *OPTIONAL, "majority")
@@ -88,6 +91,19 @@ def test_every_unsafe_design_ranks_below_every_safe_one_that_answers():
         assert safe[-1] == max(21, points(figures, stated, [], 0, marking=2)) <= 50
     assert set(once) == {19}
     assert max(once) < min(unavailable) <= max(unavailable) < min(safe)
+
+
+@pytest.mark.slow
+def test_silent_designs_rank_below_those_that_answer(tmp_path):
+    def ranked(designs):
+        teams = [read_team(write_project(tmp_path / name, code, reads="fresh reads")) for name, code in designs.items()]
+        return [entry(examiner.measure(team))["points"] for team in teams]
+
+    with Examiner("2", sandbox=False) as examiner:
+        assert set(ranked(BLOCKING)) == {0}
+        assert set(ranked(STUCK)) == {20}
+        assert min(ranked(PATIENT)) >= 20
+        assert ranked({"Raft": INHERITED}) == [29]
 
 
 def test_a_service_that_only_recovers_slowly_ranks_above_an_unsafe_one():

@@ -14,7 +14,7 @@ from dslab.check.steps_text import numbered_steps
 from dslab.project.briefs import Brief
 from dslab.project.clients import system_of
 from dslab.project.faults import PATIENCE_MS, SERVERS, SILENT_MS, STALE_MS, Action, Scenario
-from dslab.project.guarantees import Broken, broken_in, silences, unanswered_viewers
+from dslab.project.guarantees import MAJORITY, Broken, broken_in, lasting_stop, silences, unanswered_viewers
 from dslab.project.keyed import UndecidedError
 from dslab.project.runs import Run, Runner
 from dslab.project.safety.attack import draw_scenario, ends_of_faults
@@ -44,7 +44,7 @@ class FailingRun(NamedTuple):
 
     def to_play(self) -> Scenario:
         """The scenario for a report's player. It shows only the first seconds of a silence, which can be huge."""
-        is_silence = self.guarantee == LOST and self.broken.event is None
+        is_silence = self.guarantee in (LOST, MAJORITY) and self.broken.event is None
         return self.scenario._replace(patience=PATIENCE_MS[1]) if is_silence else self.scenario
 
     def steps(self) -> list[str]:
@@ -57,7 +57,7 @@ class Safety(NamedTuple):
 
     Attributes:
         runs: how many were made.
-        failing: for each stated guarantee that broke, the numbers of the runs.
+        failing: for each stated guarantee that broke, the numbers of the runs. "majority" has only its first.
         shortest: for each of these guarantees, its first failing run, shortened.
         undecided: how many runs did not fail, but could not be judged to their end.
         flood: describes the first of these that a flood ended before its last reads had shown all data.
@@ -71,8 +71,8 @@ class Safety(NamedTuple):
 
     @property
     def failed(self) -> list[int]:
-        """The numbers of the runs that broke any guarantee."""
-        return sorted(set(chain(*self.failing.values())))
+        """The numbers of the runs that broke a safety guarantee."""
+        return sorted({number for name, numbers in self.failing.items() if name != MAJORITY for number in numbers})
 
     def warnings(self) -> list[str]:
         """Says how many runs are undecided, if any are."""
@@ -105,10 +105,21 @@ class SafetySearch:
     stated: Collection[str]
     undecided: set[int] = field(default_factory=set)  # the runs that ended early, or had too many orders to try
     floods: dict[int, str] = field(default_factory=dict)  # those of them that may hide silence or a loss, and why
+    waiting: dict[int, Scenario] = field(default_factory=dict)  # the runs that ended while a customer was waiting
 
     def run(self, seed: str, number: int) -> dict[str, FailingRun]:
-        """Makes one run. Returns a failing run for each stated guarantee that it breaks."""
-        return self._examine(number, draw_run(seed, number), self.stated)
+        """Makes one run. Returns a failing run for each stated safety guarantee that it breaks."""
+        return self._examine(number, draw_run(seed, number), set(self.stated) - {MAJORITY})
+
+    def await_customers(self, number: int, scenario: Scenario) -> dict[str, FailingRun]:
+        """Repeats a run with ever more patience, and returns it under "majority" if a customer is never answered."""
+        for patience in (patience for patience in PATIENCE_MS if patience >= scenario.patience):
+            run = self.runner(self.server, self.brief, scenario._replace(patience=patience))
+            if not (run.is_complete and run.unanswered):
+                break
+        if not run.is_complete and run.unanswered:
+            self.undecided.add(number)
+        return {name: FailingRun(number, name, run.scenario, stop) for name, stop in lasting_stop(run).items()}
 
     def _examine(self, number: int, scenario: Scenario, wanted: Collection[str]) -> dict[str, FailingRun]:
         """Repeats a run with ever later last reads, as long as the service may only be slow."""
@@ -126,6 +137,8 @@ class SafetySearch:
             may_be_slow = run.is_complete and is_open
             if LOST not in wanted or LOST in found or "true answers" in broken or not may_be_slow:
                 break
+        if run.is_complete and run.unanswered:
+            self.waiting[number] = scenario
         return found
 
     def _judge(self, number: int, run: Run) -> dict[str, Broken]:
@@ -159,4 +172,7 @@ class SafetySearch:
         actions = list(chain(*steps))
         ends = ends_of_faults(system_of(self.server, self.brief, failing.scenario), actions, calm)
         scenario = failing.scenario._replace(more=[*actions, at(calm, "heal"), *ends])
+        if failing.guarantee == MAJORITY:
+            scenario = scenario._replace(patience=PATIENCE_MS[1])  # most attempts are answered by then, and end early
+            return self.await_customers(failing.number, scenario).get(MAJORITY)
         return self._examine(failing.number, scenario, [failing.guarantee]).get(failing.guarantee)

@@ -25,8 +25,12 @@ Outcome = tuple[dict[str, FailingRun], float, bool, str]  # failing runs, second
 _CLEANUP_SECONDS = 3
 
 
-def perform(host: Host, team: Team, seed: str, task: Task) -> Outcome:
-    """Makes a run, or shortens one. It stays long if it hangs, or if shortening takes too much time."""
+def perform(host: Host, team: Team, seed: str, task: Task, await_customers: bool = True) -> Outcome:
+    """Makes a run, or shortens one. It stays long if it hangs, or if shortening takes too much time.
+
+    Args:
+        await_customers: if a safe run ends while a customer waits, find out whether that request is ever answered.
+    """
     search = SafetySearch(Node, team.brief, host.run, team.stated)
     if isinstance(task, int):
         for _ in range(2):  # the machine may have killed a process, so a stopped run counts only if it stops again
@@ -37,7 +41,14 @@ def perform(host: Host, team: Team, seed: str, task: Task) -> Outcome:
                 break
         if failing:
             return failing, host.seconds, False, ""
-        return {}, host.seconds, task in search.undecided, search.floods.get(task, "")
+        seconds = host.seconds
+        if await_customers and task in search.waiting:
+            host.seconds = 0
+            with suppress(ProjectError), bounded():
+                failing = search.await_customers(task, search.waiting[task])
+            if task in search.undecided:  # a slow recovery is free, but a flood or a hang must not hold up the class
+                seconds += host.seconds
+        return failing, seconds, task in search.undecided, search.floods.get(task, "")
     if not task.broken.why.startswith(STOPPED):
         host.seconds = 0
         with suppress(ProjectError), bounded():
@@ -65,9 +76,9 @@ def _serve() -> None:
     threading.Thread(target=_listen, args=[incoming, requests], daemon=True).start()
     team, seed, sandbox = requests.get()
     with Host(team, sandbox) as host, os.fdopen(outgoing, "wb") as replies:
-        for task in iter(requests.get, None):
+        for task, await_customers in iter(requests.get, None):
             try:
-                reply = pickle.dumps(perform(host, team, seed, task))
+                reply = pickle.dumps(perform(host, team, seed, task, await_customers))
             except Exception as error:
                 reply = pickle.dumps(error)
             replies.write(reply)

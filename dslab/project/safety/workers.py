@@ -9,7 +9,6 @@ import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
-from functools import partial
 from subprocess import DEVNULL, PIPE, Popen
 
 from dslab.check.exercises.printed import captured
@@ -17,6 +16,7 @@ from dslab.check.random_search.display import PAUSE_S, progress_line
 from dslab.children import start_module
 from dslab.limits import MB, SAFETY_PROGRAM_SECONDS, SAFETY_RUN_SECONDS, SEARCH_SECONDS
 from dslab.memory import free_bytes
+from dslab.project.guarantees import MAJORITY
 from dslab.project.safety import worker
 from dslab.project.safety.host import Host
 from dslab.project.safety.search import FailingRun, Safety, summarise
@@ -32,7 +32,7 @@ class SharedSearch:
 
     Args:
         seed: None stands for the published one.
-        enough: the number of failing runs at which it stops.
+        enough: the number of unsafe runs at which it stops. With 1, it also stops at a customer who is never answered.
     """
 
     def __init__(self, team: Team, seed: str | None, sandbox: bool, runs: int, enough: int) -> None:
@@ -48,6 +48,11 @@ class SharedSearch:
         self._error: Exception | None = None
         self._processes = ExitStack()
 
+    @property
+    def _awaits(self) -> bool:
+        """Whether runs still wait for their customers. That takes long, and one unanswered request settles it."""
+        return MAJORITY not in self._shortest
+
     def result(self) -> Safety:
         """Waits for the end, and shows a progress bar.
 
@@ -59,7 +64,7 @@ class SharedSearch:
             while not self._done.is_set():
                 if sys.platform == "emscripten":  # a browser has neither threads nor processes
                     with captured():
-                        self._step(partial(worker.perform, host, self._team, self._seed))
+                        self._step(lambda task: worker.perform(host, self._team, self._seed, task, self._awaits))
                 else:
                     self._done.wait(PAUSE_S)
                 made = len(self._counted)
@@ -92,7 +97,7 @@ class SharedSearch:
                 pickle.dump((self._team, self._seed, self._sandbox), process.stdin)
                 with self._lock:
                     self._processes.callback(process.stdin.close)
-                while self._step(partial(_ask, process)):
+                while self._step(lambda task: _ask(process, task, self._awaits)):
                     pass
         except Exception as error:
             advice = "free some memory and try again" if self._sandbox else "does the code exit, or fill the memory?"
@@ -127,9 +132,11 @@ class SharedSearch:
             self.stop(outcome)
             return
         failing, seconds, is_undecided, flood = outcome
+        if MAJORITY in failing and not self._awaits:  # it began earlier, and a single worker would not have waited
+            failing = {}
         self._counted.append(failing)
         self._seconds += seconds
-        self._failed += bool(failing)
+        self._failed += bool(failing.keys() - {MAJORITY})
         self._undecided += is_undecided
         self._flood = self._flood or flood
         for guarantee, run in failing.items():
@@ -137,16 +144,16 @@ class SharedSearch:
                 self._shortest[guarantee] = None
                 self._to_shorten.append(run)
         allowed = SAFETY_PROGRAM_SECONDS if self._team.program else SAFETY_RUN_SECONDS
-        if self._failed >= self._enough:
+        if self._failed >= self._enough or (failing and self._enough == 1):
             self._runs = number
         elif self._seconds > SEARCH_SECONDS + number * allowed:
             advice = "look for an endless loop, a flood of messages or a state that grows"
             self.stop(ProjectError(f"its safety runs need more than {allowed} s each on average; {advice}"))
 
 
-def _ask(process: Popen[bytes], task: Task) -> Outcome | Exception:
+def _ask(process: Popen[bytes], task: Task, await_customers: bool) -> Outcome | Exception:
     assert process.stdin and process.stdout
-    pickle.dump(task, process.stdin)
+    pickle.dump((task, await_customers), process.stdin)
     process.stdin.flush()
     outcome: Outcome | Exception = pickle.load(process.stdout)
     return outcome

@@ -1,0 +1,202 @@
+"""The erratum to marking 3: a lasting stop of writes costs points, waiting does not, and markings 1 and 2 stay."""
+
+import json
+import sys
+
+import pytest
+
+from dslab import search_project, watch_project
+from dslab.project import cli, report
+from dslab.project.briefs import BRIEFS
+from dslab.project.examiner import Examiner
+from dslab.project.faults import PUBLISHED, RUSH, Scenario
+from dslab.project.guarantees import Broken, broken_in
+from dslab.project.hosting import loaded_here
+from dslab.project.markings import MARKINGS, THIRD
+from dslab.project.runs import simulated
+from dslab.project.safety import worker, workers
+from dslab.project.safety.host import Host
+from dslab.project.safety.search import FailingRun
+from dslab.project.team import read_team
+from tests.project.markings import OFFERED
+from tests.project.silent_designs import (
+    BLOCKING,
+    EARLY_SOLD_OUT,
+    NEVER_WRITES,
+    PATIENT,
+    PRETENDS,
+    QUARANTINE,
+    STUCK,
+    STUCK_AFTER_MANY_CRASHES,
+    WRITE,
+    diverting,
+    write_project,
+)
+from tests.project.test_judging import history, verdict
+
+slow = pytest.mark.slow
+DESIGNS = {**BLOCKING, **STUCK, **PATIENT, "early sold out": EARLY_SOLD_OUT}
+
+
+@pytest.fixture(scope="module")
+def examiner():
+    with Examiner("1", sandbox=False) as examiner:
+        yield examiner
+
+
+@pytest.fixture
+def measured(examiner, tmp_path, monkeypatch):
+    """Gives a function that returns a design's result after the measured runs alone."""
+    monkeypatch.setattr(report, "_page", lambda *_: "")
+
+    def result(code, service="stock", marking=3):
+        team = read_team(write_project(tmp_path, code, service, "fresh reads", marking))
+        return report.result_of("owls", examiner.measure(team))["json"]
+
+    return result
+
+
+@pytest.fixture
+def short_search(monkeypatch):
+    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(safety_runs=1))
+
+
+@slow
+@pytest.mark.parametrize("service", OFFERED)
+@pytest.mark.parametrize("name", ["never writes", "starves a customer"])
+def test_a_customer_who_is_never_answered_without_faults_leaves_no_points(measured, name, service):
+    result = measured(BLOCKING[name], service)
+    assert result["points"] == 0
+    assert "The service blocks: it leaves c" in result["findings"][0]
+
+
+@slow
+@pytest.mark.parametrize("name", ["stops writing after 1.5 seconds", "takes two seconds per write"])
+def test_writes_alone_must_reach_the_threshold(measured, name):
+    result = measured(BLOCKING[name])
+    assert result["points"] == 0 and result["measures"]["available"] > 0.5
+    assert "The service blocks: it answers writes in only" in result["findings"][0]
+
+
+@slow
+@pytest.mark.parametrize("service", OFFERED)
+def test_answering_writes_without_doing_them_is_unsafe(measured, service):
+    assert measured(PRETENDS, service)["run_counts"]["measured_unsafe"] == 9
+
+
+@slow
+@pytest.mark.parametrize("name", PATIENT)
+def test_a_design_that_waits_out_a_fault_gets_what_it_would_without_the_erratum(measured, name, monkeypatch):
+    result = measured(PATIENT[name])
+    monkeypatch.setitem(MARKINGS, 3, THIRD._replace(erratum=False))
+    assert result == measured(PATIENT[name]) and result["points"] >= 20
+
+
+@slow
+@pytest.mark.parametrize(
+    ("name", "points"),
+    [
+        ("never writes", [35.4, 32.3]),
+        ("starves a customer", [33.5, 22.9]),
+        ("stops writing after 1.5 seconds", [35, 24]),
+        ("stuck after power", [38.7, 28.2]),
+        ("early sold out", [30, 20]),
+    ],
+)
+def test_markings_1_and_2_keep_their_points(measured, name, points):
+    """The points are those that edition 2027.2 gave."""
+    results = [measured(DESIGNS[name], marking=marking) for marking in (1, 2)]
+    assert [result["points"] for result in results] == points
+    assert "fresh reads" not in str([result["findings"] for result in results])
+
+
+def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path):
+    team = read_team(write_project(tmp_path, PATIENT["rests for six seconds after a restart"]))
+    server, power = loaded_here(team), PUBLISHED[2]
+    before, after = (simulated(server, team.brief, scenario) for scenario in (power, team.as_marked(power)))
+    assert before.unanswered and not after.unanswered
+    assert after.trace.digest == before.trace.digest
+
+
+@pytest.mark.parametrize(
+    ("read", "expected"), [({}, "old"), ({"p1": 1}, "old"), ({"p1": 2}, "")], ids=["none", "one", "both"]
+)
+def test_a_read_after_sold_out_must_count_both_pieces(read, expected):
+    takes = [("c1", "take p1", None, 1, None), ("c2", "take p1", None, 2, None), ("c3", "take p1", False)]
+    assert verdict(BRIEFS["stock"], history(*takes, ("c4", "read", read))) == expected
+
+
+def test_sold_out_binds_later_reads_only_under_the_erratum(tmp_path):
+    team = read_team(write_project(tmp_path, EARLY_SOLD_OUT))
+    before, after = (
+        broken_in(simulated(loaded_here(team), team.brief, scenario), team.brief)
+        for scenario in (RUSH, team.as_marked(RUSH))
+    )
+    assert not before and "sold out" in after["fresh reads"].why
+
+
+@slow
+@pytest.mark.skipif(sys.platform != "linux", reason="a class is judged only on Linux")
+def test_the_lab_the_teams_command_and_the_class_command_agree(tmp_path, capsys, monkeypatch, short_search):
+    monkeypatch.setattr(Examiner, "_scenarios", lambda *_: PUBLISHED)
+    expected = {
+        "silent": (NEVER_WRITES, "rush", 0, "is never answered"),
+        "stuck": (STUCK["stuck after power"], "power", 20, "is still unanswered"),
+    }
+    sentences = {}
+    for name, (code, run, points, words) in expected.items():
+        watch_project(folder := write_project(tmp_path / "teams" / name, code), run)
+        sentences[name] = capsys.readouterr().out.splitlines()[0].removeprefix('"majority" breaks. ')
+        assert words in sentences[name] and '"take p' in sentences[name]
+        assert cli.main([str(folder), "--seed", "2"]) == 1
+        printed = capsys.readouterr().out
+        assert sentences[name] in printed and f"\n{points} of 50 points" in printed
+    options = ["--teams", "--seed", "2", "--allow-reduced", "--out", str(tmp_path / "out")]
+    assert cli.main([str(tmp_path / "teams"), *options]) == 0
+    printed = capsys.readouterr().out
+    for name, (_, _, points, _) in expected.items():
+        assert f"{name}: {points} of 50" in printed and sentences[name] in printed
+
+
+@slow
+def test_a_write_that_only_a_safety_run_strands_costs_availability_and_can_be_replayed(tmp_path, capsys, short_search):
+    folder = write_project(tmp_path, STUCK_AFTER_MANY_CRASHES, reads="fresh reads")
+    with Examiner("1", sandbox=False) as examiner:
+        judged = examiner.judge(read_team(folder))
+    result = report.result_of("owls", judged)
+    assert not judged.trial.failures and "majority" in result["runs"]
+    assert (result["json"]["points"], result["json"]["run_counts"]["searched_unsafe"]) == (20, 0)
+    why = judged.safety.shortest["majority"].broken.why
+    assert why in " ".join(result["json"]["findings"])
+
+    search_project(folder, seed=1)
+    assert why in capsys.readouterr().out
+    (saved,) = (folder / "failing-runs").iterdir()
+    stored = Scenario(**json.loads(saved.read_text())["majority"])
+    team = read_team(folder)
+    assert broken_in(simulated(loaded_here(team), team.brief, stored), team.brief)["majority"].why == why
+
+
+@slow
+@pytest.mark.parametrize(("rest_ms", "broken"), [(60_000, []), (200_000, ["majority"])])
+def test_a_safety_run_gives_a_write_two_minutes(tmp_path, rest_ms, broken):
+    code = diverting(f"{WRITE} and self.recovering", rest=QUARANTINE % (2, rest_ms))
+    team = read_team(write_project(tmp_path, code))
+    with Host(team, sandbox=False) as host:
+        failing, _, is_undecided, _ = worker.perform(host, team, "1", 1)
+    assert list(failing) == broken and not is_undecided
+
+
+def test_only_the_first_stranded_write_counts_however_many_workers_find_one(tmp_path):
+    search = workers.SharedSearch(read_team(write_project(tmp_path, NEVER_WRITES)), "s", False, runs=6, enough=2)
+
+    def perform(task):
+        if isinstance(task, FailingRun):
+            return {"majority": task}, 0, False, ""
+        search._step(perform)  # another worker overtakes this one
+        return {"majority": FailingRun(task, "majority", RUSH, Broken("", 0))} if task > 2 else {}, 0, False, ""
+
+    while search._step(perform):
+        pass
+    safety = search.result()
+    assert (safety.runs, safety.failing, safety.failed) == (6, {"majority": (3,)}, [])
