@@ -12,6 +12,7 @@ from dslab.check.exercises.printed import captured
 from dslab.check.invariants import NOT_EVALUABLE, VIOLATED, Verdict
 from dslab.check.progress import settled
 from dslab.protocols.offers import Offer, OfferError
+from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.schedule import Action, check_schedule
 from dslab.sim.wording import count, listed
 from dslab.widgets.branches import _label
@@ -38,6 +39,7 @@ class Controller:
         choices: the fields of `Setup`, and the protocol's settings.
     """
 
+    @accepts_numpy
     def __init__(self, protocol: Any = "raft", *, beside: Any = None, site: str | None = None, **choices: Any) -> None:
         self.labs: list[PlaygroundLab] = []
         self.on_change: Callable[[], object] | None = None      # called when a lab shows another run
@@ -74,6 +76,7 @@ class Controller:
         """What can be set and pressed now."""
         return list(describe(self.setups, self._own))
 
+    @accepts_numpy
     def set(self, control: str, value: Any) -> str:
         """Changes a choice, and keeps the user's actions where they still apply."""
         side, name = self._find(control, button=False)

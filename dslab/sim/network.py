@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, field, replace
 from hashlib import blake2b
+from numbers import Real
 from random import Random
 from typing import Any
 
@@ -19,6 +20,7 @@ from .numpy_numbers import without_numpy
 # 1993). One multiplication per draw in integers: the same on every machine, and a fresh stream costs a microsecond,
 # which matters with thousands of links. Other latencies, loss and duplication draw from random.Random instead.
 MULTIPLIER, MODULUS = 48271, 2**31 - 1
+LARGEST_SIGMA = 50      # beyond it, a log-normal draw can overflow a float
 
 
 def random_word(*purpose: object) -> int:
@@ -33,6 +35,12 @@ def stream(*purpose: object) -> Random:
 
 def _drop_numpy(frozen: Any) -> None:
     vars(frozen).update(without_numpy(vars(frozen)))
+
+
+def _check_ms(distribution: object, name: str, value: Any, *, may_be_zero: bool) -> None:
+    if not isinstance(value, Real) or not 0 <= value < math.inf or value == 0 and not may_be_zero:
+        wanted = ", 0 or more" if may_be_zero else " above 0; for a constant latency, write Network(latency=ms)"
+        raise ScheduleError(f"{distribution!r}: {name} must be a number of ms{wanted}")
 
 
 @dataclass(frozen=True)
@@ -52,6 +60,8 @@ class Exponential:
 
     def __post_init__(self) -> None:
         _drop_numpy(self)
+        _check_ms(self, "mean", self.mean, may_be_zero=False)
+        _check_ms(self, "minimum", self.minimum, may_be_zero=True)
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * (self.minimum + random.expovariate(1 / self.mean)))
@@ -74,6 +84,10 @@ class LogNormal:
 
     def __post_init__(self) -> None:
         _drop_numpy(self)
+        _check_ms(self, "median", self.median, may_be_zero=False)
+        if not isinstance(self.sigma, Real) or not abs(self.sigma) <= LARGEST_SIGMA:    # its sign makes no difference
+            raise ScheduleError(f"{self!r}: sigma must be a number from 0 to {LARGEST_SIGMA}. It is the spread of the "
+                                "latency's logarithm, not a number of ms; 0.5 is typical")
 
     def draw_us(self, random: Random) -> int:
         return round(1000 * random.lognormvariate(math.log(self.median), self.sigma))

@@ -13,6 +13,7 @@ from typing import Any, Protocol
 
 from .errors import NodeError
 from .message import Message
+from .numpy_numbers import without_numpy
 
 
 class Runtime(Protocol):
@@ -72,6 +73,7 @@ def timer_us(name: str, after: Any, between: Any) -> int:
     """The duration of a timer with `after`, in microseconds; NodeError if the arguments give none."""
     if between is not None or after is None:
         raise NodeError(f"set_timer({name!r}) needs either after=ms or between=(lowest, highest)")
+    after = without_numpy(after)
     if isinstance(after, bool) or not isinstance(after, (int, float)) or not 0 <= after < 1e12:
         raise NodeError(f"set_timer({name!r}, after={after!r}) needs a number of ms, 0 or more")
     return round(after * 1000)
@@ -80,7 +82,7 @@ def timer_us(name: str, after: Any, between: Any) -> int:
 def timer_range_us(name: str, between: Any) -> tuple[int, int]:
     """Both ends of a timer with `between`, in microseconds; NodeError if it is no such pair."""
     try:
-        low, high = between
+        low, high = map(without_numpy, between)
         if 0 <= low <= high < 1e12:
             return round(low * 1000), round(high * 1000)
     except (TypeError, ValueError):

@@ -13,6 +13,7 @@ from typing import Any
 
 from .errors import NodeError
 from .frames import brief
+from .numpy_numbers import without_numpy
 
 Timer = str | tuple[Any, ...]  # as a node gives it: a name, or (name, argument, ...)
 LONGEST_NAME = 300  # characters, with the arguments
@@ -24,7 +25,7 @@ def timer_name(timer: Timer | list[Any]) -> str:
         return timer
     if not timer or not isinstance(timer[0], str):
         raise NodeError(f"a timer begins with its name, as in ('retry', peer), but this is {brief(timer)}")
-    name, *arguments = timer
+    name, *arguments = without_numpy(timer)
     for argument in arguments:
         if not _is_literal(argument):
             raise NodeError(

@@ -14,6 +14,7 @@ from dslab.sim import (
     LogNormal,
     Network,
     Node,
+    ScheduleError,
     Simulation,
     System,
     message,
@@ -328,3 +329,12 @@ def test_a_trace_is_freed_without_the_collector():
     events, alone = trace._events, []
     del trace
     assert sys.getrefcount(events) == sys.getrefcount(alone)
+
+
+@pytest.mark.parametrize(("distribution", "arguments", "blamed"), [
+    (Exponential, (-10,), "mean"), (Exponential, (0, 5), "mean"), (Exponential, ("9",), "mean"),
+    (Exponential, (1, -1), "minimum"), (Exponential, (float("inf"),), "mean"), (LogNormal, (0,), "median"),
+    (LogNormal, (float("nan"),), "median"), (LogNormal, (20, 200), "sigma")])
+def test_a_distribution_that_gives_no_latency_is_refused_at_once(distribution, arguments, blamed):
+    with pytest.raises(ScheduleError, match=f"{distribution.__name__}.*: {blamed} must be a number"):
+        distribution(*arguments)
