@@ -55,7 +55,7 @@ NOT_CALLED = {"Node", "Client", "Trace", "World", "DslabError"}
 MISREAD = ("Case", "Finding", "Situation", "Network", "message")
 # The arguments of the verbs; None is added where it is the default.
 VERB_TYPES = {
-    "str": "node to timer behaviour in_flight source target client type", "bool": "disk fifo early",
+    "str": "node to timer behaviour in_flight source target client type", "bool": "disk fifo early hold",
     "int": "message messages rank",
     "float": "offset rate by loss duplicate delay_next.latency duplicate_next.latency",
     "Any": "command", "Sequence[int]": "outcomes",

@@ -11,8 +11,9 @@ ROUTINE = frozenset({"deliver", "drop", "timer"})  # kinds of events that need n
 class Rest:
     """A `stop` for one recorded run: true once the system is at rest.
 
-    That is when the schedule is over, every request is answered, and nothing that a node shows or saves has changed
-    for some time. Every message and timer that was under way at the last change must have been due, too.
+    That is when the schedule is over, no action is waiting for a message, every request is answered, and nothing
+    that a node shows or saves has changed for some time. Every message and timer that was under way at the last
+    change must have been due, too.
 
     Args:
         ms: how long nothing must change.
@@ -36,7 +37,8 @@ class Rest:
         if self._has_changed(run):
             self._until_us = max([run.now_us + self._calm_us, *(entry[0] for entry in run.heap)])
         elif run.now_us > self._until_us:
-            self.reached = all(operation["completed_us"] is not None for operation in run.history)
+            is_waiting = any(link.planned for host in run.hosts.values() for link in host.links.values())
+            self.reached = not is_waiting and all(operation["completed_us"] is not None for operation in run.history)
         return self.reached
 
     def _has_changed(self, run: Simulation) -> bool:

@@ -102,10 +102,9 @@ def _details(verb: str, given: Mapping[str, Any]) -> str:
         return f" to {given['to']}" if verb == "request" else f" through {given['to']}"
     if verb == "partition" and given["in_flight"] == "held":
         return ", and messages between them wait"
-    if verb == "delay_next" and not given["fifo"]:
-        return ", even if that breaks the link's order"
-    if verb == "duplicate_next" and given["latency"] is not None:
-        return f", and the copy will take {given['latency']:g} ms"
+    if verb in ("delay_next", "duplicate_next") and given["latency"] is not None:
+        copy = f", and the copy will take {given['latency']:g} ms" if verb == "duplicate_next" else ""
+        return copy + (", regardless of cuts and of the link's order" if given["hold"] else "")
     if verb == "link":
         return " " + _link_text(given) + (", even for what is sent at that moment" if given["early"] else "")
     if verb == "turn_traitor":

@@ -54,7 +54,8 @@ def _links_leave(setting: str) -> Callable[[Trace, list[Event]], bool]:
 
 
 def _order_is_kept(trace: Trace, faults: list[Event]) -> bool:
-    return all(fault.kind in ("link", "delay_next") and fault.detail.get("fifo") is not False for fault in faults)
+    return all(fault.kind == "link" and fault.detail.get("fifo") is not False
+               or fault.kind == "delay_next" and not fault.detail.get("hold") for fault in faults)
 
 
 def under_a_third(trace: Trace, faults: list[Event]) -> bool:

@@ -19,7 +19,7 @@ from .schedule import VERBS, Action, to_us
 from .snapshot import keep
 from .timers import split_timer
 from .topology import covers
-from .traffic import Entry, Traffic
+from .traffic import HELD, Entry, Traffic
 from .treason import Treason
 
 
@@ -284,14 +284,21 @@ class Actions(Traffic):
 
     def _do_duplicate(self, message: int) -> None:
         if entry := self._in_flight("duplicate", message):
-            heapq.heappush(self.heap, entry)
-            self._copy(None, entry, entry[0])
+            if entry[0] < self.now_us:     # it was held past its time, and must not arrive in the past
+                entry = (self.now_us, *entry[1:])
+                self._fly(entry, 0)
+            else:
+                heapq.heappush(self.heap, entry)
+            self._copy(None, entry, {})
 
-    def _copy(self, _: None, entry: Entry, due: int) -> None:
-        _, _, host, source, m, original = entry
+    def _copy(self, _: None, entry: Entry, plan: Action) -> None:
+        due, _, host, source, m, original = entry
+        if plan.get("latency") is not None:
+            due = self.now_us + to_us(plan["latency"])
         self._note("duplicate", host.id, {"message": original})
         number = self.next_message()
         if self.recorder:
             truth = next(iter(self.recorder.messages[original][10:]), None)
             self.recorder.sent(source, host.id, m, self.current, self.now_us, due, original, truth)
-        self._push(due, host, source, m, number)
+        sequence = self.next_sequence() + (HELD if plan.get("hold") else 0)
+        heapq.heappush(self.heap, (due, sequence, host, source, m, number))

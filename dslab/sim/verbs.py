@@ -350,16 +350,16 @@ VERB_TABLE = {
         {**_LINK, **_WHICH},
         positional=2, waits="drop"),
     "delay_next": Verb(
-        "Lets a message, chosen as in `drop_next`, take `latency` ms. With fifo=False it may break a link's order.",
+        "Lets a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order.",
         "delayed {message} to {target}",
         "{message} from {source} to {target} will take {latency:g} ms",
-        {**_LINK, "latency": (REQUIRED, _duration), **_WHICH, "fifo": (True, _choice(True, False))},
+        {**_LINK, "latency": (REQUIRED, _duration), **_WHICH, "hold": (False, _choice(True, False))},
         positional=2, waits="delay_next", happened="a message to {target} was delayed"),
     "duplicate_next": Verb(
-        "Copies a message, chosen as in `drop_next`. The copy arrives with the original, or takes `latency` ms.",
+        "Copies a message, chosen as in `drop_next`. The copy arrives with it, or as `delay_next` would deliver it.",
         "duplicated {message} to {target}",
         "{message} from {source} to {target} will be duplicated",
-        {**_LINK, "latency": (None, _optional(_duration)), **_WHICH},
+        {**_LINK, "latency": (None, _optional(_duration)), **_WHICH, "hold": (False, _choice(True, False))},
         positional=2, waits="duplicate"),
     "crash_after": Verb(
         "Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send.",

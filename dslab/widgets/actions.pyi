@@ -58,10 +58,10 @@ class Actions:
                   at: float | None = None) -> None:
         """Loses the next message from `source` to `target`, or the `rank`-th from now. Only `type` counts, if given."""
     def delay_next(self, source: str, target: str, latency: float, type: str | None = None, rank: int = 1,
-                   fifo: bool = True, *, at: float | None = None) -> None:
-        """Lets a message, chosen as in `drop_next`, take `latency` ms. With fifo=False it may break a link's order."""
+                   hold: bool = False, *, at: float | None = None) -> None:
+        """Lets a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order."""
     def duplicate_next(self, source: str, target: str, latency: float | None = None, type: str | None = None,
-                       rank: int = 1, *, at: float | None = None) -> None:
-        """Copies a message, chosen as in `drop_next`. The copy arrives with the original, or takes `latency` ms."""
+                       rank: int = 1, hold: bool = False, *, at: float | None = None) -> None:
+        """Copies a message, chosen as in `drop_next`. The copy arrives with it, or as `delay_next` would deliver it."""
     def crash_after(self, node: str, messages: int, *, at: float | None = None) -> None:
         """Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send."""

@@ -12,6 +12,7 @@ from .beside_python import answer, show
 from .course_labs import edited_lab
 from .edits import Place, click_arrow, drag_head, lift_head
 from .lanes import seek
+from .tabs import choose_item
 
 SIZE = {"width": 934, "height": 650}
 VOTE_OF_N2, COMMIT_TO_N2, COMMIT_TO_N3 = 2, 4, 5
@@ -204,7 +205,13 @@ def test_a_held_message_is_released_under_a_later_edit(page):
 
 
 @pytest.mark.parametrize(
-    ("plan", "item"), [({"verb": "delay_next", "latency": 30}, "On time"), ({"verb": "drop_next"}, "Let it arrive")]
+    ("plan", "item"),
+    [
+        ({"verb": "delay_next", "latency": 30}, "On time"),
+        ({"verb": "delay_next", "latency": 30, "type": "Vote"}, "On time"),
+        ({"verb": "drop_next"}, "Let it arrive"),
+        ({"verb": "duplicate_next", "type": "Vote"}, "Only once"),
+    ],
 )
 def test_a_lessons_plan_for_a_message_is_taken_back(page, plan, item):
     arguments = {name: value for name, value in plan.items() if name != "verb"}
@@ -212,6 +219,16 @@ def test_a_lessons_plan_for_a_message_is_taken_back(page, plan, item):
     click_arrow(page, arrow(page, VOTE_OF_N2))
     choose(page, item)
     assert verbs(page, lab) == []
+
+
+@pytest.mark.parametrize(
+    ("action", "is_advised"), [(at(42, "drop", message=COMMIT_TO_N3), True), (at(0, "drop_next", "n1", "n3"), False)]
+)
+def test_the_script_points_from_message_numbers_to_a_case(page, action, is_advised):
+    shown_bank(page, schedule=[action], start=200)
+    choose_item(page, "Script")
+    page.get_by_label("Script of this branch").wait_for()
+    assert page.get_by_text('lab.case("name")').is_visible() is is_advised
 
 
 def test_two_servers_crash_together_on_islands(page):

@@ -24,7 +24,7 @@ from .course_labs import course_questions
 JUDGES = re.compile(r"\b(so(?! far)|because|therefore|(un)?safe|need(s|ed)|must|should|quorums?(?! store)|enough|"
                     r"majority(?!, minority)|stale|wrong(?! time)|uncommitted|violat\w+|linearizable|event \d+ of)\b",
                     re.IGNORECASE)
-PLANS = re.compile(r"\b(crash_after|drop_next|delay_next|load_dice)\(")  # actions that say what is going to happen
+PLANS = re.compile(r"\b(crash_after|(?:drop|delay|duplicate)_next|load_dice)\(")  # actions that tell the future
 VERDICTS = ".dslab-chip, .ds-chip, .ds-flag, .ds-bar-violation, .ds-reply, .ds-th-result, tr.ds-later"
 # An answer makes the question smaller. A view that grew would draw more of the past, and other marks on its axis.
 SAME_ROOM = ".ds-side { position: fixed !important; width: 560px !important; height: 300px !important; }"

@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 
 import dslab
-from dslab import Exponential, Lab, Network, Node, System, at, explore, find_failure, message, simulate
+from dslab import Exponential, Lab, Network, Node, Playground, System, at, explore, find_failure, message, simulate
 from dslab.commands.main import main
 from dslab.protocols import chandy_lamport, dynamo, echo, kafka, offers, paxos, pbft, quorum, raft
 from dslab.sim import NodeError, ScheduleError
@@ -171,6 +171,16 @@ def runs_with(whole, real):
     schedule = [at(real(99.5), "link", source="n1", target="n2", latency=[whole(1), real(2.5)], loss=real(0.5))]
     lab = Lab(system, seed=whole(2), schedule=schedule, until=whole(400), start=whole(10))
     lab.skew("n1", offset=whole(5), at=whole(200))
+    lab.move(whole(1), at=whole(250))
+
+    class Sleeper(Node):
+        def on_start(self):
+            self.set_timer(("nap", whole(1)), after=whole(70))
+            self.set_timer(("nap", whole(2)), between=(real(2.5), whole(70)))
+
+        def on_nap_timeout(self, number):
+            self.last = number
+
     shaped = System(echo.Server, whole(2), clients=whole(1), network=Network(Exponential(real(4)), loss=real(0.25)))
     return [
         system.code,
@@ -181,6 +191,9 @@ def runs_with(whole, real):
         digest(kafka.cluster(whole(3), partitions=whole(2))),
         find_failure(system, whole(2), whole(3), real(300), progress=False).text,
         explore(raft.cluster(2), timeouts=whole(1)).passed,
+        digest(System(Sleeper, 1)),
+        Playground("raft", nodes=whole(3), loss=real(0.25), seed=whole(2)).link(),
+        lab.schedule(),
     ]
 
 

@@ -133,6 +133,9 @@ USUAL = [(10, 0), (30, 1), (50, 2), (70, 3), (90, 4)]
     ([at(0, "duplicate_next", **COUNT), at(0, "delay_next", **COUNT, latency=25)], [0], [(25, 0), (25, 0)]),
     ([at(0, "duplicate_next", **COUNT, latency=45), at(0, "drop_next", **COUNT)], [0], [(45, 0)]),
     ([at(1, "duplicate_next", **COUNT), at(15, "cut", **LINK), at(25, "heal")], [1], []),
+    ([at(0, "delay_next", **COUNT, latency=25), at(15, "cut", **LINK), at(16, "heal")], [0], []),
+    ([at(0, "delay_next", **COUNT, latency=25, hold=True), at(15, "cut", **LINK), at(16, "heal")], [0], [(25, 0)]),
+    ([at(0, "duplicate_next", **COUNT, latency=25, hold=True), at(5, "cut", **LINK), at(6, "heal")], [0], [(25, 0)]),
 ])
 def test_a_plan_counts_the_messages_of_its_type_from_its_own_time(schedule, gone, new):
     trace = noisy(*schedule)
@@ -140,14 +143,14 @@ def test_a_plan_counts_the_messages_of_its_type_from_its_own_time(schedule, gone
     assert narrate(read(Trace.from_json(trace.to_json())))
 
 
-@pytest.mark.parametrize(("fifo", "order"), [(True, [0, 1, 2, 3, 4]), (False, [1, 0, 2, 3, 4])])
-def test_a_delay_breaks_the_order_of_a_link_only_if_it_is_told_to(fifo, order):
-    trace = noisy(at(0, "delay_next", **COUNT, latency=35, fifo=fifo), fifo=True)
+@pytest.mark.parametrize(("hold", "order"), [(False, [0, 1, 2, 3, 4]), (True, [1, 0, 2, 3, 4])])
+def test_a_delay_breaks_the_order_of_a_link_only_if_it_holds_the_message(hold, order):
+    trace = noisy(at(0, "delay_next", **COUNT, latency=35, hold=hold), fifo=True)
     assert [number for _, number in arrivals(trace)] == order
 
 
 def test_the_defaults_leave_no_mark_in_the_trace():
-    trace = run(at(0, "delay_next", **LINK, latency=40, type=None, rank=1, fifo=True))
+    trace = run(at(0, "delay_next", **LINK, latency=40, type=None, rank=1, hold=False))
     assert trace.schedule == [{"at": 0, "do": "delay_next", **LINK, "latency": 40}]
     assert [e.detail for e in trace.events if e.kind == "delay_next"] == [{**LINK, "latency": 40}]
 
@@ -161,3 +164,8 @@ def test_a_misspelt_type_is_pointed_out():
 def test_a_wrong_type_or_rank_is_refused(wrong):
     with pytest.raises(ScheduleError, match=f"{next(iter(wrong))} must be"):
         run(at(0, "drop_next", **LINK, **wrong))
+
+
+def test_a_message_that_is_duplicated_after_a_long_hold_does_not_arrive_in_the_past():
+    trace = run(at(1, "hold", message=0), at(50, "duplicate", message=0))
+    assert [m.end_us for m in trace.messages if 0 in (m.id, m.copy_of)] == [50_000, 50_000]

@@ -129,6 +129,13 @@ def test_one_of_two_planned_losses_is_taken_back(plan_ms, freed, expected):
     assert arrivals(lab) == expected
 
 
+@pytest.mark.parametrize(("freed", "expected"), [(1, {"a": 110, "b": 210}), (2, {"a": 110, "c": 310})])
+def test_a_loss_that_was_planned_by_rank_is_taken_back(freed, expected):
+    lab = lab_of(*[at(0, "drop_next", source="n1", target="n2", type="Note", rank=2)] * 2)
+    edit(lab, on_time=freed)
+    assert arrivals(lab) == expected
+
+
 def test_a_planned_delay_stays_on_its_message_and_can_be_taken_back():
     lab = lab_of(at(101, "delay_next", source="n1", target="n2", latency=400))
     edit(lab, arrive=0, us=150_000)

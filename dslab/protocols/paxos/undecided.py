@@ -29,7 +29,7 @@ ROUNDS = 10      # waits in which everything that is sent has also arrived when 
 LONGEST = 2      # waits that a message may take
 UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your delays at work."
 
-_ARGUMENTS = {"link": {"source", "target", "latency"}, "delay_next": {"source", "target", "latency"}}
+_ARGUMENTS = {"link": {"source", "target", "latency"}, "delay_next": {"source", "target", "latency", "type", "rank"}}
 _REFUSED = (
     ({"crash", "crash_after", "pause", "leave"}, "stops a server, but all servers must keep running",
      "When does an acceptor that is running refuse an `Accept`?"),

@@ -67,8 +67,10 @@ export function createScriptDrawer(ctx) {
   const copy = h(doc, "button", { class: "ds-btn ds-lab", type: "button", onclick: copyCode }, ctx.icon("copy"), "Copy as code");
   const list = h(doc, "ol", { class: "ds-code", tabindex: "0", "aria-label": "Script of this branch" });
   const fallback = h(doc, "textarea", { class: "ds-code-copy", readonly: true, rows: 6, hidden: true, "aria-label": "Code to copy" });
+  const advice = h(doc, "p", { class: "ds-quiet ds-code-advice", hidden: true },
+    "Message numbers fit only this run. To test other code with these actions, use ", h(doc, "code", {}, 'lab.case("name")'), ".");
   const el = h(doc, "section", { class: "ds-drawer", "aria-label": "Script drawer" },
-    h(doc, "div", { class: "ds-drawer-head" }, about, copy), list, fallback);
+    h(doc, "div", { class: "ds-drawer-head" }, about, copy), list, advice, fallback);
   let shown = "";
   let known = new Set();
 
@@ -91,6 +93,7 @@ export function createScriptDrawer(ctx) {
   function update() {
     const { branch } = store;
     copy.hidden = list.hidden = Boolean(store.asking);      // an action such as `crash_after` says what is going to happen
+    advice.hidden = list.hidden || !branch.actions.some((action) => "message" in action);
     if (store.asking) {
       about.textContent = "It appears when you have seen the outcome of your prediction.";
       return;
